@@ -23,6 +23,8 @@ public sealed class UnfencedWriteTests
         command.CommandText = "UPDATE orders SET paid = true";
         await [|command.ExecuteNonQueryAsync(lost)|];
         await [|connection.ExecuteAsync("DELETE FROM orders WHERE id = @id", new { id = 1 })|];
+        await [|connection.QueryAsync<int>("update orders set paid = true returning id")|];
+        await connection.QueryAsync<int>("select id from orders for update");
         shop.Orders.Add(new Order());
         await [|shop.SaveChangesAsync(lost)|];
         await [|shop.Orders.Where(order => order.Id == 1).ExecuteDeleteAsync(lost)|];
@@ -60,6 +62,25 @@ public sealed class UnfencedWriteTests
         Invoices invoices = new(Grpc.Net.Client.GrpcChannel.ForAddress("http://127.0.0.1"));
         await invoices.AddAsync("invoice", new Grpc.Core.Metadata { { "fencing-token", leadership.Token.ToString() } });
         """));
+
+    [Fact]
+    public Task Statements_in_fields_are_told_apart_by_their_first_word() => Analysis.FindsAsync("""
+        using System.Data.Common;
+        using Dapper;
+
+        class Worker(DbConnection connection) : ILeaderWork
+        {
+            static readonly string[] Names = ["orders", "invoices"];
+            static readonly string Listen = string.Join(' ', Names.Select(name => $"LISTEN {name};"));
+            static readonly string Clear = string.Join(' ', Names.Select(name => $"DELETE FROM {name};"));
+
+            public async Task RunAsync(Leadership leadership, CancellationToken lost)
+            {
+                await connection.ExecuteAsync(Listen);
+                await [|connection.ExecuteAsync(Clear)|];
+            }
+        }
+        """);
 
     [Fact]
     public Task A_raised_fence_protects_no_statement_and_a_condition_only_its_own() => Analysis.FindsAsync("""
@@ -129,6 +150,8 @@ public sealed class UnfencedWriteTests
         foreach (string file in Directory.GetFiles(folder)) File.Delete(file);
         File.WriteAllText(Path.GetTempFileName(), "text");
         File.AppendAllText("/var/log/worker.log", "leading");
+        File.AppendAllText("logfile_1.txt", "leading");
+        await connection.ExecuteAsync("BACKUP DATABASE shop TO DISK = 'shop.bak'");
 
         string sql = $"LISTEN {folder}";
         sql = sql + ";";

@@ -19,7 +19,10 @@ internal sealed class FileWrites : WriteKind
     private static readonly HashSet<string> Targets = ["path", "destFileName", "destDirName", "destinationFileName"];
 
     private static readonly HashSet<string> Harmless =
-        ["temp", "tmp", "temporary", "log", "logs", "cache", "lock", "pid", "health", "healthy", "heartbeat", "liveness", "readiness"];
+    [
+        "temp", "tmp", "temporary", "tempfile", "tmpfile", "log", "logs", "logfile", "logfiles", "cache", "lock", "lockfile", "pid", "pidfile",
+        "health", "healthy", "healthcheck", "heartbeat", "liveness", "readiness",
+    ];
 
     public override bool IsHarmless(IOperation write, Flows flows) => TargetsOf(write).Any(flows.Mentioning(Harmless).Include);
 

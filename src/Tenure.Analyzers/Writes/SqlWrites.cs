@@ -21,8 +21,11 @@ internal sealed class SqlWrites : WriteKind
     private static readonly HashSet<string> Harmless = new(StringComparer.OrdinalIgnoreCase)
     {
         "SELECT", "SHOW", "EXPLAIN", "LISTEN", "UNLISTEN", "NOTIFY", "SET", "PRAGMA", "USE", "ATTACH", "CREATE", "BEGIN", "START",
-        "COMMIT", "ROLLBACK", "SAVEPOINT", "VACUUM", "ANALYZE", "CHECKPOINT", "REINDEX",
+        "COMMIT", "ROLLBACK", "SAVEPOINT", "VACUUM", "ANALYZE", "CHECKPOINT", "REINDEX", "BACKUP",
     };
+
+    /// <summary>Statements that change rows, also if a program reads their result like that of a query.</summary>
+    private static readonly HashSet<string> Changing = new(StringComparer.OrdinalIgnoreCase) { "INSERT", "UPDATE", "DELETE", "MERGE" };
 
     public override bool IsHarmless(IOperation write, Flows flows)
     {
@@ -30,7 +33,14 @@ internal sealed class SqlWrites : WriteKind
         return statements.Length > 0 && statements.All(statement => Harmless.Contains(FirstWord(statement)));
     }
 
-    protected override bool Matches(IOperation operation) =>
+    protected override bool Matches(IOperation operation) => IsChange(operation) || IsChangingQuery(operation);
+
+    private static bool IsChangingQuery(IOperation operation) =>
+        operation is IInvocationOperation call
+        && call.TargetMethod.ContainingType.Is("Dapper", "SqlMapper")
+        && TextArguments(call).Any(text => Beginning(text, flows: null) is { } statement && Changing.Contains(FirstWord(statement)));
+
+    private static bool IsChange(IOperation operation) =>
         operation is IInvocationOperation { TargetMethod: { ContainingType: { } type } method }
         && Changes.Contains(method.Name)
         && (type.IsA("System.Data", "IDbCommand")
@@ -57,12 +67,17 @@ internal sealed class SqlWrites : WriteKind
             .Take(1);
 
     /// <summary>The text with which a statement begins; null if only the running program knows.</summary>
-    private static string? Beginning(IOperation value, Flows flows) => value.Plain() switch
+    private static string? Beginning(IOperation value, Flows? flows) => value.Plain() switch
     {
         { ConstantValue: { HasValue: true, Value: string constant } } => constant,
         IInterpolatedStringOperation text when text.Parts.FirstOrDefault() is IInterpolatedStringTextOperation first => Beginning(first.Text, flows),
         IBinaryOperation sum => Beginning(sum.LeftOperand, flows),
-        ILocalReferenceOperation { Local: var local } => flows.First(local) is { } first ? Beginning(first, flows) : null,
+        ILocalReferenceOperation { Local: var local } => flows?.First(local) is { } first ? Beginning(first, flows) : null,
+        // Fields can begin with each other, so the search ends at the first one.
+        IFieldReferenceOperation { Field: { IsReadOnly: true } field } => flows?.First(field) is { } first ? Beginning(first, flows: null) : null,
+        IInvocationOperation { TargetMethod.Name: "Join" or "Select", Arguments: { Length: 2 } arguments } => Beginning(arguments[1].Value, flows),
+        IDelegateCreationOperation { Target: IAnonymousFunctionOperation function }
+            when function.Body.Operations.FirstOrDefault() is IReturnOperation { ReturnedValue: { } each } => Beginning(each, flows: null),
         _ => null,
     };
 
