@@ -76,6 +76,23 @@ public sealed class ElectionRaisesFenceTests(PostgresDatabase database) : IClass
     }
 
     [SkippableTheory]
+    [InlineData("format = 2")]
+    [InlineData("token = scope || '#7@former'")]
+    [InlineData("number = -1")]
+    public async Task A_row_that_is_damaged_or_of_a_later_version_stays_as_it_is(string change)
+    {
+        await using DbConnection connection = await database.OpenAsync();
+        await new SqlFence(_election).ProvisionAsync(connection);
+        string before = await connection.QuerySingleAsync<string>(
+            $"UPDATE tenure_fence SET {change} WHERE scope = @_election RETURNING tenure_fence::text", new { _election });
+        using LeaderElection election = await CandidateAsync("a");
+
+        (await Should.ThrowAsync<LeaderElectionException>(async () => await election.CampaignAsync())).Message.ShouldContain("SqlFence.GetStatusAsync");
+
+        (await connection.QuerySingleAsync<string>("SELECT tenure_fence::text FROM tenure_fence WHERE scope = @_election", new { _election })).ShouldBe(before);
+    }
+
+    [SkippableTheory]
     [InlineData("nowhere")]
     [InlineData("Nowhere")]
     public async Task A_table_of_fences_that_does_not_exist_is_named(string fences)

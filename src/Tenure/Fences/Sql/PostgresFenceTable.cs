@@ -52,6 +52,10 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
         GROUP BY holder.pid HAVING bool_and({HeldKey} <> ({Key("@token", table: "fence.tableoid")}))
         """;
 
+    /// <summary>Whether a row <c>fence</c> is neither damaged nor of a later version.</summary>
+    public static string IsWhole =>
+        $"fence.format = {FenceRow.CurrentFormat} AND coalesce(starts_with(fence.token, fence.scope || '#' || fence.number || '@'), fence.number = 0)";
+
     /// <summary>
     /// Joins a row <c>fence</c> with the entries <c>holder</c> of pg_locks that mark its election. Another table may have
     /// an election of the same name, so the session must also have locked rows of this table.
