@@ -26,9 +26,6 @@ public abstract class FenceContract : IAsyncLifetime
     /// </summary>
     protected virtual FenceProblem WithoutRecord => FenceProblem.NotProvisioned;
 
-    /// <summary>How many writers are killed in the middle of their work.</summary>
-    protected virtual int Kills => 10;
-
     public virtual Task InitializeAsync() => Task.CompletedTask;
 
     public virtual Task DisposeAsync() => Task.CompletedTask;
@@ -176,26 +173,22 @@ public abstract class FenceContract : IAsyncLifetime
     }
 
     [SkippableFact]
-    public async Task A_writer_that_is_killed_at_any_moment_leaves_no_text_without_its_token()
+    public async Task A_writer_that_is_killed_at_each_point_leaves_no_text_without_its_token()
     {
         await using IFencedResource resource = await ProvisionedAsync();
-        for (int kill = 0; kill < Kills; kill++)
+        for (int point = 1; ; point++)
         {
             FencingToken token = await NextTokenAsync(Scope, "killed");
-            await using (FencedWriter writer = FencedWriter.Start(Writer(Scope)))
-            {
-                await writer.ReadyAsync();
-                Task writing = writer.BeginAsync(token, staleWrites: 1);
-                await Task.WhenAny(writing, Task.Delay(TimeSpan.FromMilliseconds(3 * kill)));
-            }
+            await using FencedWriter writer = FencedWriter.Start(Writer(Scope));
 
-            string text = await resource.ReadAsync() ?? "0";
-            FenceStatus status = await resource.GetStatusAsync();
-            FencedWriter.NumberIn(text).ShouldBeLessThanOrEqualTo(status.Highest?.Number ?? 0);
+            bool survived = await writer.WriteOrDieAsync(token, point);
+
+            long written = FencedWriter.NumberIn(await resource.ReadAsync() ?? "0");
+            written.ShouldBeLessThanOrEqualTo((await resource.GetStatusAsync()).Highest?.Number ?? 0, $"after a crash at point {point}");
+            if (!survived) continue;
+            written.ShouldBe(token.Number);
+            return;
         }
-
-        await resource.WriteAsync("after", await NextTokenAsync(Scope, "next"));
-        (await resource.ReadAsync()).ShouldBe("after");
     }
 
     private async Task<IFencedResource> ProvisionedAsync()

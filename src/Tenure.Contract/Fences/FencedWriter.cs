@@ -9,7 +9,10 @@ namespace Tenure.Contract;
 /// </summary>
 public sealed class FencedWriter : IAsyncDisposable
 {
-    private const string Ready = "ready", Writes = "writes", Refused = "refused";
+    private const string Writes = "writes", Refused = "refused", Die = "die";
+
+    /// <summary>The exit code after SIGKILL.</summary>
+    private const int Killed = 128 + 9;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
 
@@ -30,11 +33,11 @@ public sealed class FencedWriter : IAsyncDisposable
     /// </summary>
     public static async Task<int> RunAsync(IFencedResource resource)
     {
-        Console.WriteLine(Ready);
         while (await Console.In.ReadLineAsync() is { } order)
         {
             string[] words = order.Split(' ');
-            await WriteAsync(resource, FencingToken.Parse(words[0]), int.Parse(words[1], CultureInfo.InvariantCulture));
+            (FencingToken token, int count) = (FencingToken.Parse(words[0]), int.Parse(words[1], CultureInfo.InvariantCulture));
+            await (words is [_, _, Die] ? WriteOnceAsync(resource, token, count) : WriteAsync(resource, token, count));
         }
 
         return 0;
@@ -46,7 +49,20 @@ public sealed class FencedWriter : IAsyncDisposable
         return new FencedWriter(Process.Start(start)!);
     }
 
-    internal Task ReadyAsync() => HearAsync(Ready);
+    /// <summary>Lets the process write once, and die at a point of this write. Returns true if there is no such point.</summary>
+    internal async Task<bool> WriteOrDieAsync(FencingToken token, int point)
+    {
+        await _process.StandardInput.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{token} {point} {Die}"));
+        try
+        {
+            await HearAsync(Writes);
+            return true;
+        }
+        catch (InvalidOperationException) when (_process.ExitCode == Killed)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Lets the process write, and returns after the first write that succeeded.</summary>
     internal async Task BeginAsync(FencingToken token, int staleWrites)
@@ -91,6 +107,14 @@ public sealed class FencedWriter : IAsyncDisposable
         _process.Dispose();
     }
 
+    private static async Task WriteOnceAsync(IFencedResource resource, FencingToken token, int point)
+    {
+        // This opens the connection, which has many points, and none that matters.
+        await resource.GetStatusAsync();
+        await CrashPoints.DieInAsync(() => resource.WriteAsync(token.Number.ToString(CultureInfo.InvariantCulture), token), point);
+        Console.WriteLine(Writes);
+    }
+
     private static async Task WriteAsync(IFencedResource resource, FencingToken token, int staleWrites)
     {
         int accepted = 0, refused = 0, tried = 0;
@@ -125,6 +149,7 @@ public sealed class FencedWriter : IAsyncDisposable
             if (line.StartsWith(word, StringComparison.Ordinal)) return line;
         }
 
+        await _process.WaitForExitAsync(late.Token);
         throw new InvalidOperationException($"the writing process ended with exit code {_process.ExitCode} before it said '{word}'");
     }
 

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Dapper;
+using Microsoft.Data.Sqlite;
 using Tenure.Contract;
 
 namespace Tenure.Sql.Tests;
@@ -29,6 +30,8 @@ internal sealed class FencedDocument(string scope, DbDataSource source, bool isI
     public async Task WriteAsync(string text, FencingToken token)
     {
         await using DbConnection connection = await source.OpenConnectionAsync();
+        // SQLite never awaits, so it reports each statement before it runs.
+        if (connection is SqliteConnection sqlite) SQLitePCL.raw.sqlite3_trace(sqlite.Handle, (object _, string _) => CrashPoints.Pass(), null);
         if (isInline) await WriteInlineAsync(connection, text, token);
         else await WriteInTransactionAsync(connection, text, token);
     }

@@ -11,7 +11,8 @@ public sealed class FencedDirectoryContractTests : FenceContract
 
     private readonly TempFolder _folder = new();
 
-    public static Task<int> RunAsync(string path) => FencedWriter.RunAsync(new Resource(FencedDirectory.Open(path)));
+    public static Task<int> RunAsync(string path) =>
+        FencedWriter.RunAsync(new Resource(FencedDirectory.Create(path, options: null, reached: _ => CrashPoints.Pass())));
 
     public override Task DisposeAsync()
     {
