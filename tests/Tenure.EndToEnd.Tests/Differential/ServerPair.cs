@@ -63,7 +63,7 @@ public sealed class ServerPair : IAsyncDisposable
         }
         catch (HttpRequestException exception)
         {
-            Fail(method, Abridged($"{request}"), $"{exception}\n{_expected.Members[0].Process.Errors}\n{_actual.Members[0].Process.Errors}");
+            Fail(method, request, $"{exception}\n{_expected.Members[0].Process.Errors}\n{_actual.Members[0].Process.Errors}");
             throw;
         }
 
@@ -75,7 +75,7 @@ public sealed class ServerPair : IAsyncDisposable
         }
 
         Remember(method, request);
-        RequireSame(method, Abridged($"{request}"), Show<TResponse>(answers[0]), Show<TResponse>(answers[1]));
+        RequireSame(method, request, Show<TResponse>(answers[0]), Show<TResponse>(answers[1]));
         return null;
     }
 
@@ -127,7 +127,7 @@ public sealed class ServerPair : IAsyncDisposable
         Remember(method, request);
         AllowedDifferences.Without(expected);
         AllowedDifferences.Without(actual);
-        if (!expected.Equals(actual)) Fail(method, Abridged($"{request}"), string.Join("\n", FieldComparison.Between(expected, actual)));
+        if (!expected.Equals(actual)) Fail(method, request, string.Join("\n", FieldComparison.Between(expected, actual)));
     }
 
     private static string Abridged(string text) => text.Length <= 2000 ? text : text[..2000] + "…";
@@ -142,13 +142,13 @@ public sealed class ServerPair : IAsyncDisposable
         if (_recent.Count > Remembered) _recent.Dequeue();
     }
 
-    private void RequireSame(string method, string request, string expected, string actual)
+    private void RequireSame(string method, object request, string expected, string actual)
     {
         if (expected != actual) Fail(method, request, $"{_expected.ServerName} answers: {expected}\n{_actual.ServerName} answers: {actual}");
     }
 
-    private void Fail(string method, string request, string difference) => Assert.Fail(
-        $"{_what} with {_expected.ServerName}, operation {Operations}: {method} {request}\n{difference}\nThe last requests were:\n"
+    private void Fail(string method, object request, string difference) => Assert.Fail(
+        $"{_what} with {_expected.ServerName}, operation {Operations}: {method} {Abridged($"{request}")}\n{difference}\nThe last requests were:\n"
         + string.Join('\n', _recent.Select(each => $"  {each.Method} {Abridged($"{each.Request}")}")));
 
     private static string Show<TResponse>(GrpcAnswer answer)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Tenure.EndToEnd.Tests.Etcdctl;
+using Tenure.EndToEnd.Tests.Failures;
 
 namespace Tenure.EndToEnd.Tests.Upkeep;
 
@@ -129,6 +130,22 @@ public sealed class BackupTests : IDisposable
         (await now.RunAsync("lease", "timetolive", lease, "--keys")).Single().ShouldContain("granted with TTL(600s)");
         (await now.RunAsync("lease", "revoke", lease)).ShouldBe([$"lease {lease} revoked"]);
         (await now.RunAsync("get", "leased")).ShouldBeEmpty();
+    }
+
+    [SkippableFact]
+    public async Task An_import_writes_no_file_while_somebody_still_writes()
+    {
+        await using RealEtcdCluster etcd = await RealEtcdCluster.StartAsync(new ClusterOptions(InMemory: true));
+        await using Writer forgotten = new(etcd);
+        await forgotten.MakesProgressAsync();
+        await using ChildProcess import = TenureCommand.Start("import", etcd.Endpoints, _folder["import"]);
+        await import.Output.WaitForLinesAsync(1);
+
+        import.Send(Signal.Interrupt);
+
+        (await import.WaitForExitAsync()).ShouldBe(1);
+        $"{import.Errors}".ShouldContain("somebody still writes");
+        Directory.GetFiles(_folder.FullName).ShouldBeEmpty();
     }
 
     private static async Task<string> KeysAsync(Client ctl) => (await ctl.JsonAsync("get", "", "--prefix")).GetProperty("kvs").GetRawText();
