@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Net;
 using Tenure.Node;
 using Tenure.Node.Watches;
 using Tenure.Server.Access;
@@ -30,7 +31,7 @@ internal sealed class DirectApi(IClusterNode node, TimeSpan longestElectionTimeo
     public async Task<(GrpcStatus Status, byte[] Answer)> CallAsync(
         string path, byte[] request, CancellationToken cancellation, Caller? caller = null)
     {
-        new CallIdentity(_ => caller ?? Caller.Server).Enter();
+        new CallIdentity(IPAddress.None, _ => caller ?? Caller.Server).Enter();
         DirectCall call = new(request) { Cancellation = cancellation };
         try
         {

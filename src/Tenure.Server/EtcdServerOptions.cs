@@ -38,6 +38,12 @@ internal sealed record EtcdServerOptions
     /// <summary>The most connections of clients. Further ones are closed at once.</summary>
     public int MaxConnections { get; init; } = DefaultMaxConnections;
 
+    /// <summary>
+    /// The most memory for connections, open calls and watches: a third of what the process may have, but enough for all
+    /// calls of one connection.
+    /// </summary>
+    public long MaxCallBytes { get; init; } = Math.Max(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 3, 128 << 20);
+
     /// <summary>The most memory for unread answers and unfinished requests: a quarter of what the process may have, up to 1 GiB.</summary>
     public long MaxWaitingBytes { get; init; } = Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4, 1L << 30);
 

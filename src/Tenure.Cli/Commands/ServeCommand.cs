@@ -36,15 +36,18 @@ internal static class ServeCommand
     private static ILoggingBuilder AddConsole(ILoggingBuilder logging, string level)
     {
         logging.Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
+        LogLevel least = level switch
+        {
+            "debug" => LogLevel.Debug,
+            "info" => LogLevel.Information,
+            "warn" => LogLevel.Warning,
+            "error" => LogLevel.Error,
+            _ => LogLevel.Critical,
+        };
         return logging
-            .SetMinimumLevel(level switch
-            {
-                "debug" => LogLevel.Debug,
-                "info" => LogLevel.Information,
-                "warn" => LogLevel.Warning,
-                "error" => LogLevel.Error,
-                _ => LogLevel.Critical,
-            })
+            .SetMinimumLevel(least)
+            // Kestrel writes a line for each call of a connection that breaks, and there may be thousands.
+            .AddFilter("Microsoft.AspNetCore", least == LogLevel.Information ? LogLevel.Warning : least)
             .AddSimpleConsole(console =>
             {
                 console.SingleLine = true;

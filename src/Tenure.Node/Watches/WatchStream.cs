@@ -32,10 +32,12 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     private readonly ConcurrentQueue<KeyWatch> _woken = new();
 
     private long _nextId;
-    private long _bytes;
 
     /// <summary>Whether the client asked for progress and still waits for the answer, because a watch had not begun.</summary>
     private bool _owesProgress;
+
+    /// <summary>The memory that the watches take, in bytes.</summary>
+    public long Size { get; private set; }
 
     public IEnumerable<WatchAnswer> Create(WatchRequest request)
     {
@@ -50,7 +52,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         WatchRefusal? refusal = request.Range.IsEmpty ? WatchRefusal.EmptyRange
             : request.From < Revision.None ? WatchRefusal.NegativeRevision
             : request.Id != 0 && _watches.ContainsKey(request.Id) ? WatchRefusal.DuplicateId
-            : _bytes + SizeOf(request) > MostBytes ? WatchRefusal.TooMany
+            : Size + SizeOf(request) > MostBytes ? WatchRefusal.TooMany
             : null;
         if (refusal is { } reason)
         {
@@ -62,7 +64,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         yield return new WatchCreated(id, now);
         KeyWatch watch = new(id, request, request.From == Revision.None ? now.Next : request.From, Queue);
         _watches.Add(id, watch);
-        _bytes += SizeOf(request);
+        Size += SizeOf(request);
         // The node wakes the watch once at the start, so changes since `now` are not missed.
         watch.Registration = node.Watch(request.Range, watch, seesPast: request.From != Revision.None);
     }
@@ -222,7 +224,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     private void End(KeyWatch watch)
     {
         _watches.Remove(watch.Id);
-        _bytes -= SizeOf(watch.Request);
+        Size -= SizeOf(watch.Request);
         watch.Registration?.Dispose();
     }
 }

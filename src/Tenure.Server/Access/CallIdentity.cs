@@ -1,3 +1,4 @@
+using System.Net;
 using Tenure.Store;
 
 namespace Tenure.Server.Access;
@@ -7,11 +8,15 @@ namespace Tenure.Server.Access;
 /// <see cref="GuardedNode"/> finds it.
 /// </summary>
 /// <param name="recognise">Finds the caller by the present rules.</param>
-internal sealed class CallIdentity(Func<AccessRules, Caller> recognise)
+internal sealed class CallIdentity(IPAddress machine, Func<AccessRules, Caller> recognise)
 {
     private static readonly AsyncLocal<CallIdentity?> Running = new();
 
+    private readonly IPAddress _machine = machine;
     private volatile Caller? _proven;
+
+    /// <summary>Where the call that runs now comes from. It is known only while users are enabled.</summary>
+    public static IPAddress Machine => Running.Value?._machine ?? IPAddress.None;
 
     /// <summary>Returns who makes the call that runs now.</summary>
     public static Caller CallerBy(AccessRules rules) => Running.Value?.Find(rules) ?? Caller.Anonymous;

@@ -17,7 +17,7 @@ internal sealed class Callers(IClusterNode node, LoginTokens tokens, bool trusts
         if (!rules.IsEnabled && token is null && !method.IsStream) return null;
 
         string? name = trustsCertificates ? call.CertifiedName : null;
-        CallIdentity identity = new(present =>
+        CallIdentity identity = new(call.Client.Address, present =>
             token is not null ? tokens.Recognise(token, present) : name is not null ? Caller.Certified(name) : Caller.Anonymous);
         identity.Enter();
         return rules.IsEnabled && IsNews(identity.Find(rules), rules) ? CatchUpAsync(call.Cancellation) : null;

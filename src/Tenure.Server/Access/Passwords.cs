@@ -19,7 +19,7 @@ internal sealed class Passwords
     private const int HashLength = 32;
     private const string Scheme = "pbkdf2-sha512";
 
-    /// <summary>The most logins that wait for their turn. A further one is refused.</summary>
+    /// <summary>The most logins that wait for their turn.</summary>
     private const int MostWaiting = 1000;
 
     /// <summary>The most passwords to remember.</summary>
@@ -28,14 +28,16 @@ internal sealed class Passwords
     /// <summary>What an unknown user's password is compared with, which takes as long as for a known one.</summary>
     private static readonly Secret Nobody = Format(new byte[SaltLength], new byte[HashLength]);
 
-    private readonly SemaphoreSlim _turns = new(Math.Max(1, Environment.ProcessorCount / 2));
-    private int _waiting;
+    private readonly FairTurns _turns = new(Math.Max(1, Environment.ProcessorCount / 2), MostWaiting);
 
     /// <summary>
     /// The passwords that were right before, by their slow hashes. They are hashed, too, with a key that this process does
     /// not tell, so that a thousand clients of one user can log in at once.
     /// </summary>
     private readonly ConcurrentDictionary<Secret, byte[]> _right = new();
+
+    /// <summary>The quick hashes of logins that were wrong before. Clients with an outdated password try it again and again.</summary>
+    private readonly ConcurrentDictionary<(Secret? Stored, string Quick), bool> _wrong = new();
 
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(HashLength);
 
@@ -48,23 +50,41 @@ internal sealed class Passwords
 
     /// <summary>Returns whether the password is right; null if too many logins are waiting.</summary>
     /// <param name="stored">What is stored of the right password; null if the user is unknown or has none.</param>
-    public async ValueTask<bool?> VerifyAsync(Secret? stored, string password, CancellationToken cancellation)
+    public async ValueTask<bool?> VerifyAsync(Secret? stored, string user, string password, CancellationToken cancellation)
     {
-        byte[] quick = HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes(password));
+        // Without the name, unknown users would share their wrong passwords, and the quick answer would tell them from known ones.
+        byte[] quick = HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes($"{user.Length} {user}{password}"));
+        (Secret?, string) login = (stored, Convert.ToHexString(quick));
         // After a restart all clients log in at once, and the first one does the work for those that wait behind it.
-        return WasRight() ? true : await InTurnAsync(() => WasRight() || IsRight(), cancellation);
+        return Recall() ?? await InTurnAsync(() => Recall() ?? Learn(), cancellation);
+
+        bool? Recall() => WasRight() ? true : _wrong.ContainsKey(login) ? false : null;
 
         bool WasRight() => stored is { } known && _right.TryGetValue(known, out byte[]? before) && CryptographicOperations.FixedTimeEquals(quick, before);
 
-        bool IsRight()
+        bool Learn()
         {
-            if (!TryRead(stored ?? Nobody, out int rounds, out byte[] salt, out byte[] expected)) return false;
-            if (!CryptographicOperations.FixedTimeEquals(Compute(password, salt, rounds), expected) || stored is not { } right) return false;
-            if (_right.Count >= MostRemembered) _right.Clear();
-            _right[right] = quick;
-            return true;
+            if (Matches(stored ?? Nobody, password) && stored is { } right)
+            {
+                Remember(_right, right, quick);
+                return true;
+            }
+
+            Remember(_wrong, login, true);
+            return false;
         }
     }
+
+    private static void Remember<TKey, TValue>(ConcurrentDictionary<TKey, TValue> memory, TKey key, TValue value)
+        where TKey : notnull
+    {
+        if (memory.Count >= MostRemembered) memory.Clear();
+        memory[key] = value;
+    }
+
+    private static bool Matches(Secret stored, string password) =>
+        TryRead(stored, out int rounds, out byte[] salt, out byte[] expected)
+        && CryptographicOperations.FixedTimeEquals(Compute(password, salt, rounds), expected);
 
     private static byte[] Compute(string password, byte[] salt, int rounds) =>
         Rfc2898DeriveBytes.Pbkdf2(password, salt, rounds, HashAlgorithmName.SHA512, HashLength);
@@ -72,16 +92,7 @@ internal sealed class Passwords
     private async ValueTask<T?> InTurnAsync<T>(Func<T> work, CancellationToken cancellation)
         where T : struct
     {
-        try
-        {
-            if (Interlocked.Increment(ref _waiting) > MostWaiting) return null;
-            await _turns.WaitAsync(cancellation);
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _waiting);
-        }
-
+        if (!await _turns.BeginAsync(CallIdentity.Machine, cancellation)) return null;
         try
         {
             // On a small machine, the pool has no thread to spare for so long.
@@ -89,7 +100,7 @@ internal sealed class Passwords
         }
         finally
         {
-            _turns.Release();
+            _turns.End();
         }
     }
 

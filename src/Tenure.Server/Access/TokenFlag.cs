@@ -1,13 +1,9 @@
-using System.Globalization;
-
 namespace Tenure.Server.Access;
 
 /// <summary>Reads etcd's flag for tokens: `simple`, or `jwt` with `sign-method`, `pub-key`, `priv-key` and `ttl`.</summary>
 internal static class TokenFlag
 {
     private static readonly string[] Known = ["sign-method", "pub-key", "priv-key", "ttl"];
-
-    private static readonly (string Name, double Seconds)[] Units = [("ms", 1e-3), ("us", 1e-6), ("ns", 1e-9), ("h", 3600), ("m", 60), ("s", 1)];
 
     /// <param name="value">The flag's value.</param>
     /// <param name="simpleLifetime">How long a simple token is valid without being used.</param>
@@ -44,22 +40,7 @@ internal static class TokenFlag
         }
     }
 
-    /// <summary>Reads a time as Go writes it, such as 1h30m or 90s.</summary>
-    private static TimeSpan Duration(string text)
-    {
-        double seconds = 0;
-        string rest = text;
-        while (rest.Length > 0)
-        {
-            int digits = rest.TakeWhile(letter => char.IsAsciiDigit(letter) || letter == '.').Count();
-            (string unit, double length) = Units.FirstOrDefault(unit => rest[digits..].StartsWith(unit.Name, StringComparison.Ordinal));
-            if (unit is null || !double.TryParse(rest[..digits], CultureInfo.InvariantCulture, out double count)) break;
-            seconds += count * length;
-            rest = rest[(digits + unit.Length)..];
-        }
-
-        return rest.Length == 0 && seconds is >= 1 and <= 1e9
-            ? TimeSpan.FromSeconds(seconds)
-            : throw new FormatException($"ttl '{text}' must be a time of at least a second, such as 5m or 1h30m");
-    }
+    private static TimeSpan Duration(string text) => GoTime.TryParse(text, out TimeSpan time) && time.TotalSeconds is >= 1 and <= 1e9
+        ? time
+        : throw new FormatException($"ttl '{text}' must be a time of at least a second, such as 5m or 1h30m");
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.AspNetCore.Connections;
 
 namespace Tenure.Server.Connections;
@@ -9,8 +10,25 @@ internal sealed class ClientConnection(ClientConnections all, ConnectionContext 
 
     public ConnectionContext Socket => socket;
 
+    /// <summary>The machine of the client, or that of its proxy.</summary>
+    public IPAddress Address { get; } = (socket.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None;
+
     /// <summary>Whether the server has closed it to get memory back. Its calls notice that a moment later.</summary>
     public bool IsDropped { get; set; }
+
+    /// <summary>Null for HTTP/1.1, which has one call at a time.</summary>
+    public ArrivingCalls? Arriving { get; set; }
+
+    /// <summary>Completes when a closed connection has given the memory of all its calls back.</summary>
+    public Task Ended { get; set; } = Task.CompletedTask;
+
+    /// <summary>Notes that a call keeps more memory from now on, or less if the number is negative.</summary>
+    /// <exception cref="ClientGoneException">The call wants more, but the client has lost its connection.</exception>
+    public void Keep(long bytes)
+    {
+        all.Keep(this, bytes);
+        if (bytes > 0 && IsDropped) throw new ClientGoneException();
+    }
 }
 
 /// <summary>Ends a call whose connection is closed, before Kestrel has cancelled the call.</summary>

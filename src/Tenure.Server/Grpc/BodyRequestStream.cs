@@ -13,6 +13,8 @@ namespace Tenure.Server.Grpc;
 internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection call) : RequestStream<T>
     where T : class
 {
+    private long _kept;
+
     /// <summary>What an empty body means in a call that takes one message.</summary>
     protected abstract Incoming<T> Missing { get; }
 
@@ -22,6 +24,12 @@ internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection
     public override ValueTask<Incoming<T>> ReadAsync(CancellationToken cancellation) => ReadAsync(isLast: false, cancellation);
 
     public override ValueTask<Incoming<T>> ReadOnlyMessageAsync(CancellationToken cancellation) => ReadAsync(isLast: true, cancellation);
+
+    public override void Keep(long bytes)
+    {
+        (long more, _kept) = (bytes - _kept, bytes);
+        if (more != 0) call.GetRequiredFeature<ClientConnection>().Keep(more);
+    }
 
     /// <summary>Takes a message off the front of the buffer. Returns null if it needs more bytes, and these may still come.</summary>
     protected abstract Incoming<T>? Take(ref ReadOnlySequence<byte> buffer, bool isAll);

@@ -44,10 +44,11 @@ internal sealed class CallDispatcher(
         call.Cancellation = lifetime.Token;
         try
         {
+            call.Client.Keep(CallMemory.OfCall);
             if (rules.Admit(call, method) is { } admission) await admission;
             return method.Counts.End(await method.RunAsync(call), began);
         }
-        catch (Exception exception) when (exception is ClientGoneException or ConnectionAbortedException or ConnectionResetException)
+        catch (Exception exception) when (call.Client.IsDropped || IsDisconnection(exception) || IsDisconnection(exception.InnerException))
         {
             return method.Counts.End(lifetime.Ended ?? CallLifetime.Cancelled, began);
         }
@@ -56,6 +57,10 @@ internal sealed class CallDispatcher(
             // If the call has ended, any exception from a read or a write is only a result of that.
             return method.Counts.End(lifetime.Ended ?? rules.Explain(exception) ?? Unforeseen(exception, method), began);
         }
+        finally
+        {
+            call.Client.Keep(-CallMemory.OfCall);
+        }
     }
 
     private GrpcStatus Unforeseen(Exception exception, GrpcMethod method)
@@ -63,6 +68,8 @@ internal sealed class CallDispatcher(
         logger.CallFailed(exception, method.Path);
         return new GrpcStatus(GrpcStatusCode.Internal, $"the server failed in {method.Path}; the reason is in its log");
     }
+
+    private static bool IsDisconnection(Exception? exception) => exception is ClientGoneException or ConnectionAbortedException or ConnectionResetException;
 
     private static GrpcStatus Malformed(string timeout) =>
         new(GrpcStatusCode.Internal, $"malformed grpc-timeout: {timeout}");

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Tenure.Server.Http;
 using Tenure.Wire.Grpc;
 
@@ -12,7 +13,12 @@ namespace Tenure.Server.Grpc;
 /// </summary>
 internal sealed class GrpcApplication(CallDispatcher calls, GrpcTraffic traffic, HttpApplication pages) : IHttpApplication<GrpcCall>
 {
-    public GrpcCall CreateContext(IFeatureCollection contextFeatures) => new(contextFeatures, traffic);
+    public GrpcCall CreateContext(IFeatureCollection contextFeatures)
+    {
+        GrpcCall call = new(contextFeatures, traffic);
+        call.Client.Arriving?.Runs(contextFeatures.GetRequiredFeature<IHttp2StreamIdFeature>().StreamId);
+        return call;
+    }
 
     public void DisposeContext(GrpcCall context, Exception? exception)
     {

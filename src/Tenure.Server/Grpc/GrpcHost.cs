@@ -36,7 +36,7 @@ internal sealed class GrpcHost : IAsyncDisposable
         _door = new HttpDoor(time);
         ClientListener.Factory listeners = new(
             new SocketTransportFactory(Options.Create(new SocketTransportOptions()), loggers),
-            new ClientConnections(options.MaxConnections, options.MaxWaitingBytes, time, _logger));
+            new ClientConnections(options.MaxConnections, options.MaxCallBytes, options.MaxWaitingBytes, time, _logger));
         _kestrel = new KestrelServer(Options.Create(Http2Options()), listeners, loggers);
         _http1 = new KestrelServer(Options.Create(Http1Options()), _door, loggers);
     }
@@ -97,6 +97,7 @@ internal sealed class GrpcHost : IAsyncDisposable
                 if (_options.ListenWithTls.Contains(endpoint))
                     listen.Use(new TlsDoor(_options.Tls!, _options.Listen.Contains(endpoint), _time, _logger).Guard);
                 listen.Use(_door.Guard);
+                listen.Use(ArrivingCalls.Guard);
             });
         }
 

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http.Features;
+using Tenure.Server.Connections;
 using Tenure.Wire.Etcd;
 
 namespace Tenure.Server.Grpc;
@@ -20,6 +21,8 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 
     /// <summary>Cancelled when the client resets the call or its connection is lost.</summary>
     public CancellationToken Aborted => Features.GetRequiredFeature<IHttpRequestLifetimeFeature>().RequestAborted;
+
+    public ClientConnection Client { get; } = features.GetRequiredFeature<ClientConnection>();
 
     protected IFeatureCollection Features { get; } = features;
 

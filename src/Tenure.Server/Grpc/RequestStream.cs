@@ -17,4 +17,10 @@ internal abstract class RequestStream<T>
 
     /// <summary>Reads the message of a call that has exactly one.</summary>
     public abstract ValueTask<Incoming<T>> ReadOnlyMessageAsync(CancellationToken cancellation);
+
+    /// <summary>Notes how much memory the messages keep that were read until now. Zero must be the last word of a call.</summary>
+    public virtual void Keep(long bytes)
+    {
+        // A call from inside the process has no limit.
+    }
 }

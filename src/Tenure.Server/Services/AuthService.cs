@@ -52,7 +52,7 @@ internal sealed class AuthService(IClusterNode node, Proposals proposals, LoginT
 
         Bytes name = Bytes.Utf8(request.Name);
         AccessUser? user = root.Access.Users.GetValueOrDefault(name);
-        bool? isRight = await _passwords.VerifyAsync(user is { HasNoPassword: false } ? user.Password : null, request.Password, cancellation);
+        bool? isRight = await _passwords.VerifyAsync(user is { HasNoPassword: false } ? user.Password : null, request.Name, request.Password, cancellation);
         if (isRight is null) return EtcdErrors.TooManyRequests;
         if (isRight == false) return EtcdErrors.AuthFailed;
         // If the password has changed in the meantime, the token is not valid from the start.

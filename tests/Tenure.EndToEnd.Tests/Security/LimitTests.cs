@@ -14,6 +14,9 @@ public sealed class LimitTests : IAsyncLifetime
     private const int Megabyte = 1 << 20;
     private const int Files = 1500;
 
+    /// <summary>What docs/security.md asks for, if the member is to survive any number of calls.</summary>
+    private const int EnoughMemory = 384 * Megabyte;
+
     private static readonly ByteString Key = ByteString.CopyFromUtf8("a");
 
     private readonly TempFolder _folder = new();
@@ -24,14 +27,7 @@ public sealed class LimitTests : IAsyncLifetime
 
     private string Url => $"http://127.0.0.1:{_client.Number}";
 
-    public async Task InitializeAsync()
-    {
-        string[] serve = ["serve", "--data-dir", _folder["data"], "--listen-client-urls", Url, "--listen-peer-urls", $"http://127.0.0.1:{_peer.Number}", "--snapshot-count", "20"];
-        // The limit is a hexadecimal number: 200 MB.
-        _member = ChildProcess.Start(
-            "prlimit", [$"--nofile={Files}", TenureCommand.Program, TenureCommand.File, .. serve], new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = "C800000" });
-        await _member.Output.WaitForLinesAsync(1);
-    }
+    public Task InitializeAsync() => StartAsync(200 * Megabyte);
 
     public async Task DisposeAsync()
     {
@@ -83,6 +79,40 @@ public sealed class LimitTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData(8, 5000)]
+    [InlineData(800, 50)]
+    public async Task A_client_that_leaks_streams_on_many_connections_loses_some_of_them(int connections, int streams)
+    {
+        await StartAsync(EnoughMemory);
+        using GrpcConnection careful = new(new Uri(Url));
+        using GrpcDuplexCall watch = careful.Open(EtcdMethods.Watch);
+        watch.Send(new WatchRequest { CreateRequest = new WatchCreateRequest { Key = Key } }.ToByteArray());
+        await watch.ReceiveAsync();
+        byte[] create = new WatchRequest { CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFromUtf8("quiet") } }.ToByteArray();
+        byte[] calls = [.. Enumerable.Range(0, streams).SelectMany(call => RawHttp2.Call(new Uri(Url), call, EtcdMethods.Watch, create))];
+
+        for (int i = 0; i < connections; i++) await SendAndNeverReadAsync([RawHttp2.Preface, calls]);
+
+        await WarningAsync("this machine had most of them");
+        await OthersAreServedAsync();
+        (await watch.ReceiveAsync()).ShouldNotBeNull();
+    }
+
+    [Fact]
+    public async Task A_client_that_leaks_watches_on_several_streams_loses_its_connection()
+    {
+        await StartAsync(EnoughMemory);
+        using GrpcConnection greedy = new(new Uri(Url));
+        using GrpcDuplexCall one = greedy.Open(EtcdMethods.Watch), other = greedy.Open(EtcdMethods.Watch);
+        byte[] create = new WatchRequest { CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFrom(new byte[80_000]) } }.ToByteArray();
+
+        for (int i = 0; i < 3000; i++) (i % 2 == 0 ? one : other).Send(create);
+
+        await WarningAsync("this machine had most of them");
+        await OthersAreServedAsync();
+    }
+
     [Fact]
     public async Task A_thousand_clients_that_send_a_byte_at_a_time_harm_nobody()
     {
@@ -131,6 +161,15 @@ public sealed class LimitTests : IAsyncLifetime
         await CallAsync(early, EtcdMethods.Defragment, new DefragmentRequest());
         foreach (TcpClient client in _careless) client.Dispose();
         await Eventually.IsTrueAsync("there is room again", async _ => await Record.ExceptionAsync(OthersAreServedAsync) is null);
+    }
+
+    private async Task StartAsync(int memory)
+    {
+        string[] serve = ["serve", "--data-dir", _folder["data"], "--listen-client-urls", Url, "--listen-peer-urls", $"http://127.0.0.1:{_peer.Number}", "--snapshot-count", "20"];
+        if (_member is not null) await _member.DisposeAsync();
+        _member = ChildProcess.Start(
+            "prlimit", [$"--nofile={Files}", TenureCommand.Program, TenureCommand.File, .. serve], new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{memory:X}" });
+        await _member.Output.WaitForLinesAsync(1);
     }
 
     private Task<string> WarningAsync(string words) => _member.Errors.WaitForAsync(line => line.Contains(words, StringComparison.Ordinal), words);

@@ -24,7 +24,7 @@ public sealed class RequestFuzzTests
 
     private static readonly FeatureCollection Call = new()
     {
-        [typeof(ClientConnection)] = new ClientConnection(new(1, long.MaxValue, TimeProvider.System, NullLogger.Instance), new DefaultConnectionContext()),
+        [typeof(ClientConnection)] = new ClientConnection(new(1, long.MaxValue, long.MaxValue, TimeProvider.System, NullLogger.Instance), new DefaultConnectionContext()),
     };
 
     [Fact]

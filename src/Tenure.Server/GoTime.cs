@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace Tenure.Cli.Parsing;
+namespace Tenure.Server;
 
 /// <summary>Reads durations as etcd's flags have them, such as <c>1h30m</c> or <c>1.5s</c>.</summary>
 internal static partial class GoTime
