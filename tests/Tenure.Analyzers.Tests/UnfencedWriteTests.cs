@@ -25,6 +25,11 @@ public sealed class UnfencedWriteTests
         await [|connection.ExecuteAsync("DELETE FROM orders WHERE id = @id", new { id = 1 })|];
         await [|connection.QueryAsync<int>("update orders set paid = true returning id")|];
         await connection.QueryAsync<int>("select id from orders for update");
+        await [|connection.QueryAsync<int>("WITH due AS (SELECT 1) UPDATE orders SET paid = true RETURNING id")|];
+        await [|connection.ExecuteAsync("BEGIN; DELETE FROM orders; COMMIT")|];
+        string sql = "SELECT 1";
+        sql = "DELETE FROM orders";
+        await [|connection.ExecuteAsync(sql)|];
         shop.Orders.Add(new Order());
         await [|shop.SaveChangesAsync(lost)|];
         await [|shop.Orders.Where(order => order.Id == 1).ExecuteDeleteAsync(lost)|];

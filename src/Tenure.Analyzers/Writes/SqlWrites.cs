@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
@@ -24,13 +25,16 @@ internal sealed class SqlWrites : WriteKind
         "COMMIT", "ROLLBACK", "SAVEPOINT", "VACUUM", "ANALYZE", "CHECKPOINT", "REINDEX", "BACKUP",
     };
 
-    /// <summary>Statements that change rows, also if a program reads their result like that of a query.</summary>
-    private static readonly HashSet<string> Changing = new(StringComparer.OrdinalIgnoreCase) { "INSERT", "UPDATE", "DELETE", "MERGE" };
+    /// <summary>
+    /// Finds a change of rows at the beginning of a text, after another statement, and in or after a WITH clause.
+    /// </summary>
+    private static readonly Regex Changing = new(
+        @"(^|[;()])\s*(INSERT|UPDATE|DELETE|MERGE|TRUNCATE)\s", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
 
     public override bool IsHarmless(IOperation write, Flows flows)
     {
-        string[] statements = [.. Texts((IInvocationOperation)write, flows).Select(text => Beginning(text, flows)).OfType<string>()];
-        return statements.Length > 0 && statements.All(statement => Harmless.Contains(FirstWord(statement)));
+        string[] statements = [.. Texts((IInvocationOperation)write, flows).SelectMany(text => WithLaterValues(text, flows)).Select(text => Beginning(text, flows)).OfType<string>()];
+        return statements.Length > 0 && statements.All(statement => Harmless.Contains(FirstWord(statement)) && !Changing.IsMatch(statement));
     }
 
     protected override bool Matches(IOperation operation) => IsChange(operation) || IsChangingQuery(operation);
@@ -38,7 +42,7 @@ internal sealed class SqlWrites : WriteKind
     private static bool IsChangingQuery(IOperation operation) =>
         operation is IInvocationOperation call
         && call.TargetMethod.ContainingType.Is("Dapper", "SqlMapper")
-        && TextArguments(call).Any(text => Beginning(text, flows: null) is { } statement && Changing.Contains(FirstWord(statement)));
+        && TextArguments(call).Any(text => Beginning(text, flows: null) is { } statement && Changing.IsMatch(statement));
 
     private static bool IsChange(IOperation operation) =>
         operation is IInvocationOperation { TargetMethod: { ContainingType: { } type } method }
@@ -59,6 +63,13 @@ internal sealed class SqlWrites : WriteKind
             .SelectMany(flow => flow.Values)
             .SelectMany(value => value.Type?.SpecialType == SpecialType.System_String ? [value] : TextArguments(value.Plain()));
     }
+
+    /// <summary>A variable may get another statement after its first one.</summary>
+    private static IEnumerable<IOperation> WithLaterValues(IOperation text, Flows flows) => flows.All
+        .Where(flow => SymbolEqualityComparer.Default.Equals(flow.Variable, text.Plain().Named()) && flow.Member is null)
+        .SelectMany(flow => flow.Values)
+        .Where(value => value.Parent is ISimpleAssignmentOperation)
+        .Prepend(text);
 
     private static IEnumerable<IOperation> TextArguments(IOperation call) =>
         call.ChildOperations.OfType<IArgumentOperation>()
