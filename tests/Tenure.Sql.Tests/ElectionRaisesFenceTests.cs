@@ -79,6 +79,7 @@ public sealed class ElectionRaisesFenceTests(PostgresDatabase database) : IClass
     [InlineData("format = 2")]
     [InlineData("token = scope || '#7@former'")]
     [InlineData("number = -1")]
+    [InlineData("token = scope || '#0@former'")]
     public async Task A_row_that_is_damaged_or_of_a_later_version_stays_as_it_is(string change)
     {
         await using DbConnection connection = await database.OpenAsync();

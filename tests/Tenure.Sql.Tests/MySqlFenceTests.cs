@@ -174,6 +174,21 @@ public abstract class MySqlFenceTests<TDatabase>(TDatabase database) : ServerFen
     }
 
     [SkippableFact]
+    public async Task A_former_leader_without_autocommit_does_not_end_the_present_one_because_of_an_old_read()
+    {
+        SqlFence fence = await ProvisionAsync();
+        await using DbConnection former = await Database.OpenAsync(), next = await Database.OpenAsync();
+        await fence.RaiseAsync(former, Token(1));
+        await former.ExecuteAsync("SET autocommit = 0");
+        await fence.GetStatusAsync(former);
+        DbTransaction open = await fence.BeginTransactionAsync(next, Token(2));
+
+        await Record.ExceptionAsync(() => new SqlFence(Scope).RaiseAsync(former, Token(1)));
+
+        await open.CommitAsync();
+    }
+
+    [SkippableFact]
     public async Task A_fence_that_was_provisioned_without_autocommit_stays()
     {
         SqlFence fence = new(Scope);

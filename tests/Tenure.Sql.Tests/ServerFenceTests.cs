@@ -13,7 +13,9 @@ public abstract class ServerFenceTests<TDatabase>(TDatabase database) : SqlFence
     [InlineData(IsolationLevel.ReadCommitted, false)]
     [InlineData(IsolationLevel.ReadCommitted, true)]
     [InlineData(IsolationLevel.RepeatableRead, false)]
+    [InlineData(IsolationLevel.RepeatableRead, true)]
     [InlineData(IsolationLevel.Serializable, false)]
+    [InlineData(IsolationLevel.Serializable, true)]
     public Task No_write_of_a_former_leader_follows_the_first_read_of_the_next(IsolationLevel level, bool isInline) =>
         PassOnAsync(times: 5, level, isInline);
 

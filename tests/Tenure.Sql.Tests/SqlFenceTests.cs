@@ -174,7 +174,7 @@ public abstract class SqlFenceTests<TDatabase>(TDatabase database) : IClassFixtu
             try
             {
                 await using DbConnection connection = await database.OpenAsync();
-                if (isInline) await CountUpInlineAsync(connection, fence, token);
+                if (isInline) await CountUpInlineAsync(connection, fence, token, level);
                 else await CountUpInTransactionAsync(connection, fence, token, level);
             }
             catch (FenceRefusedException)
@@ -195,10 +195,12 @@ public abstract class SqlFenceTests<TDatabase>(TDatabase database) : IClassFixtu
         await transaction.CommitAsync();
     }
 
-    private async Task CountUpInlineAsync(DbConnection connection, SqlFence fence, FencingToken token)
+    private async Task CountUpInlineAsync(DbConnection connection, SqlFence fence, FencingToken token, IsolationLevel level)
     {
         await fence.RaiseAsync(connection, token);
+        await using DbTransaction? stricter = level > IsolationLevel.ReadCommitted ? await connection.BeginTransactionAsync(level) : null;
         await connection.ExecuteAsync(
-            $"UPDATE counter SET value = value + 1 WHERE scope = @Scope AND {fence.Condition(connection, token)}", new { Scope });
+            $"UPDATE counter SET value = value + 1 WHERE scope = @Scope AND {fence.Condition(connection, token)}", new { Scope }, stricter);
+        if (stricter is not null) await stricter.CommitAsync();
     }
 }

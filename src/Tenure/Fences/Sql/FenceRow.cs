@@ -94,6 +94,12 @@ internal sealed class FenceRow(string scope, FenceTable table, DbConnection conn
     {
         List<long> sessions = [];
         if (statement is null) return sessions;
+        if (open is null && table.Refresh is { } refresh)
+        {
+            await using DbCommand fresh = Command(refresh);
+            await fresh.ExecuteNonQueryAsync(cancellationToken);
+        }
+
         await using DbCommand command = Command(statement, transaction: null, token);
         await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
         while (await rows.ReadAsync(cancellationToken)) sessions.Add(Convert.ToInt64(rows.GetValue(0)));

@@ -71,6 +71,12 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     /// </summary>
     public virtual bool RaiseCommits => true;
 
+    /// <summary>
+    /// Lets the next read outside a transaction see the newest row; null if it always does. With an old row, a former leader
+    /// would take the sessions of the present one for older ones, and end them.
+    /// </summary>
+    public virtual string? Refresh => null;
+
     /// <summary>Lists the sessions with the mark of another leader; null if the database has no sessions.</summary>
     public virtual string? Holders => null;
 

@@ -43,6 +43,9 @@ internal sealed class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql
         COMMIT
         """;
 
+    /// <remarks>Without autocommit, an earlier read has begun a transaction.</remarks>
+    public override string Refresh => "COMMIT";
+
     /// <remarks>This session may still have the mark of an earlier leadership.</remarks>
     public override string Holders => $"""
         SELECT session.id FROM {Name} AS fence JOIN information_schema.processlist AS session

@@ -53,8 +53,10 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
         """;
 
     /// <summary>Whether a row <c>fence</c> is neither damaged nor of a later version.</summary>
-    public static string IsWhole =>
-        $"fence.format = {FenceRow.CurrentFormat} AND coalesce(starts_with(fence.token, fence.scope || '#' || fence.number || '@'), fence.number = 0)";
+    public static string IsWhole => $"""
+        fence.format = {FenceRow.CurrentFormat} AND CASE WHEN fence.token IS NULL THEN fence.number = 0
+            ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END
+        """;
 
     /// <summary>
     /// Joins a row <c>fence</c> with the entries <c>holder</c> of pg_locks that mark its election. Another table may have
