@@ -10,6 +10,7 @@ internal static class OtherProcess
     {
         [TextService.Verb, var folder] => TextService.RunAsync(folder),
         [RemoteText.Verb, var address] => FencedWriter.RunAsync(new RemoteText(new Uri(address))),
+        [GrpcFenceContractTests.Verb, var address, var scope] => GrpcFenceContractTests.RunAsync(new Uri(address), scope),
         _ => Task.FromResult(2),
     };
 }

@@ -10,6 +10,10 @@ namespace Tenure.Objects.Tests;
 internal sealed class LargeContents(IBucket bucket, string scope) : IFencedResource
 {
     private readonly FencedObject _fence = new(bucket.Open(NameOf(scope)));
+    private FencingToken? _raised;
+
+    /// <summary>A content that the fenced object does not name yet. A former leader tries it again and again.</summary>
+    private string? _unnamed;
 
     public static string NameOf(string scope) => $"{scope}/current";
 
@@ -17,9 +21,15 @@ internal sealed class LargeContents(IBucket bucket, string scope) : IFencedResou
 
     public async Task WriteAsync(string text, FencingToken token)
     {
-        await _fence.RaiseAsync(token); // A former leader is refused here, and uploads nothing.
-        string name = await UploadAsync(text, token);
-        await _fence.WriteAsync(Encoding.UTF8.GetBytes(name), token);
+        if (token != _raised)
+        {
+            await _fence.RaiseAsync(token);
+            (_raised, _unnamed) = (token, null);
+        }
+
+        _unnamed ??= await UploadAsync(text, token);
+        await _fence.WriteAsync(Encoding.UTF8.GetBytes(_unnamed), token);
+        _unnamed = null;
     }
 
     public async Task<string> UploadAsync(string text, FencingToken token)

@@ -151,7 +151,7 @@ public abstract class FenceContract : IAsyncLifetime
     {
         await using IFencedResource resource = await ProvisionedAsync();
         await using FencedWriter writer = FencedWriter.Start(Writer(Scope));
-        const int rounds = 10;
+        int rounds = Math.Max(10, StaleWrites / 1000);
         for (int round = 0; round < rounds; round++)
         {
             FencingToken paused = await NextTokenAsync(Scope, "paused");
@@ -176,7 +176,9 @@ public abstract class FenceContract : IAsyncLifetime
     public async Task A_writer_that_is_killed_at_each_point_leaves_no_text_without_its_token()
     {
         await using IFencedResource resource = await ProvisionedAsync();
-        for (int point = 1; ; point++)
+        int point = 1;
+        // An answer that comes quickly needs no wait, so one writer that survives does not prove that no point is left.
+        for (int survivors = 0; survivors < 3;)
         {
             FencingToken token = await NextTokenAsync(Scope, "killed");
             await using FencedWriter writer = FencedWriter.Start(Writer(Scope));
@@ -185,10 +187,11 @@ public abstract class FenceContract : IAsyncLifetime
 
             long written = FencedWriter.NumberIn(await resource.ReadAsync() ?? "0");
             written.ShouldBeLessThanOrEqualTo((await resource.GetStatusAsync()).Highest?.Number ?? 0, $"after a crash at point {point}");
-            if (!survived) continue;
-            written.ShouldBe(token.Number);
-            return;
+            if (survived) written.ShouldBe(token.Number);
+            (point, survivors) = survived ? (point, survivors + 1) : (point + 1, survivors);
         }
+
+        point.ShouldBeGreaterThan(1, $"no writer died, because the write never awaits: call {nameof(CrashPoints)}.{nameof(CrashPoints.Pass)} between its steps");
     }
 
     private async Task<IFencedResource> ProvisionedAsync()
