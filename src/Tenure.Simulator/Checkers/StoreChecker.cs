@@ -43,6 +43,8 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
 
     public int Undecided => _linearizability.Undecided;
 
+    private UserRights Users => field ??= new(_reference);
+
     public Violation? Observe(TimeSpan at, Observation observation)
     {
         if (at >= _nextLook)
@@ -67,6 +69,8 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
             LeaseRenewed renewed => leases.Renewed(renewed.Lease, renewed.TimeToLive, renewed.Asked, at),
             LeaseGone gone => leases.Gone(gone.Lease, at),
             LeaseReturned returned => Returned(returned),
+            UserAsked question => Users.Asked(question),
+            UserAnswered answered => Users.Answered(answered.Question, answered.Answer),
             WatchBegan began => Began(began),
             WatchSent sent => _watches.Sent(sent.Watch, sent.Changes),
             WatchProgressed progressed => _watches.Progressed(progressed.Watch, progressed.Revision),
@@ -96,6 +100,7 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
         if (command is CallerCommand from) (caller, command) = (from.Caller, from.Command);
         IReadOnlyList<KeyChange> changes = command is null ? [] : _reference.Apply(caller, command);
         _revisions.Add(_reference.Revision);
+        Users.Applied();
         if (changes.Count > 0)
         {
             _watches.Applied(_reference.Revision, changes);
@@ -104,7 +109,8 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
         }
 
         if (command is LeaseGrantCommand grant && _reference.Allows(caller, grant)) leases.Began(grant.Lease.Value);
-        return command is LeaseRevokeCommand revoke ? Ended(revoke.Lease.Value, changes.Count, at) : null;
+        // The keys of users are not in the history, and their lease is granted again and again.
+        return command is LeaseRevokeCommand { Lease.Value: not UserClient.Lease } revoke ? Ended(revoke.Lease.Value, changes.Count, at) : null;
     }
 
     /// <summary>A lease has ended and its keys were deleted. For the history of the keys, this is a normal operation.</summary>

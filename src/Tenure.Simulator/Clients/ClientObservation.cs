@@ -24,6 +24,14 @@ internal sealed record LeaseGone(string Client, long Lease) : Observation;
 /// <summary>A client gives its lease back.</summary>
 internal sealed record LeaseReturned(string Client, long Lease) : Observation;
 
+/// <summary>A user asks for a key, or for the renewal of a lease. Neither goes through the log.</summary>
+/// <param name="Key">Null for a renewal.</param>
+internal sealed record UserAsked(string Client, int Number, string User, string? Key, long Lease) : Observation;
+
+/// <summary>A user has read a key, or was refused.</summary>
+/// <param name="Answer">The revision of the key's last change, 0 if there is no such key, and null for a refusal.</param>
+internal sealed record UserAnswered(UserAsked Question, long? Answer) : Observation;
+
 /// <summary>A watch begins for all keys with a prefix, from a revision on.</summary>
 internal sealed record WatchBegan(string Watch, string Prefix, long From) : Observation;
 

@@ -8,12 +8,15 @@ using Tenure.Wire.Protos;
 namespace Tenure.Simulator.Clients;
 
 /// <summary>
-/// Writes keys as a user, and now and then changes as root what this user may write. All clients of this kind do both, with
-/// the same user, so many of its writes race with a change of the rules. As root, they also raise and end the alarm for a
-/// full store, which every other client then meets.
+/// Uses keys and a lease as a user, and now and then changes as root what this user may do. All clients of this kind do both,
+/// with the same user, so many of its calls race with a change of the rules. As root, they also raise and end the alarm
+/// for a full store, which every other client then meets.
 /// </summary>
 internal sealed class UserClient(SimulatedWorld world, ClientTransport transport, MemberCaller caller, string name, RandomStream random) : ISimulatedClient
 {
+    /// <summary>The lease that all clients of this kind share.</summary>
+    public const long Lease = 2;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private static readonly Bytes User = Bytes.Utf8("user"), Role = Bytes.Utf8("role");
@@ -31,6 +34,7 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
 
     private bool _rests;
     private int _prepared;
+    private int _questions;
 
     public string Name => name;
 
@@ -46,7 +50,7 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
         if (_prepared < Preparations.Length) Change(Preparations[_prepared]);
         else if (random.Chance(100)) Change(new AlarmCommand(new Alarm(1, AlarmKind.NoSpace), Raises: random.Chance(200)));
         else if (random.Chance(300)) Change(Draw());
-        else Put(random.Pick(Keys));
+        else Use(random.Pick(Keys));
     }
 
     private AccessCommand Draw() => random.Below(10) switch
@@ -55,8 +59,8 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
         < 3 => new(AccessAction.Enable),
         < 5 => new(AccessAction.GrantRole) { User = User, Role = Role },
         5 => new(AccessAction.RevokeRole) { User = User, Role = Role },
-        < 8 => new(AccessAction.GrantPermission) { Role = Role, Permission = new(Texts.Range(random.Pick(Keys)), KeyAccess.Write) },
-        _ => new(AccessAction.RevokePermission) { Role = Role, Permission = new(Texts.Range(random.Pick(Keys)), KeyAccess.Write) },
+        < 8 => new(AccessAction.GrantPermission) { Role = Role, Permission = new(Texts.Range(random.Pick(Keys)), KeyAccess.ReadWrite) },
+        _ => new(AccessAction.RevokePermission) { Role = Role, Permission = new(Texts.Range(random.Pick(Keys)), KeyAccess.ReadWrite) },
     };
 
     private void Change(Command command) => caller.Call(new ProposeCall(command), Patience, reply =>
@@ -65,13 +69,42 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
         Pause();
     });
 
-    /// <summary>Puts a key. The cluster may refuse it, and the checker of the store knows when it must.</summary>
-    private void Put(string key)
+    /// <summary>Makes one call. The cluster may refuse it, and the checker of the store knows when it must.</summary>
+    private void Use(string key)
     {
-        PutRequest put = new() { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(name) };
-        EtcdCall call = new(EtcdMethods.Put, put.ToByteArray()) { Caller = Caller.Certified($"{User}") };
-        transport.Call(random.Pick(world.Machines), call, _ => { });
+        ByteString bytes = ByteString.CopyFromUtf8(key);
+        switch (random.Below(10))
+        {
+            case 0: Call(EtcdMethods.LeaseGrant, new LeaseGrantRequest { ID = Lease, TTL = 2 }); break;
+            case 1: Call(EtcdMethods.LeaseRevoke, new LeaseRevokeRequest { ID = Lease }); break;
+            case 2: Ask(EtcdMethods.LeaseKeepAlive, new LeaseKeepAliveRequest { ID = Lease }, key: null); break;
+            case < 6: Ask(EtcdMethods.Range, new RangeRequest { Key = bytes }, key); break;
+            default: Call(EtcdMethods.Put, new PutRequest { Key = bytes, Value = ByteString.CopyFromUtf8(name), Lease = random.Chance(400) ? Lease : 0 }); break;
+        }
+
         Pause();
+    }
+
+    private void Ask(string method, IMessage request, string? key)
+    {
+        UserAsked question = new(name, ++_questions, $"{User}", key, Lease);
+        world.Observations.Publish(question);
+        Call(method, request, reply =>
+        {
+            if (reply.Status == EtcdErrors.PermissionDenied) Answered(null);
+            else if (reply.Status.IsOk) Answered(key is null ? 0 : RangeResponse.Parser.ParseFrom(reply.Answer).Kvs.Sum(found => found.ModRevision));
+        });
+
+        void Answered(long? answer) => world.Observations.Publish(new UserAnswered(question, answer));
+    }
+
+    private void Call(string method, IMessage request, Action<EtcdReply>? answered = null)
+    {
+        EtcdCall call = new(method, request.ToByteArray()) { Caller = Caller.Certified($"{User}") };
+        transport.Call(random.Pick(world.Machines), call, reply =>
+        {
+            if (reply is EtcdReply etcd) answered?.Invoke(etcd);
+        });
     }
 
     private void Pause() => world.Scheduler.After(random.Between(TimeSpan.FromMilliseconds(2), TimeSpan.FromMilliseconds(100)), Think);

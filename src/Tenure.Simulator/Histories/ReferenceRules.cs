@@ -3,8 +3,8 @@ using Tenure.Store;
 namespace Tenure.Simulator.Histories;
 
 /// <summary>
-/// Who may write what, as simply as simulated clients need it: users have roles, and roles may write single keys. Everything
-/// else is for the server itself.
+/// Who may use what, as simply as simulated clients need it: users have roles, and roles may read and write single keys.
+/// Everything but these keys and leases is for the server itself.
 /// </summary>
 internal sealed class ReferenceRules
 {
@@ -13,16 +13,17 @@ internal sealed class ReferenceRules
     private bool _isEnabled;
 
     /// <param name="caller">Who asks; null if the command does not say.</param>
-    public bool Allows(Caller? caller, Command command)
+    /// <param name="keys">What the caller would read or change; null for what no user may do.</param>
+    public bool Allows(Caller? caller, IEnumerable<string>? keys)
     {
         if (!_isEnabled || caller == Caller.Server) return true;
-        return caller is not null && command is PutCommand put && _facts.Contains($"{caller.User} is role")
-            && _facts.Contains($"role writes {put.Key}");
+        return caller is { User.IsEmpty: false } && keys is not null
+            && keys.All(key => _facts.Contains($"{caller.User} is role") && _facts.Contains($"role uses {key}"));
     }
 
     public void Apply(AccessCommand change)
     {
-        string role = $"{change.User} is {change.Role}", permission = $"{change.Role} writes {change.Permission.Range.Start}";
+        string role = $"{change.User} is {change.Role}", permission = $"{change.Role} uses {change.Permission.Range.Start}";
         switch (change.Action)
         {
             case AccessAction.Enable: _isEnabled = _facts.Contains("root is root"); break;

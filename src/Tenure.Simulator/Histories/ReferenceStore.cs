@@ -17,7 +17,10 @@ internal sealed class ReferenceStore
     public long Revision { get; private set; } = 1;
 
     /// <summary>Whether the caller may ask for a command, and no alarm forbids it.</summary>
-    public bool Allows(Caller? caller, Command command) => _rules.Allows(caller, command) && !(_isFull && NeedsSpace(command));
+    public bool Allows(Caller? caller, Command command) => _rules.Allows(caller, KeysOf(command)) && !(_isFull && NeedsSpace(command));
+
+    /// <summary>The revision of a key's last change, 0 if there is no such key, and null if the caller may not read it.</summary>
+    public long? Read(Caller caller, string key) => _rules.Allows(caller, [key]) ? _keys.GetValueOrDefault(key)?.ModRevision ?? 0 : null;
 
     /// <summary>Executes a command if it is allowed, and returns its changes in order.</summary>
     public IReadOnlyList<KeyChange> Apply(Caller? caller, Command command)
@@ -36,7 +39,7 @@ internal sealed class ReferenceStore
                 _leases.Add(grant.Lease.Value);
                 break;
             case LeaseRevokeCommand revoke when _leases.Remove(revoke.Lease.Value):
-                foreach (string key in _keys.Where(pair => pair.Value.Lease == revoke.Lease.Value).Select(pair => pair.Key).ToArray()) Delete(key);
+                foreach (string key in KeysOf(revoke.Lease).ToArray()) Delete(key);
                 break;
             case Operation operation when IsAccepted(operation):
                 Run(operation);
@@ -49,6 +52,17 @@ internal sealed class ReferenceStore
 
     private static bool NeedsSpace(Command command) => command is PutCommand or LeaseGrantCommand
         || (command is TransactionCommand transaction && transaction.Success.Concat(transaction.Failure).Any(NeedsSpace));
+
+    private IEnumerable<string>? KeysOf(Command command) => command switch
+    {
+        PutCommand put => KeysOf(put.Lease).Append(put.Key.ToString()),
+        LeaseRevokeCommand revoke => KeysOf(revoke.Lease),
+        LeaseGrantCommand => [],
+        _ => null,
+    };
+
+    private IEnumerable<string> KeysOf(LeaseId lease) =>
+        lease == LeaseId.None ? [] : _keys.Where(pair => pair.Value.Lease == lease.Value).Select(pair => pair.Key);
 
     private bool IsAccepted(Operation operation) => operation switch
     {
