@@ -77,6 +77,9 @@ internal static class RestoreCommand
             StoreRoot store = RestoredMember.Create(options with { DataDirectory = unfinished }, settings.Token, backup, rise);
             ClusterEntry.MarkRestored(unfinished);
             Directory.Move(unfinished, directory);
+            // If a power failure took the new names away, the member would start an empty cluster.
+            using DirectoryDisk restored = DirectoryDisk.Open(directory);
+            restored.SyncDirectory();
             return store;
         }
         catch (Exception exception) when (NamedDirectory.IsAboutThePath(exception))

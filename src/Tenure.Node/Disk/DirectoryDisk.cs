@@ -19,13 +19,14 @@ internal sealed class DirectoryDisk : IDisk, IDisposable
     {
         try
         {
+            string[] parents = [.. ParentsWithNewNames(path)];
             // Only the owner may read the cluster's data. etcd has the same rule.
             if (OperatingSystem.IsWindows()) Directory.CreateDirectory(path);
             else Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
 
             // Make the directory's name durable. If a power failure removed the directory, the member would come back
             // without its data.
-            if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } parent) Durable.Flush(parent);
+            foreach (string parent in parents) Durable.Flush(parent);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -57,6 +58,13 @@ internal sealed class DirectoryDisk : IDisk, IDisposable
     public void SyncDirectory() => Durable.Flush(_path);
 
     public void Dispose() => _lock.Dispose();
+
+    /// <summary>The directories above the path, up to the first one that exists.</summary>
+    private static IEnumerable<string> ParentsWithNewNames(string path)
+    {
+        for (DirectoryInfo? parent = new DirectoryInfo(path).Parent; parent is not null; parent = parent.Exists ? null : parent.Parent)
+            yield return parent.FullName;
+    }
 
     private string PathOf(string name) => Path.Combine(_path, name);
 }

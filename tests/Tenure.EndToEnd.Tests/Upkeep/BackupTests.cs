@@ -133,6 +133,19 @@ public sealed class BackupTests : IDisposable
     }
 
     [SkippableFact]
+    public async Task A_restore_makes_every_new_name_durable()
+    {
+        await using TenureCluster cluster = await TenureCluster.StartAsync();
+        await RunAsync("backup", cluster.Endpoints, _folder["backup"]);
+
+        CommandOutput traced = await Command.RunAsync(
+            Installed.Program("strace", "strace"),
+            ["-f", "-y", "-e", "trace=fsync", TenureCommand.Program, TenureCommand.File, "restore", _folder["backup"], "--data-dir", _folder["new/data/"]]);
+
+        foreach (string directory in new[] { _folder.FullName, _folder["new"], _folder["new/data"] }) traced.ErrorText.ShouldContain($"<{directory}>");
+    }
+
+    [SkippableFact]
     public async Task An_import_writes_no_file_while_somebody_still_writes()
     {
         await using RealEtcdCluster etcd = await RealEtcdCluster.StartAsync(new ClusterOptions(InMemory: true));
