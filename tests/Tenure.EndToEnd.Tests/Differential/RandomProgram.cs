@@ -12,6 +12,9 @@ internal sealed class RandomProgram(ServerPair servers, RandomRequests requests)
 {
     private const int RequestsInChapter = 400;
 
+    /// <summary>After so many requests in a row, as many reads are sent at once.</summary>
+    private const int InRow = 50;
+
     /// <summary>Runs chapters until the servers were asked so often.</summary>
     public async Task RunAsync(int operations)
     {
@@ -20,11 +23,20 @@ internal sealed class RandomProgram(ServerPair servers, RandomRequests requests)
         while (servers.Operations < operations)
         {
             await watches.CreateAsync(end);
-            for (int i = 0; i < RequestsInChapter; i++) await AskAsync();
+            for (int i = 1; i <= RequestsInChapter; i++)
+            {
+                await AskAsync();
+                if (i % InRow == 0) await ReadAtOnceAsync();
+            }
+
             end = await EndChapterAsync();
             await watches.CompareAsync(end);
         }
     }
+
+    /// <summary>Only reads can overlap and still have one right answer. They share connection and rounds of ReadIndex.</summary>
+    private async Task ReadAtOnceAsync() =>
+        await Task.WhenAll(Enumerable.Range(0, InRow).Select(_ => servers.AskAsync<RangeResponse>(EtcdMethods.Range, requests.Range())));
 
     private async Task<HistoryEnd> EndChapterAsync()
     {

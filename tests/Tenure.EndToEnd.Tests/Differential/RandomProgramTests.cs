@@ -3,14 +3,14 @@ namespace Tenure.EndToEnd.Tests.Differential;
 /// <summary>The same random programs to etcd and to Tenure: every answer must be the same.</summary>
 public sealed class RandomProgramTests
 {
-    /// <summary>How many programs run at the same time. Each of them waits for one answer after the other.</summary>
+    /// <summary>How many programs run at the same time. Each of them mostly waits for an answer.</summary>
     private const int AtOnce = 4;
 
     /// <summary>How many operations a program has. It has servers of its own, and these take a second to start.</summary>
-    private const int OperationsInProgram = 25_000;
+    private const int OperationsInProgram = 50_000;
 
     /// <summary>TENURE_OPERATIONS=10000000 asks for more than a daily run has time for.</summary>
-    private static readonly int Operations = int.Parse(Environment.GetEnvironmentVariable("TENURE_OPERATIONS") ?? "100000");
+    private static readonly int Operations = int.Parse(Environment.GetEnvironmentVariable("TENURE_OPERATIONS") ?? "200000");
 
     /// <summary>TENURE_FIRST_PROGRAM=N repeats a program that has failed, or continues a long run.</summary>
     private static readonly int First = int.Parse(Environment.GetEnvironmentVariable("TENURE_FIRST_PROGRAM") ?? "1");

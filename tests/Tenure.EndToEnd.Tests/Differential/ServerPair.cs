@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Google.Protobuf;
 
 namespace Tenure.EndToEnd.Tests.Differential;
@@ -16,7 +17,9 @@ public sealed class ServerPair : IAsyncDisposable
     private readonly string _what;
 
     /// <summary>The last requests, for the message of a failure.</summary>
-    private readonly Queue<(string Method, IMessage Request)> _recent = new();
+    private readonly ConcurrentQueue<(string Method, IMessage Request)> _recent = new();
+
+    private int _operations;
 
     private ServerPair(EtcdCompatibleCluster expected, EtcdCompatibleCluster actual, string what)
     {
@@ -26,7 +29,7 @@ public sealed class ServerPair : IAsyncDisposable
     }
 
     /// <summary>How often both were asked something.</summary>
-    public int Operations { get; private set; }
+    public int Operations => _operations;
 
     /// <summary>Starts two servers with one member each.</summary>
     /// <param name="release">Which etcd, if that matters.</param>
@@ -137,9 +140,9 @@ public sealed class ServerPair : IAsyncDisposable
 
     private void Remember(string method, IMessage request)
     {
-        Operations++;
+        Interlocked.Increment(ref _operations);
         _recent.Enqueue((method, request));
-        if (_recent.Count > Remembered) _recent.Dequeue();
+        if (_recent.Count > Remembered) _recent.TryDequeue(out _);
     }
 
     private void RequireSame(string method, object request, string expected, string actual)
