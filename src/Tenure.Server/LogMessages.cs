@@ -30,6 +30,6 @@ internal static partial class LogMessages
     [LoggerMessage(2008, LogLevel.Warning, "Closed the connection from {Remote}. Unread answers and unfinished requests took more than {Most} bytes, and this client was the slowest.")]
     public static partial void SlowClientDropped(this ILogger logger, EndPoint? remote, long most);
 
-    [LoggerMessage(2009, LogLevel.Warning, "Closed the connection from {Remote}. Open calls and watches took more than {Most} bytes, and this machine had most of them. Look for a client that leaks watches, or give the member more memory.")]
+    [LoggerMessage(2009, LogLevel.Warning, "Closed the connection from {Remote}. Connections, open calls and watches took more than {Most} bytes, and this machine had most of them. Look for a client that leaks them, or give the member more memory.")]
     public static partial void GreedyClientDropped(this ILogger logger, EndPoint? remote, long most);
 }

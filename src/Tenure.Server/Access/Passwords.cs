@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Tenure.Store;
@@ -39,6 +40,13 @@ internal sealed class Passwords
     /// <summary>The quick hashes of logins that were wrong before. Clients with an outdated password try it again and again.</summary>
     private readonly ConcurrentDictionary<(Secret? Stored, string Quick), bool> _wrong = new();
 
+    /// <summary>
+    /// Who has tried a password that was not the remembered one, and has not waited for a slow hash since. Their next try
+    /// needs a turn. Otherwise they could guess without any hash: only the right password would be answered at once.
+    /// </summary>
+    private readonly ConcurrentDictionary<(Secret? Stored, IPAddress Machine), bool> _owing = new();
+
+    private readonly Lock _gate = new();
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(HashLength);
 
     /// <summary>Returns what to store of a password; null if too many logins are waiting.</summary>
@@ -55,16 +63,24 @@ internal sealed class Passwords
         // Without the name, unknown users would share their wrong passwords, and the quick answer would tell them from known ones.
         byte[] quick = HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes($"{user.Length} {user}{password}"));
         (Secret?, string) login = (stored, Convert.ToHexString(quick));
-        // After a restart all clients log in at once, and the first one does the work for those that wait behind it.
-        return Recall() ?? await InTurnAsync(() => Recall() ?? Learn(), cancellation);
+        (Secret?, IPAddress) guesser = (stored, CallIdentity.Machine);
+        if (_wrong.ContainsKey(login)) return false;
+        lock (_gate)
+        {
+            if (!_owing.ContainsKey(guesser) && WasRight()) return true;
+            Remember(_owing, guesser, true);
+        }
 
-        bool? Recall() => WasRight() ? true : _wrong.ContainsKey(login) ? false : null;
+        // After a restart all clients log in at once, and the first one does the work for those that wait behind it.
+        return await InTurnAsync(() => WasRight() || (!_wrong.ContainsKey(login) && Learn()), cancellation);
 
         bool WasRight() => stored is { } known && _right.TryGetValue(known, out byte[]? before) && CryptographicOperations.FixedTimeEquals(quick, before);
 
         bool Learn()
         {
-            if (Matches(stored ?? Nobody, password) && stored is { } right)
+            bool matches = Matches(stored ?? Nobody, password);
+            _owing.TryRemove(guesser, out _);
+            if (matches && stored is { } right)
             {
                 Remember(_right, right, quick);
                 return true;

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Tenure.Server.Connections;
 
 /// <summary>Counts the memory that each connection keeps, with its open calls and watches.</summary>
@@ -32,19 +34,20 @@ internal sealed class CallMemory(long mostBytes, TimeProvider time)
 
             _bytes += bytes;
             if ((_kept[client] = _kept.GetValueOrDefault(client) + bytes) == 0) _kept.Remove(client);
-            return _bytes > mostBytes ? TakeGreediest() : [];
+            return bytes > 0 && _bytes > mostBytes ? TakeGreediest() : [];
         }
     }
 
     /// <summary>
-    /// Takes the largest connections of the machine that keeps most. A client that leaks connections has only a few calls
-    /// on each, so single connections would point at the wrong one. A twentieth becomes free, because the search is long.
+    /// Takes connections of the machine that keeps most. A leak makes many connections of the same size, each of which may be
+    /// smaller than that of a healthy neighbour. So the size that keeps most in all comes first. A twentieth becomes free,
+    /// because the search is long.
     /// </summary>
     private List<ClientConnection> TakeGreediest()
     {
         List<ClientConnection> taken = [];
-        IEnumerable<ClientConnection> greediest = _kept.Keys.GroupBy(client => client.Address).MaxBy(machine => machine.Sum(client => _kept[client]))!;
-        foreach (ClientConnection client in greediest.OrderByDescending(client => _kept[client]))
+        IEnumerable<ClientConnection> greediest = _kept.Keys.GroupBy(client => client.Address).MaxBy(KeptBy)!;
+        foreach (ClientConnection client in greediest.GroupBy(SizeOf).OrderByDescending(KeptBy).SelectMany(alike => alike))
         {
             if (_bytes <= mostBytes - (mostBytes / 20)) break;
             client.IsDropped = true;
@@ -55,6 +58,10 @@ internal sealed class CallMemory(long mostBytes, TimeProvider time)
         Room = Task.WhenAny(Task.WhenAll(taken.Select(client => client.Ended)), Task.Delay(LongestEnd, time));
         return taken;
     }
+
+    private long KeptBy(IEnumerable<ClientConnection> clients) => clients.Sum(client => _kept[client]);
+
+    private int SizeOf(ClientConnection client) => BitOperations.Log2((ulong)Math.Max(0, _kept[client] - OfConnection));
 
     private void Forget(ClientConnection client)
     {

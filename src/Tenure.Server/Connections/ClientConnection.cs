@@ -16,9 +16,6 @@ internal sealed class ClientConnection(ClientConnections all, ConnectionContext 
     /// <summary>Whether the server has closed it to get memory back. Its calls notice that a moment later.</summary>
     public bool IsDropped { get; set; }
 
-    /// <summary>Null for HTTP/1.1, which has one call at a time.</summary>
-    public ArrivingCalls? Arriving { get; set; }
-
     /// <summary>Completes when a closed connection has given the memory of all its calls back.</summary>
     public Task Ended { get; set; } = Task.CompletedTask;
 

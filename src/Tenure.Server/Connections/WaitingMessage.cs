@@ -31,10 +31,11 @@ internal sealed class WaitingMessage(ClientConnection client) : IDisposable
 
     /// <summary>Waits until the client has taken an answer, and then no longer counts it.</summary>
     /// <exception cref="ClientGoneException">The client has lost its connection.</exception>
-    public static async ValueTask SentAsync(WaitingMessage? answer, ValueTask<FlushResult> flushing)
+    public static async ValueTask SentAsync(WaitingMessage? answer, PipeWriter body, byte[]? unwritten, CancellationToken cancellation)
     {
         using WaitingMessage? waiting = answer;
-        FlushResult flush = await flushing;
+        // For a cancelled call, both throw before they return a task.
+        FlushResult flush = await (unwritten is null ? body.FlushAsync(cancellation) : body.WriteAsync(unwritten, cancellation));
         // Kestrel reports in this way that the client has disconnected, and does not throw.
         if (flush.IsCompleted || flush.IsCanceled) throw new ClientGoneException();
     }

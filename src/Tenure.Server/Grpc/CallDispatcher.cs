@@ -44,7 +44,6 @@ internal sealed class CallDispatcher(
         call.Cancellation = lifetime.Token;
         try
         {
-            call.Client.Keep(CallMemory.OfCall);
             if (rules.Admit(call, method) is { } admission) await admission;
             return method.Counts.End(await method.RunAsync(call), began);
         }
@@ -56,10 +55,6 @@ internal sealed class CallDispatcher(
         {
             // If the call has ended, any exception from a read or a write is only a result of that.
             return method.Counts.End(lifetime.Ended ?? rules.Explain(exception) ?? Unforeseen(exception, method), began);
-        }
-        finally
-        {
-            call.Client.Keep(-CallMemory.OfCall);
         }
     }
 

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Tenure.Server.Http;
 using Tenure.Wire.Grpc;
 
@@ -13,12 +12,7 @@ namespace Tenure.Server.Grpc;
 /// </summary>
 internal sealed class GrpcApplication(CallDispatcher calls, GrpcTraffic traffic, HttpApplication pages) : IHttpApplication<GrpcCall>
 {
-    public GrpcCall CreateContext(IFeatureCollection contextFeatures)
-    {
-        GrpcCall call = new(contextFeatures, traffic);
-        call.Client.Arriving?.Runs(contextFeatures.GetRequiredFeature<IHttp2StreamIdFeature>().StreamId);
-        return call;
-    }
+    public GrpcCall CreateContext(IFeatureCollection contextFeatures) => new(contextFeatures, traffic);
 
     public void DisposeContext(GrpcCall context, Exception? exception)
     {

@@ -49,7 +49,7 @@ internal sealed class GrpcCall(IFeatureCollection features, GrpcTraffic traffic)
         WaitingMessage? waiting = WaitingMessage.Count(Features, length);
         GrpcFrame.Write(ResponseBody, message, length);
         traffic.AddSent(length);
-        return isLast && waiting is null ? ValueTask.CompletedTask : WaitingMessage.SentAsync(waiting, ResponseBody.FlushAsync(cancellation));
+        return isLast && waiting is null ? ValueTask.CompletedTask : WaitingMessage.SentAsync(waiting, ResponseBody, unwritten: null, cancellation);
     }
 
     /// <summary>Answers a request that is no gRPC call.</summary>

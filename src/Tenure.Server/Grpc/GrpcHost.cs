@@ -97,7 +97,7 @@ internal sealed class GrpcHost : IAsyncDisposable
                 if (_options.ListenWithTls.Contains(endpoint))
                     listen.Use(new TlsDoor(_options.Tls!, _options.Listen.Contains(endpoint), _time, _logger).Guard);
                 listen.Use(_door.Guard);
-                listen.Use(ArrivingCalls.Guard);
+                listen.Use(OpenCalls.Guard);
             });
         }
 

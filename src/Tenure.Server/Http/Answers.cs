@@ -23,6 +23,6 @@ internal static class Answers
     public static ValueTask SendAsync(this HttpContext http, string text, CancellationToken cancellation)
     {
         byte[] bytes = Encoding.UTF8.GetBytes(text);
-        return WaitingMessage.SentAsync(WaitingMessage.Count(http.Features, bytes.Length), http.Response.BodyWriter.WriteAsync(bytes, cancellation));
+        return WaitingMessage.SentAsync(WaitingMessage.Count(http.Features, bytes.Length), http.Response.BodyWriter, bytes, cancellation);
     }
 }

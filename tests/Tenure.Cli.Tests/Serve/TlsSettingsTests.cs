@@ -23,6 +23,17 @@ public sealed class TlsSettingsTests
         tls.Peers.Settings.AllowedNames.ShouldBe(["a", "b"]);
     }
 
+    [Fact]
+    public void Each_rule_for_callers_reaches_its_own_port()
+    {
+        TlsChoice tls = Read($"{Secure} --trusted-ca-file ca --client-cert-allowed-hostname app {SecurePeers} --peer-trusted-ca-file ca "
+            + "--peer-crl-file revoked --peer-client-cert-file calling --peer-client-key-file secret").Tls;
+
+        (TlsSettings clients, TlsSettings peers) = (tls.Clients.Settings, tls.Peers.Settings);
+        (peers.RevocationFile, peers.CallingCertificateFile, peers.CallingKeyFile, peers.AllowedHosts.Count).ShouldBe(("revoked", "calling", "secret", 0));
+        (clients.RevocationFile, clients.AllowedHosts.Single()).ShouldBe((null, "app"));
+    }
+
     [Theory]
     [InlineData("", SslProtocols.Tls12 | SslProtocols.Tls13)]
     [InlineData(" --tls-min-version TLS1.3", SslProtocols.Tls13)]

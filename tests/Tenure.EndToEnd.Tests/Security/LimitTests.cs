@@ -80,17 +80,22 @@ public sealed class LimitTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(8, 5000)]
-    [InlineData(800, 50)]
-    public async Task A_client_that_leaks_streams_on_many_connections_loses_some_of_them(int connections, int streams)
+    [InlineData(8, 5000, EtcdMethods.Watch)]
+    [InlineData(800, 50, EtcdMethods.Watch)]
+    [InlineData(8, 5000, EtcdMethods.Range)]
+    public async Task A_client_that_leaks_streams_on_many_connections_loses_some_of_them(int connections, int streams, string method)
     {
         await StartAsync(EnoughMemory);
         using GrpcConnection careful = new(new Uri(Url));
         using GrpcDuplexCall watch = careful.Open(EtcdMethods.Watch);
         watch.Send(new WatchRequest { CreateRequest = new WatchCreateRequest { Key = Key } }.ToByteArray());
         await watch.ReceiveAsync();
-        byte[] create = new WatchRequest { CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFromUtf8("quiet") } }.ToByteArray();
-        byte[] calls = [.. Enumerable.Range(0, streams).SelectMany(call => RawHttp2.Call(new Uri(Url), call, EtcdMethods.Watch, create))];
+        ByteString quiet = ByteString.CopyFromUtf8("quiet");
+        await CallAsync(careful, EtcdMethods.Put, new PutRequest { Key = quiet, Value = ByteString.CopyFrom(new byte[3000]) });
+        IMessage request = method == EtcdMethods.Range
+            ? new RangeRequest { Key = quiet, Serializable = true }
+            : new WatchRequest { CreateRequest = new WatchCreateRequest { Key = quiet } };
+        byte[] calls = [.. Enumerable.Range(0, streams).SelectMany(call => RawHttp2.Call(new Uri(Url), call, method, request.ToByteArray()))];
 
         for (int i = 0; i < connections; i++) await SendAndNeverReadAsync([RawHttp2.Preface, calls]);
 
@@ -116,7 +121,19 @@ public sealed class LimitTests : IAsyncLifetime
     [Fact]
     public async Task A_thousand_clients_that_send_a_byte_at_a_time_harm_nobody()
     {
-        for (int i = 0; i < 1000; i++) await SendAndNeverReadAsync(["P"u8.ToArray()]);
+        byte[] grpc = [.. RawHttp2.Preface, .. RawHttp2.Call(new Uri(Url), 0, EtcdMethods.Put, new PutRequest { Key = Key }.ToByteArray())];
+        byte[] json = Encoding.ASCII.GetBytes($"POST /v3/kv/put HTTP/1.1\r\nHost: member\r\nContent-Length: 999\r\n\r\n{{\"value\":\"{new string('A', 99)}");
+        // They begin at different places, so some are in the preface, some in the headers, and some in the message.
+        const int steps = 20;
+        (byte[] Bytes, int From)[] drips = [.. Enumerable.Range(0, 1000).Select(i => (i % 2 == 0 ? grpc : json, 1 + (i % (grpc.Length - steps - 1))))];
+        foreach ((byte[] bytes, int from) in drips) await SendAndNeverReadAsync([bytes[..from]]);
+        using GrpcConnection other = new(new Uri(Url));
+
+        for (int step = 0; step < steps; step++)
+        {
+            for (int i = 0; i < drips.Length; i++) await _careless[i].Client.SendAsync(drips[i].Bytes.AsMemory(drips[i].From + step, 1));
+            await CallAsync(other, EtcdMethods.Put, new PutRequest { Key = Key });
+        }
 
         await OthersAreServedAsync();
     }

@@ -4,20 +4,41 @@ using Tenure.Store;
 namespace Tenure.Server.Tests.Access;
 
 /// <summary>A member remembers wrong passwords, so that clients with an outdated one cost it little.</summary>
-public sealed class PasswordTests
+public sealed class PasswordTests : IDisposable
 {
+    private static readonly CancellationToken AtOnce = new(canceled: true);
+
     private readonly Passwords _passwords = new();
+    private readonly CancellationTokenSource _others = new();
+
+    public void Dispose()
+    {
+        _others.Cancel();
+        _others.Dispose();
+    }
 
     [Fact]
     public async Task A_password_that_was_wrong_before_is_refused_without_a_turn()
     {
         Secret? stored = await _passwords.HashAsync("new", default);
         (await _passwords.VerifyAsync(stored, "ann", "old", default)).ShouldBe(false);
+        TakeAllTurns();
 
-        ValueTask<bool?> again = _passwords.VerifyAsync(stored, "ann", "old", default);
+        (await _passwords.VerifyAsync(stored, "ann", "old", AtOnce)).ShouldBe(false);
+    }
 
-        again.IsCompleted.ShouldBeTrue();
-        (await again).ShouldBe(false);
+    [Fact]
+    public async Task Whoever_guesses_cannot_tell_the_right_password_by_a_quick_answer()
+    {
+        Secret? stored = await _passwords.HashAsync("right", default);
+        await _passwords.VerifyAsync(stored, "ann", "right", default);
+        TakeAllTurns();
+
+        await Should.ThrowAsync<OperationCanceledException>(_passwords.VerifyAsync(stored, "ann", "guess", AtOnce).AsTask());
+        await Should.ThrowAsync<OperationCanceledException>(_passwords.VerifyAsync(stored, "ann", "right", AtOnce).AsTask());
+
+        await _others.CancelAsync();
+        (await _passwords.VerifyAsync(stored, "ann", "right", default)).ShouldBe(true);
     }
 
     [Fact]
@@ -26,5 +47,10 @@ public sealed class PasswordTests
         (await _passwords.VerifyAsync(await _passwords.HashAsync("old", default), "ann", "new", default)).ShouldBe(false);
 
         (await _passwords.VerifyAsync(await _passwords.HashAsync("new", default), "ann", "new", default)).ShouldBe(true);
+    }
+
+    private void TakeAllTurns()
+    {
+        for (int i = 0; i < 500; i++) _ = _passwords.VerifyAsync(null, "nobody", $"{i}", _others.Token).AsTask();
     }
 }

@@ -12,6 +12,23 @@ namespace Tenure.Server.Tests.Services;
 public sealed class UpkeepTests : ServiceTest
 {
     [Fact]
+    public async Task The_hash_of_the_store_changes_with_a_key_and_not_without()
+    {
+        uint before = await HashAsync();
+        (await HashAsync()).ShouldBe(before);
+
+        await Client.CallAsync(EtcdMethods.Put, new PutRequest { Key = Text("a") }, PutResponse.Parser);
+
+        (await HashAsync()).ShouldNotBe(before);
+
+        async Task<uint> HashAsync() => (await Client.CallAsync(EtcdMethods.Hash, new HashRequest(), HashResponse.Parser)).Hash;
+    }
+
+    [Fact]
+    public async Task The_status_names_the_storage_version_of_todays_etcd() =>
+        (await Client.CallAsync(EtcdMethods.Status, new StatusRequest(), StatusResponse.Parser)).StorageVersion.ShouldBe("3.6.0");
+
+    [Fact]
     public async Task A_put_that_reaches_the_quota_raises_the_alarm_and_defragmenting_makes_space()
     {
         int puts = 0;

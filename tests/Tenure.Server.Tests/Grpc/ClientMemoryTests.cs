@@ -1,0 +1,70 @@
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging.Abstractions;
+using Tenure.Server.Connections;
+using Tenure.Server.Http;
+
+namespace Tenure.Server.Tests.Grpc;
+
+/// <summary>A careful client keeps its connection when memory is short.</summary>
+public sealed class ClientMemoryTests
+{
+    private readonly ClientConnections _all = new(1000, 100 * CallMemory.OfConnection, 100_000, TimeProvider.System, NullLogger.Instance);
+
+    [Fact]
+    public void Leaked_connections_are_closed_before_a_larger_one_of_the_same_machine()
+    {
+        ClientConnection healthy = Connect();
+        healthy.Keep(5 * CallMemory.OfCall);
+
+        ClientConnection[] leaked = [.. Enumerable.Range(0, 200).Select(_ => Connect())];
+
+        healthy.IsDropped.ShouldBeFalse();
+        leaked.Count(client => !client.IsDropped).ShouldBeInRange(90, 99);
+    }
+
+    [Fact]
+    public async Task Answers_of_cancelled_calls_no_longer_count()
+    {
+        ClientConnection client = Connect();
+        DefaultHttpContext call = new();
+        call.Features.Set(client);
+        call.Features.Set<IHttpResponseBodyFeature>(new CancelledBody());
+
+        for (int i = 0; i < 10; i++) await Record.ExceptionAsync(() => call.SendAsync(new string('a', 20_000), default).AsTask());
+
+        client.IsDropped.ShouldBeFalse();
+    }
+
+    private ClientConnection Connect()
+    {
+        DefaultConnectionContext socket = new();
+        _all.TryAdd(socket).ShouldBeTrue();
+        return socket.Features.Get<ClientConnection>()!;
+    }
+
+    /// <summary>Stands in for Kestrel, which throws at once for a cancelled call, and does not return a cancelled task.</summary>
+    private sealed class CancelledBody() : StreamResponseBodyFeature(Stream.Null), IHttpResponseBodyFeature
+    {
+        PipeWriter IHttpResponseBodyFeature.Writer { get; } = new CancelledWriter();
+    }
+
+    private sealed class CancelledWriter : PipeWriter
+    {
+        private readonly PipeWriter _inner = new Pipe().Writer;
+
+        public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) => throw new OperationCanceledException();
+
+        public override Memory<byte> GetMemory(int sizeHint = 0) => _inner.GetMemory(sizeHint);
+
+        public override Span<byte> GetSpan(int sizeHint = 0) => _inner.GetSpan(sizeHint);
+
+        public override void Advance(int bytes) => _inner.Advance(bytes);
+
+        public override void CancelPendingFlush() => _inner.CancelPendingFlush();
+
+        public override void Complete(Exception? exception = null) => _inner.Complete(exception);
+    }
+}
