@@ -31,21 +31,31 @@ internal static class RawHttp2
     }
 
     /// <summary>Puts a key in a request whose scheme is https, and says whether it was answered or reset.</summary>
-    public static async Task<string> CallWithSchemeHttpsAsync(Uri server)
+    public static async Task<string> CallWithSchemeHttpsAsync(Uri server) =>
+        (await FirstFrameAsync(server, Call(server, 0, "/etcdserverpb.KV/Put", [0x0a, 1, (byte)'k']), Headers, Reset)).Type == Headers ? "answered" : "reset";
+
+    /// <summary>How many open calls the server allows on a new connection: the setting with the number 3.</summary>
+    public static async Task<int> MostStreamsAsync(Uri server)
+    {
+        byte[] setting = (await FirstFrameAsync(server, [], Settings)).Content.Chunk(6).Single(each => each is [0, 3, ..]);
+        return BinaryPrimitives.ReadInt32BigEndian(setting.AsSpan(2));
+    }
+
+    private static async Task<(byte Type, byte[] Content)> FirstFrameAsync(Uri server, byte[] sent, params byte[] types)
     {
         using CancellationTokenSource deadline = new(Eventually.Deadline);
         using TcpClient client = new();
         await client.ConnectAsync(server.Host, server.Port, deadline.Token);
         NetworkStream stream = client.GetStream();
-        await stream.WriteAsync((byte[])[.. Preface, .. Call(server, 0, "/etcdserverpb.KV/Put", [0x0a, 1, (byte)'k'])], deadline.Token);
+        await stream.WriteAsync((byte[])[.. Preface, .. sent], deadline.Token);
 
         byte[] head = new byte[9];
         while (true)
         {
             await stream.ReadExactlyAsync(head, deadline.Token);
-            await stream.ReadExactlyAsync(new byte[BinaryPrimitives.ReadInt32BigEndian(head) >> 8], deadline.Token);
-            if (head[3] == Headers) return "answered";
-            if (head[3] == Reset) return "reset";
+            byte[] content = new byte[BinaryPrimitives.ReadInt32BigEndian(head) >> 8];
+            await stream.ReadExactlyAsync(content, deadline.Token);
+            if (types.Contains(head[3])) return (head[3], content);
         }
     }
 

@@ -94,12 +94,15 @@ public sealed class TlsTests
         using PortLease peer = PortLease.Take();
         string url = $"https://127.0.0.1:{client.Number}";
         await using ChildProcess member = TenureCommand.Start(
-            "serve", "--data-dir", folder["data"], "--listen-client-urls", url, "--auto-tls", "--listen-peer-urls", $"https://127.0.0.1:{peer.Number}", "--peer-auto-tls");
+            "serve", "--data-dir", folder["data"], "--listen-client-urls", url, "--auto-tls", "--listen-peer-urls", $"https://127.0.0.1:{peer.Number}", "--peer-auto-tls",
+            "--self-signed-cert-validity", "3");
         await member.Output.WaitForLinesAsync(1);
 
         Dictionary<string, string> variables = new() { ["ETCDCTL_API"] = "3", ["ETCDCTL_CACERT"] = Path.Combine(folder["data"], "fixtures", "client", "cert.pem") };
         CommandOutput put = await Command.RunAsync(Installed.Program("etcdctl", "etcd-client"), ["--endpoints", url, "put", "a", "b"], environment: variables);
         put.Text.ShouldBe("OK", put.ErrorText);
+        using X509Certificate2 own = X509CertificateLoader.LoadCertificateFromFile(variables["ETCDCTL_CACERT"]);
+        (own.NotAfter - own.NotBefore).TotalDays.ShouldBe(3 * 365, tolerance: 3);
     }
 
     [Fact]
