@@ -42,7 +42,7 @@ internal sealed class Passwords
 
     /// <summary>
     /// Who has tried a password that was not the remembered one, and has not waited for a slow hash since. Their next try
-    /// needs a turn. Otherwise they could guess without any hash: only the right password would be answered at once.
+    /// needs one. Otherwise they could guess without any hash: only the right password would be answered at once.
     /// </summary>
     private readonly ConcurrentDictionary<(Secret? Stored, IPAddress Machine), bool> _owing = new();
 
@@ -67,14 +67,16 @@ internal sealed class Passwords
         if (_wrong.ContainsKey(login)) return false;
         lock (_gate)
         {
-            if (!_owing.ContainsKey(guesser) && WasRight()) return true;
-            Remember(_owing, guesser, true);
+            if (WasRight()) return true;
+            if (Remembered() is not null) Remember(_owing, guesser, true);
         }
 
         // After a restart all clients log in at once, and the first one does the work for those that wait behind it.
         return await InTurnAsync(() => WasRight() || (!_wrong.ContainsKey(login) && Learn()), cancellation);
 
-        bool WasRight() => stored is { } known && _right.TryGetValue(known, out byte[]? before) && CryptographicOperations.FixedTimeEquals(quick, before);
+        byte[]? Remembered() => stored is { } known ? _right.GetValueOrDefault(known) : null;
+
+        bool WasRight() => !_owing.ContainsKey(guesser) && Remembered() is { } before && CryptographicOperations.FixedTimeEquals(quick, before);
 
         bool Learn()
         {

@@ -40,13 +40,13 @@ internal sealed class CallMemory(long mostBytes, TimeProvider time)
 
     /// <summary>
     /// Takes connections of the machine that keeps most. A leak makes many connections of the same size, each of which may be
-    /// smaller than that of a healthy neighbour. So the size that keeps most in all comes first. A twentieth becomes free,
-    /// because the search is long.
+    /// smaller than that of a healthy neighbour. So the size that keeps most in all comes first, and within it those that
+    /// have sent least, because a leader renews its lease. A twentieth becomes free, because the search is long.
     /// </summary>
     private List<ClientConnection> TakeGreediest()
     {
         List<ClientConnection> taken = [];
-        IEnumerable<ClientConnection> greediest = _kept.Keys.GroupBy(client => client.Address).MaxBy(KeptBy)!;
+        IEnumerable<ClientConnection> greediest = _kept.Keys.GroupBy(client => client.Address).MaxBy(KeptBy)!.OrderBy(client => client.RequestFrames);
         foreach (ClientConnection client in greediest.GroupBy(SizeOf).OrderByDescending(KeptBy).SelectMany(alike => alike))
         {
             if (_bytes <= mostBytes - (mostBytes / 20)) break;

@@ -13,6 +13,9 @@ internal sealed class ClientConnection(ClientConnections all, ConnectionContext 
     /// <summary>The machine of the client, or that of its proxy.</summary>
     public IPAddress Address { get; } = (socket.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None;
 
+    /// <summary>How many frames with headers or data it has sent. A leaked connection sends only pings.</summary>
+    public long RequestFrames { get; set; }
+
     /// <summary>Whether the server has closed it to get memory back. Its calls notice that a moment later.</summary>
     public bool IsDropped { get; set; }
 

@@ -36,8 +36,8 @@ internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection
 
     private async ValueTask<Incoming<T>> ReadAsync(bool isLast, CancellationToken cancellation)
     {
-        (Incoming<T>? taken, long length) = Take(await body.ReadAsync(cancellation));
-        while (taken is null && length == 0) (taken, length) = Take(await body.ReadAsync(cancellation));
+        (Incoming<T>? taken, long length) = await TakeAsync(cancellation);
+        while (taken is null && length == 0) (taken, length) = await TakeAsync(cancellation);
         (Incoming<T> incoming, length) = taken is { } whole ? (whole, length) : await ReadRestAsync(length, cancellation);
         if (!isLast || incoming.Refusal is not null) return incoming;
         if (incoming.Message is null) return Missing;
@@ -65,15 +65,26 @@ internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection
             while (true)
             {
                 waiting = WaitingMessage.Count(call, length, waiting);
-                (Incoming<T>? taken, length) = Take(await body.ReadAsync(late));
+                (Incoming<T>? taken, length) = await TakeAsync(late);
                 if (taken is { } whole) return whole;
             }
         }
     }
 
     /// <summary>Returns a message with its length, or null with the length of its beginning.</summary>
-    private (Incoming<T>? Taken, long Length) Take(ReadResult read)
+    private async ValueTask<(Incoming<T>? Taken, long Length)> TakeAsync(CancellationToken cancellation)
     {
+        ReadResult read;
+        try
+        {
+            read = await body.ReadAsync(cancellation);
+        }
+        catch (IOException)
+        {
+            // When a client resets a call or breaks its body off, the read can fail before Kestrel cancels the call.
+            throw new ClientGoneException();
+        }
+
         ReadOnlySequence<byte> rest = read.Buffer;
         Incoming<T>? taken = Take(ref rest, read.IsCompleted);
         long length = taken is null ? rest.Length : read.Buffer.Length - rest.Length;

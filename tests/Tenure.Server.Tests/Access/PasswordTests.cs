@@ -22,7 +22,7 @@ public sealed class PasswordTests : IDisposable
     {
         Secret? stored = await _passwords.HashAsync("new", default);
         (await _passwords.VerifyAsync(stored, "ann", "old", default)).ShouldBe(false);
-        TakeAllTurns();
+        TakeAllTurns(_others.Token);
 
         (await _passwords.VerifyAsync(stored, "ann", "old", AtOnce)).ShouldBe(false);
     }
@@ -32,13 +32,28 @@ public sealed class PasswordTests : IDisposable
     {
         Secret? stored = await _passwords.HashAsync("right", default);
         await _passwords.VerifyAsync(stored, "ann", "right", default);
-        TakeAllTurns();
+        TakeAllTurns(_others.Token);
 
         await Should.ThrowAsync<OperationCanceledException>(_passwords.VerifyAsync(stored, "ann", "guess", AtOnce).AsTask());
         await Should.ThrowAsync<OperationCanceledException>(_passwords.VerifyAsync(stored, "ann", "right", AtOnce).AsTask());
 
         await _others.CancelAsync();
         (await _passwords.VerifyAsync(stored, "ann", "right", default)).ShouldBe(true);
+    }
+
+    [Fact]
+    public async Task After_one_slow_login_the_right_password_is_quick_again()
+    {
+        Secret? stored = await _passwords.HashAsync("right", default);
+        await _passwords.VerifyAsync(stored, "ann", "right", default);
+        using CancellationTokenSource earlier = new();
+        TakeAllTurns(earlier.Token);
+        await Should.ThrowAsync<OperationCanceledException>(_passwords.VerifyAsync(stored, "ann", "typo", AtOnce).AsTask());
+        await earlier.CancelAsync();
+        await _passwords.VerifyAsync(stored, "ann", "right", default);
+        TakeAllTurns(_others.Token);
+
+        (await _passwords.VerifyAsync(stored, "ann", "right", AtOnce)).ShouldBe(true);
     }
 
     [Fact]
@@ -49,8 +64,8 @@ public sealed class PasswordTests : IDisposable
         (await _passwords.VerifyAsync(await _passwords.HashAsync("new", default), "ann", "new", default)).ShouldBe(true);
     }
 
-    private void TakeAllTurns()
+    private void TakeAllTurns(CancellationToken until)
     {
-        for (int i = 0; i < 500; i++) _ = _passwords.VerifyAsync(null, "nobody", $"{i}", _others.Token).AsTask();
+        for (int i = 0; i < 500; i++) _ = _passwords.VerifyAsync(null, "nobody", $"{i}", until).AsTask();
     }
 }

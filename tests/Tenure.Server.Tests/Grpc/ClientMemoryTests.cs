@@ -26,6 +26,17 @@ public sealed class ClientMemoryTests
     }
 
     [Fact]
+    public void Silent_connections_are_closed_before_an_older_one_that_renews_a_lease()
+    {
+        ClientConnection holder = Connect();
+        holder.RequestFrames = 3;
+
+        for (int i = 0; i < 200; i++) Connect();
+
+        holder.IsDropped.ShouldBeFalse();
+    }
+
+    [Fact]
     public async Task Answers_of_cancelled_calls_no_longer_count()
     {
         ClientConnection client = Connect();

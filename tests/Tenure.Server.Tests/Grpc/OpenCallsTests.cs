@@ -24,7 +24,8 @@ public sealed class OpenCallsTests
         {
             Pipe pipe = new();
             ClientConnections all = new(1, long.MaxValue, long.MaxValue, TimeProvider.System, NullLogger.Instance);
-            OpenCalls calls = new(new Ends(pipe.Reader, new Pipe().Writer), new ClientConnection(all, new DefaultConnectionContext()));
+            ClientConnection client = new(all, new DefaultConnectionContext());
+            OpenCalls calls = new(new Ends(pipe.Reader, new Pipe().Writer), client);
             foreach (byte[] part in sent.Chunk(length))
             {
                 await pipe.Writer.WriteAsync(part);
@@ -32,7 +33,7 @@ public sealed class OpenCallsTests
                 calls.Input.AdvanceTo(read.Buffer.GetPosition(read.Buffer.Length / 2));
             }
 
-            calls.Count.ShouldBe(3, $"in parts of {length}");
+            (calls.Count, client.RequestFrames).ShouldBe((3, 6), $"in parts of {length}");
             foreach (byte[] part in answered.Chunk(length)) await calls.Output.WriteAsync(part);
             calls.Count.ShouldBe(1, $"in parts of {length}");
         }
