@@ -28,6 +28,7 @@ internal static class FieldComparison
         return (expected, actual) switch
         {
             (IMessage one, IMessage other) => Between(one, other, $"{path}."),
+            (ByteString one, ByteString other) => [$"{path}: '{one.ToStringUtf8()}', not '{other.ToStringUtf8()}'"],
             (IList some, IList others) when some.Count == others.Count =>
                 Enumerable.Range(0, some.Count).SelectMany(i => Between(some[i], others[i], $"{path}[{i}]")),
             _ => [$"{path}: {expected ?? "nothing"}, not {actual ?? "nothing"}"],

@@ -8,7 +8,8 @@ namespace Tenure.EndToEnd.Tests.Differential;
 /// Requests from a seed. Few keys, values and leases, so that they meet often; now and then one that must be refused.
 /// Left out is what etcd itself does wrong: a writing transaction with a range at a revision that cannot be read, and one
 /// with a put that is to keep what a delete without an end has taken away, at which etcd panics. Left out is also what
-/// would wait: each lease has an election and a lock of its own.
+/// would wait: no two leases share an election or a lock. There are never more than twelve keys, because etcd sorts more
+/// than these in a way that mixes equal ones.
 /// </summary>
 /// <param name="seed">What decides everything.</param>
 /// <param name="mayRecreate">Whether a transaction may delete a key and put it again. Since 3.5.16, etcd loses such a key
@@ -16,6 +17,8 @@ namespace Tenure.EndToEnd.Tests.Differential;
 internal sealed class RandomRequests(int seed, bool mayRecreate)
 {
     private const int MaxDepth = 2;
+    private const int Leases = 4;
+    private const int LeasesWithLock = 2;
 
     /// <summary>Every key that requests are about, but for the empty one.</summary>
     public static readonly string[] Keys = ["a", "aa", "ab", "b", "c", "d"];
@@ -82,13 +85,13 @@ internal sealed class RandomRequests(int seed, bool mayRecreate)
 
     public LockRequest Lock()
     {
-        long lease = Lease();
+        long lease = Lease(LeasesWithLock);
         return new LockRequest { Name = Own("lock", lease), Lease = lease };
     }
 
     public UnlockRequest Unlock()
     {
-        long lease = Lease();
+        long lease = Lease(LeasesWithLock);
         return new UnlockRequest { Key = ByteString.CopyFromUtf8($"lock{lease}/{lease:x}") };
     }
 
@@ -241,7 +244,7 @@ internal sealed class RandomRequests(int seed, bool mayRecreate)
 
     private static ByteString Own(string kind, long lease) => ByteString.CopyFromUtf8($"{kind}{lease}");
 
-    private long Lease() => 7001 + _random.Next(4);
+    private long Lease(int among = Leases) => 7001 + _random.Next(among);
 
     private bool OneIn(int chances) => _random.Next(chances) == 0;
 
