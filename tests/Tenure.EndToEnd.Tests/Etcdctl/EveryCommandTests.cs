@@ -43,7 +43,14 @@ public sealed class EveryCommandTests : IDisposable
     public async Task With_tls_and_users(EtcdRelease release)
     {
         await using SecureCluster cluster = await SecureCluster.StartAsync();
-        Tour tour = Begin(release, cluster.Variables);
+        cluster.Renew("client");
+        // To read /metrics, `check datascale` wants a certificate of its own, and trusts only the system's authorities.
+        Tour tour = Begin(release, new(cluster.Variables)
+        {
+            ["ETCDCTL_CERT"] = cluster.Folder["client.pem"],
+            ["ETCDCTL_KEY"] = cluster.Folder["client.key"],
+            ["SSL_CERT_FILE"] = cluster.Folder["ca.pem"],
+        });
 
         await EnableUsersAsync(tour, release);
         await DisableUsersAsync(tour);
