@@ -63,6 +63,7 @@ internal static class Analysis
             public Invoices(Grpc.Core.ChannelBase channel) : base(channel) { }
             private Invoices(ClientBaseConfiguration configuration) : base(configuration) { }
             public virtual Task AddAsync(string invoice, Grpc.Core.Metadata headers = null, CancellationToken cancellationToken = default) => Task.CompletedTask;
+            public virtual Task CreateTokenAsync(string user) => Task.CompletedTask;
             public virtual Task GetAsync(string invoice) => Task.CompletedTask;
             protected override Invoices NewInstance(ClientBaseConfiguration configuration) => new(configuration);
         }

@@ -26,6 +26,8 @@ public sealed class UnfencedWriteTests
         await [|connection.QueryAsync<int>("update orders set paid = true returning id")|];
         await connection.QueryAsync<int>("select id from orders for update");
         await [|connection.QueryAsync<int>("WITH due AS (SELECT 1) UPDATE orders SET paid = true RETURNING id")|];
+        await [|connection.QueryAsync<int>(new CommandDefinition("DELETE FROM orders RETURNING id", cancellationToken: lost))|];
+        await connection.ExecuteAsync(new CommandDefinition("LISTEN orders"));
         await [|connection.ExecuteAsync("BEGIN; DELETE FROM orders; COMMIT")|];
         string sql = "SELECT 1";
         sql = "DELETE FROM orders";
@@ -38,7 +40,9 @@ public sealed class UnfencedWriteTests
     [Fact]
     public Task Requests_that_change_something_are_found() => Analysis.FindsAsync(Analysis.Worker("""
         await [|client.PostAsJsonAsync("/orders", new Order(), lost)|];
-        await [|client.DeleteAsync("/orders/1", lost)|];
+        CancellationToken stoppingToken = lost;
+        Order first = await shop.Orders.FirstAsync(stoppingToken);
+        await [|client.DeleteAsync($"/orders/{first.Id}", lost)|];
         using HttpRequestMessage request = new(HttpMethod.Put, "/orders/1");
         await [|client.SendAsync(request, lost)|];
         Invoices invoices = new(Grpc.Net.Client.GrpcChannel.ForAddress("http://127.0.0.1"));
@@ -168,7 +172,9 @@ public sealed class UnfencedWriteTests
         await client.GetStringAsync("/orders", lost);
         await client.SendAsync(new HttpRequestMessage(HttpMethod.Get, "/orders"), lost);
         await client.PostAsJsonAsync("/orders/search", new Order(), lost);
-        await new Invoices(Grpc.Net.Client.GrpcChannel.ForAddress("http://127.0.0.1")).GetAsync("invoice");
+        Invoices invoices = new(Grpc.Net.Client.GrpcChannel.ForAddress("http://127.0.0.1"));
+        await invoices.GetAsync("invoice");
+        await invoices.CreateTokenAsync("user");
         """));
 
     [Fact]
@@ -183,7 +189,7 @@ public sealed class UnfencedWriteTests
         OutputKind.ConsoleApplication);
 
     [Fact]
-    public Task Functions_and_private_methods_that_only_the_leader_calls_are_leaders_code() => Analysis.FindsAsync("""
+    public Task Functions_and_methods_that_only_the_leader_calls_are_leaders_code() => Analysis.FindsAsync("""
         class Worker : ILeaderWork
         {
             public async Task RunAsync(Leadership leadership, CancellationToken lost)
@@ -192,11 +198,14 @@ public sealed class UnfencedWriteTests
                 Parallel.ForEach(new[] { "b.txt" }, Clean);
                 Save();
                 Share();
+                RunOnce();
 
                 void Save() => [|File.WriteAllText("a.txt", "text")|];
             }
 
             public void Follow() => Share();
+
+            public void RunOnce() => [|File.Delete("c.txt")|];
 
             private static void Clean(string file) => Delete(file);
 

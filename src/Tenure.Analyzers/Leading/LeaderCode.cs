@@ -75,7 +75,7 @@ internal sealed class LeaderCode(IReadOnlyCollection<Body> bodies)
         method.Parameters.Any(Symbols.HoldsLeadership)
         || (method is { IsStatic: false, MethodKind: not MethodKind.Constructor } && BelongsToLeader(method.ContainingType))
         || UsesToken(method)
-        || ((method.DeclaredAccessibility == Accessibility.Private || method.MethodKind == MethodKind.LocalFunction) && IsLeadersOwn(method));
+        || IsLeadersOwn(method);
 
     /// <summary>Whether each object of the type is made for one leadership, and keeps it.</summary>
     private static bool BelongsToLeader(INamedTypeSymbol type) =>
@@ -96,7 +96,7 @@ internal sealed class LeaderCode(IReadOnlyCollection<Body> bodies)
     private static bool IsTokenOfMember(IOperation operation) =>
         operation is IPropertyReferenceOperation { Property.Name: "Token", Instance: IMemberReferenceOperation owner } && owner.Type.IsLeadership();
 
-    /// <summary>Whether only the leader's code calls the method.</summary>
+    /// <summary>Whether in this type only the leader's code calls the method. Many are public just for their tests.</summary>
     private bool IsLeadersOwn(IMethodSymbol method)
     {
         Standing[] callers = [..

@@ -15,7 +15,9 @@ internal sealed class GrpcWrites : WriteKind
         + "|Remove|Replace|Reserve|Save|Schedule|Send|Set|Store|Submit|Transfer|Update|Upload|Upsert|Write)(?![a-z])",
         RegexOptions.CultureInvariant);
 
-    public override bool IsHarmless(IOperation write, Flows flows) => false;
+    private static readonly Regex SignIn = new(@"^Create\w*Token(Async)?$", RegexOptions.CultureInvariant);
+
+    public override bool IsHarmless(IOperation write, Flows flows) => SignIn.IsMatch(((IInvocationOperation)write).TargetMethod.Name);
 
     protected override bool Matches(IOperation operation) =>
         operation is IInvocationOperation { TargetMethod: var method } && method.ContainingType.IsA("Grpc.Core", "ClientBase") && Change.IsMatch(method.Name);

@@ -73,8 +73,12 @@ internal sealed class SqlWrites : WriteKind
 
     private static IEnumerable<IOperation> TextArguments(IOperation call) =>
         call.ChildOperations.OfType<IArgumentOperation>()
-            .Where(argument => argument.Parameter?.Type.SpecialType == SpecialType.System_String)
-            .Select(argument => argument.Value)
+            .SelectMany(argument => argument.Parameter?.Type switch
+            {
+                { SpecialType: SpecialType.System_String } => [argument.Value],
+                var type when type.Is("Dapper", "CommandDefinition") && argument.Value.Plain() is IObjectCreationOperation made => TextArguments(made),
+                _ => [],
+            })
             .Take(1);
 
     /// <summary>The text with which a statement begins; null if only the running program knows.</summary>
