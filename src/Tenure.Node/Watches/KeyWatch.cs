@@ -19,9 +19,6 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
     private int _isQueued;
     private bool _wasEverWoken;
 
-    /// <summary>The revision of the newest root at the last look.</summary>
-    private Revision _newest;
-
     public long Id => id;
 
     public WatchRequest Request => request;
@@ -62,29 +59,31 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
     /// <summary>The stream has taken the watch from its queue.</summary>
     public void Dequeued() => Interlocked.Exchange(ref _isQueued, 0);
 
-    /// <summary>Marks the beginning of a look. Later changes wake the watch again. Returns the root to read from.</summary>
+    /// <summary>
+    /// Marks the beginning of a look. Later changes wake the watch again. Returns the root of the wake-up, if the watch may
+    /// fall back on it after a compaction.
+    /// </summary>
     /// <param name="node">The node. First we ask how far it has woken all watchers, then we take the wake-up, and only
-    /// then we read its root. In another order, a change in between could be missed without waking the watch.</param>
-    public StoreRoot Look(IClusterNode node)
+    /// then may the caller read its root. In another order, a change in between could be missed without waking the watch.</param>
+    public StoreRoot? BeginLook(IClusterNode node)
     {
         Revision wokenThrough = node.WokenThrough;
         WakeUp? wakeUp = Interlocked.Exchange(ref _wakeUp, null);
         _wasEverWoken |= wakeUp is not null;
-        StoreRoot root = node.Root;
-        _newest = root.Revision;
         if (wakeUp is { IsGap: true }) HasSeenAll = false;
-        if (!HasSeenAll) return root;
+        if (!HasSeenAll) return null;
 
         Revision quietBelow = wakeUp?.Since ?? wokenThrough.Next;
         if (quietBelow > Next) Next = quietBelow;
-        return wakeUp is not null && Next < root.CompactRevision ? wakeUp.Root : root;
+        return wakeUp?.Root;
     }
 
-    /// <summary>Everything before this revision was read.</summary>
-    public void Looked(Revision next)
+    /// <summary>Everything before <paramref name="next"/> was read.</summary>
+    /// <param name="newest">The revision of the newest root at this look.</param>
+    public void Looked(Revision next, Revision newest)
     {
         Next = next;
-        HasSeenAll = next > _newest && _wasEverWoken;
+        HasSeenAll = next > newest && _wasEverWoken;
     }
 
     public bool Wants(KeyValue change) => change.IsTombstone ? request.WantsDeletions : request.WantsPuts;

@@ -33,7 +33,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
 
     private long _nextId;
 
-    /// <summary>Whether the client asked for progress and still waits for the answer, because a watch had not begun.</summary>
+    /// <summary>Whether the client asked for progress and still waits for the answer, because a watch was not ready.</summary>
     private bool _owesProgress;
 
     /// <summary>The memory that the watches take, in bytes.</summary>
@@ -83,20 +83,25 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     /// answer while a watch wants to begin after the next revision. Its client would go on from the reported revision
     /// after a broken connection, and get older changes than it asked for.
     /// </summary>
+    /// <remarks>
+    /// All watches read the same root. If one sent a later change, the client would go back to the reported revision, and
+    /// get this change twice.
+    /// </remarks>
     public IEnumerable<WatchAnswer> AnswerProgress()
     {
         _owesProgress = _watches.Values.Any(watch => !watch.HasBegun);
         if (_owesProgress) yield break;
 
-        Revision now = node.Root.Revision;
-        if (_watches.Values.Any(watch => watch.Request.From > now.Next)) yield break;
-        foreach (KeyWatch watch in _watches.Values.ToArray())
-        {
-            while (watch.Next <= now && _watches.ContainsKey(watch.Id))
-                foreach (WatchAnswer answer in Advance(watch)) yield return answer;
-        }
+        Revision next = node.Root.Revision.Next;
+        if (_watches.Values.Any(watch => watch.Request.From > next)) yield break;
+        (KeyWatch Watch, StoreRoot? Woken)[] looks = [.. _watches.Values.Select(watch => (watch, watch.BeginLook(node)))];
+        StoreRoot now = node.Root;
+        foreach (WatchAnswer answer in looks.SelectMany(look => CatchUp(look.Watch, look.Woken, now))) yield return answer;
 
-        yield return new WatchProgress(null, now);
+        // A compaction came between the beginning of a look and the root. The next look gets past it.
+        _owesProgress = _watches.Values.Any(watch => watch.Next <= now.Revision);
+        if (_owesProgress) news();
+        else yield return new WatchProgress(null, now.Revision);
     }
 
     /// <summary>
@@ -144,10 +149,26 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         _watches.Clear();
     }
 
-    /// <summary>Returns the next changes for a watch, or its end.</summary>
-    private IEnumerable<WatchAnswer> Advance(KeyWatch watch)
+    /// <summary>Returns all changes for a watch that one look can find, or its end.</summary>
+    private IEnumerable<WatchAnswer> CatchUp(KeyWatch watch, StoreRoot? woken, StoreRoot newest)
     {
-        StoreRoot root = watch.Look(node);
+        Revision before;
+        do
+        {
+            before = watch.Next;
+            foreach (WatchAnswer answer in Advance(watch, woken, newest)) yield return answer;
+        }
+        while (before < watch.Next && watch.Next <= newest.Revision);
+    }
+
+    /// <summary>Begins a look, and returns the next changes for a watch, or its end.</summary>
+    private IEnumerable<WatchAnswer> Advance(KeyWatch watch) => Advance(watch, watch.BeginLook(node), node.Root);
+
+    /// <param name="woken">What the beginning of the look has returned.</param>
+    /// <param name="newest">A root that was taken after that.</param>
+    private IEnumerable<WatchAnswer> Advance(KeyWatch watch, StoreRoot? woken, StoreRoot newest)
+    {
+        StoreRoot root = woken is not null && watch.Next < newest.CompactRevision ? woken : newest;
         // The rules may have changed since the watch began.
         if (node.Root.Rights.RefuseRead(watch.Request.Range) is { } forbidden)
         {
@@ -174,7 +195,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
             yield return answer;
         }
 
-        watch.Looked(changes.Next);
+        watch.Looked(changes.Next, newest.Revision);
     }
 
     /// <summary>

@@ -5,7 +5,7 @@ namespace Tenure.Simulator.Checkers;
 
 /// <summary>
 /// Checks watches. Each watch must see every change of its keys exactly once, in the order in which the changes were
-/// applied. It must not get a report of progress that it has not made.
+/// applied. It must not get a report of progress that it has not made, nor one that is older than a change it has seen.
 /// </summary>
 internal sealed class WatchOrder
 {
@@ -41,7 +41,7 @@ internal sealed class WatchOrder
                     return new Violation(Name, $"watch {watch} did not get {expected} in its place");
             if (i < changes.Count && changes[i].Revision == revision)
                 return new Violation(Name, $"watch {watch} got {changes[i]}, which never happened");
-            watched.Next = revision + 1;
+            (watched.LastChange, watched.Next) = (revision, revision + 1);
         }
 
         return null;
@@ -53,6 +53,8 @@ internal sealed class WatchOrder
         Watched watched = _watches[watch];
         if (Missed(watched, revision + 1) is { } missed)
             return new Violation(Name, $"watch {watch} was told that it has seen everything up to revision {revision}, but not {missed}");
+        if (revision < watched.LastChange)
+            return new Violation(Name, $"watch {watch} was told to go on after revision {revision}, although it has seen {watched.LastChange}");
         watched.Next = Math.Max(watched.Next, revision + 1);
         return null;
     }
@@ -99,5 +101,8 @@ internal sealed class WatchOrder
 
         /// <summary>All changes before this revision were sent, or did not concern the watch.</summary>
         public long Next { get; set; } = from;
+
+        /// <summary>The revision of the last change that was sent.</summary>
+        public long LastChange { get; set; }
     }
 }

@@ -127,6 +127,25 @@ public sealed class WatchStreamTests : IDisposable
         said.Count(text => text.StartsWith("progress")).ShouldBe(1);
     }
 
+    /// <summary>etcd's Go client goes on from the reported revision after a broken connection, also if that is a step back.</summary>
+    [Fact]
+    public void Progress_is_not_behind_a_change_that_came_while_it_was_answered()
+    {
+        Watch("a");
+        Watch("b");
+        _node.Apply(Put("a", "1"));
+
+        List<string> said = [];
+        foreach (WatchAnswer answer in _stream.AnswerProgress())
+        {
+            if (said.Count == 0) _node.Apply(Put("b", "1"), Put("b", "2"), new CompactCommand(new Revision(4)));
+            said.AddRange(Say([answer]));
+        }
+
+        said.ShouldBe(["0: a=1 through 2", "progress 2"]);
+        Look().ShouldBe(["1: b=1, b=2 through 4"]);
+    }
+
     /// <summary>etcd issue 17507: a new watch whose keys do not change kept the whole stream from an answer.</summary>
     [Fact]
     public void Progress_is_answered_although_a_new_watch_has_nothing_to_show()

@@ -196,7 +196,7 @@ public sealed class WatchServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task Progress_is_never_ahead_of_the_events()
+    public async Task Progress_is_neither_ahead_of_the_events_nor_behind_them()
     {
         await CreateAsync(new() { Key = Text("k") });
         List<long> written = [];
@@ -218,8 +218,8 @@ public sealed class WatchServiceTests : ServiceTest
             else
             {
                 answer.WatchId.ShouldBe(-1);
-                // Events that came while the answer was made may be ahead of it, what was there when it was asked for may not.
-                answer.Header.Revision.ShouldBeInRange(written[progress++], seen);
+                answer.Header.Revision.ShouldBe(seen);
+                seen.ShouldBeGreaterThanOrEqualTo(written[progress++]);
             }
         }
 

@@ -61,6 +61,13 @@ public sealed class WatchOrderTests
     }
 
     [Fact]
+    public void Progress_is_never_behind_a_change_that_was_sent()
+    {
+        _order.Sent("w", [_first, _second, _third]).ShouldBeNull();
+        _order.Progressed("w", 3)!.Text.ShouldContain("it has seen 4");
+    }
+
+    [Fact]
     public void A_watch_that_has_missed_nothing_is_not_cancelled()
     {
         _order.Created("late", "a/", from: 2);
