@@ -66,5 +66,5 @@ public class MessageShapeTests
     public void A_field_that_is_longer_than_its_message_is_refused() =>
         Mismatch(Watch, [0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f]).ShouldBe("it ends in the middle of a field");
 
-    private static string? Mismatch(MessageShape shape, byte[] message) => shape.Mismatch(new ReadOnlySequence<byte>(message));
+    private static string? Mismatch(MessageShape shape, byte[] message) => shape.Mismatch(new ReadOnlySequence<byte>(message), out _);
 }

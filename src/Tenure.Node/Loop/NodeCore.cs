@@ -37,7 +37,7 @@ internal sealed class NodeCore
     private readonly Effects _effects = new();
     private readonly AppliedState _applied;
     private readonly Grantor _grantor;
-    private readonly ProposalDesk _proposals = new();
+    private readonly ProposalDesk _proposals;
     private readonly ReadDesk _reads;
     private readonly LeaseDesk _leases;
     private readonly TransferDesk _transfers = new();
@@ -53,10 +53,14 @@ internal sealed class NodeCore
     /// <param name="recovered">The log after that snapshot.</param>
     /// <param name="seed">Decides every random choice.</param>
     /// <param name="now">When the node starts.</param>
-    public NodeCore(RaftOptions options, SnapshotPolicy policy, NodeSnapshot snapshot, RecoveredLog recovered, ulong seed, MonotonicTime now)
+    /// <param name="mostProposalBytes">The most memory for unanswered proposals.</param>
+    public NodeCore(
+        RaftOptions options, SnapshotPolicy policy, NodeSnapshot snapshot, RecoveredLog recovered, ulong seed, MonotonicTime now,
+        long mostProposalBytes = long.MaxValue)
     {
         Invariant.Holds(recovered.Base == snapshot.Last);
         _options = options;
+        _proposals = new ProposalDesk(mostProposalBytes);
         _applied = new AppliedState(snapshot);
         var start = new LogBase(snapshot.Last, Members.Configuration);
         _raft = new RaftNode(options, recovered.State, start, recovered.Entries, seed, now);

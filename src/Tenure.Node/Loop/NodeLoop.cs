@@ -30,6 +30,9 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
     /// </summary>
     private const int MostBatchesBorrowed = 4;
 
+    /// <summary>A sixteenth of the process's memory, up to 1 GiB. The log and each peer's connection make copies of a proposal.</summary>
+    private static readonly long MostProposalBytes = Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16, 1L << 30);
+
     private static readonly TimeSpan MomentOfPatience = TimeSpan.FromMilliseconds(1);
 
     private readonly ulong _clusterId;
@@ -69,7 +72,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
     public NodeLoop(NodeOptions options, NodeStorage storage, ulong seed, TimeProvider time, ILogger logger)
     {
         (_clusterId, _self, _time, _logger) = (options.ClusterId, options.Id, time, logger);
-        Core = new NodeCore(options.ToRaftOptions(), options.Snapshots, storage.Snapshot, storage.Recovered, seed, Now());
+        Core = new NodeCore(options.ToRaftOptions(), options.Snapshots, storage.Snapshot, storage.Recovered, seed, Now(), MostProposalBytes);
         Observer = new NodeObserver(options, time, logger);
         storage.Log.Synced = Observer.Synced;
         _log = new LogWriter(storage.Log, MadeDurable, Fail);

@@ -10,7 +10,9 @@ namespace Tenure.Node.Loop;
 /// the second case the proposal is lost, because terms never fall along the log. It is then sent again, so a client
 /// need not repeat its request because a leader has died.
 /// </summary>
-internal sealed class ProposalDesk
+/// <param name="mostBytes">When the unanswered proposals take so much memory, further large ones are refused. Without a quorum
+/// they stay until their time is up, also if their clients have left.</param>
+internal sealed class ProposalDesk(long mostBytes)
 {
     /// <summary>
     /// The most unanswered proposals. A further one is refused, and the client is told that there are too many
@@ -24,6 +26,9 @@ internal sealed class ProposalDesk
     /// </summary>
     private const int MostBytesAtOnce = 4 << 20;
 
+    /// <summary>Only <see cref="Capacity"/> limits proposals up to this length, so elections go on beside a bulk of writes.</summary>
+    private const int Small = 1024;
+
     private readonly Queue<ClientProposal> _ready = new();
     private readonly Dictionary<ulong, ClientProposal> _handed = [];
 
@@ -31,6 +36,9 @@ internal sealed class ProposalDesk
     private readonly Queue<ClientProposal> _byAge = new();
 
     private Term _appliedTerm;
+
+    /// <summary>The length of all unanswered proposals.</summary>
+    private long _bytes;
 
     public bool HasReady => _ready.Count > 0;
 
@@ -41,7 +49,7 @@ internal sealed class ProposalDesk
 
     public void Add(ClientProposal proposal)
     {
-        if (Count >= Capacity)
+        if (Count >= Capacity || (_bytes >= mostBytes && proposal.Envelope.Length > Small))
         {
             proposal.Fail(NodeFailure.TooManyRequests);
             return;
@@ -49,6 +57,7 @@ internal sealed class ProposalDesk
 
         _ready.Enqueue(proposal);
         _byAge.Enqueue(proposal);
+        _bytes += proposal.Envelope.Length;
     }
 
     /// <summary>Returns the next envelopes to send. They stay in the list until <see cref="HandedOver"/>.</summary>
@@ -101,10 +110,7 @@ internal sealed class ProposalDesk
     {
         _appliedTerm = term;
         foreach (ClientProposal unknown in _handed.Values.Where(proposal => proposal.HandedIn <= term).OrderBy(proposal => proposal.Number).ToArray())
-        {
-            _handed.Remove(unknown.Number);
-            unknown.Fail(NodeFailure.TimedOut);
-        }
+            GiveUp(unknown);
     }
 
     /// <summary>
@@ -113,7 +119,9 @@ internal sealed class ProposalDesk
     /// </summary>
     public void Applied(ulong number, CommandResult? result)
     {
-        if (_handed.Remove(number, out ClientProposal? proposal)) proposal.Succeed(result);
+        if (!_handed.Remove(number, out ClientProposal? proposal)) return;
+        _bytes -= proposal.Envelope.Length;
+        proposal.Succeed(result);
     }
 
     public void Expire(MonotonicTime now)
@@ -121,13 +129,11 @@ internal sealed class ProposalDesk
         while (_byAge.TryPeek(out ClientProposal? oldest) && (oldest.Answer.IsCompleted || oldest.Deadline <= now))
         {
             _byAge.Dequeue();
-            if (oldest.Answer.IsCompleted) continue;
-            _handed.Remove(oldest.Number);
-            oldest.Fail(NodeFailure.TimedOut);
+            if (!oldest.Answer.IsCompleted) GiveUp(oldest);
         }
 
-        // A proposal that timed out or was cancelled before any leader got it must not be sent. It may be anywhere in
-        // the list, because a proposal that was lost with its leader comes after younger ones.
+        // A proposal that timed out before any leader got it must not be sent. It may be anywhere in the list,
+        // because a proposal that was lost with its leader comes after younger ones.
         if (!_ready.Any(proposal => proposal.Answer.IsCompleted)) return;
         ClientProposal[] open = [.. _ready.Where(proposal => !proposal.Answer.IsCompleted)];
         _ready.Clear();
@@ -140,5 +146,13 @@ internal sealed class ProposalDesk
         _byAge.Clear();
         _ready.Clear();
         _handed.Clear();
+        _bytes = 0;
+    }
+
+    private void GiveUp(ClientProposal proposal)
+    {
+        _handed.Remove(proposal.Number);
+        _bytes -= proposal.Envelope.Length;
+        proposal.Fail(NodeFailure.TimedOut);
     }
 }

@@ -84,7 +84,7 @@ internal sealed class TlsPort
 
     private bool IsAllowed(X509Certificate2 shown) =>
         (_settings.AllowedHosts.Count == 0 || _settings.AllowedHosts.Any(host => shown.MatchesHostname(host, allowCommonName: false)))
-        && (_settings.AllowedNames.Count == 0 || _settings.AllowedNames.Contains(shown.GetNameInfo(X509NameType.SimpleName, forIssuer: false)));
+        && (_settings.AllowedNames.Count == 0 || _settings.AllowedNames.Contains(CommonName.Of(shown)));
 
     private static SslStreamCertificateContext ReadOwn(string certificates, string key)
     {

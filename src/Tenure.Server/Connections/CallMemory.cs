@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace Tenure.Server.Connections;
 
-/// <summary>Counts the memory that each connection keeps, with its open calls and watches.</summary>
+/// <summary>Counts the memory that each connection keeps, with its open calls and <see cref="CallShare">what they keep</see>.</summary>
 internal sealed class CallMemory(long mostBytes, TimeProvider time)
 {
     /// <summary>What an open call costs in Kestrel and here, without its messages.</summary>
@@ -46,7 +46,7 @@ internal sealed class CallMemory(long mostBytes, TimeProvider time)
     private List<ClientConnection> TakeGreediest()
     {
         List<ClientConnection> taken = [];
-        IEnumerable<ClientConnection> greediest = _kept.Keys.GroupBy(client => client.Address).MaxBy(KeptBy)!.OrderBy(client => client.RequestFrames);
+        IEnumerable<ClientConnection> greediest = _kept.Keys.GroupBy(client => client.Address).MaxBy(KeptBy)!.OrderBy(client => client.Messages);
         foreach (ClientConnection client in greediest.GroupBy(SizeOf).OrderByDescending(KeptBy).SelectMany(alike => alike))
         {
             if (_bytes <= mostBytes - (mostBytes / 20)) break;

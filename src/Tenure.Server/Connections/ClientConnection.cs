@@ -6,6 +6,8 @@ namespace Tenure.Server.Connections;
 /// <summary>The connection of a client. Each of its calls finds it among the features of the request.</summary>
 internal sealed class ClientConnection(ClientConnections all, ConnectionContext socket)
 {
+    private long _messages;
+
     public ClientConnections All => all;
 
     public ConnectionContext Socket => socket;
@@ -13,14 +15,16 @@ internal sealed class ClientConnection(ClientConnections all, ConnectionContext 
     /// <summary>The machine of the client, or that of its proxy.</summary>
     public IPAddress Address { get; } = (socket.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None;
 
-    /// <summary>How many frames with headers or data it has sent. A leaked connection sends only pings.</summary>
-    public long RequestFrames { get; set; }
+    /// <summary>How many messages it has sent, in gRPC or JSON; the headers of a call are one. A leaked connection sends only pings.</summary>
+    public long Messages => Volatile.Read(ref _messages);
 
     /// <summary>Whether the server has closed it to get memory back. Its calls notice that a moment later.</summary>
     public bool IsDropped { get; set; }
 
     /// <summary>Completes when a closed connection has given the memory of all its calls back.</summary>
     public Task Ended { get; set; } = Task.CompletedTask;
+
+    public void CountMessage() => Interlocked.Increment(ref _messages);
 
     /// <summary>Notes that a call keeps more memory from now on, or less if the number is negative.</summary>
     /// <exception cref="ClientGoneException">The call wants more, but the client has lost its connection.</exception>

@@ -7,12 +7,10 @@ internal readonly record struct FrameHead(byte Type, byte Flags, int Stream)
 {
     public bool IsHeaders => Type == 1;
 
-    public bool IsHeadersOrData => Type <= 1;
-
     public bool IsReset => Type == 3;
 
     /// <summary>Whether these are the last data or headers that the sender has for the stream.</summary>
-    public bool IsLast => IsHeadersOrData && (Flags & 1) != 0;
+    public bool IsLast => Type <= 1 && (Flags & 1) != 0;
 }
 
 /// <summary>Finds the heads of the frames in one direction of a connection, however its bytes are divided.</summary>

@@ -58,7 +58,6 @@ internal sealed class OpenCalls : IDuplexPipe
 
     private void FromClient(FrameHead frame)
     {
-        if (frame.IsHeadersOrData) _client.RequestFrames++;
         lock (_gate)
         {
             if (frame.IsReset) _open.Remove(frame.Stream);

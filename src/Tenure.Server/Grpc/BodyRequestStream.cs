@@ -10,11 +10,9 @@ namespace Tenure.Server.Grpc;
 /// Reads messages from the body of a request. Nothing is read in advance. An unread message stays in Kestrel's buffer, which
 /// has the size of the flow-control window. Further ones stay at the client.
 /// </summary>
-internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection call) : RequestStream<T>
+internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection call, CallShare share) : RequestStream<T>
     where T : class
 {
-    private long _kept;
-
     /// <summary>What an empty body means in a call that takes one message.</summary>
     protected abstract Incoming<T> Missing { get; }
 
@@ -25,11 +23,7 @@ internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection
 
     public override ValueTask<Incoming<T>> ReadOnlyMessageAsync(CancellationToken cancellation) => ReadAsync(isLast: true, cancellation);
 
-    public override void Keep(long bytes)
-    {
-        (long more, _kept) = (bytes - _kept, bytes);
-        if (more != 0) call.GetRequiredFeature<ClientConnection>().Keep(more);
-    }
+    public override void KeepWatches(long bytes) => share.KeepWatches(bytes);
 
     /// <summary>Takes a message off the front of the buffer. Returns null if it needs more bytes, and these may still come.</summary>
     protected abstract Incoming<T>? Take(ref ReadOnlySequence<byte> buffer, bool isAll);
@@ -39,6 +33,7 @@ internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection
         (Incoming<T>? taken, long length) = await TakeAsync(cancellation);
         while (taken is null && length == 0) (taken, length) = await TakeAsync(cancellation);
         (Incoming<T> incoming, length) = taken is { } whole ? (whole, length) : await ReadRestAsync(length, cancellation);
+        if (incoming.Message is not null) share.KeepMessage(length, incoming.Parts);
         if (!isLast || incoming.Refusal is not null) return incoming;
         if (incoming.Message is null) return Missing;
 
@@ -74,22 +69,20 @@ internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection
     /// <summary>Returns a message with its length, or null with the length of its beginning.</summary>
     private async ValueTask<(Incoming<T>? Taken, long Length)> TakeAsync(CancellationToken cancellation)
     {
-        ReadResult read;
         try
         {
-            read = await body.ReadAsync(cancellation);
+            ReadResult read = await body.ReadAsync(cancellation);
+            ReadOnlySequence<byte> rest = read.Buffer;
+            Incoming<T>? taken = Take(ref rest, read.IsCompleted);
+            long length = taken is null ? rest.Length : read.Buffer.Length - rest.Length;
+            if (taken is null) body.AdvanceTo(rest.Start, rest.End);
+            else body.AdvanceTo(taken.Value.Message is null ? rest.End : rest.Start);
+            return (taken, length);
         }
         catch (IOException)
         {
-            // When a client resets a call or breaks its body off, the read can fail before Kestrel cancels the call.
+            // When a client resets a call or breaks its body off, each use of the body can fail before Kestrel cancels the call.
             throw new ClientGoneException();
         }
-
-        ReadOnlySequence<byte> rest = read.Buffer;
-        Incoming<T>? taken = Take(ref rest, read.IsCompleted);
-        long length = taken is null ? rest.Length : read.Buffer.Length - rest.Length;
-        if (taken is null) body.AdvanceTo(rest.Start, rest.End);
-        else body.AdvanceTo(taken.Value.Message is null ? rest.End : rest.Start);
-        return (taken, length);
     }
 }

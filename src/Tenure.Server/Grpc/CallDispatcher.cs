@@ -44,6 +44,7 @@ internal sealed class CallDispatcher(
         call.Cancellation = lifetime.Token;
         try
         {
+            call.Share.KeepHeaders(call.Request);
             if (rules.Admit(call, method) is { } admission) await admission;
             return method.Counts.End(await method.RunAsync(call), began);
         }
@@ -55,6 +56,10 @@ internal sealed class CallDispatcher(
         {
             // If the call has ended, any exception from a read or a write is only a result of that.
             return method.Counts.End(lifetime.Ended ?? rules.Explain(exception) ?? Unforeseen(exception, method), began);
+        }
+        finally
+        {
+            call.Share.End();
         }
     }
 

@@ -3,7 +3,7 @@ using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
-using Tenure.Server.Access;
+using Tenure.Node.Tls;
 using Tenure.Server.Connections;
 using Tenure.Server.Http;
 using Tenure.Wire.Grpc;
@@ -36,7 +36,7 @@ internal sealed class GrpcCall(IFeatureCollection features, GrpcTraffic traffic)
     private PipeWriter ResponseBody => Features.GetRequiredFeature<IHttpResponseBodyFeature>().Writer;
 
     public override RequestStream<T> Requests<T>() =>
-        new GrpcRequestStream<T>(Features.GetRequiredFeature<IRequestBodyPipeFeature>().Reader, Features, traffic);
+        new GrpcRequestStream<T>(Features.GetRequiredFeature<IRequestBodyPipeFeature>().Reader, Features, Share, traffic);
 
     public override ResponseStream<T> Responses<T>() => new GrpcResponseStream<T>(this);
 

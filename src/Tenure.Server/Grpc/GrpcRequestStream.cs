@@ -2,12 +2,14 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http.Features;
+using Tenure.Server.Connections;
 using Tenure.Wire.Grpc;
 
 namespace Tenure.Server.Grpc;
 
 /// <summary>Reads messages in gRPC's frames.</summary>
-internal sealed class GrpcRequestStream<T>(PipeReader body, IFeatureCollection call, GrpcTraffic traffic) : BodyRequestStream<T>(body, call)
+internal sealed class GrpcRequestStream<T>(PipeReader body, IFeatureCollection call, CallShare share, GrpcTraffic traffic)
+    : BodyRequestStream<T>(body, call, share)
     where T : class, IMessage<T>, new()
 {
     private static readonly MessageParser<T> Parser = new(() => new T());
@@ -37,10 +39,10 @@ internal sealed class GrpcRequestStream<T>(PipeReader body, IFeatureCollection c
 
     private static Incoming<T> Parse(ReadOnlySequence<byte> frame)
     {
-        if (Shape.Mismatch(frame) is { } mismatch) return Garbage(mismatch);
+        if (Shape.Mismatch(frame, out int parts) is { } mismatch) return Garbage(mismatch);
         try
         {
-            return new(Parser.ParseFrom(frame), null);
+            return new(Parser.ParseFrom(frame), null, parts);
         }
         catch (InvalidProtocolBufferException exception)
         {

@@ -24,9 +24,11 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 
     public ClientConnection Client { get; } = features.GetRequiredFeature<ClientConnection>();
 
-    protected IFeatureCollection Features { get; } = features;
+    public CallShare Share => field ??= new(Client);
 
-    protected IHttpRequestFeature Request { get; } = features.GetRequiredFeature<IHttpRequestFeature>();
+    public IHttpRequestFeature Request { get; } = features.GetRequiredFeature<IHttpRequestFeature>();
+
+    protected IFeatureCollection Features { get; } = features;
 
     private static string? WithoutScheme(string? authorization) => authorization?.Split(' ') is ["Bearer", var token] ? token : authorization;
 

@@ -3,7 +3,8 @@ using Tenure.Wire.Grpc;
 namespace Tenure.Server.Grpc;
 
 /// <summary>The next item from the client: a message, or an error. If both are null, the client has sent everything.</summary>
-internal readonly record struct Incoming<T>(T? Message, GrpcStatus? Refusal)
+/// <param name="Parts">How many other messages and unknown fields the message contains.</param>
+internal readonly record struct Incoming<T>(T? Message, GrpcStatus? Refusal, int Parts = 0)
     where T : class
 {
     public static readonly Incoming<T> End;
@@ -18,8 +19,8 @@ internal abstract class RequestStream<T>
     /// <summary>Reads the message of a call that has exactly one.</summary>
     public abstract ValueTask<Incoming<T>> ReadOnlyMessageAsync(CancellationToken cancellation);
 
-    /// <summary>Notes how much memory the messages keep that were read until now. Zero must be the last word of a call.</summary>
-    public virtual void Keep(long bytes)
+    /// <summary>Notes how much memory the watches take that the messages have asked for.</summary>
+    public virtual void KeepWatches(long bytes)
     {
         // A call from inside the process has no limit.
     }

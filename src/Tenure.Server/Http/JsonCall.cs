@@ -11,7 +11,7 @@ internal sealed class JsonCall(HttpContext http, int mostBytes) : HttpCall(http.
 {
     private const string ContentType = "application/json";
 
-    public override RequestStream<T> Requests<T>() => new JsonRequestStream<T>(http, mostBytes);
+    public override RequestStream<T> Requests<T>() => new JsonRequestStream<T>(http, Share, mostBytes);
 
     public override ResponseStream<T> Responses<T>()
     {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
+using Tenure.Server.Connections;
 using Tenure.Server.Grpc;
 using Tenure.Wire.Grpc;
 
@@ -12,7 +13,8 @@ namespace Tenure.Server.Http;
 /// is empty.
 /// </summary>
 /// <param name="mostBytes">The largest message, as gRPC would send it.</param>
-internal sealed class JsonRequestStream<T>(HttpContext http, int mostBytes) : BodyRequestStream<T>(http.Request.BodyReader, http.Features)
+internal sealed class JsonRequestStream<T>(HttpContext http, CallShare share, int mostBytes)
+    : BodyRequestStream<T>(http.Request.BodyReader, http.Features, share)
     where T : class, IMessage<T>, new()
 {
     protected override Incoming<T> Missing => new(new T(), null);
@@ -34,7 +36,7 @@ internal sealed class JsonRequestStream<T>(HttpContext http, int mostBytes) : Bo
                 if (opens || reader.CurrentDepth > 0) continue;
                 ReadOnlySequence<byte> text = buffer.Slice(0, reader.Position);
                 buffer = buffer.Slice(reader.Position);
-                return Parse(text);
+                return Parse(text) with { Parts = objects };
             }
 
             if (isAll) return Incoming<T>.End;

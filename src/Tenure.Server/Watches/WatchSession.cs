@@ -34,7 +34,6 @@ internal sealed class WatchSession(
         }
         finally
         {
-            requests.Keep(0);
             // This also ends the waits that the loop has left.
             await ended.CancelAsync();
         }
@@ -47,7 +46,7 @@ internal sealed class WatchSession(
         Task<bool> progress = progressTimer.WaitForNextTickAsync(ended).AsTask();
         while (true)
         {
-            requests.Keep(stream.Size);
+            requests.KeepWatches(stream.Size);
             await Task.WhenAny(request, woken, progress);
             if (request.IsCompleted)
             {

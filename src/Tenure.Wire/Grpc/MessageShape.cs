@@ -26,9 +26,10 @@ internal sealed class MessageShape
     public static MessageShape Of(MessageDescriptor message) => Of(message, []);
 
     /// <summary>Returns what is wrong with a message, or null. The parser may still find more.</summary>
-    public string? Mismatch(ReadOnlySequence<byte> message)
+    /// <param name="parts">How many messages and unknown fields it contains.</param>
+    public string? Mismatch(ReadOnlySequence<byte> message, out int parts)
     {
-        int parts = 0;
+        parts = 0;
         return Mismatch(message, depth: 0, ref parts);
     }
 

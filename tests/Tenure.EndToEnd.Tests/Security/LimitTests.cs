@@ -27,6 +27,8 @@ public sealed class LimitTests : IAsyncLifetime
 
     private string Url => $"http://127.0.0.1:{_client.Number}";
 
+    private string PeerUrl => $"http://127.0.0.1:{_peer.Number}";
+
     public Task InitializeAsync() => StartAsync(200 * Megabyte);
 
     public async Task DisposeAsync()
@@ -118,6 +120,72 @@ public sealed class LimitTests : IAsyncLifetime
         await OthersAreServedAsync();
     }
 
+    [Theory]
+    [InlineData(16_000, 0, 9000)]
+    [InlineData(0, Megabyte, 400)]
+    public async Task A_client_that_leaks_streams_with_large_headers_or_requests_loses_its_connection(int header, int name, int count)
+    {
+        await StartAsync(EnoughMemory);
+        using GrpcConnection greedy = new(new Uri(Url), ("baggage", new string('a', header)));
+        byte[] request = new HealthCheckRequest { Service = new string('a', name) }.ToByteArray();
+        List<GrpcDuplexCall> streams = [];
+
+        // The first failure shows that the connection is closed. The next call would open another one.
+        Exception? closed = await Record.ExceptionAsync(async () =>
+        {
+            while (streams.Count < count)
+            {
+                streams.Add(greedy.Open("/grpc.health.v1.Health/Watch"));
+                streams[^1].Send(request);
+                streams[^1].CompleteSending();
+                (await streams[^1].ReceiveAsync()).ShouldNotBeNull();
+            }
+        });
+
+        closed.ShouldNotBeNull();
+        await WarningAsync("this machine had most of them");
+        await OthersAreServedAsync();
+        foreach (GrpcDuplexCall stream in streams) stream.Dispose();
+    }
+
+    [Fact]
+    public async Task A_busy_client_of_the_gateway_keeps_its_connection_beside_a_leak()
+    {
+        int connections = 0;
+        using HttpClient holder = new(new SocketsHttpHandler
+        {
+            UseProxy = false,
+            PlaintextStreamFilter = (context, _) => { connections++; return ValueTask.FromResult(context.PlaintextStream); },
+        });
+        async Task CallInJsonAsync() => (await holder.PostAsync($"{Url}/v3/lease/leases", content: null)).EnsureSuccessStatusCode();
+        await StartAsync(EnoughMemory, files: 5000);
+        for (int i = 0; i < 5; i++) await CallInJsonAsync();
+        byte[] call = RawHttp2.Call(new Uri(Url), 0, EtcdMethods.Status, []);
+
+        for (int i = 0; i < 3000; i++) await SendAndNeverReadAsync([RawHttp2.Preface, call]);
+
+        await WarningAsync("this machine had most of them");
+        await CallInJsonAsync();
+        connections.ShouldBe(1);
+    }
+
+    [Fact]
+    public async Task Large_writes_without_a_quorum_are_refused_also_if_their_clients_give_up()
+    {
+        using PortLease absent = PortLease.Take();
+        await StartAsync(EnoughMemory, Files, "--initial-cluster", $"default={PeerUrl},absent=http://127.0.0.1:{absent.Number}");
+        using GrpcConnection impatient = new(new Uri(Url), ("grpc-timeout", "50m"));
+        byte[] put = new PutRequest { Key = Key, Value = ByteString.CopyFrom(new byte[Megabyte]) }.ToByteArray();
+
+        // A call may also be reset, if its time is up before the member has read it.
+        async Task<bool> IsRefusedAsync(CancellationToken cancellation) =>
+            (await impatient.CallAsync(EtcdMethods.Put, put, cancellation)).Error == EtcdErrors.TooManyRequests.Message;
+        await Eventually.IsTrueAsync("a put is refused", async cancellation =>
+            (await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => IsRefusedAsync(cancellation)))).Contains(true));
+
+        $"{_member.Errors}".ShouldNotContain(nameof(OutOfMemoryException));
+    }
+
     [Fact]
     public async Task A_thousand_clients_that_send_a_byte_at_a_time_harm_nobody()
     {
@@ -180,12 +248,13 @@ public sealed class LimitTests : IAsyncLifetime
         await Eventually.IsTrueAsync("there is room again", async _ => await Record.ExceptionAsync(OthersAreServedAsync) is null);
     }
 
-    private async Task StartAsync(int memory)
+    /// <summary>Starts a new member, in place of the one that runs.</summary>
+    private async Task StartAsync(int memory, int files = Files, params string[] flags)
     {
-        string[] serve = ["serve", "--data-dir", _folder["data"], "--listen-client-urls", Url, "--listen-peer-urls", $"http://127.0.0.1:{_peer.Number}", "--snapshot-count", "20"];
+        string[] serve = ["serve", "--data-dir", _folder[$"data-{memory}"], "--listen-client-urls", Url, "--listen-peer-urls", PeerUrl, "--snapshot-count", "20", .. flags];
         if (_member is not null) await _member.DisposeAsync();
         _member = ChildProcess.Start(
-            "prlimit", [$"--nofile={Files}", TenureCommand.Program, TenureCommand.File, .. serve], new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{memory:X}" });
+            "prlimit", [$"--nofile={files}", TenureCommand.Program, TenureCommand.File, .. serve], new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{memory:X}" });
         await _member.Output.WaitForLinesAsync(1);
     }
 

@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Logging.Abstractions;
+using Tenure.Node.Tls;
 using Tenure.Server.Access;
-using Tenure.Server.Connections;
 using Tenure.Server.Grpc;
+using Tenure.Server.Tests.Grpc;
 using Tenure.Store;
 
 namespace Tenure.Server.Tests.Access;
@@ -42,7 +41,7 @@ public sealed class CertificateTests : UserTest
         features.Set<IHttpRequestFeature>(new HttpRequestFeature());
         features.Set<IHttpResponseFeature>(new HttpResponseFeature());
         features.Set<ITlsConnectionFeature>(new TlsConnectionFeature { ClientCertificate = Certificate(subject) });
-        features.Set(new ClientConnection(new(1, long.MaxValue, long.MaxValue, TimeProvider.System, NullLogger.Instance), new DefaultConnectionContext()));
+        features.Set(StandInClient.Connect());
         return new GrpcCall(features, new GrpcTraffic());
     }
 

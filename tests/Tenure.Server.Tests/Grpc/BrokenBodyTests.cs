@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http.Features;
 using Tenure.Server.Connections;
@@ -6,17 +7,35 @@ using Tenure.Wire.Protos;
 
 namespace Tenure.Server.Tests.Grpc;
 
-/// <summary>The pipe stands in for Kestrel, whose read fails before the call is cancelled about once in a thousand resets.</summary>
+/// <summary>The reader stands in for Kestrel's, which fails before the call is cancelled about once in a thousand resets.</summary>
 public sealed class BrokenBodyTests
 {
-    [Fact]
-    public async Task A_body_that_the_client_has_reset_is_no_failure_of_the_server()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_body_that_the_client_has_reset_is_no_failure_of_the_server(bool beforeTheRead)
     {
-        Pipe body = new();
-        GrpcRequestStream<WatchRequest> requests = new(body.Reader, new FeatureCollection(), new GrpcTraffic(1000));
-
-        await body.Writer.CompleteAsync(new IOException("The client reset the request stream."));
+        GrpcRequestStream<WatchRequest> requests = new(
+            new ResetBody(beforeTheRead), new FeatureCollection(), new CallShare(StandInClient.Connect()), new GrpcTraffic(1000));
 
         (await Record.ExceptionAsync(() => requests.ReadAsync(default).AsTask())).ShouldBeOfType<ClientGoneException>();
+    }
+
+    private sealed class ResetBody(bool beforeTheRead) : PipeReader
+    {
+        private static IOException Reset => new("The client reset the request stream.");
+
+        public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
+            beforeTheRead ? throw Reset : new(new ReadResult(new ReadOnlySequence<byte>([0]), isCanceled: false, isCompleted: false));
+
+        public override void AdvanceTo(SequencePosition consumed) => throw Reset;
+
+        public override void AdvanceTo(SequencePosition consumed, SequencePosition examined) => throw Reset;
+
+        public override bool TryRead(out ReadResult result) => throw new NotSupportedException();
+
+        public override void CancelPendingRead() => throw new NotSupportedException();
+
+        public override void Complete(Exception? exception = null) => throw new NotSupportedException();
     }
 }

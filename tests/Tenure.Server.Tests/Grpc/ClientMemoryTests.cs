@@ -29,11 +29,30 @@ public sealed class ClientMemoryTests
     public void Silent_connections_are_closed_before_an_older_one_that_renews_a_lease()
     {
         ClientConnection holder = Connect();
-        holder.RequestFrames = 3;
+        holder.CountMessage();
 
         for (int i = 0; i < 200; i++) Connect();
 
         holder.IsDropped.ShouldBeFalse();
+    }
+
+    [Fact]
+    public void What_a_call_has_kept_no_longer_counts_after_its_end()
+    {
+        ClientConnection client = Connect();
+
+        for (int i = 0; i < 100; i++)
+        {
+            CallShare share = new(client);
+            share.KeepHeaders(new HttpRequestFeature { RawTarget = new string('a', 100_000) });
+            for (int message = 0; message < 100; message++) share.KeepMessage(100_000, parts: 1000);
+            share.KeepWatches(100_000);
+            share.End();
+            // A stream's last read may finish after the call.
+            share.KeepMessage(1_000_000, parts: 0);
+        }
+
+        client.IsDropped.ShouldBeFalse();
     }
 
     [Fact]

@@ -1,6 +1,4 @@
 using System.IO.Pipelines;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Server.Connections;
 
 namespace Tenure.Server.Tests.Grpc;
@@ -23,9 +21,7 @@ public sealed class OpenCallsTests
         for (int length = 1; length <= sent.Length; length++)
         {
             Pipe pipe = new();
-            ClientConnections all = new(1, long.MaxValue, long.MaxValue, TimeProvider.System, NullLogger.Instance);
-            ClientConnection client = new(all, new DefaultConnectionContext());
-            OpenCalls calls = new(new Ends(pipe.Reader, new Pipe().Writer), client);
+            OpenCalls calls = new(new Ends(pipe.Reader, new Pipe().Writer), StandInClient.Connect());
             foreach (byte[] part in sent.Chunk(length))
             {
                 await pipe.Writer.WriteAsync(part);
@@ -33,7 +29,7 @@ public sealed class OpenCallsTests
                 calls.Input.AdvanceTo(read.Buffer.GetPosition(read.Buffer.Length / 2));
             }
 
-            (calls.Count, client.RequestFrames).ShouldBe((3, 6), $"in parts of {length}");
+            calls.Count.ShouldBe(3, $"in parts of {length}");
             foreach (byte[] part in answered.Chunk(length)) await calls.Output.WriteAsync(part);
             calls.Count.ShouldBe(1, $"in parts of {length}");
         }

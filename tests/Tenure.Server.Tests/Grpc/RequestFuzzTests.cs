@@ -1,9 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Google.Protobuf;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Laws;
 using Tenure.Server.Connections;
 using Tenure.Server.Grpc;
@@ -22,10 +20,9 @@ public sealed class RequestFuzzTests
     /// <summary>Generously what parsed messages take up beyond the bytes that they came in.</summary>
     private const int Allocation = 600;
 
-    private static readonly FeatureCollection Call = new()
-    {
-        [typeof(ClientConnection)] = new ClientConnection(new(1, long.MaxValue, long.MaxValue, TimeProvider.System, NullLogger.Instance), new DefaultConnectionContext()),
-    };
+    private static readonly ClientConnection Client = StandInClient.Connect();
+
+    private static readonly FeatureCollection Call = new() { [typeof(ClientConnection)] = Client };
 
     [Fact]
     public void No_transaction_makes_the_edge_throw_or_allocate_more_than_it_could_hold() => Fuzz.Decoder(
@@ -59,7 +56,7 @@ public sealed class RequestFuzzTests
     private static T? Received<T>(byte[] input)
         where T : class, IMessage<T>, new()
     {
-        var stream = new GrpcRequestStream<T>(PipeReader.Create(new ReadOnlySequence<byte>(input)), Call, new GrpcTraffic(Limit));
+        var stream = new GrpcRequestStream<T>(PipeReader.Create(new ReadOnlySequence<byte>(input)), Call, new CallShare(Client), new GrpcTraffic(Limit));
         ValueTask<Incoming<T>> reading = stream.ReadOnlyMessageAsync(CancellationToken.None);
         return reading.IsCompletedSuccessfully ? reading.Result.Message : reading.AsTask().GetAwaiter().GetResult().Message;
     }

@@ -48,7 +48,7 @@ public sealed class GrpcLaws
 
     [Fact]
     public void What_the_generated_code_writes_has_the_shape_of_its_message() => Law.Holds(
-        Requests, request => MessageShape.Of(PutRequest.Descriptor).Mismatch(new ReadOnlySequence<byte>(request.ToByteArray())).ShouldBeNull());
+        Requests, request => MessageShape.Of(PutRequest.Descriptor).Mismatch(new ReadOnlySequence<byte>(request.ToByteArray()), out _).ShouldBeNull());
 
     [Fact]
     public void A_status_text_comes_back_and_is_plain_on_its_way() => Law.Holds(

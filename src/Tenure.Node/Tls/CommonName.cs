@@ -1,8 +1,11 @@
 using System.Security.Cryptography.X509Certificates;
 
-namespace Tenure.Server.Access;
+namespace Tenure.Node.Tls;
 
-/// <summary>Finds the name of the user in a certificate.</summary>
+/// <summary>
+/// Finds the name of a user or a member in a certificate. On macOS and Windows, the framework's simple name falls back on other
+/// attributes, such as the organisation.
+/// </summary>
 internal static class CommonName
 {
     private const string Oid = "2.5.4.3";

@@ -1,0 +1,68 @@
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Primitives;
+
+namespace Tenure.Server.Connections;
+
+/// <summary>
+/// Counts the memory that one call keeps beyond <see cref="CallMemory.OfCall"/>: large headers, its last message, and its
+/// watches. All of it counts for the call's connection until the call ends.
+/// </summary>
+internal sealed class CallShare(ClientConnection client)
+{
+    /// <summary>Usual headers, and a short message, are part of what each call costs anyway.</summary>
+    private const int Usual = 1024;
+
+    /// <summary>What one part of a message costs as an object, however short it was.</summary>
+    private const int OfPart = 128;
+
+    /// <summary>A stream may finish a read while its call ends.</summary>
+    private readonly Lock _gate = new();
+
+    private long _headers;
+    private long _message;
+    private long _watches;
+    private bool _hasEnded;
+
+    /// <summary>Kestrel keeps the path and the headers as strings, with two bytes for a character.</summary>
+    /// <inheritdoc cref="ClientConnection.Keep" path="/exception"/>
+    public void KeepHeaders(IHttpRequestFeature request)
+    {
+        client.CountMessage();
+        long length = 2L * request.RawTarget.Length;
+        foreach ((string name, StringValues values) in request.Headers)
+            foreach (string? value in values) length += name.Length + (value?.Length ?? 0);
+        Keep(ref _headers, Unusual(2 * length));
+    }
+
+    /// <summary>A message counts twice, because a write is copied for the log. It takes the place of the one before.</summary>
+    /// <inheritdoc cref="ClientConnection.Keep" path="/exception"/>
+    public void KeepMessage(long length, int parts)
+    {
+        client.CountMessage();
+        Keep(ref _message, Unusual((2 * length) + ((long)OfPart * parts)));
+    }
+
+    /// <inheritdoc cref="ClientConnection.Keep" path="/exception"/>
+    public void KeepWatches(long bytes) => Keep(ref _watches, bytes);
+
+    public void End()
+    {
+        long kept;
+        lock (_gate) (kept, _hasEnded) = (_headers + _message + _watches, true);
+        if (kept > 0) client.Keep(-kept);
+    }
+
+    private static long Unusual(long bytes) => bytes > Usual ? bytes : 0;
+
+    private void Keep(ref long part, long bytes)
+    {
+        long more;
+        lock (_gate)
+        {
+            if (_hasEnded) return;
+            (more, part) = (bytes - part, bytes);
+        }
+
+        if (more != 0) client.Keep(more);
+    }
+}
