@@ -10,7 +10,7 @@ internal static class Rules
     public static readonly DiagnosticDescriptor UnfencedWrite = new(
         "TEN0001",
         "Send the fencing token with every write of the leader",
-        "'{0}' gets no fencing token, so nothing refuses this write if another process leads by now",
+        "'{0}' gets no fencing token, so nothing refuses this write if another process leads by now; write through a fence that gets Leadership.Token",
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,

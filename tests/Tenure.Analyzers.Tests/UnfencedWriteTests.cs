@@ -29,6 +29,11 @@ public sealed class UnfencedWriteTests
         await [|connection.QueryAsync<int>(new CommandDefinition("DELETE FROM orders RETURNING id", cancellationToken: lost))|];
         await connection.ExecuteAsync(new CommandDefinition("LISTEN orders"));
         await [|connection.ExecuteAsync("BEGIN; DELETE FROM orders; COMMIT")|];
+        await [|connection.ExecuteAsync("BEGIN TRANSACTION\nUPDATE orders SET paid = 1\nCOMMIT")|];
+        await [|connection.ExecuteAsync("BEGIN; REPLACE INTO orders VALUES (1); COMMIT")|];
+        await [|connection.ExecuteAsync("SET NOCOUNT ON; EXEC close_day")|];
+        await [|connection.ExecuteAsync("CREATE TABLE fresh (id int); DROP TABLE orders")|];
+        await connection.QueryAsync<int>("EXEC open_orders");
         string sql = "SELECT 1";
         sql = "DELETE FROM orders";
         await [|connection.ExecuteAsync(sql)|];
@@ -45,6 +50,10 @@ public sealed class UnfencedWriteTests
         await [|client.DeleteAsync($"/orders/{first.Id}", lost)|];
         using HttpRequestMessage request = new(HttpMethod.Put, "/orders/1");
         await [|client.SendAsync(request, lost)|];
+        string accessToken = "secret";
+        using HttpRequestMessage signed = new(HttpMethod.Post, "/orders") { Headers = { Authorization = new("Bearer", accessToken) } };
+        await [|client.SendAsync(signed, lost)|];
+        await client.SendAsync(new HttpRequestMessage { Method = HttpMethod.Post, RequestUri = new Uri("http://127.0.0.1/login") }, lost);
         Invoices invoices = new(Grpc.Net.Client.GrpcChannel.ForAddress("http://127.0.0.1"));
         await [|invoices.AddAsync("invoice")|];
         """));
@@ -134,6 +143,34 @@ public sealed class UnfencedWriteTests
                 command.CommandText = "UPDATE orders SET paid = true";
                 await command.ExecuteNonQueryAsync();
             }
+        }
+        """);
+
+    [Fact]
+    public Task A_fenced_transaction_protects_nothing_before_its_beginning_or_after_its_end() => Analysis.FindsAsync("""
+        using System.Data.Common;
+        using Dapper;
+
+        class Worker(DbConnection connection, SqlFence fence) : ILeaderWork
+        {
+            public async Task RunAsync(Leadership leadership, CancellationToken lost)
+            {
+                Task CountAsync() => connection.ExecuteAsync("UPDATE totals SET orders = orders + 1");
+                await [|connection.ExecuteAsync("UPDATE orders SET paid = false")|];
+                await using (DbTransaction first = await fence.BeginTransactionAsync(connection, leadership.Token))
+                {
+                    await connection.ExecuteAsync("UPDATE orders SET paid = true");
+                    await CountAsync();
+                }
+
+                await [|connection.ExecuteAsync("UPDATE orders SET paid = true")|];
+                await using DbTransaction second = await fence.BeginTransactionAsync(connection, leadership.Token);
+                await SaveAsync();
+                await second.CommitAsync(lost);
+                await [|connection.ExecuteAsync("UPDATE orders SET paid = true")|];
+            }
+
+            private Task SaveAsync() => connection.ExecuteAsync("UPDATE orders SET paid = true");
         }
         """);
 

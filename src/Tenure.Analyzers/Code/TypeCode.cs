@@ -29,7 +29,7 @@ internal sealed class TypeCode
     /// </summary>
     public bool HasToken(IOperation call)
     {
-        if (_tokens.Value.Include(call)) return true;
+        if (TokensAt(call).Include(call)) return true;
         IOperation? function = null;
         for (IOperation? outer = call.Parent; outer is not null; outer = outer.Parent)
         {
@@ -40,6 +40,11 @@ internal sealed class TypeCode
 
         return false;
     }
+
+    /// <summary>A fenced transaction gives its connection the token only while it is open.</summary>
+    private Dependents TokensAt(IOperation place) => FencedTransactions.ClosedAt(place) is { Length: > 0 } closed
+        ? new Dependents(Flows, IsToken, withParts: true, flow => flow.Member == FencedTransactions.Begin && closed.Contains(flow.Variable, SymbolEqualityComparer.Default))
+        : _tokens.Value;
 
     /// <summary>A leadership that other code gets brings its token along.</summary>
     private static bool IsToken(IOperation operation) => operation.Type.IsFencingToken() ? !operation.IsNull() : operation.IsGivenAway();

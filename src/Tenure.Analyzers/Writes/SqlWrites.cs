@@ -25,19 +25,26 @@ internal sealed class SqlWrites : WriteKind
         "COMMIT", "ROLLBACK", "SAVEPOINT", "VACUUM", "ANALYZE", "CHECKPOINT", "REINDEX", "BACKUP",
     };
 
-    /// <summary>
-    /// Finds a change of rows at the beginning of a text, after another statement, and in or after a WITH clause.
-    /// </summary>
-    private static readonly Regex Changing = new(
-        @"(^|[;()])\s*(INSERT|UPDATE|DELETE|MERGE|TRUNCATE)\s", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
+    /// <summary>Where a statement begins. Some databases need no semicolon after the beginning of a transaction or a block.</summary>
+    private const string Start = @"(^|;)\s*(BEGIN(\s+TRAN(SACTION)?)?\s+)?";
+
+    private const RegexOptions AnyCase = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
+
+    /// <summary>Finds a change of rows in any statement of a text, also in or after a WITH clause.</summary>
+    private static readonly Regex Changing = new($@"({Start}|[()]\s*)(INSERT|UPDATE|DELETE|MERGE|TRUNCATE|REPLACE\s+INTO)\s", AnyCase);
+
+    /// <summary>Finds statements that count as a change only where no rows are read, because a procedure may be a query.</summary>
+    private static readonly Regex Commanding = new($@"{Start}(CALL|EXEC|EXECUTE|DROP|ALTER)\s", AnyCase);
 
     public override bool IsHarmless(IOperation write, Flows flows)
     {
         string[] statements = [.. Texts((IInvocationOperation)write, flows).SelectMany(text => WithLaterValues(text, flows)).Select(text => Beginning(text, flows)).OfType<string>()];
-        return statements.Length > 0 && statements.All(statement => Harmless.Contains(FirstWord(statement)) && !Changing.IsMatch(statement));
+        return statements.Length > 0 && statements.All(IsHarmless);
     }
 
     protected override bool Matches(IOperation operation) => IsChange(operation) || IsChangingQuery(operation);
+
+    private static bool IsHarmless(string text) => Harmless.Contains(FirstWord(text)) && !Changing.IsMatch(text) && !Commanding.IsMatch(text);
 
     private static bool IsChangingQuery(IOperation operation) =>
         operation is IInvocationOperation call
