@@ -33,6 +33,11 @@ internal static class StatusCommand
             Terminal.Create().Write(Draw(view));
         }
 
+        // Each member repeats the alarms of all, in etcd's words: "memberID:1 alarm:NOSPACE ".
+        IEnumerable<string> errors = view.Members.SelectMany(member => member.Answer.Status?.Errors ?? []);
+        foreach (string alarm in errors.SelectMany(error => error.Split("alarm:").Skip(1)).Select(name => name.Trim()).Distinct())
+            Warning.Say($"the cluster has the alarm {alarm} and refuses writes; `tenure doctor` says what to do");
+
         if (view.Leader is not null) return ExitCode.Done;
         throw new CommandFailedException(view.Members.Any(member => member.IsReachable)
             ? view.LostQuorum ?? "nobody leads the cluster"

@@ -73,7 +73,8 @@ internal sealed class ServerPages : IDisposable
         }
         catch (HttpRequestException exception) when (exception.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded)
         {
-            return "the server is neither etcd nor tenure serve: it does not answer HTTP";
+            // A server with TLS ends the connection in the same way if it misses a client certificate.
+            return _http.BaseAddress!.Scheme == Uri.UriSchemeHttps ? null : "the server is neither etcd nor tenure serve: it does not answer HTTP";
         }
         catch (Exception exception) when (exception is HttpRequestException || (exception is OperationCanceledException && !cancel.IsCancellationRequested))
         {

@@ -1,3 +1,6 @@
+using System.Net.Security;
+using System.Net.Sockets;
+
 namespace Tenure.Connections;
 
 /// <summary>
@@ -18,5 +21,19 @@ internal static class Reason
         while (failed.InnerException is { } inner) failed = inner;
         string reason = failed.Message.TrimEnd('.');
         return NoTls.Any(start => reason.StartsWith(start, StringComparison.Ordinal)) ? reason + "; the server may not speak TLS" : reason;
+    }
+
+    /// <summary>
+    /// Explains why a server with TLS has closed the connection before its first answer; null if it failed in another way.
+    /// With TLS 1.3, a server judges the client's certificate after the client has finished its handshake. So the framework
+    /// reports a broken pipe or a disposed stream, and no failed handshake.
+    /// </summary>
+    public static string? OfEarlyClose(Exception failed, SslClientAuthenticationOptions? security)
+    {
+        bool isClosed = failed is not HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError }
+            && failed.GetBaseException() is ObjectDisposedException or SocketException or HttpRequestException or (IOException and not HttpProtocolException);
+        return !isClosed ? null
+            : security?.ClientCertificateContext is null ? "the server closed the connection; it may need a client certificate"
+            : "the server closed the connection; it may not accept the client's certificate";
     }
 }

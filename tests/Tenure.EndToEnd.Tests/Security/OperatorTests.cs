@@ -20,4 +20,27 @@ public sealed class OperatorTests
             await Eventually.IsTrueAsync($"{line} succeeds", async _ => (await Command.RunAsync(TenureCommand.Program, command, environment: root)).ExitCode == 0);
         }
     }
+
+    [SkippableFact]
+    public async Task Commands_say_that_a_client_certificate_may_be_missing_or_wrong()
+    {
+        await using SecureCluster cluster = await SecureCluster.StartAsync(1, "--trusted-ca-file", "FOLDER/ca.pem", "--client-crl-file", "FOLDER/revoked.pem");
+        Dictionary<string, string> revoked = new(cluster.Variables)
+        {
+            ["ETCDCTL_CERT"] = cluster.Folder["nobody.pem"],
+            ["ETCDCTL_KEY"] = cluster.Folder["nobody.key"],
+        };
+
+        foreach (string line in (string[])["status --json", "doctor --json", "leader nightly", $"backup {cluster.Folder["backup"]}"])
+        {
+            (await SaidAsync(line, cluster.Variables)).ShouldContain("it may need a client certificate", customMessage: line);
+            (await SaidAsync(line, revoked)).ShouldContain("it may not accept the client", customMessage: line);
+        }
+
+        static async Task<string> SaidAsync(string line, Dictionary<string, string> variables)
+        {
+            CommandOutput output = await Command.RunAsync(TenureCommand.Program, [TenureCommand.File, .. line.Split(' ')], environment: variables);
+            return output.Text + output.ErrorText;
+        }
+    }
 }

@@ -23,6 +23,7 @@ public abstract class QuotaSuite
         (await HealthAsync(cluster, "/health")).ShouldContain("\"health\":\"false\"");
         (await HealthAsync(cluster, "/health?exclude=NOSPACE")).ShouldContain("\"health\":\"true\"");
         (await ctl.RunAsync("get", "a", "--keys-only")).ShouldContain("a", "reads go on");
+        (await TenureCommand.RunAsync("status", "--endpoints", cluster.Endpoints)).ErrorLines.ShouldHaveSingleItem().ShouldContain("the alarm NOSPACE and");
 
         long revision = (await ctl.JsonAsync("get", "a", "--keys-only")).GetProperty("header").GetProperty("revision").GetInt64();
         await ctl.RunAsync("compact", $"{revision}");

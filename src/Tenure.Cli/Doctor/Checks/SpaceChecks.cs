@@ -31,7 +31,7 @@ internal static class SpaceChecks
                     ? "the database is smaller than its quota. Until the alarm is disarmed, the cluster refuses all writes, and no election has a new leader"
                     : "all members have the same data",
                 Advice = kind == "NOSPACE"
-                    ? $"run etcdctl compact, then {Defragment}, then run etcdctl alarm disarm"
+                    ? $"run etcdctl compact REVISION, then {Defragment}, then run etcdctl alarm disarm"
                     : "find the member whose data differs with etcdctl endpoint hashkv --cluster, and replace it",
                 Reference = kind == "NOSPACE" ? "https://etcd.io/docs/latest/op-guide/maintenance" : "https://etcd.io/docs/latest/op-guide/data_corruption",
             };
@@ -50,7 +50,7 @@ internal static class SpaceChecks
             {
                 Subject = member.Name,
                 Rule = $"at most {FullEnough:0%} of --quota-backend-bytes. A full database refuses all writes",
-                Advice = $"run etcdctl compact, then {Defragment}; set --auto-compaction-retention, or a higher quota",
+                Advice = $"run etcdctl compact REVISION, then {Defragment}; set --auto-compaction-retention, or a higher quota",
                 Reference = "https://etcd.io/docs/latest/op-guide/maintenance",
             };
         }

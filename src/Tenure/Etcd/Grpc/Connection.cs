@@ -29,7 +29,11 @@ internal sealed class Connection : IDisposable
     private readonly string _server;
     private readonly GrpcChannel _channel;
     private readonly CallInvoker _invoker;
+    private readonly SslClientAuthenticationOptions? _security;
     private volatile bool _isDropped;
+
+    /// <summary>Whether the address is https, and the server has never answered. Only then can a certificate be at fault.</summary>
+    private volatile bool _isUnproved;
 
     /// <param name="endpoint">The server's address.</param>
     /// <param name="server">The server's name in messages.</param>
@@ -37,7 +41,7 @@ internal sealed class Connection : IDisposable
     /// <param name="security">The TLS options, if the address is https.</param>
     public Connection(Uri endpoint, string server, TimeSpan timeout, SslClientAuthenticationOptions? security)
     {
-        _server = server;
+        (_server, _security, _isUnproved) = (server, security, endpoint.Scheme == Uri.UriSchemeHttps);
         SocketsHttpHandler handler = new()
         {
             ConnectTimeout = timeout,
@@ -69,9 +73,11 @@ internal sealed class Connection : IDisposable
         CallOptions options = new(Headers(token), DateTime.UtcNow + timeout, cancellationToken);
         try
         {
-            return method.Type == MethodType.Unary
+            IMessage answer = method.Type == MethodType.Unary
                 ? await _invoker.AsyncUnaryCall(method, null, options, request)
                 : await AskStreamAsync(method, request, options);
+            _isUnproved = false;
+            return answer;
         }
         catch (Exception exception) when (IsOfCall(exception))
         {
@@ -87,7 +93,11 @@ internal sealed class Connection : IDisposable
     {
         using AsyncServerStreamingCall<IMessage> call =
             _invoker.AsyncServerStreamingCall(method, null, new CallOptions(Headers(token), deadline: null, cancellationToken), request);
-        while (await MoveNextAsync()) yield return call.ResponseStream.Current;
+        while (await MoveNextAsync())
+        {
+            _isUnproved = false;
+            yield return call.ResponseStream.Current;
+        }
 
         async Task<bool> MoveNextAsync()
         {
@@ -167,10 +177,10 @@ internal sealed class Connection : IDisposable
     /// Converts a status. Errors that do not come from a gRPC server are errors of the connection, and the server
     /// counts as unavailable.
     /// </summary>
-    private static GrpcStatus StatusOf(Status status) => status switch
+    private GrpcStatus StatusOf(Status status) => status switch
     {
         { StatusCode: StatusCode.DeadlineExceeded, Detail: "" } => new(GrpcStatusCode.DeadlineExceeded, "no answer in time"),
-        { DebugException: { } broken } => new(GrpcStatusCode.Unavailable, Reason.Of(broken)),
+        { DebugException: { } broken } => new(GrpcStatusCode.Unavailable, (_isUnproved ? Reason.OfEarlyClose(broken, _security) : null) ?? Reason.Of(broken)),
         _ when status.Detail.StartsWith("Bad gRPC response", StringComparison.Ordinal) => new(GrpcStatusCode.Unavailable, status.Detail),
         _ => new((GrpcStatusCode)status.StatusCode, status.Detail),
     };
