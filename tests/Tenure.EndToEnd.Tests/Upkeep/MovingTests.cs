@@ -66,6 +66,36 @@ public sealed class MovingTests(ITestOutputHelper output) : IDisposable
         (await to.RunAsync("get", "", "--prefix")).ShouldBe(await from.RunAsync("get", "", "--prefix"));
     }
 
+    [SkippableFact]
+    public async Task After_the_way_back_to_etcd_the_next_leader_has_a_higher_token_than_the_last()
+    {
+        await using TenureCluster tenure = await TenureCluster.StartAsync();
+        await using RealEtcdCluster etcd = await RealEtcdCluster.StartAsync(EtcdRelease.Unpacked);
+        ClusterMember member = etcd.Members[0];
+        Client from = new(tenure.Endpoints, "no prefix");
+        for (int i = 0; i < 5; i++) await from.RunAsync("put", "a", $"{i}");
+        long last = await TokenAsync(tenure);
+        long revision = (await from.JsonAsync("get", "a")).GetProperty("header").GetProperty("revision").GetInt64();
+
+        await using (from.Start("make-mirror", etcd.Endpoints))
+            await Eventually.IsTrueAsync("the key is there", async _ => await CountAsync(etcd.Endpoints) == 1);
+        await new Client(etcd.Endpoints, "no prefix").RunAsync("snapshot", "save", _folder["mirror.db"]);
+        await member.StopAsync();
+        Directory.Delete(member.DataFolder, recursive: true);
+        CommandOutput restore = await Command.RunAsync(Installed.Unpacked("etcdctl-3.5", "tools/get-etcd.sh artifacts"), [
+            "snapshot", "restore", _folder["mirror.db"], "--bump-revision", $"{revision}", "--mark-compacted", "--data-dir", member.DataFolder,
+            "--name", member.Name, "--initial-cluster", $"{member.Name}={member.PeerUrl}", "--initial-advertise-peer-urls", member.PeerUrl]);
+        restore.ExitCode.ShouldBe(0, restore.ErrorText);
+        await member.RestartAsync();
+        await etcd.UntilHealthyAsync();
+
+        (await TokenAsync(etcd)).ShouldBeGreaterThan(last);
+        (await CountAsync(etcd.Endpoints)).ShouldBe(1);
+    }
+
+    private static async Task<long> TokenAsync(EtcdCompatibleCluster cluster) =>
+        long.Parse((await TenureCommand.RunAsync("run", "nightly", "--endpoints", cluster.Endpoints, "--", "sh", "-c", "echo $TENURE_TOKEN")).Text);
+
     private static async Task FillAsync(EtcdCompatibleCluster cluster, int keys)
     {
         ByteString value = ByteString.CopyFrom(new byte[200]);
