@@ -61,6 +61,31 @@ public sealed class PostgresRunTests(SharedPostgres shared) : RunSuite, IClassFi
         (await RunAsync(psql)).Text.ShouldBe("led");
     }
 
+    [SkippableFact]
+    public async Task A_script_changes_a_guarded_table_as_the_manual_says()
+    {
+        PostgresServer server = await shared.Server;
+        await server.AskAsync("CREATE TABLE report (day int)");
+        using TempFolder folder = new();
+        await File.WriteAllTextAsync(folder["report.sql"], "INSERT INTO report VALUES (1)");
+        await File.WriteAllTextAsync(folder["tenure"], $"#!/bin/sh\nexec {TenureCommand.Program} {TenureCommand.File} \"$@\"\n");
+        Dictionary<string, string> psql = new() { ["PGHOST"] = "127.0.0.1", ["PGPORT"] = $"{server.Port}", ["PGDATABASE"] = "postgres", ["PGUSER"] = "postgres" };
+        Task<CommandOutput> TypeAsync(string script) =>
+            Command.RunAsync("sh", ["-ec", $"cd {folder.FullName}; chmod +x tenure; PATH=$PWD:$PATH; {script}"], environment: psql);
+        string[] scripts = [.. File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "fences", "sql.md"))
+            .Split("```sh\n").Skip(1).Select(rest => rest.Split("```")[0])];
+        string run = scripts.Single(script => script.Contains("tenure run"));
+
+        (await TypeAsync(scripts.Single(script => script.Contains("--guard")))).ErrorText.ShouldNotContain("ERROR");
+        CommandOutput unraised = await TypeAsync(run.Replace("--fence-table tenure_fence", ""));
+        CommandOutput raised = await TypeAsync(run);
+
+        unraised.ExitCode.ShouldNotBe(0);
+        unraised.ErrorText.ShouldContain("The fence was raised to the number 0.");
+        raised.ExitCode.ShouldBe(0, raised.ErrorText);
+        (await server.AskAsync("SELECT count(*) FROM report")).ShouldBe(1L);
+    }
+
     [Theory]
     [InlineData("PGSERVICE", "shop", "PGSERVICE is set, but it is not supported here")]
     [InlineData("PGHOSTADDR", "127.0.0.1", "PGHOSTADDR is set, but it is not supported here")]

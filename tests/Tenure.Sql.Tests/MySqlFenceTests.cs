@@ -200,6 +200,20 @@ public abstract class MySqlFenceTests<TDatabase>(TDatabase database) : ServerFen
         (await fence.GetStatusAsync(other)).Highest.ShouldBeNull();
     }
 
+    [SkippableFact]
+    public async Task A_statement_after_a_raise_is_committed_although_the_session_chains_its_transactions()
+    {
+        SqlFence fence = new(Scope);
+        await using DbConnection leader = await Database.OpenAsync(), other = await Database.OpenAsync();
+        await leader.ExecuteAsync("CREATE TABLE chained (id int); SET completion_type = 'CHAIN'");
+        await fence.ProvisionAsync(leader);
+        await fence.RaiseAsync(leader, Token(1));
+
+        await leader.ExecuteAsync($"INSERT INTO chained SELECT 1 FROM DUAL WHERE {fence.Condition(leader, Token(1))}");
+
+        (await other.ExecuteScalarAsync<int>("SELECT count(*) FROM chained")).ShouldBe(1);
+    }
+
     private async Task<DbConnection> OpenAsync(string user, string password) => await Tenure.Sql.Tests.Database
         .Source(Database.Dialect, $"{await Database.ConnectionStringAsync()};Pooling=false;User ID={user};Password={password}").OpenConnectionAsync();
 

@@ -2,14 +2,15 @@ using System.CommandLine;
 
 namespace Tenure.Cli.Commands;
 
-/// <summary>Reads and writes a fenced directory from a shell.</summary>
+/// <summary>Reads and writes a fenced directory from a shell, and sets up fences in databases.</summary>
 internal static class FenceCommand
 {
-    public static Command Create() => new("fence", "Use a directory that only the leader can write to.")
+    public static Command Create() => new("fence", "Set up and use a directory or a database that only the leader can write to.")
     {
         FenceProvisionCommand.Create(),
         FencePutCommand.Create(),
         FenceAppendCommand.Create(),
         FenceStatusCommand.Create(),
+        FenceSqlCommand.Create(),
     };
 }

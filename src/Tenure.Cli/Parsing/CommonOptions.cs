@@ -117,6 +117,14 @@ internal static class CommonOptions
         return text;
     }
 
+    /// <summary>The name of the table of fences in a database.</summary>
+    public static string FenceTableName(ArgumentResult result, string what)
+    {
+        string text = Text(result);
+        if (!FenceTable.IsName(text)) result.AddError($"{what} '{text}': it must be table or schema.table, with letters, digits and _");
+        return text;
+    }
+
     /// <summary>A file that the command writes. Its directory must exist.</summary>
     public static string NewFile(ArgumentResult result, string what) => NewFile(result, what, Text(result));
 

@@ -9,7 +9,7 @@ public sealed class BadInputTests
     [InlineData("dmeo", "'tenure' has no command 'dmeo'; did you mean 'demo'? (see tenure --help)")]
     [InlineData("fence putt x", "'tenure fence' has no command 'putt'; did you mean 'put'? (see tenure fence --help)")]
     [InlineData("xyzzy", "'tenure' has no command 'xyzzy' (see tenure --help)")]
-    [InlineData("fence", "'tenure fence' needs a command after it: provision, put, append, status")]
+    [InlineData("fence", "'tenure fence' needs a command after it: provision, put, append, status, sql")]
     [InlineData("status --endpont x", "'tenure status' has no flag '--endpont'; did you mean '--endpoints'? (see tenure status --help)")]
     [InlineData("status --frobnicate", "'tenure status' has no flag '--frobnicate' (see tenure status --help)")]
     [InlineData("run nightly --bakend etcd -- true", "'tenure run' has no flag '--bakend'; did you mean '--backend'? (see tenure run --help)")]
@@ -74,6 +74,14 @@ public sealed class BadInputTests
 
         problem.ShouldBe(expected);
     }
+
+    [Theory]
+    [InlineData("fence sql oracle --scope a", "DATABASE 'oracle': it must be one of postgres, mariadb, mysql, sqlite")]
+    [InlineData("fence sql sqlite --scope a --table a;b", "--table 'a;b': it must be table or schema.table, with letters, digits and _")]
+    [InlineData("fence sql mysql --scope a --guard b", "--guard is for postgres only")]
+    [InlineData("fence sql postgres --scope a --guard ", "--guard '': it must not be empty")]
+    public void No_statement_is_printed_for_a_fence_that_cannot_be(string typed, string expected) =>
+        One_line_names_the_thing_and_the_rule(typed, $"{expected} (see tenure fence sql --help)");
 
     [Theory]
     [InlineData("serve --quota-backend-bytes 2GB", "--quota-backend-bytes '2GB': it must be a whole number of bytes (see tenure serve --help)")]

@@ -19,7 +19,7 @@ internal sealed class FenceRow(string scope, FenceTable table, DbConnection conn
 
     public async Task ProvisionAsync(CancellationToken cancellationToken)
     {
-        await using DbCommand command = Command(table.Provision);
+        await using DbCommand command = Command(table.Provision(Uri.EscapeDataString(scope)));
         await command.ExecuteNonQueryAsync(cancellationToken);
     }
 

@@ -52,7 +52,8 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     public string Name => name;
 
     /// <summary>Creates the table, and the row of an election. What exists stays unchanged.</summary>
-    public abstract string Provision { get; }
+    /// <param name="scope">The election, percent-encoded. It is no parameter, so that people can run the text as a script.</param>
+    public abstract string Provision(string scope);
 
     public string Read => $"SELECT format, number, token FROM {name} WHERE scope = @scope";
 

@@ -16,13 +16,16 @@ namespace Tenure;
 /// </remarks>
 internal sealed class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
 {
+    /// <summary>With <c>completion_type=CHAIN</c>, a bare COMMIT would begin a transaction that nobody commits.</summary>
+    private const string Commit = "COMMIT AND NO CHAIN";
+
     /// <remarks>The session may have switched autocommit off.</remarks>
-    public override string Provision => $"""
+    public override string Provision(string scope) => $"""
         CREATE TABLE IF NOT EXISTS {Name} (
             scope varchar({MaxScopeLength}) PRIMARY KEY, format int NOT NULL, number bigint NOT NULL, token text
         ) ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin;
-        INSERT IGNORE INTO {Name} (scope, format, number) VALUES (@scope, {FenceRow.CurrentFormat}, 0);
-        COMMIT
+        INSERT IGNORE INTO {Name} (scope, format, number) VALUES ('{scope}', {FenceRow.CurrentFormat}, 0);
+        {Commit}
         """;
 
     /// <remarks>
@@ -40,11 +43,11 @@ internal sealed class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql
         /*M! SET STATEMENT max_statement_time = {Patience} / 1000 FOR */
         SELECT /*+ MAX_EXECUTION_TIME({Patience}) */ number FROM {Name} WHERE scope = @scope FOR UPDATE;
         UPDATE {Name} SET number = @number, token = @token WHERE scope = @scope AND number < @number;
-        COMMIT
+        {Commit}
         """;
 
     /// <remarks>Without autocommit, an earlier read has begun a transaction.</remarks>
-    public override string Refresh => "COMMIT";
+    public override string Refresh => Commit;
 
     /// <remarks>This session may still have the mark of an earlier leadership.</remarks>
     public override string Holders => $"""

@@ -20,9 +20,9 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
     /// <summary>The key of an entry <c>holder</c> of pg_locks.</summary>
     private const string HeldKey = "((holder.classid::bigint << 32) | holder.objid::bigint)";
 
-    public override string Provision => $"""
+    public override string Provision(string scope) => $"""
         CREATE TABLE IF NOT EXISTS {Name} (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
-        INSERT INTO {Name} (scope, format, number) VALUES (@scope, {FenceRow.CurrentFormat}, 0) ON CONFLICT DO NOTHING
+        INSERT INTO {Name} (scope, format, number) VALUES ('{scope}', {FenceRow.CurrentFormat}, 0) ON CONFLICT DO NOTHING
         """;
 
     /// <remarks>
@@ -111,7 +111,10 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
                 RAISE insufficient_privilege USING
                     MESSAGE = format('%%I accepts only changes with the present token of the election ''%%s'', and this transaction showed ''%%s''',
                         TG_TABLE_NAME, TG_ARGV[0], shown),
-                    HINT = 'As the leader, show your token first: SET LOCAL {Shown} = ''election#42@holder''';
+                    DETAIL = coalesce(
+                        (SELECT 'The fence was raised to the number ' || number || '.' FROM %1$s WHERE scope = TG_ARGV[0]),
+                        'The election has no fence.'),
+                    HINT = 'As the leader, raise the fence, and then show your token: SET LOCAL {Shown} = ''election#42@holder''';
             END IF;
             RETURN NULL;
         END $guard$;

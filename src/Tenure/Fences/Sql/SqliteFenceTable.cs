@@ -5,9 +5,9 @@ namespace Tenure;
 /// <summary>The table of fences on SQLite. One transaction at a time can write, so nothing else needs a lock.</summary>
 internal sealed class SqliteFenceTable(string name) : FenceTable(SqlDialect.Sqlite, name)
 {
-    public override string Provision => $"""
+    public override string Provision(string scope) => $"""
         CREATE TABLE IF NOT EXISTS {Name} (scope TEXT PRIMARY KEY, format INTEGER NOT NULL, number INTEGER NOT NULL, token TEXT);
-        INSERT OR IGNORE INTO {Name} (scope, format, number) VALUES (@scope, {FenceRow.CurrentFormat}, 0)
+        INSERT OR IGNORE INTO {Name} (scope, format, number) VALUES ('{scope}', {FenceRow.CurrentFormat}, 0)
         """;
 
     /// <remarks>
