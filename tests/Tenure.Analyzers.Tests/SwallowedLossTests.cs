@@ -8,6 +8,10 @@ public sealed class SwallowedLossTests
         while (!lost.IsCancellationRequested)
         {
             try { await Task.Delay(1000, lost); } catch (Exception) { }
+            foreach (string name in new[] { "a", "b" })
+            {
+                try { await reports.ReadAsync(name, lost); } catch (Exception) { }
+            }
         }
 
         while (true)

@@ -15,6 +15,11 @@ public sealed class UnfencedWriteTests
         using StreamWriter writer = [|new StreamWriter("a.csv")|];
         using FileStream created = [|new FileStream("a.csv", FileMode.Create)|];
         using FileStream opened = [|File.Open("a.csv", FileMode.Open, FileAccess.Write)|];
+        [|System.IO.Compression.ZipFile.CreateFromDirectory("data", "backup.zip")|];
+        string dump = "dump.sql";
+        [|File.Delete(dump)|];
+        [|File.Create(dump)|].Dispose();
+        File.Delete(dump);
         """));
 
     [Fact]

@@ -14,9 +14,13 @@ internal static class SwallowedLoss
         from attempt in body.Operations.OfType<ITryOperation>()
         let clause = attempt.Catches.FirstOrDefault(Catches)
         where clause is { Filter: null } && !Leaves(clause.Handler) && attempt.Body.Descendants().Any(Signals.IsLost)
-        let loop = attempt.LoopAround()
+        let loop = EndlessLoopAround(attempt)
         where loop is not null && !loop.Descendants().Any(part => part.Notices() && !attempt.Body.Syntax.Span.Contains(part.Syntax.Span))
         select Diagnostic.Create(Rules.LossSwallowed, ((CatchClauseSyntax)clause.Syntax).CatchKeyword.GetLocation());
+
+    /// <summary>A loop over a collection ends by itself.</summary>
+    private static IOperation? EndlessLoopAround(IOperation inner) =>
+        inner.LoopAround() is var loop && loop is IForEachLoopOperation { IsAsynchronous: false } ? EndlessLoopAround(loop) : loop;
 
     /// <summary>A filter shows that somebody has thought about which exceptions to catch.</summary>
     private static bool Catches(ICatchClauseOperation clause) =>

@@ -13,10 +13,12 @@ internal sealed class FileWrites : WriteKind
         "Create", "CreateText", "AppendText", "OpenWrite", "Delete", "Move", "MoveTo", "Copy", "CopyTo", "Replace",
         "WriteAllText", "WriteAllTextAsync", "WriteAllBytes", "WriteAllBytesAsync", "WriteAllLines", "WriteAllLinesAsync",
         "AppendAllText", "AppendAllTextAsync", "AppendAllBytes", "AppendAllBytesAsync", "AppendAllLines", "AppendAllLinesAsync",
+        "CreateFromDirectory", "CreateFromDirectoryAsync", "ExtractToDirectory", "ExtractToDirectoryAsync",
     ];
 
     /// <summary>Parameters that name the file or folder that changes.</summary>
-    private static readonly HashSet<string> Targets = ["path", "destFileName", "destDirName", "destinationFileName"];
+    private static readonly HashSet<string> Targets =
+        ["path", "destFileName", "destDirName", "destinationFileName", "destinationArchiveFileName", "destinationDirectoryName"];
 
     private static readonly HashSet<string> Harmless =
     [
@@ -24,7 +26,7 @@ internal sealed class FileWrites : WriteKind
         "health", "healthy", "healthcheck", "heartbeat", "liveness", "readiness",
     ];
 
-    public override bool IsHarmless(IOperation write, Flows flows) => TargetsOf(write).Any(flows.Mentioning(Harmless).Include);
+    public override bool IsHarmless(IOperation write, Flows flows) => TargetsOf(write).Any(flows.Mentioning(Harmless).Include) || TakesBack(write);
 
     protected override bool Matches(IOperation operation) => operation switch
     {
@@ -36,11 +38,25 @@ internal sealed class FileWrites : WriteKind
         _ => false,
     };
 
+    /// <summary>Whether the code deletes a file that it has created before. The report about the creation says enough.</summary>
+    private static bool TakesBack(IOperation write)
+    {
+        if (write is not IInvocationOperation { TargetMethod.Name: "Delete" } || LocalTarget(write) is not { } file) return false;
+        IOperation code = write;
+        while (code.Parent is { } outer) code = outer;
+        return code.Descendants().TakeWhile(earlier => earlier != write).Any(earlier =>
+            earlier is IInvocationOperation { TargetMethod: { Name: "Create" or "CreateText" } method }
+            && IsFileSystem(method) && SymbolEqualityComparer.Default.Equals(LocalTarget(earlier), file));
+    }
+
+    private static ILocalSymbol? LocalTarget(IOperation write) => (TargetsOf(write).FirstOrDefault()?.Plain() as ILocalReferenceOperation)?.Local;
+
     /// <remarks>A folder that exists already stays as it is, so its creation does no harm.</remarks>
     private static bool IsFileSystem(IMethodSymbol method) =>
         method.ContainingType.Is("System.IO", "File")
         || method.ContainingType.Is("System.IO", "Directory")
         || method.ContainingType.Is("System.IO", "FileInfo")
+        || (method.ContainingType.Is("System.IO.Compression", "ZipFile") && method.Parameters.Any(parameter => Targets.Contains(parameter.Name)))
         || (method.ContainingType.Is("System.IO", "DirectoryInfo") && method.Name != "Create");
 
     /// <summary>
