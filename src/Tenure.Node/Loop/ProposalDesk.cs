@@ -32,8 +32,14 @@ internal sealed class ProposalDesk(long mostBytes)
     private readonly Queue<ClientProposal> _ready = new();
     private readonly Dictionary<ulong, ClientProposal> _handed = [];
 
-    /// <summary>The proposals by age, so that a timeout looks only at the oldest. Answered ones are skipped.</summary>
-    private readonly Queue<ClientProposal> _byAge = new();
+    /// <summary>All unanswered proposals, by their numbers.</summary>
+    private readonly Dictionary<ulong, ClientProposal> _open = [];
+
+    /// <summary>
+    /// The numbers by age, so that a timeout looks only at the oldest. Those of answered proposals are skipped. They may stay
+    /// for seconds behind a lost one, so they must not keep their envelopes.
+    /// </summary>
+    private readonly Queue<ulong> _byAge = new();
 
     private Term _appliedTerm;
 
@@ -56,7 +62,8 @@ internal sealed class ProposalDesk(long mostBytes)
         }
 
         _ready.Enqueue(proposal);
-        _byAge.Enqueue(proposal);
+        _open.Add(proposal.Number, proposal);
+        _byAge.Enqueue(proposal.Number);
         _bytes += proposal.Envelope.Length;
     }
 
@@ -119,17 +126,17 @@ internal sealed class ProposalDesk(long mostBytes)
     /// </summary>
     public void Applied(ulong number, CommandResult? result)
     {
-        if (!_handed.Remove(number, out ClientProposal? proposal)) return;
-        _bytes -= proposal.Envelope.Length;
+        if (!_handed.TryGetValue(number, out ClientProposal? proposal)) return;
+        Forget(proposal);
         proposal.Succeed(result);
     }
 
     public void Expire(MonotonicTime now)
     {
-        while (_byAge.TryPeek(out ClientProposal? oldest) && (oldest.Answer.IsCompleted || oldest.Deadline <= now))
+        while (_byAge.TryPeek(out ulong number) && (!_open.TryGetValue(number, out ClientProposal? oldest) || oldest.Deadline <= now))
         {
             _byAge.Dequeue();
-            if (!oldest.Answer.IsCompleted) GiveUp(oldest);
+            if (oldest is not null) GiveUp(oldest);
         }
 
         // A proposal that timed out before any leader got it must not be sent. It may be anywhere in the list,
@@ -142,7 +149,8 @@ internal sealed class ProposalDesk(long mostBytes)
 
     public void FailAll(NodeFailure failure)
     {
-        foreach (ClientProposal proposal in _byAge) proposal.Fail(failure);
+        foreach (ClientProposal proposal in _open.Values.OrderBy(proposal => proposal.Number)) proposal.Fail(failure);
+        _open.Clear();
         _byAge.Clear();
         _ready.Clear();
         _handed.Clear();
@@ -151,8 +159,14 @@ internal sealed class ProposalDesk(long mostBytes)
 
     private void GiveUp(ClientProposal proposal)
     {
-        _handed.Remove(proposal.Number);
-        _bytes -= proposal.Envelope.Length;
+        Forget(proposal);
         proposal.Fail(NodeFailure.TimedOut);
+    }
+
+    private void Forget(ClientProposal proposal)
+    {
+        _handed.Remove(proposal.Number);
+        _open.Remove(proposal.Number);
+        _bytes -= proposal.Envelope.Length;
     }
 }

@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Primitives;
 
 namespace Tenure.Server.Connections;
 
@@ -10,7 +9,7 @@ namespace Tenure.Server.Connections;
 internal sealed class CallShare(ClientConnection client)
 {
     /// <summary>Usual headers, and a short message, are part of what each call costs anyway.</summary>
-    private const int Usual = 1024;
+    public const int Usual = 1024;
 
     /// <summary>What one part of a message costs as an object, however short it was.</summary>
     private const int OfPart = 128;
@@ -23,15 +22,11 @@ internal sealed class CallShare(ClientConnection client)
     private long _watches;
     private bool _hasEnded;
 
-    /// <summary>Kestrel keeps the path and the headers as strings, with two bytes for a character.</summary>
     /// <inheritdoc cref="ClientConnection.Keep" path="/exception"/>
     public void KeepHeaders(IHttpRequestFeature request)
     {
         client.CountMessage();
-        long length = 2L * request.RawTarget.Length;
-        foreach ((string name, StringValues values) in request.Headers)
-            foreach (string? value in values) length += name.Length + (value?.Length ?? 0);
-        Keep(ref _headers, Unusual(2 * length));
+        Keep(ref _headers, Unusual(RequestHeaders.SizeOf(request)));
     }
 
     /// <summary>A message counts twice, because a write is copied for the log. It takes the place of the one before.</summary>

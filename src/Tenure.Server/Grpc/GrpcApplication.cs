@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Tenure.Server.Connections;
 using Tenure.Server.Http;
 using Tenure.Wire.Grpc;
 
@@ -14,10 +15,7 @@ internal sealed class GrpcApplication(CallDispatcher calls, GrpcTraffic traffic,
 {
     public GrpcCall CreateContext(IFeatureCollection contextFeatures) => new(contextFeatures, traffic);
 
-    public void DisposeContext(GrpcCall context, Exception? exception)
-    {
-        // A call owns nothing that must be disposed of.
-    }
+    public void DisposeContext(GrpcCall context, Exception? exception) => RequestHeaders.Free(context.Request);
 
     public async Task ProcessRequestAsync(GrpcCall context)
     {

@@ -10,10 +10,7 @@ internal sealed class HttpApplication(IReadOnlyDictionary<string, RequestDelegat
 {
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
-    public void DisposeContext(HttpContext context, Exception? exception)
-    {
-        // A request owns nothing that must be disposed of.
-    }
+    public void DisposeContext(HttpContext context, Exception? exception) => RequestHeaders.Free(context.Features.GetRequiredFeature<IHttpRequestFeature>());
 
     public async Task ProcessRequestAsync(HttpContext context)
     {

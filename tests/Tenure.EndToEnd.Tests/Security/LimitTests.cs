@@ -149,6 +149,24 @@ public sealed class LimitTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Finished_calls_keep_no_headers()
+    {
+        GrpcConnection[] clients = [.. Enumerable.Range(0, 80).Select(_ => new GrpcConnection(new Uri(Url), ("user-agent", new string('a', 30_000))))];
+        byte[] keepAlive = new LeaseKeepAliveRequest { ID = 1 }.ToByteArray();
+        foreach (GrpcConnection client in clients)
+        {
+            GrpcDuplexCall[] calls = [.. Enumerable.Range(0, 50).Select(_ => client.Open(EtcdMethods.LeaseKeepAlive))];
+            foreach (GrpcDuplexCall call in calls) call.Send(keepAlive);
+            foreach (GrpcDuplexCall call in calls) (await call.ReceiveAsync()).ShouldNotBeNull();
+            foreach (GrpcDuplexCall call in calls) call.CompleteSending();
+            foreach (GrpcDuplexCall call in calls) (await call.ReceiveAsync()).ShouldBeNull();
+        }
+
+        await OthersAreServedAsync();
+        foreach (GrpcConnection client in clients) client.Dispose();
+    }
+
+    [Fact]
     public async Task A_busy_client_of_the_gateway_keeps_its_connection_beside_a_leak()
     {
         int connections = 0;
