@@ -81,7 +81,7 @@ public sealed class PostgresRunTests(SharedPostgres shared) : RunSuite, IClassFi
         CommandOutput raised = await TypeAsync(run);
 
         unraised.ExitCode.ShouldNotBe(0);
-        unraised.ErrorText.ShouldContain("The fence was raised to the number 0.");
+        unraised.ErrorText.ShouldContain("Nobody has raised the fence yet.");
         raised.ExitCode.ShouldBe(0, raised.ErrorText);
         (await server.AskAsync("SELECT count(*) FROM report")).ShouldBe(1L);
     }

@@ -30,7 +30,8 @@ internal static class Reason
     /// </summary>
     public static string? OfEarlyClose(Exception failed, SslClientAuthenticationOptions? security)
     {
-        bool isClosed = failed is not HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError }
+        // The framework has other errors for whatever goes wrong before the end of the handshake.
+        bool isClosed = failed is not HttpRequestException { HttpRequestError: not (HttpRequestError.Unknown or HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded) }
             && failed.GetBaseException() is ObjectDisposedException or SocketException or HttpRequestException or (IOException and not HttpProtocolException);
         return !isClosed ? null
             : security?.ClientCertificateContext is null ? "the server closed the connection; it may need a client certificate"

@@ -128,7 +128,12 @@ internal sealed class Connection : IDisposable
     public static bool IsOfCall(Exception failed) => failed is RpcException or ObjectDisposedException;
 
     /// <summary>Converts the failure of a call.</summary>
-    public EtcdException Failure(Exception failed) => Failure(failed is RpcException call && !_isDropped ? StatusOf(call.Status) : Dropped, failed);
+    public EtcdException Failure(Exception failed)
+    {
+        // A refusal is an answer, too.
+        if (failed is RpcException { Status: { DebugException: null, Detail.Length: > 0 } }) _isUnproved = false;
+        return Failure(failed is RpcException call && !_isDropped ? StatusOf(call.Status) : Dropped, failed);
+    }
 
     /// <inheritdoc cref="Failure(Exception)"/>
     public EtcdException Failure(GrpcStatus said, Exception? inner = null) => new(KnownErrors.Recognise(said), _server, inner);

@@ -114,7 +114,8 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
                     MESSAGE = format('%%I accepts only changes with the present token of the election ''%%s'', and this transaction showed ''%%s''',
                         TG_TABLE_NAME, TG_ARGV[0], shown),
                     DETAIL = coalesce(
-                        (SELECT 'The fence was raised to the number ' || number || '.' FROM %1$s WHERE scope = TG_ARGV[0]),
+                        (SELECT CASE number WHEN 0 THEN 'Nobody has raised the fence yet.' ELSE 'The fence was raised to the number ' || number || '.' END
+                            FROM %1$s WHERE scope = TG_ARGV[0]),
                         'The election has no fence.'),
                     HINT = 'As the leader, raise the fence, and then show your token: SET LOCAL {Shown} = ''election#42@holder''';
             END IF;
