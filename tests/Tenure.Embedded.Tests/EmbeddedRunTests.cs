@@ -51,7 +51,8 @@ public sealed class EmbeddedRunTests : IAsyncLifetime, IDisposable
     {
         Start("a");
 
-        string waiting = await _runs["a"].Errors.WaitForAsync(_ => true, "it says what it waits for");
+        // On a busy machine, the member may first warn that it stood still or that its disk is slow.
+        string waiting = await _runs["a"].Errors.WaitForAsync(line => line.Contains("Election", StringComparison.Ordinal), "it says what it waits for");
 
         waiting.ShouldStartWith("tenure: Election 'nightly': the campaign failed: the embedded member 'a': ");
     }
