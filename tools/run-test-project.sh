@@ -8,6 +8,7 @@ project=$2
 results=$root/artifacts/tests
 
 # A test that hangs is named and ended, so that the others are still heard.
+began=$(date +%s)
 code=0
 dotnet test "$root/artifacts/bin/$project/release/$project.dll" --logger "trx;LogFileName=$project.trx" \
     --results-directory "$results" --blame-hang-timeout 15m --blame-hang-dump-type none \
@@ -27,7 +28,7 @@ skipped=$(($(counter total) - $(counter executed)))
 [ "$code" -eq 0 ] || [ "$failed" -gt 0 ] || failed=1
 
 echo "$passed $failed $skipped" >"$results/$project.counts"
-echo "$project: $passed passed, $failed failed, $skipped skipped"
+echo "$project: $passed passed, $failed failed, $skipped skipped, in $(($(date +%s) - began)) s"
 [ "$skipped" -eq 0 ] || sed -n '/outcome="NotExecuted"/,/<\/UnitTestResult>/s/.*<Message>\(.*\)<\/Message>.*/\1/p' \
     "$results/$project.trx" | sort | uniq -c | sed 's/^ *\([0-9]*\)/    skipped \1:/'
 [ "$failed" -eq 0 ] || cat "$results/$project.log"

@@ -46,12 +46,13 @@ internal sealed class Newcomer : IDisposable
     public void Dispose() => _home.Dispose();
 
     /// <summary>
-    /// Runs a script in a folder of the home directory. If the folder does not exist, this method creates it.
+    /// Runs a script in a folder of the home directory. If the folder does not exist, this method creates it. The script
+    /// has a low priority, because its compilers would take both cores from the servers of other tests.
     /// </summary>
     public async Task TypeAsync(string folder, string script)
     {
         Directory.CreateDirectory(_home[folder]);
-        CommandOutput output = await Command.RunAsync("sh", ["-eu"], script, Environment, _home[folder], Patience);
+        CommandOutput output = await Command.RunAsync("nice", ["-n", "5", "sh", "-eu"], script, Environment, _home[folder], Patience);
         output.ExitCode.ShouldBe(0, $"{script}\n{output.Text}\n{output.ErrorText}");
     }
 }
