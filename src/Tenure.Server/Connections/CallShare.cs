@@ -1,5 +1,3 @@
-using Microsoft.AspNetCore.Http.Features;
-
 namespace Tenure.Server.Connections;
 
 /// <summary>
@@ -23,10 +21,10 @@ internal sealed class CallShare(ClientConnection client)
     private bool _hasEnded;
 
     /// <inheritdoc cref="ClientConnection.Keep" path="/exception"/>
-    public void KeepHeaders(IHttpRequestFeature request)
+    public void KeepHeaders(long size)
     {
         client.CountMessage();
-        Keep(ref _headers, Unusual(RequestHeaders.SizeOf(request)));
+        Keep(ref _headers, Unusual(size));
     }
 
     /// <summary>A message counts twice, because a write is copied for the log. It takes the place of the one before.</summary>

@@ -19,9 +19,10 @@ internal static class RequestHeaders
     /// Frees the large headers of a finished request. Kestrel would keep them for up to a hundred later requests on each
     /// connection, and nobody counts them there.
     /// </summary>
-    public static void Free(IHttpRequestFeature request)
+    /// <param name="size">Their <see cref="SizeOf">size</see>, if the caller knows it.</param>
+    public static void Free(IHttpRequestFeature request, long? size = null)
     {
-        if (SizeOf(request) <= CallShare.Usual) return;
+        if ((size ?? SizeOf(request)) <= CallShare.Usual) return;
         // Clear() would keep the values of well-known headers.
         foreach (string name in request.Headers.Keys.ToArray()) request.Headers.Remove(name);
         request.RawTarget = request.Path = request.QueryString = "";

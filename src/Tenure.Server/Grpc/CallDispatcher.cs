@@ -44,7 +44,7 @@ internal sealed class CallDispatcher(
         call.Cancellation = lifetime.Token;
         try
         {
-            call.Share.KeepHeaders(call.Request);
+            call.Share.KeepHeaders(call.SizeOfHeaders);
             if (rules.Admit(call, method) is { } admission) await admission;
             return method.Counts.End(await method.RunAsync(call), began);
         }

@@ -15,7 +15,7 @@ internal sealed class GrpcApplication(CallDispatcher calls, GrpcTraffic traffic,
 {
     public GrpcCall CreateContext(IFeatureCollection contextFeatures) => new(contextFeatures, traffic);
 
-    public void DisposeContext(GrpcCall context, Exception? exception) => RequestHeaders.Free(context.Request);
+    public void DisposeContext(GrpcCall context, Exception? exception) => RequestHeaders.Free(context.Request, context.SizeOfHeaders);
 
     public async Task ProcessRequestAsync(GrpcCall context)
     {

@@ -28,6 +28,8 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 
     public IHttpRequestFeature Request { get; } = features.GetRequiredFeature<IHttpRequestFeature>();
 
+    public long SizeOfHeaders { get; } = RequestHeaders.SizeOf(features.GetRequiredFeature<IHttpRequestFeature>());
+
     protected IFeatureCollection Features { get; } = features;
 
     private static string? WithoutScheme(string? authorization) => authorization?.Split(' ') is ["Bearer", var token] ? token : authorization;

@@ -44,7 +44,7 @@ public sealed class ClientMemoryTests
         for (int i = 0; i < 100; i++)
         {
             CallShare share = new(client);
-            share.KeepHeaders(new HttpRequestFeature { RawTarget = new string('a', 100_000) });
+            share.KeepHeaders(400_000);
             for (int message = 0; message < 100; message++) share.KeepMessage(100_000, parts: 1000);
             share.KeepWatches(100_000);
             share.End();
