@@ -1,3 +1,9 @@
+using System.Security.Cryptography.X509Certificates;
+using Google.Protobuf;
+using Tenure.Etcd;
+using Tenure.Wire.Etcd;
+using Tenure.Wire.Protos;
+
 namespace Tenure.EndToEnd.Tests.Security;
 
 /// <summary>Our own commands for operators, on a cluster with TLS and users.</summary>
@@ -42,5 +48,30 @@ public sealed class OperatorTests
             CommandOutput output = await Command.RunAsync(TenureCommand.Program, [TenureCommand.File, .. line.Split(' ')], environment: variables);
             return output.Text + output.ErrorText;
         }
+    }
+
+    [SkippableFact]
+    public async Task No_certificate_is_blamed_when_a_member_dies_that_has_answered_on_an_earlier_connection()
+    {
+        await using SecureCluster cluster = await SecureCluster.StartAsync();
+        using X509Certificate2 authority = X509Certificate2.CreateFromPem(cluster.Authority.Pem);
+        using Etcd.Grpc.NetworkChannel channel = new(
+            new Uri(cluster.ClientUrl(0)), Eventually.Deadline, Connections.Tls.Options([authority], own: null));
+        (long holder, long waiter) = (await GrantAsync(), await GrantAsync());
+        await LockAsync(holder);
+        channel.Reset();
+        Task waiting = LockAsync(waiter);
+        await Eventually.IsTrueAsync(
+            "the second call waits", async _ => (await cluster.EtcdctlAsync("get", $"lock/{waiter:x}")).Lines.Count > 0);
+
+        cluster.Members[0].Send(Signal.Kill);
+
+        (await Should.ThrowAsync<EtcdException>(waiting)).Message.ShouldNotContain("certificate");
+
+        async Task<long> GrantAsync() => (await channel.CallAsync(
+            EtcdMethods.LeaseGrant, new LeaseGrantRequest { TTL = 600 }, LeaseGrantResponse.Parser, Eventually.Deadline, default)).ID;
+
+        Task LockAsync(long lease) => channel.CallAsync(
+            EtcdMethods.Lock, new LockRequest { Name = ByteString.CopyFromUtf8("lock"), Lease = lease }, LockResponse.Parser, Eventually.Deadline, default);
     }
 }

@@ -39,9 +39,11 @@ internal sealed class Connection : IDisposable
     /// <param name="server">The server's name in messages.</param>
     /// <param name="timeout">How long a connection attempt may take.</param>
     /// <param name="security">The TLS options, if the address is https.</param>
-    public Connection(Uri endpoint, string server, TimeSpan timeout, SslClientAuthenticationOptions? security)
+    /// <param name="before">The connection to the same server that this one replaces, if any.</param>
+    public Connection(Uri endpoint, string server, TimeSpan timeout, SslClientAuthenticationOptions? security, Connection? before)
     {
-        (_server, _security, _isUnproved) = (server, security, endpoint.Scheme == Uri.UriSchemeHttps);
+        (_server, _security) = (server, security);
+        _isUnproved = before?._isUnproved ?? endpoint.Scheme == Uri.UriSchemeHttps;
         SocketsHttpHandler handler = new()
         {
             ConnectTimeout = timeout,

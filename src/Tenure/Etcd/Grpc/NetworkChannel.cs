@@ -9,7 +9,7 @@ namespace Tenure.Etcd.Grpc;
 /// <summary>Sends calls to one server over the network, with a token if the cluster has users.</summary>
 internal sealed class NetworkChannel : IEtcdChannel
 {
-    private readonly Func<Connection> _connect;
+    private readonly Func<Connection?, Connection> _connect;
     private readonly SharedWatches _watches;
     private readonly EtcdCredentials? _credentials;
     private Connection _connection;
@@ -24,8 +24,8 @@ internal sealed class NetworkChannel : IEtcdChannel
         Endpoint = endpoint;
         Name = $"etcd at {endpoint.Authority}";
         _credentials = credentials;
-        _connect = () => new Connection(endpoint, Name, connectTimeout, security);
-        _connection = _connect();
+        _connect = before => new Connection(endpoint, Name, connectTimeout, security, before);
+        _connection = _connect(null);
         // A watch always follows a read, so the token is either in use or new.
         _watches = new SharedWatches(() => new WatchCall(Volatile.Read(ref _connection), _credentials?.Token));
     }
@@ -88,7 +88,7 @@ internal sealed class NetworkChannel : IEtcdChannel
     /// <summary>Replaces the connection, unless another caller has already done so.</summary>
     private void Replace(Connection hanging)
     {
-        Connection next = _connect();
+        Connection next = _connect(hanging);
         Connection found = Interlocked.CompareExchange(ref _connection, next, hanging);
         (found == hanging ? hanging : next).Dispose();
     }
