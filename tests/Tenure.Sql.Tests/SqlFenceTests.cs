@@ -65,7 +65,7 @@ public abstract class SqlFenceTests<TDatabase>(TDatabase database) : IClassFixtu
         SqlFence fence = await ProvisionAsync(odd);
         await using DbConnection connection = await database.OpenAsync();
         FencingToken token = FencingToken.Create(odd, 1, "a' OR '1' = '1");
-        await fence.RaiseAsync(connection, token);
+        await using (DbTransaction transaction = await fence.BeginTransactionAsync(connection, token)) await transaction.CommitAsync();
 
         string update = "UPDATE counter SET value = value + 1 WHERE scope = @odd AND ";
         (await connection.ExecuteAsync(update + fence.Condition(connection, token), new { odd })).ShouldBe(1);
@@ -94,6 +94,8 @@ public abstract class SqlFenceTests<TDatabase>(TDatabase database) : IClassFixtu
         (await connection.ExecuteAsync(update, new { Scope })).ShouldBe(0);
         foreach (Func<Task> use in new Func<Task>[]
         {
+            () => fence.BeginTransactionAsync(connection, Token(5)),
+            () => fence.BeginTransactionAsync(connection, FencingToken.Parse("other#5@a")),
             () => fence.BeginTransactionAsync(connection, Token(9)),
             () => fence.RaiseAsync(connection, Token(9)),
             () => fence.GetStatusAsync(connection),

@@ -37,6 +37,8 @@ internal static class FencedSql
             ("with the condition", [], () => ExecuteAsync(connection, $"{Update} AND {fence.Condition(connection, token)}")),
             ("plain transaction", [], async () => await CommitAsync(connection, await connection.BeginTransactionAsync())),
             ("fenced transaction", [], async () => await CommitAsync(connection, await fence.BeginTransactionAsync(connection, token))),
+            ("plain transaction", [], async () => await CommitAsync(connection, await connection.BeginTransactionAsync())),
+            ("with SELECT 1", [], async () => await CommitAsync(connection, await BeginWithRoundTripAsync(connection))),
         ];
         for (int round = -rounds / 10; round < rounds; round++)
         {
@@ -70,6 +72,15 @@ internal static class FencedSql
     {
         ((NpgsqlParameter<int>)prepared.Parameters[0]).TypedValue = Random.Shared.Next(1, Rows + 1);
         return prepared.ExecuteNonQueryAsync();
+    }
+
+    /// <summary>Costs what any check must cost that answers before the transaction's first write.</summary>
+    private static async Task<DbTransaction> BeginWithRoundTripAsync(NpgsqlConnection connection)
+    {
+        DbTransaction transaction = await connection.BeginTransactionAsync();
+        await using NpgsqlCommand command = new("SELECT 1", connection);
+        await command.ExecuteScalarAsync();
+        return transaction;
     }
 
     private static async Task CommitAsync(DbConnection connection, DbTransaction begun)
