@@ -18,7 +18,7 @@ public sealed class ConsulServer : IAsyncDisposable
     private readonly PortLease _http = PortLease.Take();
     private readonly PortLease _server = PortLease.Take();
     private readonly PortLease _gossip = PortLease.Take();
-    private readonly TempFolder _folder = new();
+    private readonly TempFolder _folder = new(inMemory: true);
     private readonly HttpClient _client = new();
     private readonly string[] _settings;
     private readonly ConsulServer? _servers;

@@ -9,7 +9,10 @@ public sealed class TempFolder : IDisposable
     private const long LeastMemory = 1L << 30;
 
     /// <summary>Creates an empty folder below the system's folder for temporary files.</summary>
-    /// <param name="inMemory">Whether to take a file system in memory instead, if there is one with enough room.</param>
+    /// <param name="inMemory">
+    /// Whether to take a file system in memory instead, if there is one with enough room. A server on it does not wait
+    /// for a disk that other tests keep busy, so its clients keep their leases.
+    /// </param>
     public TempFolder(bool inMemory = false) => FullName = inMemory && HasMemory
         ? Directory.CreateDirectory(Path.Combine(Memory, $"tenure-test-{Guid.NewGuid():N}")).FullName
         : Directory.CreateTempSubdirectory("tenure-test-").FullName;

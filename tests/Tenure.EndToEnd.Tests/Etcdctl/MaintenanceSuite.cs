@@ -23,7 +23,7 @@ public abstract class MaintenanceSuite(SharedCluster server) : EtcdctlSuite(serv
 
     [SkippableFact]
     public async Task Members_are_defragmented() =>
-        (await CtlOfAll.RunAsync("defrag", "--command-timeout", "30s")).ShouldBe(
+        (await CtlOfAll.RunAsync("defrag")).ShouldBe(
             Cluster.Members.Select(member => $"Finished defragmenting etcd member[{member.ClientUrl}]"));
 
     [SkippableFact]

@@ -9,9 +9,6 @@ public sealed class StoredClusterTests : IAsyncLifetime
     /// <summary>The members' ids follow from the ports on which they reached each other.</summary>
     private static readonly int[] PeerPorts = [20941, 20943, 20945];
 
-    /// <summary>A busy machine may elect a second leader meanwhile.</summary>
-    private static readonly string[] Patiently = ["--command-timeout", "60s"];
-
     private readonly TempFolder _folder = new();
     private readonly List<PortLease> _ports = [];
     private readonly List<ChildProcess> _members = [];
@@ -39,9 +36,9 @@ public sealed class StoredClusterTests : IAsyncLifetime
         Revision(found).ShouldBe(Revision(stored));
         Members(await AskAsync(client, "member", "list")).ShouldBe(Members(Read(release["members.json"])));
         string lease = (await File.ReadAllTextAsync(release["lease"])).Trim();
-        (await client.RunAsync(["lease", "timetolive", lease, "--keys", .. Patiently])).ShouldHaveSingleItem().ShouldEndWith("attached keys([leased])");
+        (await client.RunAsync("lease", "timetolive", lease, "--keys")).ShouldHaveSingleItem().ShouldEndWith("attached keys([leased])");
 
-        await client.RunAsync(["put", "first", "3", .. Patiently]);
+        await client.RunAsync("put", "first", "3");
         Revision(await AskAsync(client, "get", "first")).ShouldBe(Revision(stored) + 1);
     }
 
@@ -67,7 +64,7 @@ public sealed class StoredClusterTests : IAsyncLifetime
     private static JsonNode Read(string path) => JsonNode.Parse(File.ReadAllText(path))!;
 
     private static async Task<JsonNode> AskAsync(Client client, params string[] arguments) =>
-        JsonNode.Parse(string.Join('\n', await client.RunAsync([.. arguments, "--write-out", "json", .. Patiently])))!;
+        JsonNode.Parse(string.Join('\n', await client.RunAsync([.. arguments, "--write-out", "json"])))!;
 
     private static long Revision(JsonNode answer) => answer["header"]!["revision"]!.GetValue<long>();
 

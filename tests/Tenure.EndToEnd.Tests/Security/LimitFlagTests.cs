@@ -54,8 +54,8 @@ public sealed class LimitFlagTests
     {
         await using TenureCluster cluster = await StartAsync("--auth-token-ttl=1");
         Client etcdctl = new(cluster.Endpoints, "no prefix");
-        await etcdctl.RunAsync("user", "add", "root:secret", "--command-timeout=60s");
-        await etcdctl.RunAsync("auth", "enable", "--command-timeout=60s");
+        await etcdctl.RunAsync("user", "add", "root:secret");
+        await etcdctl.RunAsync("auth", "enable");
         GrpcAnswer login = await cluster.Members[0].Grpc.CallAsync(
             EtcdMethods.Authenticate, new AuthenticateRequest { Name = "root", Password = "secret" }.ToByteArray());
         using GrpcConnection root = new(new Uri(cluster.Endpoints), ("token", AuthenticateResponse.Parser.ParseFrom(login.Message).Token));

@@ -66,7 +66,7 @@ internal sealed class SecureCluster : IAsyncDisposable
     {
         Dictionary<string, string> variables = Variables;
         if (own is not null) (variables["ETCDCTL_CERT"], variables["ETCDCTL_KEY"]) = (Folder[$"{own}.pem"], Folder[$"{own}.key"]);
-        return Command.RunAsync(Installed.Program("etcdctl", "etcd-client"), arguments, environment: variables);
+        return Command.RunAsync(Installed.Program("etcdctl", "etcd-client"), [.. Testing.Elections.Etcdctl.PatientLogin, .. arguments], environment: variables);
     }
 
     public async ValueTask DisposeAsync()

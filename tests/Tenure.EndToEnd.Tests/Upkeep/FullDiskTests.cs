@@ -46,7 +46,7 @@ public sealed class FullDiskTests
         (await member.Process.WaitForExitAsync()).ShouldBe(1);
         $"{member.Process.Errors}".ShouldContain("Input/output error");
         await member.RestartAsync();
-        (await ctl.RunAsync("get", "a", "--command-timeout", "60s")).ShouldBe(["a", "confirmed"]);
+        (await ctl.RunAsync("get", "a")).ShouldBe(["a", "confirmed"]);
     }
 
     [SkippableFact]
@@ -57,7 +57,7 @@ public sealed class FullDiskTests
         await using SmallDisk disk = await MoveToSmallDiskAsync(member);
         await cluster.LeaderAsync();
         Client ctl = new(member.ClientUrl, "no prefix");
-        for (int i = 0; i < 24; i++) await ctl.RunWithInputAsync(new string('v', 1 << 20), "put", $"{i}", "--command-timeout", "60s");
+        for (int i = 0; i < 24; i++) await ctl.RunWithInputAsync(new string('v', 1 << 20), "put", $"{i}");
 
         (await ctl.RefusedAsync("defrag")).ExitCode.ShouldNotBe(0);
 

@@ -27,7 +27,7 @@ public abstract class QuotaSuite
 
         long revision = (await ctl.JsonAsync("get", "a", "--keys-only")).GetProperty("header").GetProperty("revision").GetInt64();
         await ctl.RunAsync("compact", $"{revision}");
-        await ctl.RunAsync("defrag", "--command-timeout", "30s");
+        await ctl.RunAsync("defrag");
         (await ctl.RunAsync("alarm", "disarm")).Count(line => line.Length > 0).ShouldBe(alarms.Count(line => line.Length > 0));
 
         await ctl.RunAsync("put", "b", "1");

@@ -11,6 +11,7 @@ internal sealed class RealApiServer : ApiServer
 {
     private readonly string _program;
     private readonly PortLease _storagePort = PortLease.Take(), _peerPort = PortLease.Take();
+    private readonly TempFolder _data = new(inMemory: true);
     private ChildProcess? _storage;
     private ChildProcess? _server;
 
@@ -40,7 +41,7 @@ internal sealed class RealApiServer : ApiServer
     {
         string storage = $"http://127.0.0.1:{_storagePort.Number}", peer = $"http://127.0.0.1:{_peerPort.Number}";
         _storage = TenureCommand.Start(
-            "serve", "--data-dir", Folder["storage"], "--listen-client-urls", storage, "--listen-peer-urls", peer);
+            "serve", "--data-dir", _data["storage"], "--listen-client-urls", storage, "--listen-peer-urls", peer);
         _server = ChildProcess.Start(_program,
             ["--etcd-servers", storage, "--bind-address", "127.0.0.1", "--secure-port", $"{Port.Number}", "--endpoint-reconciler-type", "none",
             "--tls-cert-file", Folder["server.crt"], "--tls-private-key-file", Folder["server.key"], "--client-ca-file", Folder["ca.crt"],
@@ -92,6 +93,7 @@ internal sealed class RealApiServer : ApiServer
         await KillAsync();
         _storagePort.Dispose();
         _peerPort.Dispose();
+        _data.Dispose();
         await base.DisposeAsync();
     }
 

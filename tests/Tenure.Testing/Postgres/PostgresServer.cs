@@ -13,7 +13,7 @@ public sealed class PostgresServer : IDatabaseServer
     private const string Programs = "/usr/lib/postgresql/15/bin";
 
     private readonly PortLease _port = PortLease.Take();
-    private readonly TempFolder _folder = new();
+    private readonly TempFolder _folder = new(inMemory: true);
     private readonly Dictionary<string, string> _settings;
     private ChildProcess? _postmaster;
 

@@ -24,7 +24,7 @@ public sealed class TwinEtcdTests : IDisposable
     {
         await using ChildProcess own = Start("own", _port, _peers), other = Start("other", _told, _otherPeers);
         foreach (PortLease port in new[] { _port, _told })
-            await new Etcdctl($"http://127.0.0.1:{port.Number}").RunAsync("--dial-timeout", "60s", "--command-timeout", "60s", "put", "which", $"{port.Number}");
+            await new Etcdctl($"http://127.0.0.1:{port.Number}").RunAsync("put", "which", $"{port.Number}");
         UnprovenMember unproven = new();
         EtcdOptions options = new() { Endpoints = { $"http://127.0.0.1:{_port.Number}" } };
         using EtcdClient client = EtcdClient.Connect(options, Surroundings.Of(TimeProvider.System), unproven);
