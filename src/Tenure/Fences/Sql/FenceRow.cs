@@ -128,7 +128,8 @@ internal sealed class FenceRow(string scope, FenceTable table, DbConnection conn
 
     private FenceStatus Status(int format, long number, string? token, FencingToken? expected)
     {
-        if (format == CurrentFormat && number == expected?.Number && token == expected.ToString()) return new FenceStatus(scope, expected);
+        if (format == CurrentFormat && expected?.Scope == scope && number == expected.Number && token == expected.ToString())
+            return new FenceStatus(scope, expected);
         if (format > CurrentFormat)
             throw Damaged($"has format {format}, but this version knows only {CurrentFormat}", "Use the version of the library that wrote it.");
 
