@@ -7,10 +7,12 @@ root=$1
 project=$2
 results=$root/artifacts/tests
 
-# A test that hangs is named and ended, so that the others are still heard.
+# A test that hangs is named and ended, so that the others are still heard. Tests send signals to their children, which
+# must not inherit that a background job or nohup ignores them.
 began=$(date +%s)
 code=0
-dotnet test "$root/artifacts/bin/$project/release/$project.dll" --logger "trx;LogFileName=$project.trx" \
+env --default-signal=HUP,INT,QUIT \
+    dotnet test "$root/artifacts/bin/$project/release/$project.dll" --logger "trx;LogFileName=$project.trx" \
     --results-directory "$results" --blame-hang-timeout 15m --blame-hang-dump-type none \
     >"$results/$project.log" 2>&1 </dev/null || code=$?
 
