@@ -9,9 +9,6 @@ namespace Tenure.Kubernetes.Tests;
 /// </summary>
 public sealed class ClientGoTests : ElectionTestBase
 {
-    /// <summary>The lease must last while kube-scheduler starts, which keeps the API server busy.</summary>
-    protected override TimeSpan Lease => TimeSpan.FromSeconds(6);
-
     [SkippableFact]
     public async Task Each_respects_the_other_and_takes_over_what_the_other_gives_back_or_leaves()
     {

@@ -131,8 +131,7 @@ public sealed class RefusalTests(SharedPostgres shared) : ElectionTestBase, ICla
     public async Task Looking_at_an_election_that_nobody_has_held_creates_nothing()
     {
         PostgresServer server = await shared.Server;
-        LeaderElection observer = Candidate(
-            new PostgresCoordinator(server, postgres => (postgres.Table, postgres.AttemptTimeout) = ("unseen", Deadline)), "a");
+        LeaderElection observer = Candidate(new PostgresCoordinator(server, postgres => postgres.Table = "unseen"), "a");
 
         (await observer.GetLeaderAsync()).ShouldBeNull();
 

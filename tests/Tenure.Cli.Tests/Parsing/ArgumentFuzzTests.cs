@@ -28,5 +28,5 @@ public sealed class ArgumentFuzzTests
         allocation: 10_000,
         // The tree of commands is built anew each time.
         always: 4 << 20,
-        rounds: 500);
+        rounds: 2_000);
 }
