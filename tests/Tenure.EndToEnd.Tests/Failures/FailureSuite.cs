@@ -21,7 +21,9 @@ public abstract class FailureSuite(SharedCluster server)
 
         await leader.KillAsync();
         ClusterMember next = await cluster.LeaderAmongAsync([.. cluster.Members.Except([leader])]);
-        (await next.StatusAsync(CancellationToken.None))!.Term.ShouldBeGreaterThan(term);
+        // etcd reports the term of the last entry that it has applied, so a new leader still reports the old one for a moment.
+        await Eventually.IsTrueAsync(
+            $"the next leader reports a term above {term}", async cancellation => (await next.StatusAsync(cancellation))?.Term > term);
         await writer.MakesProgressAsync();
 
         await leader.RestartAsync();
