@@ -74,7 +74,7 @@ internal static class FencedSql
         return prepared.ExecuteNonQueryAsync();
     }
 
-    /// <summary>Costs what any check must cost that answers before the transaction's first write.</summary>
+    /// <summary>Begins a transaction, and sends the cheapest statement. No check of a token can cost less.</summary>
     private static async Task<DbTransaction> BeginWithRoundTripAsync(NpgsqlConnection connection)
     {
         DbTransaction transaction = await connection.BeginTransactionAsync();
