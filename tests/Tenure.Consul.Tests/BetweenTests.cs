@@ -4,7 +4,7 @@ using Tenure.Contract;
 namespace Tenure.Consul.Tests;
 
 /// <summary>What is lost or changed on the way to Consul and back.</summary>
-public sealed class BetweenTests(SharedConsul shared) : ElectionTestBase, IClassFixture<SharedConsul>
+public sealed partial class BetweenTests(SharedConsul shared) : ElectionTestBase, IClassFixture<SharedConsul>
 {
     [SkippableTheory]
     [InlineData("/v1/session/create")]

@@ -25,15 +25,16 @@ internal sealed class ConsulLease(ElectionKey key, ConsulSessions sessions, stri
     /// <summary>A free key may be in its lock-delay, whose end Consul does not report. So the session stays.</summary>
     public async Task StandByAsync(KeySnapshot snapshot, CancellationToken cancellationToken)
     {
-        if (_session is null || snapshot.IsFree || IsHeldIn(snapshot)) return;
+        if (_session is not { } session || snapshot.IsFree || IsHeldIn(snapshot)) return;
+        // A request that fails may still arrive, so no later attempt may lock with this session.
+        _session = null;
         try
         {
-            await sessions.DestroyAsync(_session, cancellationToken);
-            _session = null;
+            await sessions.DestroyAsync(session, cancellationToken);
         }
         catch (LeaderElectionException exception) when (exception.IsTransient)
         {
-            // This session holds no lock. It ends when it expires, or with the campaign.
+            // This session holds no lock, and expires.
         }
     }
 
