@@ -134,19 +134,20 @@ internal sealed class EtcdClient : IDisposable
     /// A later leader restarts the lease with its full duration.
     /// </remarks>
     /// <param name="lease">The lease.</param>
-    /// <param name="readable">A key that this user may read. The key need not exist.</param>
+    /// <param name="readable">A key that this user may read. The result says whether it is missing.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    public async Task<long> KeepAliveAsync(long lease, ByteString readable, CancellationToken cancellationToken)
+    public async Task<(long Seconds, bool IsKeyMissing)> KeepAliveAsync(
+        long lease, ByteString readable, CancellationToken cancellationToken)
     {
         IEtcdChannel member = _members.Current;
         LeaseKeepAliveResponse renewed = await AttemptAsync(
             EtcdMethods.LeaseKeepAlive, new LeaseKeepAliveRequest { ID = lease }, LeaseKeepAliveResponse.Parser, member, cancellationToken);
-        if (renewed.TTL <= 0) return 0;
+        if (renewed.TTL <= 0) return default;
 
         RangeRequest question = new() { Key = readable, CountOnly = true };
         RangeResponse confirmed = await AttemptAsync(EtcdMethods.Range, question, RangeResponse.Parser, member, cancellationToken);
         return confirmed.Header.RaftTerm == renewed.Header.RaftTerm
-            ? renewed.TTL
+            ? (renewed.TTL, confirmed.Count == 0)
             : throw new EtcdException(
                 new GrpcStatus(GrpcStatusCode.Aborted, "the cluster's leader changed while the lease was renewed"),
                 member.Name);

@@ -42,17 +42,19 @@ internal sealed class EtcdElectionBackend(
     }
 
     /// <summary>
-    /// Revokes the leader's lease, because clients of other kinds watch for that. If other elections use the same
-    /// lease, it deletes only the leader's key.
+    /// Deletes the leader's key. A revocation can have no condition, so a late one would also end the campaigns that
+    /// have joined the lease since. But clients of other kinds notice only the end of their lease, so theirs is revoked
+    /// if it has no other key.
     /// </summary>
     public async Task<LeaderInfo?> DeposeAsync(CancellationToken cancellationToken)
     {
         EtcdQueue queue = await SearchAsync(cancellationToken);
         if (queue.Candidate is not { } leader) return null;
-        LeaseTimeToLiveResponse lease = await client.LeaseTimeToLiveAsync(
-            new LeaseTimeToLiveRequest { ID = leader.Lease, Keys = true }, cancellationToken);
-        if (lease.Keys is [_]) await client.LeaseRevokeAsync(new LeaseRevokeRequest { ID = leader.Lease }, cancellationToken);
-        else await client.DeleteRangeAsync(new DeleteRangeRequest { Key = leader.Key }, cancellationToken);
+        LeaseTimeToLiveRequest keys = new() { ID = leader.Lease, Keys = true };
+        bool revokes = !EtcdElectionKeys.IsOfShare(election, leader)
+            && await client.LeaseTimeToLiveAsync(keys, cancellationToken) is { Keys: [var only] } && only == leader.Key;
+        if (revokes) await client.LeaseRevokeAsync(new LeaseRevokeRequest { ID = leader.Lease }, cancellationToken);
+        else await TryDeleteAsync(leader, cancellationToken);
         return queue.Leader;
     }
 
@@ -61,15 +63,7 @@ internal sealed class EtcdElectionBackend(
         async alive =>
         {
             EtcdQueue queue = await SearchAsync(alive);
-            if (queue.Leader != leader) return false;
-            KeyValue key = queue.Candidate!;
-            Compare isSame = new() { Key = key.Key, Target = Compare.Types.CompareTarget.Create, CreateRevision = key.CreateRevision };
-            TxnRequest deletion = new()
-            {
-                Compare = { isSame },
-                Success = { new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key.Key } } },
-            };
-            return (await client.TxnAsync(deletion, alive)).Succeeded;
+            return queue.Leader == leader && await TryDeleteAsync(queue.Candidate!, alive);
         },
         cancellationToken);
 
@@ -99,6 +93,19 @@ internal sealed class EtcdElectionBackend(
         Task change = changes.MoveNextAsync().AsTask();
         await over.CancelAsync();
         await change.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Deletes the key unless it was created again: other clients use one name for many campaigns.</summary>
+    private async Task<bool> TryDeleteAsync(KeyValue key, CancellationToken cancellationToken)
+    {
+        Compare isSame =
+            new() { Key = key.Key, Target = Compare.Types.CompareTarget.Create, CreateRevision = key.CreateRevision };
+        TxnRequest deletion = new()
+        {
+            Compare = { isSame },
+            Success = { new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key.Key } } },
+        };
+        return (await client.TxnAsync(deletion, cancellationToken)).Succeeded;
     }
 
     private Task<EtcdQueue> SearchAsync(CancellationToken cancellationToken) =>

@@ -36,6 +36,10 @@ internal static class EtcdElectionKeys
         IsDirectlyBelow(election, key)
         && (key.Lease != 0 || (key.Version > 1 && CandidateKey.Parse(key.Key.Span)?.Digits >= MinLeaseDigits));
 
+    /// <summary>Whether this library has created the key, for a <see cref="LeaseShare"/>.</summary>
+    public static bool IsOfShare(string election, KeyValue key) =>
+        CandidateKey.Parse(key.Key.Span) is not null && NameOf(election, key).LastIndexOf('-') > 0;
+
     public static bool IsDirectlyBelow(string election, KeyValue key) => !NameOf(election, key).Contains('/', StringComparison.Ordinal);
 
     /// <summary>Lists the election's keys from the oldest one, for <see cref="EtcdQueue"/>.</summary>

@@ -45,11 +45,12 @@ internal sealed class EtcdElectionSession(EtcdClient client, string election, st
     /// <summary>
     /// An eviction leaves the lease alive, and the watch needs the thread pool. So a leader that may be evicted also counts its
     /// key, which needs no pool. Otherwise it could lead beside its successor for as long as the pool is starved.
+    /// An operator may delete any leader's key, so the others count it if the renewal's own read has missed it.
     /// </summary>
     public async Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken)
     {
         LeaseGrant grant = await share.KeepAsync(cancellationToken);
-        if (!IsEvictable || !_hasWon) return grant;
+        if (!_hasWon || !(IsEvictable || share.WasKeyMissing)) return grant;
         RangeResponse own = await client.RangeAsync(new RangeRequest { Key = share.Key, CountOnly = true }, cancellationToken);
         return own.Count > 0 ? grant : TimeSpan.Zero;
     }

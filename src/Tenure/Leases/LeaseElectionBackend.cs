@@ -50,14 +50,19 @@ internal sealed class LeaseElectionBackend<T>(
         }
     }
 
+    /// <summary>Ends only the leadership of the first read, however late the store refuses a write.</summary>
     public async Task<LeaderInfo?> DeposeAsync(CancellationToken cancellationToken)
     {
-        for (Backoff backoff = new(runtime); ; await backoff.PauseAsync(cancellationToken))
+        T snapshot = await store.ReadAsync(cancellationToken);
+        if (LeaderIn(snapshot) is not { } leader) return null;
+        Backoff backoff = new(runtime);
+        while (LeaderIn(snapshot) == leader && !await store.TryDeposeAsync(snapshot, cancellationToken))
         {
-            T snapshot = await store.ReadAsync(cancellationToken);
-            LeaderInfo? leader = LeaderIn(snapshot);
-            if (leader is null || await store.TryDeposeAsync(snapshot, cancellationToken)) return leader;
+            await backoff.PauseAsync(cancellationToken);
+            snapshot = await store.ReadAsync(cancellationToken);
         }
+
+        return leader;
     }
 
     public async Task<bool> TryEvictAsync(LeaderInfo leader, CancellationToken cancellationToken)

@@ -69,7 +69,9 @@ public sealed class BetweenTwoPollsTests(EtcdElectionTests.SharedCluster shared)
             passedOn.SetResult(await CampaignAsync(Candidate(_etcd, "next")));
             await _etcd.Etcdctl.RunAsync("put", "--lease", EtcdCoordinator.LeaseOf(key), key, "former");
         };
-        using LeaderElection election = Own(Election);
+        // No renewal is due, which could notice the missing key before the watch does.
+        using LeaderElection election = LeaderElection.CreateEtcd(
+            Election, _cluster, new LeaderElectionOptions { LeaseDuration = TimeSpan.FromMinutes(10) });
 
         await using Leadership former = await CampaignAsync(election);
         await using Leadership next = await passedOn.Task.WaitAsync(Deadline);

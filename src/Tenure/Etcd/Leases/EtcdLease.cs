@@ -65,6 +65,12 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
         return new LeaseGrant(answer.Granted, age > TimeSpan.Zero ? age : TimeSpan.Zero);
     }
 
+    /// <summary>Whether the last renewal has looked for the key in vain, perhaps before it was written.</summary>
+    public bool WasMissing(ByteString key)
+    {
+        lock (_gate) return _last.MissingKey == key;
+    }
+
     /// <summary>The cluster reports that the lease does not exist.</summary>
     public void Gone()
     {
@@ -117,10 +123,10 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
         MonotonicTime sent = runtime.Clock.Now;
         try
         {
-            Answer answer = new(
-                sent,
-                TimeSpan.FromSeconds(
-                    _isGranted ? await client.KeepAliveAsync(id, readable, CancellationToken.None) : await GrantAsync(readable)));
+            (long seconds, bool isKeyMissing) = _isGranted
+                ? await client.KeepAliveAsync(id, readable, CancellationToken.None)
+                : (await GrantAsync(readable), false);
+            Answer answer = new(sent, TimeSpan.FromSeconds(seconds), isKeyMissing ? readable : null);
             lock (_gate)
             {
                 _last = answer;
@@ -147,7 +153,7 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
         catch (EtcdException exception) when (exception.Status == EtcdErrors.LeaseExists)
         {
             // An earlier attempt succeeded, but its response was lost.
-            return await client.KeepAliveAsync(id, readable, CancellationToken.None);
+            return (await client.KeepAliveAsync(id, readable, CancellationToken.None)).Seconds;
         }
     }
 
@@ -228,5 +234,5 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
     }
 
     /// <summary>The cluster's response to a request, and when that request was sent.</summary>
-    private readonly record struct Answer(MonotonicTime Sent, TimeSpan Granted);
+    private readonly record struct Answer(MonotonicTime Sent, TimeSpan Granted, ByteString? MissingKey = null);
 }

@@ -23,6 +23,9 @@ internal sealed class LeaseShare(EtcdLease lease, string election, long number, 
     /// <summary>When the candidate last asked for the lease. The lease's lock protects it.</summary>
     public MonotonicTime Kept { get; set; } = joined;
 
+    /// <inheritdoc cref="EtcdLease.WasMissing"/>
+    public bool WasKeyMissing => lease.WasMissing(Key);
+
     /// <inheritdoc cref="EtcdLease.KeepAsync"/>
     public Task<LeaseGrant> KeepAsync(CancellationToken cancellationToken) => lease.KeepAsync(this, cancellationToken);
 

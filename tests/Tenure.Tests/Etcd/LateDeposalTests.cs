@@ -1,0 +1,115 @@
+using Google.Protobuf;
+using Microsoft.Extensions.Logging.Abstractions;
+using Tenure.Etcd;
+using Tenure.Etcd.Grpc;
+using Tenure.Wire.Protos;
+
+namespace Tenure.Tests.Etcd;
+
+/// <summary>The write of <c>tenure resign</c> may reach etcd long after its reads.</summary>
+public sealed class LateDeposalTests(EtcdElectionTests.SharedCluster shared)
+    : Contract.ElectionTestBase, IClassFixture<EtcdElectionTests.SharedCluster>
+{
+    private InterposedChannel _channel = null!;
+    private EtcdClient _client = null!;
+    private EtcdCluster _cluster = null!;
+
+    public override async Task InitializeAsync()
+    {
+        ElectionRuntime runtime = ElectionRuntime.Of(TimeProvider.System);
+        _channel = new(new NetworkChannel(new Uri((await shared.Cluster).Members[0].ClientUrl), Deadline));
+        _client = new([_channel], Deadline, runtime, NullLogger.Instance);
+        _cluster = new(_client, runtime, NullLogger.Instance);
+    }
+
+    public override async Task DisposeAsync()
+    {
+        await base.DisposeAsync();
+        _cluster.Dispose();
+    }
+
+    [SkippableFact]
+    public async Task An_election_that_has_joined_the_lease_since_keeps_its_leader()
+    {
+        using LeaderElection first = Open(Election), second = Open($"{Election}-2");
+        await using Leadership deposed = await CampaignAsync(first);
+        Leadership? joined = null;
+
+        await DeposeAsync(beforeWrite: async () => joined = await CampaignAsync(second));
+
+        await using Leadership kept = joined.ShouldNotBeNull();
+        (await first.GetLeaderAsync()).ShouldBeNull();
+        (await second.GetLeaderAsync()).ShouldNotBeNull().TokenNumber.ShouldBe(kept.Token.Number);
+    }
+
+    /// <summary>etcd's own client uses the same key for each campaign of a session.</summary>
+    [SkippableFact]
+    public async Task A_later_campaign_with_the_same_key_keeps_its_leadership()
+    {
+        PutRequest campaign = await CampaignAsOtherClientAsync();
+        await _client.PutAsync(new() { Key = ByteString.CopyFromUtf8(Election), Lease = campaign.Lease }, default);
+
+        await DeposeAsync(beforeWrite: async () =>
+        {
+            await _client.DeleteRangeAsync(new() { Key = campaign.Key }, default);
+            await _client.PutAsync(campaign, default);
+        });
+
+        (await _client.RangeAsync(new() { Key = campaign.Key }, default)).Count.ShouldBe(1);
+    }
+
+    [SkippableFact]
+    public async Task Another_client_is_notified_by_the_end_of_its_lease()
+    {
+        PutRequest campaign = await CampaignAsOtherClientAsync();
+
+        await DeposeAsync(beforeWrite: () => Task.CompletedTask);
+
+        (await _client.LeaseTimeToLiveAsync(new() { ID = campaign.Lease }, default)).TTL.ShouldBe(-1);
+    }
+
+    /// <summary>A starved thread pool stops the watch, but not the renewals.</summary>
+    [SkippableFact]
+    public async Task A_leader_without_a_watch_is_notified_by_a_renewal()
+    {
+        TaskCompletionSource resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _channel.BeforeWatch = _ => resumed.Task;
+        using LeaderElection election = LeaderElection.CreateEtcd(
+            Election, _cluster, new LeaderElectionOptions { LeaseDuration = Lease * 10, RenewInterval = Lease });
+        Leadership leadership = await CampaignAsync(election);
+
+        await election.DeposeAsync(CancellationToken.None);
+
+        await LostAsync(leadership);
+        resumed.SetResult();
+        await leadership.DisposeAsync();
+        leadership.LossReason.ShouldBe(LossReason.LeaseGone);
+    }
+
+    private async Task<PutRequest> CampaignAsOtherClientAsync()
+    {
+        long lease = (await _client.LeaseGrantAsync(new() { TTL = 600 }, default)).ID;
+        PutRequest put = new() { Key = ByteString.CopyFromUtf8($"{Election}/{lease:x}"), Lease = lease };
+        await _client.PutAsync(put, default);
+        return put;
+    }
+
+    private async Task DeposeAsync(Func<Task> beforeWrite)
+    {
+        _channel.Around = async (request, carryOut) =>
+        {
+            if (request is LeaseRevokeRequest or DeleteRangeRequest or TxnRequest)
+            {
+                _channel.Around = null;
+                await beforeWrite();
+            }
+
+            await carryOut();
+        };
+        using LeaderElection admin = Open(Election);
+        (await admin.DeposeAsync(CancellationToken.None)).ShouldNotBeNull();
+    }
+
+    private LeaderElection Open(string name) => LeaderElection.CreateEtcd(
+        name, _cluster, new LeaderElectionOptions { LeaseDuration = TimeSpan.FromMinutes(10), WarmUp = false });
+}
