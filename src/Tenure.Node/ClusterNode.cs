@@ -230,9 +230,13 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     public ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken) =>
         AskAsync(LeaseQuestionKind.TimeToLive, lease, cancellationToken);
 
-    public async ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken)
+    public ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken) =>
+        MoveLeaderAsync(target, term: null, cancellationToken);
+
+    /// <inheritdoc cref="ClientTransfer"/>
+    public async ValueTask MoveLeaderAsync(NodeId target, Term? term, CancellationToken cancellationToken)
     {
-        var transfer = new ClientTransfer(target);
+        var transfer = new ClientTransfer(target, term);
         await PostAsync(transfer, cancellationToken);
         await transfer.WaitAsync(cancellationToken);
     }

@@ -148,7 +148,8 @@ internal sealed class ClusterCandidates : IAsyncDisposable
             case HandOver { Successors: [] }:
                 throw new NodeException(NodeFailure.BadTransferee);
             case HandOver handOver:
-                await _node.MoveLeaderAsync(handOver.Successors[_runtime.Random.Next(handOver.Successors.Count)], _stop.Token);
+                NodeId successor = handOver.Successors[_runtime.Random.Next(handOver.Successors.Count)];
+                await _node.MoveLeaderAsync(successor, handOver.Term, _stop.Token);
                 return false;
             default:
                 return false;

@@ -100,8 +100,8 @@ internal sealed record ClientLeadership : ClientRequest<Term?>;
 /// <summary>Asks about a lease. The response is null if the lease does not exist.</summary>
 internal sealed record ClientLeaseQuestion(ulong Number, LeaseQuestionKind Kind, LeaseId Lease) : ClientRequest<Leases.LeaseResponse?>;
 
-/// <summary>Asks to move the leadership to this member.</summary>
-internal sealed record ClientTransfer(NodeId Target) : ClientRequest<bool>;
+/// <summary>Asks to move the leadership to this member. With a term, it fails in any other term.</summary>
+internal sealed record ClientTransfer(NodeId Target, Term? Term = null) : ClientRequest<bool>;
 
 /// <summary>
 /// Asks to free memory and disk space that nobody needs any more. It has no deadline, because a snapshot may take long.

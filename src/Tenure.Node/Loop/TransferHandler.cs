@@ -14,6 +14,7 @@ internal sealed class TransferHandler
     {
         transfer.Deadline = deadline;
         if (raft.Role != Role.Leader) transfer.Fail(NodeFailure.NotLeader);
+        else if (transfer.Term is { } term && term != raft.Term) transfer.Fail(NodeFailure.NotLeader);
         else if (transfer.Target == raft.Id) transfer.Succeed(true);
         else if (!raft.TryTransfer(transfer.Target, now, effects)) transfer.Fail(NodeFailure.BadTransferee);
         else _open.Add(transfer);

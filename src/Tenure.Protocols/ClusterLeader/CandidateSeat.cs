@@ -139,7 +139,7 @@ internal sealed record CandidateSeat
         NodeId[] successors = [.. view.Waiting.Where(view.Connected.Contains)];
         if (successors.Length == 0 && Record is not null) successors = [.. view.Connected];
         if (successors.Length > 0 && term > _spent) _spent = term;
-        return new HandOver(successors);
+        return new HandOver(successors, term);
     }
 
     private Term? OpenTerm(ClusterView view) => view.Leads > _spent ? view.Leads : null;

@@ -12,4 +12,5 @@ internal abstract record CandidateTask;
 internal sealed record Notify(CandidateRecord? Record) : CandidateTask;
 
 /// <summary>Hand the cluster's leadership to one of these members. If the list is empty, ask the seat again soon.</summary>
-internal sealed record HandOver(IReadOnlyList<NodeId> Successors) : CandidateTask;
+/// <remarks>It holds only in its term, because a leadership may begin in a later one.</remarks>
+internal sealed record HandOver(IReadOnlyList<NodeId> Successors, Term Term) : CandidateTask;

@@ -265,6 +265,23 @@ public sealed class NodeCoreTests
     }
 
     [Fact]
+    public void A_late_transfer_does_not_move_the_leadership_of_a_later_term()
+    {
+        NodeCore first = _cluster.ElectLeader(), second = _cluster.Follower;
+        ClientTransfer away = new(second.Id, first.Term), back = new(first.Id), late = new(second.Id, first.Term);
+        first.Handle(away, _cluster.Now);
+        _cluster.Finish(away);
+        second.Handle(back, _cluster.Now);
+        _cluster.Finish(back);
+
+        first.Handle(late, _cluster.Now);
+
+        late.IsAnswered.ShouldBeTrue();
+        Failure(late).ShouldBe(NodeFailure.NotLeader);
+        first.Role.ShouldBe(Role.Leader);
+    }
+
+    [Fact]
     public void Only_the_leader_moves_leadership_and_only_to_a_member()
     {
         NodeCore leader = _cluster.ElectLeader();
