@@ -137,21 +137,23 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     public Task<List<long>> IdleStragglersAsync(FencingToken token, CancellationToken cancellationToken) =>
         ListAsync(table.IdleStragglers, token, cancellationToken);
 
-    /// <summary>Ends sessions. Returns those that may need a moment to end.</summary>
+    /// <summary>Ends sessions. Returns those that may need a moment to end, or another attempt.</summary>
     public async Task<List<long>> EndAsync(List<long> sessions, FencingToken token, CancellationToken cancellationToken)
     {
         List<long> ending = [];
         foreach (long session in sessions)
         {
+            await RefreshAsync(cancellationToken);
             try
             {
                 await using DbCommand end = Command(table.End(session), transaction: null, token);
                 await end.ExecuteNonQueryAsync(cancellationToken);
                 ending.Add(session);
             }
-            catch (DbException)
+            catch (DbException exception)
             {
-                // The session has just ended, or it belongs to another user. If it keeps the row, we wait for it.
+                // The session may have ended, or belong to another user. If it keeps the row, we wait for it.
+                if (!table.CannotEnd(exception)) ending.Add(session);
             }
         }
 
@@ -187,16 +189,18 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         }
     }
 
+    private async Task RefreshAsync(CancellationToken cancellationToken)
+    {
+        if (open is not null || table.Refresh is not { } refresh) return;
+        await using DbCommand command = Command(refresh);
+        await command.ExecuteNonQueryAsync(cancellationToken);
+    }
+
     private async Task<List<long>> ListAsync(string? statement, FencingToken token, CancellationToken cancellationToken)
     {
         List<long> sessions = [];
         if (statement is null) return sessions;
-        if (open is null && table.Refresh is { } refresh)
-        {
-            await using DbCommand fresh = Command(refresh);
-            await fresh.ExecuteNonQueryAsync(cancellationToken);
-        }
-
+        await RefreshAsync(cancellationToken);
         await using DbCommand command = Command(statement, transaction: null, token);
         await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
         while (await rows.ReadAsync(cancellationToken)) sessions.Add(Convert.ToInt64(rows.GetValue(0)));

@@ -124,8 +124,14 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     /// <summary>What a user needs to end the sessions of other users.</summary>
     public virtual string? RightToEnd => null;
 
-    /// <summary>Ends one of these sessions.</summary>
+    /// <summary>
+    /// Ends one of these sessions if it would still be listed. The request may arrive late, when a pool has given the
+    /// session to a later leader.
+    /// </summary>
     public virtual string End(long session) => throw new NotSupportedException();
+
+    /// <summary>Whether <see cref="End"/> failed because there is no such session, or no right to end it.</summary>
+    public virtual bool CannotEnd(DbException exception) => true;
 
     /// <summary>A condition that holds if the row has this token, and keeps the row as it is.</summary>
     public abstract string Condition(string scope, FencingToken token);

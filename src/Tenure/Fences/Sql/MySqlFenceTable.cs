@@ -75,7 +75,16 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// <summary>Names the election of a row in the mark that a condition takes.</summary>
     protected virtual string ConditionScope => Election(Name);
 
-    public override string End(long session) => $"KILL {session}";
+    /// <remarks>
+    /// KILL allows no subquery, and no session has the number 0. The variable is in an executable comment, because the
+    /// drivers would take it for a parameter.
+    /// </remarks>
+    public override string End(long session) => $"""
+        SELECT COUNT(*) INTO /*! @tenure_listed */ FROM ({Holders}) AS listed WHERE id = {session};
+        KILL IF(/*! @tenure_listed */ > 0 AND {session} IN ({MarkOwners(session)}), {session}, 0)
+        """;
+
+    public override bool CannotEnd(DbException exception) => ErrorNumber(exception) is 1094 or 1095;
 
     /// <remarks>
     /// The marks are in the WHERE clause, because the databases do not evaluate what EXISTS selects. Without the derived
@@ -101,6 +110,10 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
         };
 
     protected override string Literal(string text) => $"_ascii x'{Convert.ToHexString(Encoding.ASCII.GetBytes(text))}'";
+
+    /// <summary>Lists the session if it has a mark of the election, in a form that KILL itself can evaluate.</summary>
+    protected virtual string MarkOwners(long session) =>
+        $"IS_USED_LOCK({Mark(Election(Name, "@scope"), $"{session}")})";
 
     /// <summary>Lists the sessions with a mark, but not that of the token. This one may have the mark of an earlier leadership.</summary>
     protected string SessionsWith(string mark) => $"""

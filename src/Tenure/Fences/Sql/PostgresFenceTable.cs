@@ -126,7 +126,12 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
             FROM (SELECT current_setting('role') AS role OFFSET 0) AS saved) END
         """;
 
-    public override string End(long session) => $"SELECT {EndHolder} FROM (SELECT {session} AS pid) AS holder";
+    public override string End(long session) => $"""
+        SELECT {EndHolder} FROM (SELECT {session} AS pid) AS holder
+        WHERE holder.pid IN ({Holders}) OR holder.pid IN ({Stragglers})
+        """;
+
+    public override bool CannotEnd(DbException exception) => FailureIn(exception) == FenceError.Denied;
 
     /// <remarks>
     /// One column costs less than two, and the constants let a prepared statement compute the key of the mark only once.

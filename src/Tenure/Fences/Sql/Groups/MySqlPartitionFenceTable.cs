@@ -34,10 +34,8 @@ internal sealed class MySqlPartitionFenceTable(string name) : MySqlFenceTable(na
 
     protected override string ConditionScope => ConditionMark("scope");
 
-    /// <remarks>Since it was listed, the session may have begun a transaction for another partition. No session has the number 0.</remarks>
-    public override string End(long session) =>
-        $"KILL IF({session} IN (IS_USED_LOCK({Mark(Election(Name, "@scope"), $"{session}")}), "
-        + $"IS_USED_LOCK({Mark(ConditionMark("@scope"), $"{session}")})), {session}, 0)";
+    protected override string MarkOwners(long session) =>
+        $"{base.MarkOwners(session)}, IS_USED_LOCK({Mark(ConditionMark("@scope"), $"{session}")})";
 
     private static string IfHeld(string mark) => $"IF(IS_USED_LOCK({mark}) IS NULL, NULL, {mark})";
 
