@@ -364,6 +364,7 @@ internal sealed class NodeCore
         // the revocations of leases may follow each other without a pause.
         if (IsLeader && _raft.IsInFlight(_handedThrough)) return;
         _forwarded.Propose(_raft, now, _effects);
+        if (_proposals.HasReady && _raft.Leader != NodeId.None) _proposals.DropCancelled();
         while (_proposals.HasReady && _raft.Leader != NodeId.None)
         {
             ReadOnlyMemory<byte>[] envelopes = _proposals.Ready();

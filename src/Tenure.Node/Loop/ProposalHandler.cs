@@ -149,10 +149,22 @@ internal sealed class ProposalHandler(long maxBytes)
 
         // A proposal that timed out before any leader got it must not be sent. It may be anywhere in the list,
         // because a proposal that was lost with its leader comes after younger ones.
-        if (!_ready.Any(proposal => proposal.IsAnswered)) return;
-        ClientProposal[] open = [.. _ready.Where(proposal => !proposal.IsAnswered)];
-        _ready.Clear();
-        foreach (ClientProposal proposal in open) _ready.Enqueue(proposal);
+        if (_ready.Any(proposal => proposal.IsAnswered)) DropAnswered();
+    }
+
+    /// <summary>
+    /// Drops the proposals that no leader has and whose callers have given up. Such a client may have continued through
+    /// another member, and its old command would undo what it did there.
+    /// </summary>
+    public void DropCancelled()
+    {
+        int open = _open.Count;
+        foreach (ClientProposal proposal in _ready)
+        {
+            if (proposal.Answer.IsCanceled) GiveUp(proposal);
+        }
+
+        if (_open.Count < open) DropAnswered();
     }
 
     public void FailAll(NodeFailure failure)
@@ -163,6 +175,13 @@ internal sealed class ProposalHandler(long maxBytes)
         _ready.Clear();
         _handed.Clear();
         (_bytes, _handedBytes) = (0, 0);
+    }
+
+    private void DropAnswered()
+    {
+        ClientProposal[] open = [.. _ready.Where(proposal => !proposal.IsAnswered)];
+        _ready.Clear();
+        foreach (ClientProposal proposal in open) _ready.Enqueue(proposal);
     }
 
     private void GiveUp(ClientProposal proposal)

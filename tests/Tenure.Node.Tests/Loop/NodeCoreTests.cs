@@ -66,6 +66,23 @@ public sealed class NodeCoreTests
     }
 
     [Fact]
+    public async Task A_lost_proposal_is_not_made_again_after_its_caller_has_given_up()
+    {
+        NodeCore old = _cluster.ElectLeader();
+        _cluster.CutOff(old);
+        ClientProposal givenUp = _cluster.Propose(old, Put("a", "given up"));
+        ClientProposal awaited = _cluster.Propose(old, Put("a", "awaited"));
+        _cluster.Run(TimeSpan.FromSeconds(2));
+        await Should.ThrowAsync<OperationCanceledException>(givenUp.WaitAsync(new CancellationToken(true)).AsTask());
+
+        _cluster.Heal();
+
+        _cluster.Finish(awaited).ShouldBeOfType<PutResult>();
+        Version(old.Root, "a").ShouldBe(1);
+        old.PendingProposals.ShouldBe(0);
+    }
+
+    [Fact]
     public void A_proposal_that_reaches_its_leader_two_terms_late_is_not_carried_out_a_second_time()
     {
         NodeCore leader = _cluster.ElectLeader();
