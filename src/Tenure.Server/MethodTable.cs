@@ -28,7 +28,8 @@ internal static class MethodTable
         KvResponses responses = new(node, scans, (limits ?? new()).ResponseLength);
         node = new GuardedNode(node);
         Proposals proposals = new(node, quota, limits, responses);
-        ContestQueue queue = new(node, proposals);
+        ContestKeys contestKeys = new(node, proposals);
+        ContestQueue queue = new(node, contestKeys);
         SessionLeases sessions = new(proposals);
         return
         [
@@ -36,8 +37,8 @@ internal static class MethodTable
             .. Leases(new LeaseService(node, proposals, headers, new LeaseTerms(longestElectionTimeout), scans)),
             .. Members(new ClusterService(node, headers)),
             .. Maintenance(new MaintenanceService(node, proposals, headers, quota, scans)),
-            .. Elections(new ElectionService(node, queue, sessions, headers)),
-            .. Locks(new LockService(proposals, queue, sessions, headers)),
+            .. Elections(new ElectionService(node, contestKeys, queue, sessions, headers)),
+            .. Locks(new LockService(contestKeys, queue, sessions, headers)),
         ];
     }
 

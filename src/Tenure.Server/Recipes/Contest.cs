@@ -57,13 +57,10 @@ internal readonly record struct Contest(Bytes Prefix)
 internal readonly record struct Place(Bytes Key, Revision Created)
 {
     /// <summary>The condition that the place is still valid.</summary>
-    public Comparison IsHeld => Holds(Key, Created);
+    public Comparison IsHeld => new(
+        KeyRange.Single(Key), ComparisonTarget.CreateRevision, ComparisonOperator.Equal, Created.Value, Bytes.Empty);
 
-    /// <summary>The condition that the key does not exist.</summary>
-    public static Comparison IsFree(Bytes key) => Holds(key, Revision.None);
+    public static Place Of(KeyValue key) => new(key.Key, key.CreateRevision);
 
     public bool IsHeldIn(StoreRoot root) => root.Find(Key)?.CreateRevision == Created;
-
-    private static Comparison Holds(Bytes key, Revision created) => new(
-        KeyRange.Single(key), ComparisonTarget.CreateRevision, ComparisonOperator.Equal, created.Value, Bytes.Empty);
 }

@@ -1,92 +1,62 @@
 using Tenure.Node;
 using Tenure.Server.Grpc;
-using Tenure.Server.Services;
 using Tenure.Store;
-using Tenure.Wire.Etcd;
 using Tenure.Wire.Grpc;
 
 namespace Tenure.Server.Recipes;
 
-/// <summary>Lets a client take a place in a contest, wait until it is the first, and leave.</summary>
-internal sealed class ContestQueue(IClusterNode node, Proposals proposals)
+/// <summary>Lets a client take a place in a contest, and wait until it is the first.</summary>
+internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
 {
+    private readonly ContestCalls _calls = new();
+
     /// <summary>
     /// Takes a place for the lease, or uses the existing one, and waits until it is the first. If the wait ends early,
-    /// for example because the client gives up or a deadline passes, the place is removed. Otherwise others would wait
-    /// behind a participant that no longer exists.
+    /// for example because the client gives up or a deadline passes, the place is withdrawn. Otherwise others would
+    /// wait behind a participant that no longer exists.
     /// </summary>
     /// <param name="lost">The error for a client that loses its place while it waits, usually because its lease has
     /// ended.</param>
     public async ValueTask<GrpcReply<Entry>> ContendAsync(
         Contest contest, LeaseId lease, Bytes value, GrpcStatus lost, CancellationToken cancellationToken)
     {
-        // This step must not be cancelled. A command that was already sent may still be executed, and then its place
-        // must be removed. The node has its own deadline for the command.
-        GrpcReply<Entry> entered = await EnterOrForsakeAsync(contest, lease, value);
-        if (entered.Value is not { } entry) return entered;
+        Bytes key = contest.KeyOf(lease);
+        Revision written = Revision.None;
+        bool hasWon = false;
+        _calls.Begin(key);
         try
         {
-            GrpcStatus shown = entry.Value == value
-                ? GrpcStatus.Ok
-                : (await ShowAsync(entry.Place, lease, value, cancellationToken)).Status;
-            GrpcStatus turn = shown.IsOk ? await WaitForTurnAsync(contest, entry.Place, lost, cancellationToken) : shown;
-            return turn.IsOk ? entered : turn;
+            GrpcReply<Entry> entered = await keys.EnterAsync(contest, lease, value, cancellationToken);
+            if (entered.Value is not { } entry) return entered;
+            written = entry.Written;
+            GrpcStatus turn = await WaitForTurnAsync(contest, entry.Place, lost, cancellationToken);
+            hasWon = turn.IsOk;
+            return hasWon ? entered : turn;
         }
-        catch
+        finally
         {
-            await LeaveAsync(entry.Place, CancellationToken.None);
-            throw;
+            if (_calls.End(key, written) is { } newest && !hasWon) await WithdrawAsync(contest, key, newest);
         }
     }
-
-    /// <summary>Changes the value of the place's key. Returns ElectionNotLeader if the place is lost.</summary>
-    public async ValueTask<GrpcReply<TransactionResult>> ShowAsync(
-        Place place, LeaseId lease, Bytes value, CancellationToken cancellationToken)
-    {
-        TransactionCommand show = new([place.IsHeld], [new PutCommand(place.Key, value) { Lease = lease }], []);
-        GrpcReply<TransactionResult> reply = await proposals.RunAsync<TransactionResult>(show, cancellationToken);
-        return reply.Value is { Succeeded: false } ? EtcdErrors.ElectionNotLeader : reply;
-    }
-
-    /// <summary>Removes the place if it is still valid. The revision is that of the response.</summary>
-    public async ValueTask<GrpcReply<TransactionResult>> LeaveAsync(Place place, CancellationToken cancellationToken) =>
-        await proposals.RunAsync<TransactionResult>(
-            new TransactionCommand([place.IsHeld], [new DeleteRangeCommand(KeyRange.Single(place.Key))], []), cancellationToken);
 
     /// <summary>
-    /// Takes a place. If the command gets no response, it may still be executed later. So a second command removes the
-    /// place. It cannot be executed before the first one.
+    /// Waits for one attempt. Further ones follow in the background, until there is a quorum or the node stops. They
+    /// cannot pile up, because nobody gets a place without a quorum.
     /// </summary>
-    private async ValueTask<GrpcReply<Entry>> EnterOrForsakeAsync(Contest contest, LeaseId lease, Bytes value)
+    private async Task WithdrawAsync(Contest contest, Bytes key, Revision written)
     {
         try
         {
-            return await EnterAsync(contest, lease, value, CancellationToken.None);
+            await keys.WithdrawAsync(contest, key, written);
         }
-        catch (NodeException)
+        catch (NodeException exception) when (exception.Failure == NodeFailure.TimedOut)
         {
-            KeyRange key = KeyRange.Single(contest.KeyOf(lease));
-            Comparison isOurs = new(key, ComparisonTarget.Lease, ComparisonOperator.Equal, lease.Value, Bytes.Empty);
-            await proposals.RunAsync<TransactionResult>(
-                new TransactionCommand([isOurs], [new DeleteRangeCommand(key)], []), CancellationToken.None);
-            throw;
+            _ = WithdrawAsync(contest, key, written);
         }
-    }
-
-    private async ValueTask<GrpcReply<Entry>> EnterAsync(
-        Contest contest, LeaseId lease, Bytes value, CancellationToken cancellationToken)
-    {
-        Bytes key = contest.KeyOf(lease);
-        TransactionCommand enter = new(
-            [Place.IsFree(key)],
-            [new PutCommand(key, value) { Lease = lease }],
-            [new RangeQuery(KeyRange.Single(key))]);
-        return (await proposals.RunAsync<TransactionResult>(enter, cancellationToken)).As(result => result.Evaluated().Results switch
+        catch (Exception exception) when (exception is NodeException or AccessException)
         {
-            [PutResult put] => new Entry(new Place(key, put.Revision), value, result.Revision),
-            [RangeResult { KeyValues: [KeyValue held] }] => new Entry(new Place(key, held.CreateRevision), held.Value, result.Revision),
-            _ => throw new InvariantException("A key neither existed nor could be created."),
-        });
+            // The place ends with its lease, and the client gets the error of its own request.
+        }
     }
 
     /// <summary>
@@ -102,7 +72,7 @@ internal sealed class ContestQueue(IClusterNode node, Proposals proposals)
             if (!place.IsHeldIn(root)) return lost;
             if (contest.Predecessor(root, place) is not { } predecessor) return GrpcStatus.Ok;
 
-            await WaitForEndAsync(new Place(predecessor.Key, predecessor.CreateRevision), place, cancellationToken);
+            await WaitForEndAsync(Place.Of(predecessor), place, cancellationToken);
             // The participant before this one has gone, but there may be another one. Our own lease may also have
             // ended. So ask the cluster about both.
             root = await node.ReadAsync(cancellationToken);
@@ -118,6 +88,3 @@ internal sealed class ContestQueue(IClusterNode node, Proposals proposals)
             await changed.WaitAsync(cancellationToken);
     }
 }
-
-/// <summary>A place with the first value of its key, and the revision of the response.</summary>
-internal sealed record Entry(Place Place, Bytes Value, Revision Revision);

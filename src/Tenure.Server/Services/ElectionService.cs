@@ -14,7 +14,8 @@ namespace Tenure.Server.Services;
 /// Elections with etcd's recipe on the server. Clients that use this service and clients that run the recipe themselves
 /// compete in the same queue.
 /// </summary>
-internal sealed class ElectionService(IClusterNode node, ContestQueue queue, SessionLeases leases, ResponseHeaders headers)
+internal sealed class ElectionService(
+    IClusterNode node, ContestKeys keys, ContestQueue queue, SessionLeases leases, ResponseHeaders headers)
 {
     public async ValueTask<GrpcReply<CampaignResponse>> CampaignAsync(CampaignRequest request, CancellationToken cancellationToken)
     {
@@ -42,7 +43,7 @@ internal sealed class ElectionService(IClusterNode node, ContestQueue queue, Ses
         // The new value needs a lease in any case. Otherwise nothing would ever end it.
         GrpcReply<SessionLease> lease = await leases.ForAsync(new LeaseId(leader.Lease), cancellationToken);
         if (lease.Value is not { } session) return lease.Status;
-        return (await queue.ShowAsync(PlaceOf(leader), session.Id, request.Value.ToBytes(), cancellationToken))
+        return (await keys.ShowAsync(PlaceOf(leader), session.Id, request.Value.ToBytes(), cancellationToken))
             .As(result => new ProclaimResponse { Header = headers.At(result.Revision) });
     }
 
@@ -73,7 +74,7 @@ internal sealed class ElectionService(IClusterNode node, ContestQueue queue, Ses
     public async ValueTask<GrpcReply<ResignResponse>> ResignAsync(ResignRequest request, CancellationToken cancellationToken)
     {
         if (request.Leader is not { } leader) return EtcdErrors.MissingLeaderKey;
-        return (await queue.LeaveAsync(PlaceOf(leader), cancellationToken))
+        return (await keys.LeaveAsync(PlaceOf(leader), cancellationToken))
             .As(result => new ResignResponse { Header = headers.At(result.Revision) });
     }
 

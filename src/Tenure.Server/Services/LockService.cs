@@ -8,7 +8,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.Server.Services;
 
 /// <summary>Locks with etcd's recipe, which is the recipe for elections without a value.</summary>
-internal sealed class LockService(Proposals proposals, ContestQueue queue, SessionLeases leases, ResponseHeaders headers)
+internal sealed class LockService(ContestKeys keys, ContestQueue queue, SessionLeases leases, ResponseHeaders headers)
 {
     public async ValueTask<GrpcReply<LockResponse>> LockAsync(LockRequest request, CancellationToken cancellationToken)
     {
@@ -23,10 +23,8 @@ internal sealed class LockService(Proposals proposals, ContestQueue queue, Sessi
     /// <summary>
     /// Deletes the key, even if it belongs to another client or does not exist. A client needs only the key to unlock.
     /// </summary>
-    public async ValueTask<GrpcReply<UnlockResponse>> UnlockAsync(UnlockRequest request, CancellationToken cancellationToken)
-    {
-        DeleteRangeCommand delete = new(KeyRange.Single(request.Key.ToBytes()));
-        return (await proposals.RunAsync<DeleteRangeResult>(delete, cancellationToken))
+    public async ValueTask<GrpcReply<UnlockResponse>> UnlockAsync(
+        UnlockRequest request, CancellationToken cancellationToken) =>
+        (await keys.LeaveAsync(request.Key.ToBytes(), cancellationToken))
             .As(result => new UnlockResponse { Header = headers.At(result.Revision) });
-    }
 }
