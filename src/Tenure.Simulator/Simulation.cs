@@ -57,7 +57,7 @@ internal sealed class Simulation
         }
 
         if (_world.Observations.Violation is null) _world.Observations.Finish();
-        return Result();
+        return _world.Result(_faults.Counts);
     }
 
     /// <summary>The members must replace dead connections themselves. <see cref="PeerKeepAlives"/> limits how long they take.</summary>
@@ -92,16 +92,4 @@ internal sealed class Simulation
 
         return _world.Observations.Violation is null && time <= end;
     }
-
-    private SimulationResult Result() => new()
-    {
-        Seed = _scenario.Seed,
-        TraceHash = _world.Trace.Value,
-        Violation = _world.Observations.Violation,
-        Undecided = _world.Observations.Undecided,
-        SimulatedTime = _world.Observations.Violation is null ? _world.Scheduler.Now : _world.Observations.ViolatedAt,
-        Faults = _faults.Counts,
-        Coverage = _world.Observations.Coverage.Counts,
-        Events = _world.Scheduler.Happened,
-    };
 }

@@ -60,6 +60,18 @@ internal sealed class SimulatedWorld
 
     public NodeMachine MachineOf(NodeId id) => _byId[id];
 
+    public SimulationResult Result(IReadOnlyDictionary<string, int> faults) => new()
+    {
+        Seed = Seed,
+        TraceHash = Trace.Value,
+        Violation = Observations.Violation,
+        Undecided = Observations.Undecided,
+        SimulatedTime = Observations.Violation is null ? Scheduler.Now : Observations.ViolatedAt,
+        Faults = faults,
+        Coverage = Observations.Coverage.Counts,
+        Events = Scheduler.Happened,
+    };
+
     /// <summary>The configuration at the running process that has applied most.</summary>
     public Configuration Configuration => Machines
         .Where(machine => machine.IsRunning)
