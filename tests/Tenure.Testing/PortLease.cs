@@ -5,19 +5,17 @@ namespace Tenure.Testing;
 
 /// <summary>
 /// A TCP port that no other test takes until this lease is disposed. Binding port 0 and releasing it again is a race
-/// between test processes, so a port is claimed by a lock on a file named after it, and it comes from below the range
-/// out of which the kernel picks the ports of outgoing connections.
+/// between test processes, so a port is claimed by binding a UDP port that stands for it, which leaves nothing behind.
+/// Both come from below the range out of which the kernel picks the ports of outgoing connections.
 /// </summary>
 public sealed class PortLease : IDisposable
 {
     private const int First = 21_000;
     private const int Count = 11_000;
 
-    private static readonly string Claims = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), "tenure-test-ports")).FullName;
+    private readonly UdpClient _claim;
 
-    private readonly FileStream _claim;
-
-    private PortLease(int number, FileStream claim)
+    private PortLease(int number, UdpClient claim)
     {
         Number = number;
         _claim = claim;
@@ -33,7 +31,7 @@ public sealed class PortLease : IDisposable
         for (int i = 0; i < Count; i++)
         {
             int port = First + ((start + i) % Count);
-            if (TryClaim(Path.Combine(Claims, $"{port}")) is not { } claim)
+            if (TryClaim(port) is not { } claim)
                 continue;
             if (IsFree(port))
                 return new PortLease(port, claim);
@@ -45,7 +43,7 @@ public sealed class PortLease : IDisposable
     /// <summary>Claims this port, once no other test has it: data that was kept may name one.</summary>
     public static Task<PortLease> TakeAsync(int port) => Eventually.HasAsync($"port {port} is free", _ =>
     {
-        FileStream? claim = TryClaim(Path.Combine(Claims, $"{port}"));
+        UdpClient? claim = TryClaim(port);
         if (claim is not null && IsFree(port)) return Task.FromResult<PortLease?>(new PortLease(port, claim));
         claim?.Dispose();
         return Task.FromResult<PortLease?>(null);
@@ -54,14 +52,14 @@ public sealed class PortLease : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _claim.Dispose();
 
-    // The file stays when the lock goes: deleting it would let two tests lock two files of the same name.
-    private static FileStream? TryClaim(string path)
+    // The claim has another number, because a server may need its own port for UDP too.
+    private static UdpClient? TryClaim(int port)
     {
         try
         {
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
+            return new UdpClient(new IPEndPoint(IPAddress.Loopback, port - Count));
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (SocketException)
         {
             return null;
         }

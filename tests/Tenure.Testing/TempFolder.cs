@@ -3,10 +3,11 @@ namespace Tenure.Testing;
 /// <summary>A folder of its own for one test, deleted with everything in it when the test is done.</summary>
 public sealed class TempFolder : IDisposable
 {
-    private const string Memory = "/dev/shm";
-
     /// <summary>Less room than this is no use to a server: etcd takes 128 MB at once for its log.</summary>
     private const long MinMemory = 1L << 30;
+
+    /// <summary><c>./test</c> names a folder that it deletes, also if the tests crash.</summary>
+    private static readonly string Memory = Environment.GetEnvironmentVariable("TENURE_MEMORY_FOLDER") ?? "/dev/shm";
 
     /// <summary>Creates an empty folder below the system's folder for temporary files.</summary>
     /// <param name="inMemory">
@@ -34,8 +35,7 @@ public sealed class TempFolder : IDisposable
         }
         catch (IOException)
         {
-            // A process that was killed a moment ago may still be closing a file here; the system cleans up its
-            // temporary files, and a test must not fail over what it leaves there.
+            // A process that was killed a moment ago may still be closing a file here. `./test` deletes the rest.
         }
     }
 }

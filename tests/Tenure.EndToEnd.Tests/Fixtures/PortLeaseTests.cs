@@ -11,16 +11,14 @@ public sealed class PortLeaseTests
     }
 
     [Fact]
-    public async Task A_port_leased_here_is_not_free_for_another_process()
+    public async Task A_leased_port_is_free_only_after_its_release()
     {
         using PortLease lease = PortLease.Take();
-        string claim = Path.Combine(Path.GetTempPath(), "tenure-test-ports", $"{lease.Number}");
 
-        CommandOutput taken = await Command.RunAsync("flock", ["--nonblock", claim, "true"]);
-        taken.ExitCode.ShouldBe(1);
+        Task<PortLease> next = PortLease.TakeAsync(lease.Number);
+        next.IsCompleted.ShouldBeFalse();
 
         lease.Dispose();
-        CommandOutput free = await Command.RunAsync("flock", ["--nonblock", claim, "true"]);
-        free.ExitCode.ShouldBe(0);
+        using PortLease taken = await next;
     }
 }

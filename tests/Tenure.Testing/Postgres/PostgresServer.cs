@@ -87,7 +87,11 @@ public sealed class PostgresServer : IDatabaseServer
         string[] settings = [.. _settings.SelectMany(setting => new[] { "-c", $"{setting.Key}={setting.Value}" })];
         _postmaster = await Unprivileged.StartAsync(
             $"{Programs}/postgres",
-            ["-D", DataFolder, "-h", "127.0.0.1", "-p", $"{Port}", "-k", "", "-c", "fsync=off", .. settings],
+            [
+                "-D", DataFolder, "-h", "127.0.0.1", "-p", $"{Port}", "-k", "", "-c", "fsync=off",
+                // In the data folder. By default it is in /dev/shm, where a killed server would leave it.
+                "-c", "dynamic_shared_memory_type=mmap", .. settings,
+            ],
             _folder);
         await Eventually.IsTrueAsync("PostgreSQL serves", _ => IsServingAsync());
     }
@@ -95,6 +99,7 @@ public sealed class PostgresServer : IDatabaseServer
     public async ValueTask DisposeAsync()
     {
         if (_postmaster is not null) await KillAsync();
+        await RemoveSharedMemoryAsync();
         _folder.Dispose();
         _port.Dispose();
     }
@@ -120,6 +125,15 @@ public sealed class PostgresServer : IDatabaseServer
             string children = File.ReadAllText($"/proc/{postmaster}/task/{postmaster}/children");
             return [postmaster, .. children.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];
         }
+    }
+
+    /// <summary>A killed server leaves a System V segment. The seventh line of its lock file has the key and the id.</summary>
+    private async Task RemoveSharedMemoryAsync()
+    {
+        string lockFile = Path.Combine(DataFolder, "postmaster.pid");
+        string line = (File.Exists(lockFile) ? File.ReadLines(lockFile).ElementAtOrDefault(6) : null) ?? "";
+        if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, var id])
+            await Command.RunAsync("ipcrm", ["--shmem-id", id]);
     }
 
     private async Task InitializeAsync()
