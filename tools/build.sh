@@ -26,15 +26,20 @@ native_command() {
     echo "$root/artifacts/native/$1/publish/Tenure.Cli/release_$1/tenure"
 }
 
+# Each commit that changes the packages gives them a new version. NuGet never looks again at a version that it has
+# installed, so it would not notice a change. Without git, all packages have version 0.1.0.
+package_version() {
+    set -- pack src templates Directory.Build.props Directory.Packages.props
+    echo "0.1.$(git -C "$root" rev-list --count HEAD -- "$@" 2>/dev/null || echo 0)"
+}
+
 # The RID of this machine.
 own_runtime=$(uname -s | sed 's/Linux/linux/; s/Darwin/osx/')-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
 
 # with_default_signals COMMAND...: a background job ignores Ctrl-C, and so would the processes to which tests send
 # signals. Only GNU's env can undo that. Elsewhere, an interrupted job runs to its end.
-with_default_signals() {
-    ! env --default-signal=INT true 2>/dev/null || set -- env --default-signal=HUP,INT,QUIT "$@"
-    "$@"
-}
+with_default_signals() { $(default_signals) "$@"; }
+default_signals() { ! env --default-signal=INT true 2>/dev/null || echo env --default-signal=HUP,INT,QUIT; }
 
 # with_lock FILE COMMAND...: runs a command while no other script holds this lock. macOS has no flock, so the lock is a
 # file with its owner's process id, and the lock of a process that has exited is taken over.
@@ -74,16 +79,23 @@ build_if_stale() {
     ! is_built "$@" || return 0
     # The stamp holds the time at which the build began, so that an edit made meanwhile is not lost.
     touch "$1.new"
-    echo "Building; the first time takes a minute or two." >&2
+    echo "Building; the first time takes some minutes." >&2
     # One compiler serves all projects, which takes a third of the time. It stays for ten minutes, so it must not
     # inherit our output. MSBuild's own processes end at once.
     # shellcheck disable=SC2086 # The command is meant to be split.
-    dotnet $command --configuration Release -nodeReuse:false -p:UseSharedCompilation=true --verbosity quiet \
-        >"$1.log" 2>&1 </dev/null || {
+    compiler_settings dotnet $command --configuration Release -nodeReuse:false -p:UseSharedCompilation=true \
+        --verbosity quiet >"$1.log" 2>&1 </dev/null || {
         cat "$1.log" >&2
         exit 1
     }
     mv "$1.new" "$1"
+}
+
+# compiler_settings COMMAND...: compilers allocate much and end soon. So they collect garbage seldom, and their threads
+# do not spin while other builds need the cores.
+compiler_settings() {
+    DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=10000000 \
+        DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 "$@"
 }
 
 # is_built STAMP FOLDER... Folders count as files do: theirs is the time that changes when a file is deleted.

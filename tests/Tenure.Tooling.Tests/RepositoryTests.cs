@@ -61,7 +61,7 @@ public sealed partial class RepositoryTests
         ];
 
         packages.Except(ProjectsOf("Tenure.slnx")).ShouldBeEmpty();
-        packages.ShouldBe([.. ProjectsOf("src/Packages.slnx"), "Tenure.Cli.csproj"], ignoreOrder: true);
+        packages.ShouldBe(ProjectsOf("src/Packages.slnx"), ignoreOrder: true);
     }
 
     [Fact]

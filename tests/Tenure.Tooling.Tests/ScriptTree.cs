@@ -7,7 +7,7 @@ namespace Tenure.Tooling.Tests;
 internal sealed class ScriptTree : IDisposable
 {
     private const string Portable =
-        "awk cat cksum cut dirname grep gzip head id mkdir mv nice rm sh sleep sort tar touch tr uniq";
+        "awk cat cksum cut dirname grep gzip head id mkdir mv rm sh sleep sort tar touch tr";
 
     /// <summary>Commands whose GNU versions have more options, and a shell pattern for the usual ones.</summary>
     private static readonly Dictionary<string, string> GnuOnly = new()
@@ -20,19 +20,11 @@ internal sealed class ScriptTree : IDisposable
         ["xargs"] = "-[dr]|--?*",
     };
 
-    /// <summary>
-    /// A build fails if the file `broken` exists, and waits for the file `go` if `hold` does. A test project prints the
-    /// file `NAME.dll.output` and fails, if that file exists.
-    /// </summary>
+    /// <summary>A build fails if the file `broken` exists, and waits for the file `go` if `hold` does.</summary>
     private const string Sdk = """
         case $1 in
             --list-sdks) echo 10.0.100 && exit ;;
-            test)
-                name=${2##*/}
-                echo '<Counters total="4" executed="3" passed="3" failed="0" notExecuted="0" />' \
-                    >"$TREE/artifacts/tests/${name%.dll}.trx"
-                [ ! -e "$TREE/$name.output" ] || { cat "$TREE/$name.output" && exit 1; }
-                ;;
+            */Tenure.TestRunner.dll) shift && echo "runs $* with ${TENURE_NATIVE:-the assembly}" && exit ;;
         esac
         echo "dotnet $*" >>"$TREE/calls"
         [ ! -e "$TREE/broken" ] || { echo "error CS1002" && exit 1; }
@@ -56,7 +48,7 @@ internal sealed class ScriptTree : IDisposable
         Root = _folder["a clone"];
         foreach (string folder in "bin docs/guide samples src templates tools".Split(' '))
             Directory.CreateDirectory(this[folder]);
-        foreach (string file in "test pack tenure tools/build.sh tools/run-test-project.sh tools/list-failures.awk".Split(' '))
+        foreach (string file in "test pack tenure tools/build.sh".Split(' '))
             File.Copy(Path.Combine(SourceTree.Root, file), this[file]);
         foreach (string file in "Directory.Build.props global.json LICENSE Tenure.slnx calls".Split(' '))
             Write(file, "");
@@ -79,7 +71,8 @@ internal sealed class ScriptTree : IDisposable
 
     public string this[string name] => Path.Combine(Root, name);
 
-    private Dictionary<string, string> Variables => new() { ["PATH"] = this["bin"], ["TREE"] = Root, ["CI"] = "" };
+    private Dictionary<string, string> Variables =>
+        new() { ["PATH"] = this["bin"], ["TREE"] = Root, ["CI"] = "", ["TENURE_NATIVE"] = "" };
 
     public void Write(string name, string text)
     {

@@ -3,7 +3,7 @@ namespace Tenure.Tooling.Tests;
 /// <summary><c>./tenure</c>, and the builds that all three scripts share, on a stand-in for macOS.</summary>
 public sealed class TenureScriptTests : IDisposable
 {
-    private const string Building = "Building; the first time takes a minute or two.";
+    private const string Building = "Building; the first time takes some minutes.";
 
     private readonly ScriptTree _tree = new();
 

@@ -1,6 +1,6 @@
 namespace Tenure.Tooling.Tests;
 
-/// <summary><c>./test</c> on a stand-in for macOS, with projects that each pass three tests and skip one.</summary>
+/// <summary><c>./test</c> on a stand-in for macOS, up to the start of the runner.</summary>
 public sealed class TestScriptTests : IDisposable
 {
     private readonly ScriptTree _tree = new();
@@ -34,35 +34,34 @@ public sealed class TestScriptTests : IDisposable
     {
         CommandOutput test = await _tree.RunAsync("test", "quick");
 
-        (test.ExitCode, test.Lines[^1]).ShouldBe((0, "3 passed, 0 failed, 1 skipped"));
+        (test.ExitCode, test.Lines[^1]).ShouldBe((0, "runs tests/quick.runsettings Cache.Tests with the assembly"));
         test.ErrorLines.ShouldHaveSingleItem().ShouldStartWith("Building");
         Installations.ShouldBe(["install-packages.sh"]);
-        CallsOf("dotnet test").ShouldHaveSingleItem()
-            .ShouldContain("Cache.Tests.dll --settings tests/quick.runsettings");
     }
 
     [Fact]
-    public async Task Named_projects_are_built_alone_get_only_their_own_needs_and_start_longest_first()
+    public async Task Named_projects_are_built_alone_and_get_only_their_own_needs()
     {
         CommandOutput test = await _tree.RunAsync("test", "Store", "Wire");
 
-        test.Lines.Skip(1).Select(line => line.Split(':')[0])
-            .ShouldBe(["Wire.Tests", "Store.Tests", "6 passed, 0 failed, 2 skipped"]);
+        test.Lines[^1].ShouldBe("runs tests/usual.runsettings Store.Tests Wire.Tests with the assembly");
         Installations.ShouldBe(["install-packages.sh strace:strace"]);
         File.ReadAllText(_tree[CallsOf("dotnet build").Single().Split(' ')[2]]).ShouldContain(
-            """["tests/Store.Tests/Store.Tests.csproj", "tests/Wire.Tests/Wire.Tests.csproj"]""");
+            """["tests/Store.Tests/Store.Tests.csproj", "tests/Wire.Tests/Wire.Tests.csproj", "tools/""");
     }
 
     [Fact]
-    public async Task Without_a_name_the_whole_solution_is_built_and_every_need_is_met()
+    public async Task Without_a_name_the_whole_solution_is_built_once_every_need_is_met_and_the_command_is_native()
     {
         _tree.Write("tests/Wire.Tests/needs.txt", "packages\n");
+        _tree.Recorder("bin/clang");
 
         CommandOutput test = await _tree.RunAsync("test");
 
-        (test.ExitCode, test.Lines[^1]).ShouldBe((0, "9 passed, 0 failed, 3 skipped"));
+        test.Lines[^1].ShouldStartWith(
+            $"runs tests/usual.runsettings Cache.Tests Store.Tests Wire.Tests with {_tree["artifacts/native"]}");
         CallsOf("dotnet build").ShouldHaveSingleItem().ShouldStartWith("dotnet build Tenure.slnx");
-        CallsOf("dotnet pack").ShouldNotBeEmpty();
+        CallsOf("dotnet pack").ShouldAllBe(call => call.Contains("--no-build") || call.Contains("BuildProjectReferences=false"));
         string[] expected =
         [
             "install-packages.sh build-essential:gcc",
@@ -83,56 +82,12 @@ public sealed class TestScriptTests : IDisposable
         (test.ExitCode, test.Lines[^1]).ShouldBe((1, "0 passed, 1 failed, 0 skipped"));
     }
 
-    [Fact]
-    public async Task The_output_ends_with_each_failed_test_and_lists_no_skipped_one()
-    {
-        _tree.Write("Wire.Tests.dll.output", """
-            [xUnit.net 00:00:01.00]     Wire.Tests.Frames.Rare [SKIP]
-              Skipped Wire.Tests.Frames.Rare [1 ms]
-              Failed Wire.Tests.Frames.Empty [1 s]
-              Error Message:
-               length
-                should be 0
-
-              Stack Trace:
-                 at Wire.Tests.Frames.Empty() in /_/tests/Wire.Tests/Frames.cs:line 62
-               at System.Runtime.ExceptionServices.ExceptionDispatchInfo.Throw()
-            Failed!  - Failed:     1
-
-            """);
-        _tree.Write("Store.Tests.dll.output", "The active test run was aborted.\nStore.Tests.Keys.Hangs\n");
-
-        CommandOutput test = await _tree.RunAsync("test", "Store", "Wire");
-
-        test.ExitCode.ShouldBe(1);
-        test.Text.ShouldNotContain("Rare");
-        test.Lines.SkipWhile(line => line != "Failed tests:").ShouldBe(
-        [
-            "Failed tests:",
-            "- Store.Tests, whose run was aborted",
-            "    The active test run was aborted.",
-            "    Store.Tests.Keys.Hangs",
-            "- Wire.Tests.Frames.Empty [1 s]",
-            "    length",
-            "    should be 0",
-            "    at /_/tests/Wire.Tests/Frames.cs:line 62",
-            "6 passed, 2 failed, 2 skipped",
-        ]);
-    }
-
-    [Fact]
-    public async Task The_list_of_many_failures_with_long_messages_stays_short_and_names_each()
-    {
-        string message = string.Concat(Enumerable.Repeat($"{new string('x', 1000)}\n", 20));
-        string[] names = [.. Enumerable.Range(10, 30).Select(number => $"Wire.Tests.Frames.Case{number}")];
-        _tree.Write("Wire.Tests.dll.output", string.Concat(names.Select(name => $"  Failed {name} [1 s]\n  Error Message:\n{message}")));
-
-        CommandOutput test = await _tree.RunAsync("test", "Wire");
-
-        string list = test.Text.Split("Failed tests:")[1];
-        list.Length.ShouldBeLessThan(11_000);
-        names.ShouldAllBe(name => list.Contains(name, StringComparison.Ordinal));
-    }
+    [Theory]
+    [InlineData("long", "Cache.Tests Store.Tests Wire.Tests")]
+    [InlineData("long Wire", "Wire.Tests")]
+    public async Task The_long_run_has_all_projects_or_the_named_ones(string arguments, string projects) =>
+        (await _tree.RunAsync("test", arguments.Split(' '))).Lines[^1]
+            .ShouldStartWith($"runs tests/long.runsettings {projects} with");
 
     private IEnumerable<string> CallsOf(string command) =>
         _tree.Calls.Where(call => call.StartsWith(command, StringComparison.Ordinal));

@@ -1,0 +1,36 @@
+using System.Runtime.InteropServices;
+using Tenure.TestRunner;
+
+// ./test starts this program in the repository's root.
+if (args is not [var settings, _, ..])
+{
+    Console.Error.WriteLine("Usage: Tenure.TestRunner RUNSETTINGS PROJECT...");
+    return 2;
+}
+
+// An interrupted run also ends its processes and deletes its files.
+using CancellationTokenSource interrupted = new();
+using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt);
+using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Interrupt);
+using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Interrupt);
+
+try
+{
+    DotnetTest dotnet = new(settings, interrupted.Token);
+    IReadOnlyList<TestResult> results = await new Scheduler(dotnet.RunAsync, Console.Out)
+        .RunAsync([.. args[1..].Select(TestProject.Read)]);
+    Summary summary = new(await new Repetition(dotnet.RepeatAsync, Console.Out).RunAsync(results));
+    summary.WriteTo(Console.Out);
+    return summary.Failed == 0 ? 0 : 1;
+}
+catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
+{
+    Console.Error.WriteLine("The test run was interrupted.");
+    return 130;
+}
+
+void Interrupt(PosixSignalContext signal)
+{
+    signal.Cancel = true;
+    interrupted.Cancel();
+}
