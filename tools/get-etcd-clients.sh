@@ -40,8 +40,9 @@ mkdir -p "$work/src/program"
 cp "$1" "$work/src/program/main.go"
 echo "module program" >"$work/src/program/go.mod"
 export GOROOT="$root/usr/lib/go-1.24" GOPATH="$work:$root/usr/share/gocode" GOCACHE="$root/cache" GOENV=off
-export GO111MODULE=off GOFLAGS=-trimpath GOTOOLCHAIN=local GOPROXY=off CGO_ENABLED=0
-"$GOROOT/bin/go" build -o "$2" program
+export GO111MODULE=off GOFLAGS=-trimpath GOTOOLCHAIN=local GOPROXY=off CGO_ENABLED=0 GOGC=400
+# These programs run for a moment, so optimization and debugging information would only prolong the build.
+"$GOROOT/bin/go" build -gcflags="all=-N -l -dwarf=false" -ldflags=-w -o "$2" program
 GO
     chmod +x "$work/etcd-go/bin/etcd-go"
     keep etcd-go

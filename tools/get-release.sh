@@ -5,6 +5,7 @@ set -eu
 
 [ $# -eq 2 ] || { echo "Usage: get-release.sh COMMIT DIR" >&2 && exit 2; }
 root=$(dirname -- "$(dirname -- "$(readlink -f -- "$0")")")
+. "$root/tools/build.sh"
 commit=$1
 mkdir -p "$2"
 dir=$(readlink -f -- "$2")
@@ -22,21 +23,21 @@ work=$(mktemp -d "$dir/building.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' INT TERM
 git -C "$root" archive "$commit" | tar -x -C "$work"
-# As portable code: what its sources were checked for was checked then. The compiler stays for ten minutes, so it must
-# not inherit our output.
 cd "$work"
-build() {
-    dotnet "$@" --configuration Release -nodeReuse:false -p:UseSharedCompilation=true --verbosity quiet \
-        -p:RunAnalyzers=false -p:SourceRevisionId="$(git -C "$root" rev-parse "$commit")" >"$work/build.log" 2>&1 9>&- </dev/null || {
-        cat "$work/build.log" >&2
-        exit 1
-    }
+# The command, and the packages that it does not contain: `./pack` compares their public API too.
+projects=$(grep -l Package.props src/*/*.csproj)
+# shellcheck disable=SC2086 # The list is meant to be split.
+echo "<Solution>$(printf '<Project Path="%s" />' $projects)</Solution>" >Release.slnx
+# Its sources were analyzed then. The compiler stays for ten minutes, so it must not inherit our output.
+compiler_settings dotnet build Release.slnx --configuration Release -maxCpuCount:1 -nodeReuse:false --verbosity quiet \
+    -p:UseSharedCompilation=true -p:ShouldUnsetParentConfigurationAndPlatform=false \
+    -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:DebugType=none \
+    -p:SourceRevisionId="$(git -C "$root" rev-parse "$commit")" >build.log 2>&1 9>&- </dev/null || {
+    cat build.log >&2
+    exit 1
 }
-build publish src/Tenure.Cli/Tenure.Cli.csproj --output "$work/command"
-# The packages that the command does not contain. `./pack` compares their public API too.
-for project in $(grep -l Package.props src/*/*.csproj | cut -d / -f 2 | grep -vx -e Tenure -e Tenure.Cli); do
-    [ ! -e "command/$project.dll" ] || continue
-    build build "src/$project"
+mv artifacts/bin/Tenure.Cli/release command
+for project in $(echo "$projects" | cut -d / -f 2 | grep -vx -e Tenure -e Tenure.Cli); do
     cp "artifacts/bin/$project/release/$project.dll" command
 done
 rm -rf "${dir:?}/$commit"

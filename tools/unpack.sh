@@ -37,13 +37,15 @@ Dir::Etc::sourcelist "$work/sources.list";
 Dir::Etc::sourceparts "-";
 Dir::State::lists "$work/lists";
 Dir::Cache "$work/cache";
+Acquire::Languages "none";
 APT::Sandbox::User "root";
 CONF
     (
         export APT_CONFIG="$work/apt.conf"
-        apt-get -q update
+        apt-get -q -o Acquire::GzipIndexes=false update
         cd "$work/packages"
-        for package in "$@"; do apt-get -q download "$package/$suite"; done
+        # In one call, because each reads the lists of packages again.
+        printf "%s/$suite\n" "$@" | xargs apt-get -q download
         for package in *.deb; do dpkg-deb --extract "$package" "$work/unpacked"; done
     )
 }
