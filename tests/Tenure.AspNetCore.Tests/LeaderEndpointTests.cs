@@ -240,6 +240,7 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_stops_finishes_its_requests_before_it_resigns()
     {
         WebApplication a = await LeaderAsync("a");

@@ -126,7 +126,7 @@ internal sealed class ReplicatedLog : IAsyncDisposable
 
     private async Task KeepWritingAsync(string name, string prefix)
     {
-        using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(25));
+        using PeriodicTimer pace = new(TimeSpan.FromMilliseconds(TestRun.Choose(150, 25)));
         for (int number = 0; !_stopWriting.IsCancellationRequested && await pace.WaitForNextTickAsync(); number++)
         {
             try

@@ -3,6 +3,7 @@ using static Tenure.AspNetCore.Tests.ReplicatedLog;
 namespace Tenure.AspNetCore.Tests;
 
 /// <summary>Pauses and kills members of the sample while clients write.</summary>
+[Trait("Category", "Liveness")]
 public sealed class ReplicatedLogFaultTests
 {
     [Fact]

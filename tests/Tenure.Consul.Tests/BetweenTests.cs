@@ -9,6 +9,7 @@ public sealed partial class BetweenTests(SharedConsul shared) : ElectionTestBase
     [SkippableTheory]
     [InlineData("/v1/session/create")]
     [InlineData("/v1/txn")]
+    [Trait("Category", "Liveness")]
     public async Task An_attempt_whose_answer_was_lost_is_followed_by_one_that_wins_and_leaves_no_session_for_good(string path)
     {
         ConsulServer server = await shared.Server;
@@ -65,6 +66,7 @@ public sealed partial class BetweenTests(SharedConsul shared) : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_leaves_between_the_look_and_the_question_that_waits_is_followed()
     {
         ConsulServer server = await shared.Server;
@@ -91,6 +93,7 @@ public sealed partial class BetweenTests(SharedConsul shared) : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leadership_that_has_passed_on_is_not_taken_for_ones_own_where_the_session_has_the_lock_again()
     {
         ConsulServer server = await shared.Server;

@@ -5,6 +5,8 @@ namespace Tenure.Consul.Tests;
 /// <summary>The contract of elections, kept by Debian's Consul.</summary>
 public sealed class ConsulElectionTests(SharedConsul shared) : RemoteElectionContract, IClassFixture<SharedConsul>
 {
+    protected override int Losses => TestRun.Choose(30, base.Losses);
+
     /// <summary>
     /// Consul tells all who wait that the lock is free, and each asks what has become of it, and then waits with one
     /// more question.

@@ -1,6 +1,5 @@
 namespace Tenure.Consul.Tests;
 
-[Collection("Processes")]
 public sealed class ConsulSampleTests(SharedConsul shared) : SampleSuite, IClassFixture<SharedConsul>
 {
     protected override string Sample => "ConsulWorker";

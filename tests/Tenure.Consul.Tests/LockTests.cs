@@ -84,6 +84,7 @@ public sealed class LockTests(SharedConsul shared) : ElectionTestBase, IClassFix
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_release_is_followed_at_once_whatever_the_lock_delay_is()
     {
         ConsulCoordinator coordinator = await CoordinatorAsync(consul => consul.LockDelay = TimeSpan.FromSeconds(60));
@@ -97,6 +98,7 @@ public sealed class LockTests(SharedConsul shared) : ElectionTestBase, IClassFix
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task An_eviction_has_no_lock_delay()
     {
         ConsulCoordinator coordinator = await CoordinatorAsync(consul => consul.LockDelay = TimeSpan.FromSeconds(60));

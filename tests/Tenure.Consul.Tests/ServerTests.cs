@@ -3,6 +3,7 @@ using Tenure.Contract;
 namespace Tenure.Consul.Tests;
 
 /// <summary>What a server of one's own shows: its start, the loss of its data, and what it is asked.</summary>
+[Trait("Category", "Liveness")]
 public sealed class ServerTests : ElectionTestBase
 {
     /// <summary>So long that nothing ends while a test waits, and nothing is renewed, but by what the test does.</summary>

@@ -3,7 +3,8 @@ using Microsoft.Playwright;
 namespace Tenure.Dashboard.Tests;
 
 /// <summary>The page can be used without a mouse, with a screen reader, on a phone, and in the dark.</summary>
-public sealed class AccessTests(Browser browser) : IClassFixture<Browser>
+[Collection(nameof(Browser))]
+public sealed class AccessTests(Browser browser)
 {
     /// <summary>
     /// Finds what a checker for accessibility reports most often: a control or table without a name, a column without a

@@ -2,8 +2,9 @@ using Microsoft.Playwright;
 
 namespace Tenure.Dashboard.Tests;
 
-/// <summary>A real Chromium, as the machine has it.</summary>
-public sealed class Browser : IAsyncLifetime
+/// <summary>A real Chromium, as the machine has it. All tests share one.</summary>
+[CollectionDefinition(nameof(Browser))]
+public sealed class Browser : IAsyncLifetime, ICollectionFixture<Browser>
 {
     private IPlaywright? _playwright;
     private IBrowser? _chromium;

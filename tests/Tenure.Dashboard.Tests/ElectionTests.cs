@@ -3,7 +3,8 @@ using Microsoft.Playwright;
 namespace Tenure.Dashboard.Tests;
 
 /// <summary>The elections in the store, with what their users have named them.</summary>
-public sealed class ElectionTests(Browser browser) : IClassFixture<Browser>
+[Collection(nameof(Browser))]
+public sealed class ElectionTests(Browser browser)
 {
     [SkippableFact]
     public async Task A_leader_with_its_token_its_lease_and_its_predecessor()

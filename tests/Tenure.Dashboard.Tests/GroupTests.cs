@@ -6,7 +6,8 @@ using Tenure.Testing.Elections;
 namespace Tenure.Dashboard.Tests;
 
 /// <summary>The groups of partitions in the store.</summary>
-public sealed class GroupTests(Browser browser) : IClassFixture<Browser>
+[Collection(nameof(Browser))]
+public sealed class GroupTests(Browser browser)
 {
     private const string Markup = "<img src=x onerror=\"document.title='owned'\">";
     private const string Orders = ".group[data-key=orders]";

@@ -3,7 +3,8 @@ using Microsoft.Playwright;
 namespace Tenure.Dashboard.Tests;
 
 /// <summary>Whoever opens the dashboard during an incident sees what has happened.</summary>
-public sealed class IncidentTests(Browser browser) : IClassFixture<Browser>
+[Collection(nameof(Browser))]
+public sealed class IncidentTests(Browser browser)
 {
     /// <summary>On a busy machine, a member that waits longer takes no other one for dead by mistake.</summary>
     private static readonly ClusterOptions LongTimeouts = new(Members: 3, ElectionMs: 3000);

@@ -4,7 +4,8 @@ using Tenure.Testing.Elections;
 namespace Tenure.Dashboard.Tests;
 
 /// <summary>The scheduled jobs in the store.</summary>
-public sealed class JobTests(Browser browser) : IClassFixture<Browser>
+[Collection(nameof(Browser))]
+public sealed class JobTests(Browser browser)
 {
     private const string Markup = "<img src=x onerror=\"document.title='owned'\">: 100%";
 

@@ -15,6 +15,8 @@ public sealed class ClusterLeaderTests : ElectionContract
         options.TrustRefusedConnections = false;
     });
 
+    protected override int Losses => TestRun.Choose(30, base.Losses);
+
     public override async Task DisposeAsync()
     {
         await base.DisposeAsync();

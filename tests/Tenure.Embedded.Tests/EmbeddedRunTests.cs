@@ -18,6 +18,7 @@ public sealed class EmbeddedRunTests : IAsyncLifetime, IDisposable
     public void Dispose() => _set.Dispose();
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_command_runs_while_its_candidate_leads_and_the_next_one_follows_a_signal_and_a_crash()
     {
         foreach (string name in NodeSet.Names) Start(name);
@@ -35,6 +36,7 @@ public sealed class EmbeddedRunTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Without_a_majority_the_command_is_asked_to_end_while_the_lease_still_lasts()
     {
         foreach (string name in NodeSet.Names) Start(name, "trap 'echo asked; exit' TERM; echo $TENURE_TOKEN; sleep 600 & wait", lease: 15);

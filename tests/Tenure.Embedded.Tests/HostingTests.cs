@@ -12,6 +12,7 @@ public sealed class HostingTests : IDisposable
     public void Dispose() => _set.Dispose();
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Of_three_hosts_one_works_and_another_follows_when_it_is_stopped()
     {
         List<Work> works = [.. NodeSet.Names.Select(_ => new Work())];

@@ -28,9 +28,14 @@ public sealed class LeaseTests : IAsyncLifetime
         TimeSpan highest = TimeSpan.Zero;
         for (int renewals = 0; renewals < 3;)
         {
-            TimeSpan before = leadership.Remaining;
-            await Eventually.IsTrueAsync("a renewal", () => leadership.Remaining > before || leadership.LossReason is not null);
-            if (leadership.Remaining > highest) highest = leadership.Remaining;
+            TimeSpan left = leadership.Remaining;
+            await Eventually.IsTrueAsync("a renewal", () =>
+            {
+                // The first value may be the highest possible, so each one is compared with the previous one.
+                (TimeSpan before, left) = (left, leadership.Remaining);
+                return left > before || leadership.LossReason is not null;
+            });
+            if (left > highest) highest = left;
             renewals++;
         }
 

@@ -5,13 +5,13 @@ namespace Tenure.Embedded.Tests;
 /// <summary>The contract of elections, kept by the store of an embedded cluster.</summary>
 public sealed class OnStoreTests(SharedStore shared) : PreferenceContract, IClassFixture<SharedStore>
 {
-    /// <summary>The same sessions lose a thousand leaderships on etcd.</summary>
-    protected override int Losses => 100;
+    protected override int Losses => TestRun.Choose(30, 100);
 
     protected override Task<ICoordinator> CoordinatorAsync() => Task.FromResult<ICoordinator>(shared.Coordinator);
 
     /// <summary>The elections of a node share its lease, which the other one keeps alive.</summary>
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_whose_work_does_not_end_in_time_is_followed_though_another_of_its_node_renews()
     {
         EmbeddedNode node = shared.Coordinator.NodeOf("a");

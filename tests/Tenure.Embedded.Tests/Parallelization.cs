@@ -1,2 +1,3 @@
-// The contract blocks threads on purpose; beside each other its tests would measure who gets the two cores.
-[assembly: CollectionBehavior(DisableTestParallelization = true)]
+// Most classes wait for leases and processes. With more of them at once, two cores would be late for renewals.
+[assembly: CollectionBehavior(MaxParallelThreads = 3)]
+[assembly: TestCollectionOrderer("Tenure.Testing.LongestFirst", "Tenure.Testing")]

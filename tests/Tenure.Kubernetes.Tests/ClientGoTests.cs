@@ -8,12 +8,14 @@ namespace Tenure.Kubernetes.Tests;
 /// A candidate of client-go beside ours, on the same Lease: kube-scheduler, which stands for election with it. There is
 /// no stand-in for that.
 /// </summary>
-public sealed class ClientGoTests : ElectionTestBase
+[Collection(nameof(KubernetesRecordTests.SharedRealServer))]
+public sealed class ClientGoTests(KubernetesRecordTests.SharedRealServer shared) : ElectionTestBase
 {
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Each_respects_the_other_and_takes_over_what_the_other_gives_back_or_leaves()
     {
-        await using ApiServer server = await RealApiServer.StartAsync();
+        ApiServer server = await shared.Server;
         LeaderElection ours = Candidate(new KubernetesCoordinator(server), "a");
         Leadership first = await CampaignAsync(ours);
         await using ChildProcess scheduler = StartScheduler(server);

@@ -170,6 +170,7 @@ public sealed class ErrorTests : ElectionTestBase
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Who_starts_before_the_server_leads_once_it_serves()
     {
         await _server.KillAsync();

@@ -6,6 +6,8 @@ namespace Tenure.Kubernetes.Tests;
 /// <summary>The contract of elections, kept by Kubernetes.</summary>
 public sealed class KubernetesElectionTests(SharedApiServer shared) : RemoteElectionContract, IClassFixture<SharedApiServer>
 {
+    protected override int Losses => TestRun.Choose(30, base.Losses);
+
     /// <summary>The real server is at ease with less than that only where it has the machine to itself.</summary>
     protected override TimeSpan Lease => ApiServer.IsReal ? TimeSpan.FromSeconds(4) : base.Lease;
 

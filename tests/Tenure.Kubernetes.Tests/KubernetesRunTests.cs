@@ -1,6 +1,5 @@
 namespace Tenure.Kubernetes.Tests;
 
-[Collection("Processes")]
 public sealed class KubernetesRunTests(SharedApiServer shared) : MixedVersionSuite, IClassFixture<SharedApiServer>
 {
     protected override async Task<string[]> PlaceAsync() => ["--kubeconfig", (await shared.Server).KubeConfig, "--namespace", "default"];

@@ -1,6 +1,5 @@
 namespace Tenure.Kubernetes.Tests;
 
-[Collection("Processes")]
 public sealed class KubernetesSampleTests(SharedApiServer shared) : SampleSuite, IClassFixture<SharedApiServer>
 {
     protected override string Sample => "KubernetesWorker";

@@ -10,5 +10,5 @@ public sealed class KubernetesScheduleTests(KubernetesRecordTests.SharedRealServ
 }
 
 /// <summary>The API server takes longer to start than these tests take to run, so they share that of the records.</summary>
-[CollectionDefinition(nameof(KubernetesRecordTests.SharedRealServer), DisableParallelization = true)]
+[CollectionDefinition(nameof(KubernetesRecordTests.SharedRealServer))]
 public sealed class RealServerTests : ICollectionFixture<KubernetesRecordTests.SharedRealServer>;

@@ -7,14 +7,15 @@ namespace Tenure.Kubernetes.Tests;
 /// Applies the manifests in deploy/kubernetes as a user does. This needs the real API server, because the stand-in
 /// knows only Leases.
 /// </summary>
-public sealed class ManifestTests : ElectionTestBase
+[Collection(nameof(KubernetesRecordTests.SharedRealServer))]
+public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared) : ElectionTestBase
 {
     private const string Worker = "system:serviceaccount:reports:report";
 
     [SkippableFact]
     public async Task The_cluster_is_what_an_api_server_accepts()
     {
-        await using ApiServer server = await RealApiServer.StartAsync();
+        ApiServer server = await shared.Server;
 
         CommandOutput applied = await ApplyAsync(server, "cluster.yaml");
 
@@ -31,7 +32,7 @@ public sealed class ManifestTests : ElectionTestBase
     [SkippableFact]
     public async Task The_worker_may_do_what_its_election_needs_and_nothing_else()
     {
-        await using ApiServer server = await RealApiServer.StartAsync();
+        ApiServer server = await shared.Server;
         (await ApplyAsync(server, "worker.yaml")).ErrorText.ShouldBeEmpty();
         await Eventually.IsTrueAsync("the role counts", _ => MayAsync(server, "update", "leases/report"));
         string account = server.WriteKubeConfig($"token: {ApiServer.Admin}, as: '{Worker}'");

@@ -1,3 +1,3 @@
-// The contract blocks threads and pauses servers on purpose; beside each other its tests would measure who gets the two cores.
-// Only the collection "Processes" runs beside them, because it mostly waits for other processes.
-[assembly: CollectionBehavior(CollectionBehavior.CollectionPerAssembly)]
+// Most classes wait for leases and processes. With more of them at once, two cores would be late for renewals.
+[assembly: CollectionBehavior(MaxParallelThreads = 3)]
+[assembly: TestCollectionOrderer("Tenure.Testing.LongestFirst", "Tenure.Testing")]

@@ -28,6 +28,7 @@ public sealed class PermissionTests : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task What_the_documentation_grants_is_enough_and_survives_a_restart()
     {
         await using ApiServer server = await ApiServer.StartAsync();

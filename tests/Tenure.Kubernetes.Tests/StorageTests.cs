@@ -6,12 +6,14 @@ using Tenure.Kubernetes.Tests.Servers;
 namespace Tenure.Kubernetes.Tests;
 
 /// <summary>Kubernetes stores its objects in `tenure serve` instead of etcd.</summary>
-public sealed class StorageTests : ElectionTestBase
+[Collection(nameof(KubernetesRecordTests.SharedRealServer))]
+public sealed class StorageTests(KubernetesRecordTests.SharedRealServer shared) : ElectionTestBase
 {
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task An_api_server_on_tenure_lists_watches_and_survives_a_crash_of_both()
     {
-        await using ApiServer server = await RealApiServer.StartAsync();
+        ApiServer server = await shared.Server;
         TimeSpan lease = TimeSpan.FromSeconds(20);
         Leadership first = await CampaignAsync(Candidate(new KubernetesCoordinator(server), "a", lease));
         Task<Leadership> next = CampaignAsync(Candidate(new KubernetesCoordinator(server), "b", lease));
@@ -20,9 +22,11 @@ public sealed class StorageTests : ElectionTestBase
         (HttpStatusCode code, JsonObject leases) =
             await server.AskAsync(HttpMethod.Get, "apis/coordination.k8s.io/v1/namespaces/default/leases");
         code.ShouldBe(HttpStatusCode.OK);
-        leases["items"]!.AsArray().Select(item => (string?)item!["spec"]!["holderIdentity"]).ShouldBe(["a"]);
+        leases["items"]!.AsArray().Where(item => (string?)item!["metadata"]!["name"] == Election)
+            .Select(item => (string?)item!["spec"]!["holderIdentity"]).ShouldBe(["a"]);
 
-        (await StreamAsync(server)).ShouldBe(["ADDED a-lease", "ADDED b-lease", $"ADDED {Election}", "BOOKMARK"]);
+        string[] expected = ["ADDED a-lease", "ADDED b-lease", $"ADDED {Election}", "BOOKMARK"];
+        (await StreamAsync(server)).Where(expected.Contains).ShouldBe(expected); // Other tests have left Leases too.
 
         await server.KillAsync();
         await server.ServeAsync();
@@ -35,7 +39,7 @@ public sealed class StorageTests : ElectionTestBase
     [SkippableFact]
     public async Task After_a_restore_with_raised_revisions_no_token_is_issued_again()
     {
-        await using var server = (RealApiServer)await RealApiServer.StartAsync();
+        var server = (RealApiServer)await shared.Server;
         await LeadOnceAsync();
         await server.BackUpAsync();
         await LeadOnceAsync();

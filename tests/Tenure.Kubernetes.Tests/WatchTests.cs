@@ -7,6 +7,7 @@ namespace Tenure.Kubernetes.Tests;
 /// Who waits sees a release at once, whatever becomes of the watch. The leases last longer than a test may, so that
 /// nothing else helps.
 /// </summary>
+[Trait("Category", "Liveness")]
 public sealed class WatchTests : ElectionTestBase
 {
     private readonly StandInApiServer _server = new();

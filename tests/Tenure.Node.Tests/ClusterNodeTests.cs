@@ -39,6 +39,7 @@ public sealed class ClusterNodeTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Three_nodes_agree_and_go_on_without_one()
     {
         NodeOptions[] options = Options(3);
@@ -67,6 +68,7 @@ public sealed class ClusterNodeTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_member_whose_links_are_cut_acknowledges_nothing_until_they_heal()
     {
         foreach (NodeOptions option in Options(3)) Start(option);
@@ -85,6 +87,7 @@ public sealed class ClusterNodeTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_stops_on_purpose_hands_over_first()
     {
         foreach (NodeOptions option in Options(3)) Start(option);
@@ -99,6 +102,7 @@ public sealed class ClusterNodeTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_stopped_node_leaves_nobody_waiting()
     {
         NodeOptions[] options = Options(3);

@@ -33,6 +33,8 @@ public static class Eventually
             catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
             {
                 last = exception;
+                // A server that is starting refuses at once, and needs the processor more than the next attempt does.
+                await Task.Delay(3 * Interval);
             }
         }
         throw new TimeoutException($"Not within {ProcessDeadline.TotalSeconds} s: {what}.", last);

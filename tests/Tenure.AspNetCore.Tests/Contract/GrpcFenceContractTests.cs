@@ -12,6 +12,7 @@ using Tenure.Contract;
 namespace Tenure.AspNetCore.Tests.Contract;
 
 /// <summary>A gRPC service with its text in a fenced directory keeps what every fence guarantees.</summary>
+[Trait("Category", "Long")] // The same fence as behind HTTP. GrpcFenceTests covers the interceptors.
 public sealed class GrpcFenceContractTests : RemoteFenceContract
 {
     public const string Verb = "write-with-grpc";

@@ -57,6 +57,7 @@ public sealed class BenchTests
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task An_interrupted_load_deletes_its_keys_and_revokes_its_leases()
     {
         await using TenureCluster tenure = await TenureCluster.StartAsync(new(InMemory: true));
@@ -74,6 +75,7 @@ public sealed class BenchTests
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task An_interrupted_set_up_revokes_only_the_leases_that_it_has_requested()
     {
         await using TenureCluster tenure = await TenureCluster.StartAsync(new(InMemory: true));

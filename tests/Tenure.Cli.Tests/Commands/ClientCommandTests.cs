@@ -61,6 +61,7 @@ public sealed class ClientCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Dev_runs_a_cluster_that_status_and_observe_describe_and_ends_when_it_is_asked_to()
     {
         await using ChildProcess dev = TenureCommand.Start("dev", "--base-port", "0", "--json");

@@ -19,6 +19,7 @@ public sealed class ServeCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task It_says_when_it_is_ready_and_ends_in_good_order_when_it_is_asked_to()
     {
         await using ChildProcess node = TenureCommand.Start(["serve", .. Arguments()]);
@@ -113,6 +114,7 @@ public sealed class ServeCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_controlled_node_ends_with_its_parents_pipe()
     {
         await using ChildProcess node = TenureCommand.Start(["serve", .. Arguments(), "--test-control"]);

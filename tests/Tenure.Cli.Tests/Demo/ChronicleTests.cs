@@ -18,6 +18,7 @@ public sealed class ChronicleTests
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task An_event_that_is_still_to_come_is_waited_for()
     {
         Task<Campaigning> seen = SeeAsync(0);

@@ -22,25 +22,26 @@ public sealed class DemoCommandTests
     }
 
     [Fact]
-    public async Task A_scene_in_a_pipe_is_plain_lines_and_a_table()
+    [Trait("Category", "Long")] // GuideTests runs this scene too.
+    public async Task A_paused_leader_is_refused()
     {
         CommandOutput demo = await RunAsync("--scene", "pause");
 
         demo.ExitCode.ShouldBe(0, demo.Text);
-        demo.Text.ShouldNotContain('\u001b');
         demo.Lines.ShouldContain(line => line.EndsWith("is accepted", StringComparison.Ordinal));
         demo.Lines.ShouldContain(line => line.EndsWith(": it was paused", StringComparison.Ordinal));
         demo.Lines.ShouldContain(line => line.Contains("is REFUSED: record", StringComparison.Ordinal));
-        demo.Lines[^1].ShouldMatch("^All [0-9]+ checks held, in [0-9]+ s\\.$");
     }
 
     [Fact]
-    public async Task A_paused_owner_of_a_partition_is_refused()
+    public async Task A_paused_owner_of_a_partition_is_refused_and_a_pipe_gets_plain_lines()
     {
         CommandOutput demo = await RunAsync("--scene", "group");
 
         demo.ExitCode.ShouldBe(0, demo.Text);
         demo.Text.ShouldMatch("m2 is REFUSED: record [0-9]+ of partition [0-5] ");
+        demo.Text.ShouldNotContain('\u001b');
+        demo.Lines[^1].ShouldMatch("^All [0-9]+ checks held, in [0-9]+ s\\.$");
     }
 
     [SkippableFact]
@@ -57,6 +58,7 @@ public sealed class DemoCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Ctrl_C_ends_everything_and_leaves_no_directory()
     {
         using var temporary = new TempFolder();
@@ -75,6 +77,7 @@ public sealed class DemoCommandTests
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Killing_it_ends_its_nodes_and_workers_even_one_that_is_stopped()
     {
         using var temporary = new TempFolder();

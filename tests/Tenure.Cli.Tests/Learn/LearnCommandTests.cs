@@ -70,6 +70,7 @@ public sealed class LearnCommandTests
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Ctrl_C_ends_it_and_the_processes_of_the_scene()
     {
         using var temporary = new TempFolder();

@@ -30,5 +30,5 @@ public sealed class ArgumentFuzzTests
         allocation: 10_000,
         // The first call builds the tree of commands.
         always: 4 << 20,
-        rounds: 2_000);
+        rounds: TestRun.Choose(400, 2_000));
 }

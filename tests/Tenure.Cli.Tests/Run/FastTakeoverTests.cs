@@ -19,6 +19,7 @@ public sealed class FastTakeoverTests : IDisposable
         FollowsCrashAsync(commands, [.. Place("e"), .. options]);
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_crashed_leader_is_followed_on_tenure_serve()
     {
         await using TenureCluster cluster = await TenureCluster.StartAsync();

@@ -4,6 +4,7 @@ using Tenure.Testing;
 namespace Tenure.Cli.Tests.Run;
 
 /// <summary>A guard that stalls, while what it is told waits in its pipe.</summary>
+[Trait("Category", "Liveness")]
 public sealed class GuardTests : IDisposable
 {
     private readonly TempFolder _folder = new();

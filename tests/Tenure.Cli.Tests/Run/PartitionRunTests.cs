@@ -16,6 +16,7 @@ public sealed class PartitionRunTests : IDisposable
     public void Dispose() => _group.Dispose();
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_join_and_a_kill_move_only_some_commands_and_never_run_a_partition_twice()
     {
         await using ChildProcess a = _group.Start(
@@ -48,6 +49,7 @@ public sealed class PartitionRunTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_killed_guard_ends_only_its_own_command_which_restarts_with_a_higher_token()
     {
         await using ChildProcess run = _group.Start("a", "--partitions 3 --settle-time 0", Wait);
@@ -64,6 +66,7 @@ public sealed class PartitionRunTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task After_a_signal_a_command_may_finish_and_is_killed_after_the_drain_timeout()
     {
         await using ChildProcess run = _group.Start(

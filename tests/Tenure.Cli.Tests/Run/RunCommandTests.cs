@@ -55,6 +55,7 @@ public sealed class RunCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_leadership_that_is_taken_away_ends_the_whole_group_with_exit_4()
     {
         await using ChildProcess run = Run("trap '' TERM; (trap '' TERM; sleep 600) & echo $$ $!; wait");
@@ -71,6 +72,7 @@ public sealed class RunCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_guard_that_stands_still_keeps_no_command_alive_after_the_loss()
     {
         await using ChildProcess run = Run("echo $$ $PPID; sleep 600");
@@ -84,6 +86,7 @@ public sealed class RunCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Killing_run_itself_leaves_nothing_behind()
     {
         await using ChildProcess run = Run("sleep 600 & echo $$ $!; wait");
@@ -95,6 +98,7 @@ public sealed class RunCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Stopping_run_itself_ends_the_command_before_the_lease_can_pass_on()
     {
         await using ChildProcess run = Run("sleep 600 & echo $$ $!; wait");
@@ -123,6 +127,7 @@ public sealed class RunCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_command_that_ignores_two_signals_is_killed_by_the_third()
     {
         await using ChildProcess run = Run("trap '' TERM; (trap '' TERM; sleep 600) & echo $$ $!; while :; do sleep 0.1; done");

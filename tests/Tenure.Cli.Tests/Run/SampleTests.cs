@@ -28,27 +28,15 @@ public sealed class EtcdSampleTests : SampleSuite, IAsyncLifetime
 
     protected override async Task<string[]> ArgumentsAsync()
     {
-        _etcd = await RealEtcdCluster.StartAsync();
+        _etcd = await RealEtcdCluster.StartAsync(new(InMemory: true));
         return ["--etcd", _etcd.Endpoints.Split(',')[0]];
     }
 }
 
-public sealed class ZooKeeperSampleTests : SampleSuite, IAsyncLifetime
+[Collection(nameof(SharedZooKeeper))]
+public sealed class ZooKeeperSampleTests(SharedZooKeeper zooKeeper) : SampleSuite
 {
-    private ZooKeeperServers? _zooKeeper;
-
     protected override string Sample => "ZooKeeperWorker";
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        if (_zooKeeper is not null) await _zooKeeper.DisposeAsync();
-    }
-
-    protected override async Task<string[]> ArgumentsAsync()
-    {
-        _zooKeeper = await ZooKeeperServers.StartAsync(count: 1);
-        return ["--zookeeper", _zooKeeper.ConnectString];
-    }
+    protected override async Task<string[]> ArgumentsAsync() => ["--zookeeper", await zooKeeper.AddressAsync()];
 }

@@ -44,6 +44,7 @@ public sealed class ScheduledRunTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task After_a_kill_and_a_pause_in_the_middle_of_runs_each_tick_has_started_once()
     {
         // The file `hang` makes the next run last for ever.
@@ -106,6 +107,7 @@ public sealed class ScheduledRunTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_guard_that_was_killed_between_two_runs_is_replaced()
     {
         await using ChildProcess run = _job.Start("a", Rarely, "echo ran");

@@ -26,28 +26,17 @@ public sealed class EtcdRunTests : MixedVersionSuite, IAsyncLifetime
 
     protected override async Task<string[]> PlaceAsync()
     {
-        _etcd = await RealEtcdCluster.StartAsync();
+        _etcd = await RealEtcdCluster.StartAsync(new(InMemory: true));
         return ["--endpoints", _etcd.Endpoints];
     }
 }
 
-public sealed class ZooKeeperRunTests : MixedVersionSuite, IAsyncLifetime
+[Collection(nameof(SharedZooKeeper))]
+public sealed class ZooKeeperRunTests(SharedZooKeeper zooKeeper) : MixedVersionSuite
 {
-    private ZooKeeperServers? _zooKeeper;
-
     /// <summary>The server's longest session.</summary>
     protected override int LongLeaseSeconds => 60;
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        if (_zooKeeper is not null) await _zooKeeper.DisposeAsync();
-    }
-
-    protected override async Task<string[]> PlaceAsync()
-    {
-        _zooKeeper = await ZooKeeperServers.StartAsync(count: 1);
-        return ["--backend", "zookeeper", "--endpoints", _zooKeeper.ConnectString];
-    }
+    protected override async Task<string[]> PlaceAsync() =>
+        ["--backend", "zookeeper", "--endpoints", await zooKeeper.AddressAsync()];
 }

@@ -4,6 +4,7 @@ using Tenure.Testing;
 namespace Tenure.Cli.Tests.Run;
 
 /// <summary>What the command under <c>tenure run</c> learns of signals, and what others see of their effect.</summary>
+[Trait("Category", "Liveness")]
 public sealed class SignalTests : IDisposable
 {
     /// <summary>Says what it hears, and goes on until it is asked to end.</summary>

@@ -1,6 +1,7 @@
 namespace Tenure.Embedded.Tests.Processes;
 
 /// <summary>An embedded cluster of three processes that are killed, stopped and asked to end.</summary>
+[Trait("Category", "Liveness")]
 public sealed class ProcessTests : IAsyncLifetime
 {
     private readonly List<WorkerCluster> _clusters = [];
@@ -17,7 +18,7 @@ public sealed class ProcessTests : IAsyncLifetime
     {
         WorkerCluster cluster = Start(TimeSpan.FromSeconds(2));
         (string name, long token) = await cluster.LeaderAsync();
-        for (int kill = 0; kill < 5; kill++)
+        for (int kill = 0; kill < TestRun.Choose(2, 5); kill++)
         {
             string killed = name;
             await cluster.Workers[killed].DisposeAsync();
@@ -30,6 +31,7 @@ public sealed class ProcessTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Long")] // The sample and `tenure run` hand over too.
     public async Task A_leader_that_is_asked_to_end_hands_over()
     {
         WorkerCluster cluster = Start(TimeSpan.FromSeconds(5));

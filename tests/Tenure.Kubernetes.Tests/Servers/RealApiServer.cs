@@ -53,7 +53,8 @@ internal sealed class RealApiServer : ApiServer
             "--tls-cert-file", Folder["server.crt"], "--tls-private-key-file", Folder["server.key"], "--client-ca-file", Folder["ca.crt"],
             "--token-auth-file", Folder["tokens.csv"], "--authorization-mode", "RBAC", "--service-cluster-ip-range", "10.0.0.0/24",
             "--service-account-issuer", "https://kubernetes.test", "--service-account-key-file", Folder["accounts.key"],
-            "--service-account-signing-key-file", Folder["accounts.key"]]);
+            "--service-account-signing-key-file", Folder["accounts.key"]],
+            new Dictionary<string, string> { ["GOGC"] = "400" }); // Fewer collections make its start cheaper.
         await Eventually.IsTrueAsync("kube-apiserver serves", async cancellationToken =>
         {
             _server.HasExited.ShouldBeFalse(_server.Errors.ToString());

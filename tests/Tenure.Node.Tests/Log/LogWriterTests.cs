@@ -3,6 +3,7 @@ using Tenure.Protocols.Raft;
 
 namespace Tenure.Node.Tests.Log;
 
+[Trait("Category", "Liveness")]
 public sealed class LogWriterTests
 {
     private static readonly LogIdentity Identity = new(0xC1, new NodeId(0xA1));

@@ -6,6 +6,7 @@ using Tenure.Protocols.Raft;
 namespace Tenure.Node.Tests.Peers;
 
 /// <summary>One member dials another through a <see cref="Middlebox"/>. Each kind of socket and stream runs these tests.</summary>
+[Trait("Category", "Liveness")]
 public abstract class DeadConnectionSuite : IAsyncLifetime
 {
     private const string Connected = "PeerConnected";

@@ -6,6 +6,7 @@ using Tenure.Protocols.Raft;
 namespace Tenure.Node.Tests.Peers;
 
 /// <summary>How a member finds the address of a peer. The name server is a stand-in.</summary>
+[Trait("Category", "Liveness")]
 public sealed class PeerAddressTests
 {
     private const string Connected = "PeerConnected";

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using Tenure.Server.Tests.Client;
@@ -27,9 +28,9 @@ public abstract class UserTest : ServiceTest
 
     private protected async Task AddUsersAsync()
     {
-        await AddUserAsync("root", "top");
+        await AddCheapUserAsync("root", "top");
         await GrantAsync("root", "root");
-        await AddUserAsync("ann", "secret");
+        await AddCheapUserAsync("ann", "secret");
         await Client.CallAsync(EtcdMethods.RoleAdd, new AuthRoleAddRequest { Name = "a" }, AuthRoleAddResponse.Parser);
         await Client.CallAsync(EtcdMethods.RoleGrantPermission, Grant("a", "a", "b"), AuthRoleGrantPermissionResponse.Parser);
         await GrantAsync("ann", "a");
@@ -54,4 +55,17 @@ public abstract class UserTest : ServiceTest
     private protected static PutRequest Put(string key) => new() { Key = Text(key), Value = Text("v") };
 
     private protected static StringContent Json(string text) => new(text, Encoding.UTF8, "application/json");
+
+    /// <summary>A stored hash names its cost. With the server's own, each user and login takes half a second.</summary>
+    private async Task AddCheapUserAsync(string name, string password)
+    {
+        byte[] salt = new byte[16], hash = Rfc2898DeriveBytes.Pbkdf2(password, salt, 1, HashAlgorithmName.SHA512, 32);
+        string stored = $"$pbkdf2-sha512$i=1${Convert.ToBase64String(salt)}${Convert.ToBase64String(hash)}";
+        Store.AccessCommand add = new(Store.AccessAction.AddUser)
+        {
+            User = Store.Bytes.Utf8(name),
+            Secret = new Store.Secret(Store.Bytes.Utf8(stored)),
+        };
+        await Server.Node.ProposeAsync(add, CancellationToken.None);
+    }
 }

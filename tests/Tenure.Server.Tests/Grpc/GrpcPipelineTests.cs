@@ -253,6 +253,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_client_that_does_not_read_holds_back_only_its_own_call()
     {
         using GrpcTestCall stuck = Client.Open(EchoServer.Repeat);
@@ -264,6 +265,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_server_that_stops_ends_the_calls_that_last()
     {
         using GrpcTestCall stream = Client.Open(EchoServer.Hold);

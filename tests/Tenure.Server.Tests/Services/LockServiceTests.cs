@@ -22,6 +22,7 @@ public sealed class LockServiceTests : ServiceTest
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_lock_goes_on_when_the_holder_s_lease_ends()
     {
         long lease = await GrantAsync();

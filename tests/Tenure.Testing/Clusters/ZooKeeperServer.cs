@@ -108,6 +108,8 @@ public sealed class ZooKeeperServer : IAsyncDisposable
         // Killing a process takes nothing from the system's cache, so nothing has to wait for the disk.
         Process = ChildProcess.Start(Installed.Program("java", "default-jre-headless"), [
             "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dzookeeper.forceSync=no", "-Dzookeeper.preAllocSize=1024",
+            "-XX:-UsePerfData", // A killed process would leave these in /tmp, whatever TMPDIR says.
+            "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote", "-Dzookeeper.jmx.log4j.disable=true",
             "-cp", ClassPath, "org.apache.zookeeper.server.quorum.QuorumPeerMain", _folder["zoo.cfg"],
         ]);
     }

@@ -1,3 +1,6 @@
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json.Nodes;
 using Tenure.Contract;
 
 namespace Tenure.Testing.Elections;
@@ -5,6 +8,8 @@ namespace Tenure.Testing.Elections;
 /// <summary>A cluster that speaks etcd's API, as the contract needs it.</summary>
 public sealed class EtcdCoordinator(EtcdCompatibleCluster cluster) : IRemoteCoordinator
 {
+    private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false });
+
     public Etcdctl Etcdctl { get; } = new(cluster.Endpoints);
 
     public EtcdOptions Options
@@ -59,6 +64,21 @@ public sealed class EtcdCoordinator(EtcdCompatibleCluster cluster) : IRemoteCoor
     public static string LeaseOf(string key) => key.Split('/')[^1].Split('-')[0];
 
     /// <summary>The candidates' keys, the oldest first.</summary>
-    public async Task<IReadOnlyList<string>> KeysAsync(string election) =>
-        [.. (await Etcdctl.RunAsync("get", "--prefix", "--keys-only", "--sort-by=CREATE", election + "/")).Where(line => line.Length > 0)];
+    /// <remarks>Tests poll this, and a start of etcdctl costs far more than a request.</remarks>
+    public Task<IReadOnlyList<string>> KeysAsync(string election) =>
+        Eventually.HasAsync<IReadOnlyList<string>>($"the keys of {election}", async cancellationToken =>
+        {
+            object range = new
+            {
+                key = Encoding.UTF8.GetBytes(election + "/"),
+                range_end = Encoding.UTF8.GetBytes(election + "0"),
+                sort_target = "CREATE",
+                sort_order = "ASCEND",
+            };
+            using HttpResponseMessage response =
+                await Http.PostAsJsonAsync($"{cluster.Members[0].ClientUrl}/v3/kv/range", range, cancellationToken);
+            string json = await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(cancellationToken);
+            JsonArray found = JsonNode.Parse(json)!["kvs"]?.AsArray() ?? [];
+            return [.. found.Select(pair => Encoding.UTF8.GetString(Convert.FromBase64String((string)pair!["key"]!)))];
+        });
 }

@@ -9,6 +9,8 @@ namespace Tenure.Testing.Elections;
 /// </summary>
 public abstract partial class EtcdElectionContract : RemoteElectionContract
 {
+    protected override int Losses => TestRun.Choose(30, base.Losses);
+
     /// <summary>The cluster that tests share.</summary>
     protected abstract Task<EtcdCompatibleCluster> Cluster { get; }
 
@@ -85,6 +87,7 @@ public abstract partial class EtcdElectionContract : RemoteElectionContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_is_disposed_of_is_followed_though_others_of_its_cluster_renew()
     {
         EtcdCoordinator coordinator = await EtcdAsync();
@@ -105,6 +108,7 @@ public abstract partial class EtcdElectionContract : RemoteElectionContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_lease_that_is_revoked_by_hand_ends_the_leadership()
     {
         EtcdCoordinator coordinator = await EtcdAsync();
@@ -121,6 +125,7 @@ public abstract partial class EtcdElectionContract : RemoteElectionContract
     [SkippableTheory]
     [InlineData("del")]
     [InlineData("lease revoke")]
+    [Trait("Category", "Liveness")]
     public async Task A_waiting_candidate_that_was_removed_leads_with_a_new_key_only(string removal)
     {
         EtcdCoordinator coordinator = await EtcdAsync();

@@ -28,7 +28,9 @@ public abstract class MixedVersionSuite : RunSuite
         string previous = Released.Previous.Command, current = TenureCommand.File;
         string[] place = await PlaceAsync();
 
-        await Task.WhenAll(HandOverAsync(place, previous, current), HandOverAsync(place, current, previous));
+        await HandOverAsync(place, current, previous);
+        // This order starts the previous release twice, and that is not native code.
+        if (TestRun.IsLong) await HandOverAsync(place, previous, current);
     }
 
     /// <summary>One version resigns in favor of the other, which is then killed and followed by the first.</summary>
@@ -40,10 +42,6 @@ public abstract class MixedVersionSuite : RunSuite
         long firstToken = await TokenAsync(first);
         await using ChildProcess second = Run(other, "second", machine: "b");
         await WaitsForAsync(second, "first", firstToken);
-        // The standby must recognize the other version's renewals, which shows only after a whole lease.
-        int afterLease = CountWrites() + ((LeaseSeconds + 1) * 10);
-        await Eventually.IsTrueAsync("the leader works for more than a lease", () => CountWrites() >= afterLease);
-        second.Output.Lines.ShouldBeEmpty("the standby ran its command while the leader renewed");
 
         first.Send(Signal.Terminate);
         long secondToken = await TokenAsync(second);
@@ -71,8 +69,16 @@ public abstract class MixedVersionSuite : RunSuite
             ],
             new Dictionary<string, string> { ["XDG_STATE_HOME"] = folder[machine] });
 
-        Task WaitsForAsync(ChildProcess standby, string leader, long token) => standby.Errors.WaitForAsync(
-            line => line.EndsWith($"'{leader}' leads '{election}' with token {token}", StringComparison.Ordinal),
-            $"the standby names '{leader}' and its token");
+        async Task WaitsForAsync(ChildProcess standby, string leader, long token)
+        {
+            await standby.Errors.WaitForAsync(
+                line => line.EndsWith($"'{leader}' leads '{election}' with token {token}", StringComparison.Ordinal),
+                $"the standby names '{leader}' and its token");
+
+            // The standby must recognize the other version's renewals, which shows only after a whole lease.
+            int afterLease = CountWrites() + ((LeaseSeconds + 1) * 10);
+            await Eventually.IsTrueAsync("the leader works for more than a lease", () => CountWrites() >= afterLease);
+            standby.Output.Lines.ShouldBeEmpty("the standby ran its command while the leader renewed");
+        }
     }
 }

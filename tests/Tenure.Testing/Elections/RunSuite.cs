@@ -17,6 +17,7 @@ public abstract class RunSuite
     protected virtual int LongLeaseSeconds => 1200;
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_command_runs_while_its_candidate_leads_and_the_next_one_follows_a_signal_and_a_crash()
     {
         string[] place = await PlaceAsync();
@@ -43,6 +44,7 @@ public abstract class RunSuite
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task With_a_fast_takeover_the_next_command_starts_without_waiting_for_the_lease_and_after_the_old_one()
     {
         using TakeoverCandidates candidates = new(_election, await PlaceAsync());
@@ -61,6 +63,7 @@ public abstract class RunSuite
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Who_is_made_to_resign_has_his_command_ended()
     {
         string[] place = await PlaceAsync();
@@ -94,6 +97,7 @@ public abstract class RunSuite
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_crashed_has_no_command_skipped_for_longer_than_its_lease()
     {
         string[] place = await PlaceAsync();
@@ -102,7 +106,9 @@ public abstract class RunSuite
 
         leader.Send(Signal.Kill);
 
-        await Eventually.IsTrueAsync("a command runs", async _ => (await TryAsync(place)).ExitCode == 0);
+        using PeriodicTimer pace = new(TimeSpan.FromSeconds(1)); // Each try is a process.
+        await Eventually.IsTrueAsync("a command runs", async cancellationToken =>
+            await pace.WaitForNextTickAsync(cancellationToken) && (await TryAsync(place)).ExitCode == 0);
     }
 
     [SkippableFact]

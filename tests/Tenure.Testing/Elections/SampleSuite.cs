@@ -6,6 +6,7 @@ namespace Tenure.Testing;
 public abstract partial class SampleSuite
 {
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task When_the_one_that_leads_is_ended_another_leads()
     {
         string[] place = await ArgumentsAsync();

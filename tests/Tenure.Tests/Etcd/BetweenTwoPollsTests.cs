@@ -2,14 +2,16 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Etcd;
 using Tenure.Etcd.Grpc;
 using Tenure.Testing.Elections;
+using Tenure.Tests.Fences;
 using Tenure.Wire.Grpc;
 using Tenure.Wire.Protos;
 
 namespace Tenure.Tests.Etcd;
 
 /// <summary>What happens on a real etcd between two requests of one candidate.</summary>
-public sealed class BetweenTwoPollsTests(EtcdElectionTests.SharedCluster shared)
-    : Contract.ElectionTestBase, IClassFixture<EtcdElectionTests.SharedCluster>
+[Trait("Category", "Liveness")]
+public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared)
+    : Contract.ElectionTestBase, IClassFixture<FencedKeysOnEtcdTests.Server>
 {
     private EtcdCoordinator _etcd = null!;
     private InterposedChannel _channel = null!;

@@ -10,12 +10,12 @@ public sealed class EtcdAccessTests : Contract.ElectionTestBase
     public async Task Whoever_may_not_is_told_so_at_once_behind_the_proxy_too()
     {
         await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync();
-        await EtcdUserSuite.AddUsersAsync(cluster, Election);
+        await EtcdUserSuite.AddUsersAsync(cluster, "another-election");
         await using GrpcProxy proxy = new(cluster);
         EtcdOptions options = proxy.Options;
-        (options.UserName, options.Password) = ("stranger", "secret");
+        (options.UserName, options.Password) = ("elector", "secret");
         using LeaderElection election =
-            LeaderElection.CreateEtcd(Election, options, new LeaderElectionOptions { LeaseDuration = LongLease });
+            LeaderElection.CreateEtcd(Election, options, new LeaderElectionOptions { LeaseDuration = 10 * Deadline });
 
         LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(CampaignAsync(election));
 

@@ -52,6 +52,7 @@ public abstract class EtcdUserSuite : Contract.ElectionTestBase
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Liveness")]
     public async Task Whoever_stands_after_the_token_of_the_open_watches_is_forgotten_leads_in_his_turn(bool areTokensSigned)
     {
         using TempFolder keys = new();
@@ -78,20 +79,29 @@ public abstract class EtcdUserSuite : Contract.ElectionTestBase
             LeaderElection.CreateEtcd(Election, etcd, new LeaderElectionOptions { LeaseDuration = LongLease });
     }
 
-    [SkippableTheory]
-    [InlineData("elector", "wrong", "etcdserver: authentication failed, invalid user ID or password")]
-    [InlineData("stranger", "secret", "a role of the user needs the permission readwrite on the prefix '")]
-    [InlineData(
-        null, null, "etcdserver: user name is empty; the cluster has users: set UserName and Password, or for `tenure run` ETCDCTL_USER")]
-    public async Task Whoever_may_not_is_told_so_at_once(string? user, string? password, string complaint)
+    [SkippableFact]
+    public async Task Whoever_may_not_is_told_so_at_once()
     {
-        await using EtcdCompatibleCluster cluster = await WithUsersAsync();
-        using LeaderElection election = Open(cluster, user, password);
+        await using EtcdCompatibleCluster cluster = await StartAsync([]);
+        await new Etcdctl(cluster.Endpoints).RunAsync("user", "add", "stranger:secret");
+        await AddUsersAsync(cluster, Election);
 
-        LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(CampaignAsync(election));
+        await RefusedAsync("elector", "wrong", "etcdserver: authentication failed, invalid user ID or password");
+        await RefusedAsync("stranger", "secret", "a role of the user needs the permission readwrite on the prefix '");
+        await RefusedAsync(null, null, "etcdserver: user name is empty; the cluster has users: "
+            + "set UserName and Password, or for `tenure run` ETCDCTL_USER");
 
-        refused.IsTransient.ShouldBeFalse();
-        refused.Message.ShouldContain(complaint);
+        async Task RefusedAsync(string? user, string? password, string complaint)
+        {
+            // After a slow login, a short lease would be renewed first, and that refusal names no prefix.
+            EtcdOptions etcd = Options(cluster, user, password);
+            etcd.AttemptTimeout = Deadline;
+            using LeaderElection election =
+                LeaderElection.CreateEtcd(Election, etcd, new LeaderElectionOptions { LeaseDuration = 10 * Deadline });
+            LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(CampaignAsync(election));
+            refused.IsTransient.ShouldBeFalse();
+            refused.Message.ShouldContain(complaint);
+        }
     }
 
     [SkippableFact]
@@ -125,13 +135,13 @@ public abstract class EtcdUserSuite : Contract.ElectionTestBase
         return $"jwt,sign-method=RS256,pub-key={keys["public.pem"]},priv-key={keys["private.pem"]}";
     }
 
-    /// <summary>Makes users of which `elector` may hold this election, and `stranger` nothing.</summary>
+    /// <summary>Enables the users `root` and `elector`, who may hold this election.</summary>
     internal static async Task AddUsersAsync(EtcdCompatibleCluster cluster, string election)
     {
         Etcdctl etcdctl = new(cluster.Endpoints);
         foreach (string command in new[]
         {
-            "user add root:top", "user grant-role root root", "role add elections", "user add elector:secret", "user add stranger:secret",
+            "user add root:top", "user grant-role root root", "role add elections", "user add elector:secret",
             $"role grant-permission elections --prefix=true readwrite {election}", "user grant-role elector elections", "auth enable",
         })
         {
@@ -149,7 +159,7 @@ public abstract class EtcdUserSuite : Contract.ElectionTestBase
     public sealed class OnEtcd : EtcdUserSuite
     {
         protected override async Task<EtcdCompatibleCluster> StartAsync(string[] flags) =>
-            await RealEtcdCluster.StartAsync(options: null, flags);
+            await RealEtcdCluster.StartAsync(new(InMemory: true), ["--bcrypt-cost", "4", .. flags]);
     }
 
     public sealed class OnTenure : EtcdUserSuite

@@ -9,7 +9,7 @@ public sealed class GrpcProxyTests : Contract.ElectionTestBase
     [SkippableFact]
     public async Task Who_waits_behind_the_proxy_leads_when_the_leader_there_resigns()
     {
-        await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync();
+        await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync(new(InMemory: true));
         await using GrpcProxy proxy = new(cluster);
         using EtcdCluster shared = new(proxy.Options);
         using LeaderElection first = LeaderElection.CreateEtcd(Election, shared, Options), second =

@@ -2,13 +2,14 @@ using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Etcd;
 using Tenure.Etcd.Grpc;
+using Tenure.Tests.Fences;
 using Tenure.Wire.Protos;
 
 namespace Tenure.Tests.Etcd;
 
 /// <summary>The write of <c>tenure resign</c> may reach etcd long after its reads.</summary>
-public sealed class LateDeposalTests(EtcdElectionTests.SharedCluster shared)
-    : Contract.ElectionTestBase, IClassFixture<EtcdElectionTests.SharedCluster>
+public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared)
+    : Contract.ElectionTestBase, IClassFixture<FencedKeysOnEtcdTests.Server>
 {
     private InterposedChannel _channel = null!;
     private EtcdClient _client = null!;
@@ -59,6 +60,7 @@ public sealed class LateDeposalTests(EtcdElectionTests.SharedCluster shared)
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Another_client_is_notified_by_the_end_of_its_lease()
     {
         PutRequest campaign = await CampaignAsOtherClientAsync();
@@ -70,6 +72,7 @@ public sealed class LateDeposalTests(EtcdElectionTests.SharedCluster shared)
 
     /// <summary>A starved thread pool stops the watch, but not the renewals.</summary>
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_without_a_watch_is_notified_by_a_renewal()
     {
         TaskCompletionSource resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);

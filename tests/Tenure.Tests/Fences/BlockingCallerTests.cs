@@ -3,6 +3,7 @@ using Tenure.Contract;
 namespace Tenure.Tests.Fences;
 
 /// <summary>A caller may block on a fence's methods under a synchronization context.</summary>
+[Trait("Category", "Liveness")]
 public sealed class BlockingCallerTests
 {
     private static readonly FencingToken Token = FencingToken.Create("work", 1, "a");

@@ -9,11 +9,12 @@ public sealed class FenceAcrossProcessesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Writers_that_are_killed_in_the_middle_lose_nothing_that_was_acknowledged()
     {
         FencedDirectory directory = await FencedDirectory.ProvisionAsync(_folder["data"], Scope);
         List<string> acknowledged = [];
-        for (int round = 1; round <= 5; round++)
+        for (int round = 1; round <= TestRun.Choose(2, 5); round++)
         {
             await using ChildProcess writer = FenceWriter.Start(directory.Path, Token(round));
             await writer.Output.WaitForLinesAsync(20 + round);

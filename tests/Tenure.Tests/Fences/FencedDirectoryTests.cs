@@ -374,6 +374,7 @@ public sealed class FencedDirectoryTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Whoever_reads_what_a_killed_leader_has_replaced_first_makes_it_durable()
     {
         await (await ProvisionAsync()).WriteAsync("f", Bytes("one"), Token(7));

@@ -9,7 +9,8 @@ using Tenure.Wire.Protos;
 namespace Tenure.Tests.Fences;
 
 /// <summary>A member that was stopped goes on, and carries out the requests that it had received before.</summary>
-public sealed class FencedKeysLateRequestTests(EtcdElectionTests.SharedCluster shared) : IClassFixture<EtcdElectionTests.SharedCluster>
+public sealed class FencedKeysLateRequestTests(FencedKeysOnEtcdTests.Server shared)
+    : IClassFixture<FencedKeysOnEtcdTests.Server>
 {
     /// <summary>A refusal says that nothing was changed, so it would be wrong here.</summary>
     [SkippableFact]

@@ -3,5 +3,6 @@ namespace Tenure.Tests.Fences;
 public sealed class FencedKeysOnEtcdTests(FencedKeysOnEtcdTests.Server server)
     : FencedKeysSuite(server), IClassFixture<FencedKeysOnEtcdTests.Server>
 {
-    public sealed class Server() : EtcdCompatibleServer(async () => await RealEtcdCluster.StartAsync());
+    public sealed class Server()
+        : EtcdCompatibleServer(async () => await RealEtcdCluster.StartAsync(new(InMemory: true)));
 }

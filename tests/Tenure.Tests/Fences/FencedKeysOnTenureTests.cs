@@ -3,5 +3,6 @@ namespace Tenure.Tests.Fences;
 public sealed class FencedKeysOnTenureTests(FencedKeysOnTenureTests.Server server)
     : FencedKeysSuite(server), IClassFixture<FencedKeysOnTenureTests.Server>
 {
-    public sealed class Server() : EtcdCompatibleServer(async () => await TenureCluster.StartAsync());
+    public sealed class Server()
+        : EtcdCompatibleServer(async () => await TenureCluster.StartAsync(new(InMemory: true)));
 }

@@ -10,6 +10,7 @@ namespace Tenure.Tests.Groups;
 
 /// <summary>Bad input, a failing service, and the failures that users of other libraries have reported and that need a host.</summary>
 [Collection(nameof(Environment.ExitCode))]
+[Trait("Category", "Liveness")]
 public sealed class GroupFaultTests
 {
     private static readonly TimeSpan ShortLease = TimeSpan.FromSeconds(1);

@@ -29,6 +29,7 @@ public sealed class GroupHostTests
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_host_that_stops_gives_away_what_has_ended_and_waits_for_the_rest()
     {
         await using GroupHosts hosts = new();
@@ -134,6 +135,7 @@ public sealed class GroupHostTests
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_host_that_stops_cancels_the_read_of_the_names()
     {
         await using GroupHosts hosts = new();

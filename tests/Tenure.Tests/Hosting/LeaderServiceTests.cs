@@ -48,6 +48,7 @@ public sealed class LeaderServiceTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Work_is_told_of_a_loss_and_only_when_it_has_ended_the_host_stands_again()
     {
         await _host.StartAsync();
@@ -68,6 +69,7 @@ public sealed class LeaderServiceTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Category", "Liveness")]
     public async Task Work_that_throws_or_returns_resigns_and_the_host_stands_again(bool throws)
     {
         await _host.StartAsync();

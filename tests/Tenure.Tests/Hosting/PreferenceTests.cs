@@ -10,6 +10,7 @@ public sealed class PreferenceTests
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_preferred_host_takes_over_when_the_standbys_work_has_ended_and_the_standby_follows_it()
     {
         LineLog log = new();

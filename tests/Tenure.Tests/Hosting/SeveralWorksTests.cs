@@ -112,6 +112,7 @@ public sealed class SeveralWorksTests
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_background_service_that_throws_ends_the_leadership_and_not_the_host()
     {
         using IHost host = await TestHost.StartAsync(election => election.RunWhileLeader<Broken>());

@@ -4,6 +4,7 @@ using Tenure.Local;
 namespace Tenure.Tests.Local;
 
 /// <summary>What changes in a directory while nobody looks.</summary>
+[Trait("Category", "Liveness")]
 public sealed class LocalHandoverTests : IDisposable
 {
     private const string Election = "work";

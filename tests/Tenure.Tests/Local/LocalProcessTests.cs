@@ -13,6 +13,7 @@ public sealed class LocalProcessTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_is_killed_is_followed_at_once()
     {
         await using ChildProcess first = await LeadingAsync("a", Unending);
@@ -39,6 +40,7 @@ public sealed class LocalProcessTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_process_that_a_killed_leader_has_started_does_not_keep_the_election()
     {
         await using ChildProcess first = await LeadingAsync("a", Unending);
@@ -59,6 +61,7 @@ public sealed class LocalProcessTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_is_asked_to_end_resigns_and_is_followed_at_once()
     {
         await using ChildProcess first = await LeadingAsync("a", Unending);
@@ -105,6 +108,7 @@ public sealed class LocalProcessTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_was_stopped_for_longer_than_its_lease_is_followed_knows_it_at_once_and_writes_nothing_more()
     {
         TimeSpan lease = TimeSpan.FromSeconds(2);
@@ -129,11 +133,13 @@ public sealed class LocalProcessTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Of_candidates_that_are_killed_in_turn_each_leads_with_a_higher_token()
     {
+        int standbys = TestRun.Choose(2, 4);
         List<long> tokens = [];
         List<ChildProcess> line = [await LeadingAsync("z", Unending)];
-        for (int i = 0; i < 4; i++) line.Add(await StandingAsync($"{i}", Unending));
+        for (int i = 0; i < standbys; i++) line.Add(await StandingAsync($"{i}", Unending));
         while (line.Count > 0)
         {
             Task<string>[] leading = [.. line.Select(LeadsAsync)];
@@ -145,7 +151,7 @@ public sealed class LocalProcessTests : IDisposable
         }
 
         tokens.ShouldBe(tokens.Order().Distinct());
-        tokens.Count.ShouldBe(5);
+        tokens.Count.ShouldBe(standbys + 1);
     }
 
     [SkippableFact]

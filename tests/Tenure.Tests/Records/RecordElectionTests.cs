@@ -186,6 +186,7 @@ public sealed class RecordElectionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_standby_whose_subscription_fails_does_not_wait_for_its_next_poll()
     {
         _record.Text = HeldForAnHour;
@@ -289,6 +290,7 @@ public sealed class RecordElectionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task The_timeout_holds_for_an_adapter_that_blocks_and_ignores_cancellation()
     {
         TaskCompletionSource gate = new();

@@ -5,6 +5,7 @@ using Tenure.Records;
 namespace Tenure.Tests.Records;
 
 /// <summary>What a long wait for a record costs, on a stand-in that loses all notifications.</summary>
+[Trait("Category", "Liveness")]
 public sealed class RecordWaitTests
 {
     [Fact]

@@ -54,6 +54,7 @@ public sealed class StoreRecordTests : ElectionRecordContract
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_wait_outlasts_an_outage()
     {
         IVersionedObject record = await OpenAsync("a");

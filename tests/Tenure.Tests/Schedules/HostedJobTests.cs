@@ -32,6 +32,7 @@ public sealed class HostedJobTests
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_host_that_stops_finishes_its_run_and_leaves_the_next_tick_to_its_successor()
     {
         await using Replicas replicas = new();
@@ -83,6 +84,7 @@ public sealed class HostedJobTests
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_standby_finishes_its_run_before_it_hands_over()
     {
         await using Replicas replicas = new();
@@ -114,6 +116,7 @@ public sealed class HostedJobTests
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_refused_token_interrupts_the_run_and_ends_the_leadership()
     {
         await using Replicas replicas = new();

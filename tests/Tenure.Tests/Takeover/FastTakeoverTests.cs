@@ -14,6 +14,7 @@ namespace Tenure.Tests.Takeover;
 /// The fast takeover on real sockets. A beacon lasts as long as its process, so a listener of the test stands in for the
 /// leader's. The store never reports a change of the lease, and no test waits for a poll or for the lease.
 /// </summary>
+[Trait("Category", "Liveness")]
 public sealed class FastTakeoverTests : IDisposable
 {
     private static readonly IPEndPoint Loopback = new(IPAddress.Loopback, 0);

@@ -8,8 +8,9 @@ using Tenure.ZooKeeper.Client;
 namespace Tenure.Tests.ZooKeeper;
 
 /// <summary>Who may touch an election, and how a client says who it is.</summary>
+[Collection(nameof(OneZooKeeper))]
 public sealed class ZooKeeperAccessTests(ZooKeeperElectionTests.SharedServer shared)
-    : ElectionTestBase, IClassFixture<ZooKeeperElectionTests.SharedServer>
+    : ElectionTestBase
 {
     private const string User = "app:s3cret";
 

@@ -7,6 +7,8 @@ namespace Tenure.Tests.ZooKeeper;
 public sealed class ZooKeeperElectionTests(ZooKeeperElectionTests.SharedServer shared)
     : RemoteElectionContract, IClassFixture<ZooKeeperElectionTests.SharedServer>
 {
+    protected override int Losses => TestRun.Choose(30, base.Losses);
+
     private ElectionPaths Paths => new("", Election);
 
     protected override async Task<IRemoteCoordinator> SharedAsync() => await shared.CoordinatorAsync();
@@ -61,6 +63,7 @@ public sealed class ZooKeeperElectionTests(ZooKeeperElectionTests.SharedServer s
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_waiting_candidate_that_was_removed_leads_with_a_new_znode_only()
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
@@ -91,6 +94,7 @@ public sealed class ZooKeeperElectionTests(ZooKeeperElectionTests.SharedServer s
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task An_ensemble_that_has_lost_its_data_is_stood_for_anew()
     {
         await using ZooKeeperCoordinator coordinator = new(await ZooKeeperServers.StartAsync(1));

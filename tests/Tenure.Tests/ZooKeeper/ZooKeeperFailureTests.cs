@@ -8,12 +8,16 @@ using Tenure.ZooKeeper.Client;
 namespace Tenure.Tests.ZooKeeper;
 
 /// <summary>Sessions that move, expire or are refused, told apart, and servers that are absent or none at all.</summary>
-public sealed class ZooKeeperFailureTests : ElectionTestBase
+[Collection(nameof(OneZooKeeper))]
+public sealed class ZooKeeperFailureTests(ZooKeeperElectionTests.SharedServer shared) : ElectionTestBase
 {
+    /// <summary>The last server leads the ensemble, unless it was late.</summary>
+    public static TheoryData<int, Signal> Failures => TestRun.Choose<TheoryData<int, Signal>>(
+        new() { { 1, Signal.Stop }, { 3, Signal.Kill } },
+        new() { { 1, Signal.Stop }, { 3, Signal.Kill }, { 1, Signal.Kill } });
+
     [SkippableTheory]
-    [InlineData(1, Signal.Kill)]
-    [InlineData(1, Signal.Stop)]
-    [InlineData(3, Signal.Kill)] // The last one leads the ensemble, unless it was late.
+    [MemberData(nameof(Failures))]
     public async Task The_failure_of_the_connected_server_costs_no_leadership(int server, Signal failure)
     {
         await using ZooKeeperCoordinator coordinator = new(await ZooKeeperServers.StartAsync(3));
@@ -34,6 +38,7 @@ public sealed class ZooKeeperFailureTests : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_on_a_server_that_was_cut_off_stops_before_another_leads()
     {
         await using ZooKeeperServers servers = await ZooKeeperServers.StartAsync(3, canCutOffFirst: true);
@@ -55,10 +60,13 @@ public sealed class ZooKeeperFailureTests : ElectionTestBase
     [SkippableFact]
     public async Task A_session_moves_with_its_znodes_and_one_that_was_closed_elsewhere_has_expired()
     {
-        await using ZooKeeperServers servers = await ZooKeeperServers.StartAsync(1);
-        using ZooKeeperEnsemble ensemble = Ensemble(servers.All[0].Port);
+        ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
+        await coordinator.CreateAsync("/moving");
+        using ZooKeeperEnsemble ensemble = Ensemble(coordinator.Port);
         ZooKeeperSession session = new(ensemble, TimeSpan.FromSeconds(30));
-        await session.CallAsync(ZooKeeperRequest.CreateEphemeralSequential("/mine", "", ZooKeeperAccess.Anyone), CancellationToken.None);
+        await session.CallAsync(
+            ZooKeeperRequest.CreateEphemeralSequential("/moving/mine", "", ZooKeeperAccess.Anyone),
+            CancellationToken.None);
         SessionTicket ticket = session.Ticket;
 
         (ZooKeeperConnection elsewhere, SessionTicket moved) =
@@ -66,7 +74,8 @@ public sealed class ZooKeeperFailureTests : ElectionTestBase
         moved.Id.ShouldBe(ticket.Id);
         MonotonicTime opened = session.OpenedAt;
         await UntilAsync("the first connection is closed, and the session comes back by another", async () =>
-            await CallAsync(ZooKeeperRequest.Exists("/mine0000000000", watches: false)) == ZooKeeperCode.Ok && session.OpenedAt > opened);
+            await CallAsync(ZooKeeperRequest.Exists("/moving/mine0000000000", watches: false)) == ZooKeeperCode.Ok
+            && session.OpenedAt > opened);
         session.Ticket.Id.ShouldBe(ticket.Id);
         session.IsExpired.ShouldBeFalse();
 
@@ -92,7 +101,7 @@ public sealed class ZooKeeperFailureTests : ElectionTestBase
     [SkippableFact]
     public async Task A_candidate_that_may_not_create_is_told_the_path_and_the_rule()
     {
-        await using ZooKeeperCoordinator coordinator = new(await ZooKeeperServers.StartAsync(1));
+        ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
         await coordinator.CreateAsync("/closed", permissions: 1);
         using LeaderElection candidate = LeaderElection.CreateZooKeeper(
             Election, new ZooKeeperOptions { ConnectString = $"{coordinator.Servers.ConnectString}/closed" });
@@ -106,16 +115,18 @@ public sealed class ZooKeeperFailureTests : ElectionTestBase
     [SkippableFact]
     public async Task A_candidate_below_an_ephemeral_znode_is_told_the_rule()
     {
-        await using ZooKeeperCoordinator coordinator = new(await ZooKeeperServers.StartAsync(1));
-        await coordinator.CreateAsync("/tenure", CreateMode.Ephemeral);
+        ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
+        await coordinator.CreateAsync("/ephemeral", CreateMode.Ephemeral);
+        using LeaderElection candidate = CandidateAt("a", $"{coordinator.Servers.ConnectString}/ephemeral");
 
-        LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(CampaignAsync(Candidate(coordinator, "a")));
+        LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(CampaignAsync(candidate));
 
         refused.IsTransient.ShouldBeFalse();
         refused.Message.ShouldContain("the parent is ephemeral, but must be persistent");
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_service_that_is_absent_at_the_start_is_waited_for()
     {
         await using ZooKeeperCoordinator coordinator = new(await ZooKeeperServers.StartAsync(1));

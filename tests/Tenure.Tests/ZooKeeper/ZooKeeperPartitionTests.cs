@@ -2,8 +2,9 @@ using Tenure.Contract;
 
 namespace Tenure.Tests.ZooKeeper;
 
+[Collection(nameof(OneZooKeeper))]
 public sealed class ZooKeeperPartitionTests(ZooKeeperElectionTests.SharedServer shared)
-    : PartitionContract, IClassFixture<ZooKeeperElectionTests.SharedServer>
+    : PartitionContract
 {
     protected override async Task<ICoordinator> CoordinatorAsync() => await shared.CoordinatorAsync();
 }

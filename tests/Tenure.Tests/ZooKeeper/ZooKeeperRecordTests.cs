@@ -4,8 +4,9 @@ using Tenure.ZooKeeper.Client;
 namespace Tenure.Tests.ZooKeeper;
 
 /// <summary>Records on Debian's ZooKeeper.</summary>
+[Collection(nameof(OneZooKeeper))]
 public sealed class ZooKeeperRecordTests(ZooKeeperElectionTests.SharedServer shared)
-    : ElectionRecordContract, IClassFixture<ZooKeeperElectionTests.SharedServer>
+    : ElectionRecordContract
 {
     protected override bool NotifiesOfDeletions => true;
 

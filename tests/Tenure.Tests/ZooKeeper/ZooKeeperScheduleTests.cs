@@ -2,8 +2,9 @@ using Tenure.Contract;
 
 namespace Tenure.Tests.ZooKeeper;
 
+[Collection(nameof(OneZooKeeper))]
 public sealed class ZooKeeperScheduleTests(ZooKeeperElectionTests.SharedServer shared)
-    : ScheduleContract, IClassFixture<ZooKeeperElectionTests.SharedServer>
+    : ScheduleContract
 {
     protected override async Task<ICoordinator> CoordinatorAsync() => await shared.CoordinatorAsync();
 }

@@ -4,8 +4,10 @@ using Tenure.ZooKeeper;
 namespace Tenure.Tests.ZooKeeper;
 
 /// <summary>What happens between a read and the watch that is to tell of the next change.</summary>
+[Collection(nameof(OneZooKeeper))]
+[Trait("Category", "Liveness")]
 public sealed class ZooKeeperWatchTests(ZooKeeperElectionTests.SharedServer shared)
-    : ElectionTestBase, IClassFixture<ZooKeeperElectionTests.SharedServer>
+    : ElectionTestBase
 {
     [SkippableFact]
     public async Task A_leader_that_leaves_between_the_look_and_the_watch_is_followed()
