@@ -5,13 +5,16 @@ using Azure.Storage.Blobs.Specialized;
 namespace Tenure.Objects.Tests;
 
 /// <summary>The contract on Azure Blob Storage.</summary>
-public sealed class FencedBlobContractTests(Azurite server) : ObjectFenceContract(server, Verb), IClassFixture<Azurite>
+[Collection(nameof(Azurite))]
+[Trait("Category", "Long")]
+public sealed class FencedBlobContractTests(Azurite server) : ObjectFenceContract(server, Verb)
 {
     public const string Verb = "write-to-fenced-blob";
 }
 
 /// <summary>The faults of a network and of people, on Azure Blob Storage.</summary>
-public sealed class FencedBlobTests(Azurite server) : ObjectStoreTests(server), IClassFixture<Azurite>
+[Collection(nameof(Azurite))]
+public sealed class FencedBlobTests(Azurite server) : ObjectStoreTests(server)
 {
     private static readonly FencingToken Token = FencingToken.Create("work", 1, "a");
 

@@ -6,7 +6,8 @@ using Amazon.S3.Model;
 namespace Tenure.Objects.Tests;
 
 /// <summary>The contract on a store with the API of S3.</summary>
-public sealed class FencedS3ObjectContractTests(Minio server) : ObjectFenceContract(server, Verb), IClassFixture<Minio>
+[Collection(nameof(Minio))]
+public sealed class FencedS3ObjectContractTests(Minio server) : ObjectFenceContract(server, Verb)
 {
     public const string Verb = "write-to-fenced-s3-object";
 }
@@ -15,7 +16,8 @@ public sealed class FencedS3ObjectContractTests(Minio server) : ObjectFenceContr
 /// The faults of a network and of people, on a store with the API of S3. Amazon's S3 has two more responses than MinIO,
 /// and a stand-in gives them.
 /// </summary>
-public sealed class FencedS3ObjectTests(Minio server) : ObjectStoreTests(server), IClassFixture<Minio>
+[Collection(nameof(Minio))]
+public sealed class FencedS3ObjectTests(Minio server) : ObjectStoreTests(server)
 {
     private static readonly FencingToken Token = FencingToken.Create("work", 1, "a");
 

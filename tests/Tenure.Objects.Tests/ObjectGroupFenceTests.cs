@@ -4,7 +4,7 @@ namespace Tenure.Objects.Tests;
 
 public abstract class ObjectGroupFenceTests(ObjectServer server) : GroupFenceContract<GroupFence<FencedObject>>
 {
-    protected override int BatchSize => 20;
+    protected override int BatchSize => TestRun.Choose(5, 20);
 
     protected override async Task<GroupFence<FencedObject>> OpenAsync()
     {
@@ -18,6 +18,8 @@ public abstract class ObjectGroupFenceTests(ObjectServer server) : GroupFenceCon
         await fence.For(token).WriteAsync(new byte[1], token);
 }
 
-public sealed class BlobGroupFenceTests(Azurite server) : ObjectGroupFenceTests(server), IClassFixture<Azurite>;
+[Collection(nameof(Azurite))]
+public sealed class BlobGroupFenceTests(Azurite server) : ObjectGroupFenceTests(server);
 
-public sealed class S3GroupFenceTests(Minio server) : ObjectGroupFenceTests(server), IClassFixture<Minio>;
+[Collection(nameof(Minio))]
+public sealed class S3GroupFenceTests(Minio server) : ObjectGroupFenceTests(server);

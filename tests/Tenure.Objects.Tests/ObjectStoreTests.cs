@@ -42,7 +42,7 @@ public abstract class ObjectStoreTests(ObjectServer server)
     {
         IVersionedObject stored = (await server.BucketAsync()).Open(_scope);
         string? version = null;
-        for (int round = 0; round < 20; round++)
+        for (int round = 0; round < TestRun.Choose(3, 20); round++)
         {
             string?[] answers = await Task.WhenAll(Enumerable.Range(0, 8).Select(
                 writer => stored.TryWriteAsync(Encoding.UTF8.GetBytes($"{round} {writer}"), version, default)));

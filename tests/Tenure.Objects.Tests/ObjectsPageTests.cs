@@ -12,7 +12,8 @@ using Microsoft.Extensions.Hosting;
 namespace Tenure.Objects.Tests;
 
 /// <summary>Runs the examples of the page on objects.</summary>
-public sealed class ObjectsPageTests(Azurite azure, Minio minio) : IClassFixture<Azurite>, IClassFixture<Minio>
+[Collection(nameof(OnBothStores))]
+public sealed class ObjectsPageTests(Azurite azure, Minio minio)
 {
     [Fact]
     public void The_examples_are_those_of_the_page() => new ManualPage("docs/fences/objects.md").ShouldHaveItsCodeInThisFile();

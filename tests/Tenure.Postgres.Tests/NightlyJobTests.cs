@@ -1,6 +1,5 @@
 namespace Tenure.Postgres.Tests;
 
-[Collection("Processes")]
 public sealed class NightlyJobTests(SharedPostgres shared) : PausedSampleSuite, IClassFixture<SharedPostgres>
 {
     protected override string Sample => "NightlyJob";

@@ -9,8 +9,8 @@ namespace Tenure.Postgres.Tests;
 public sealed class PooledElectionTests(PooledElectionTests.SharedPooler shared)
     : PreferenceContract, IClassFixture<PooledElectionTests.SharedPooler>
 {
-    /// <summary>The same client loses a thousand leaderships in <see cref="PostgresElectionTests"/>.</summary>
-    protected override int Losses => 100;
+    /// <summary>The same client loses more leaderships in <see cref="PostgresElectionTests"/>.</summary>
+    protected override int Losses => TestRun.Choose(10, 100);
 
     protected override async Task<ICoordinator> CoordinatorAsync()
     {

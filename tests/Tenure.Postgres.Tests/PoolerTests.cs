@@ -15,6 +15,7 @@ public sealed class PoolerTests(SharedPostgres shared) : ElectionTestBase, IClas
     [SkippableTheory]
     [InlineData("transaction")]
     [InlineData("statement")]
+    [Trait("Category", "Liveness")]
     public async Task Nobody_listens_where_sessions_are_shared(string mode)
     {
         PostgresServer server = await shared.Server;

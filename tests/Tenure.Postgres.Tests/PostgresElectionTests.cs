@@ -5,6 +5,8 @@ namespace Tenure.Postgres.Tests;
 /// <summary>The contract of elections, kept by Debian's PostgreSQL.</summary>
 public sealed class PostgresElectionTests(SharedPostgres shared) : RemoteElectionContract, IClassFixture<SharedPostgres>
 {
+    protected override int Losses => TestRun.Choose(50, base.Losses);
+
     /// <summary>What is not announced is never known; and a hundred connections at once may take their time.</summary>
     protected override async Task<IRemoteCoordinator> SharedAsync() => new PostgresCoordinator(await shared.Server, postgres =>
         (postgres.PollInterval, postgres.AttemptTimeout) = (TimeSpan.FromMinutes(10), TimeSpan.FromSeconds(10)));

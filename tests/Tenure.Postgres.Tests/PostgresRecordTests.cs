@@ -72,6 +72,7 @@ public sealed class PostgresRecordTests(SharedPostgres shared) : ElectionRecordC
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_wait_polls_if_it_cannot_listen()
     {
         LeaderElection election =

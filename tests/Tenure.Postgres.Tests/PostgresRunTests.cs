@@ -1,6 +1,5 @@
 namespace Tenure.Postgres.Tests;
 
-[Collection("Processes")]
 public sealed class PostgresRunTests(SharedPostgres shared) : MixedVersionSuite, IClassFixture<SharedPostgres>
 {
     protected override async Task<string[]> PlaceAsync() => ["--connection", (await shared.Server).ConnectionString];

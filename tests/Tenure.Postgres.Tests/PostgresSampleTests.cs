@@ -1,6 +1,5 @@
 namespace Tenure.Postgres.Tests;
 
-[Collection("Processes")]
 public sealed class PostgresSampleTests(SharedPostgres shared) : SampleSuite, IClassFixture<SharedPostgres>
 {
     protected override string Sample => "PostgresWorker";

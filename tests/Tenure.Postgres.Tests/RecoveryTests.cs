@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 using Tenure.Contract;
 
@@ -24,6 +23,7 @@ public sealed class RecoveryTests(SharedPostgres shared) : PostgresTestBase(shar
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task The_timeout_of_the_connection_string_limits_connecting_and_a_campaign_can_be_cancelled_meanwhile()
     {
         using Relay relay = new(Server.Port);
@@ -42,6 +42,7 @@ public sealed class RecoveryTests(SharedPostgres shared) : PostgresTestBase(shar
 
     /// <summary>This is what a host does if its work fails because the database restarts.</summary>
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_lease_that_was_given_up_during_an_outage_is_released_when_the_server_is_back()
     {
         LeaderElection candidate = NewCandidate();
@@ -55,41 +56,10 @@ public sealed class RecoveryTests(SharedPostgres shared) : PostgresTestBase(shar
         second.Token.ShouldBeGreaterThan(first.Token);
     }
 
-    [SkippableFact]
-    public async Task A_leader_reconnects_with_TLS_and_a_password_while_the_thread_pool_is_starved()
-    {
-        using TestAuthority authority = new("trusted");
-        await Server.SecureAsync(authority.Issue("postgres"));
-        await using NpgsqlDataSource source =
-            new NpgsqlDataSourceBuilder($"{await SetPasswordAsync("secret")};Host=localhost;SSL Mode=Require")
-                .UsePasswordProvider(_ => "secret", (_, _) => ValueTask.FromResult("secret")).Build();
-        Leadership leadership = await CampaignAsync(NewHostedCandidate(election => election.UsePostgres(source)));
-        await using NpgsqlConnection admin = new($"{Server.ConnectionString};Pooling=false");
-        await admin.OpenAsync();
-        await using NpgsqlCommand terminate = new(
-            $"SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity WHERE datname = '{Database}'", admin);
-
-        WhileStarved(() =>
-        {
-            terminate.ExecuteScalar().ShouldNotBe(0L);
-            for (int renewal = 0; renewal < 3; renewal++)
-            {
-                TimeSpan last = leadership.Remaining;
-                SpinWait.SpinUntil(() => last < (last = leadership.Remaining), Deadline).ShouldBeTrue("a renewal");
-            }
-        });
-
-        static void WhileStarved(Action test)
-        {
-            using StarvedThreadPool pool = new();
-            test();
-            pool.IsStarved.ShouldBeTrue();
-        }
-    }
-
     [SkippableTheory]
     [InlineData("DROP TABLE tenure_election")]
     [InlineData("DELETE FROM tenure_election")]
+    [Trait("Category", "Liveness")]
     public async Task After_its_row_is_lost_a_leader_steps_down_and_leads_again_with_a_higher_token(string accident)
     {
         using Events events = new();

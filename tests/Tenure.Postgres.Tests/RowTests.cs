@@ -8,6 +8,9 @@ public sealed class RowTests(SharedPostgres shared) : ElectionTestBase, IClassFi
 {
     private ServiceProvider? _services;
 
+    /// <summary>No test waits for a lease to expire, and most do not renew it.</summary>
+    protected override TimeSpan Lease => TimeSpan.FromSeconds(20);
+
     public override async Task DisposeAsync()
     {
         await base.DisposeAsync();
@@ -104,6 +107,7 @@ public sealed class RowTests(SharedPostgres shared) : ElectionTestBase, IClassFi
 
     /// <summary>The database responds only when the candidate is gone, and gives it the lease.</summary>
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_candidate_that_was_disposed_of_while_it_asked_does_not_lead()
     {
         PostgresServer server = await shared.Server;

@@ -17,6 +17,7 @@ public sealed class DataLossTests : RedisTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task After_a_restart_without_data_the_next_leader_follows_the_last_one_with_a_higher_token()
     {
         await using RedisServer server = await RedisServer.StartAsync("appendonly no");
@@ -51,6 +52,7 @@ public sealed class DataLossTests : RedisTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task After_a_failover_to_a_replica_that_missed_a_leadership_its_token_is_not_repeated()
     {
         Relay? link = null;

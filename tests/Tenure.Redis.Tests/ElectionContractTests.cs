@@ -5,6 +5,8 @@ namespace Tenure.Redis.Tests;
 public abstract class DeploymentContract(SharedDeployment shared)
     : RemoteElectionContract, IClassFixture<SharedDeployment>
 {
+    protected override int Losses => TestRun.Choose(50, base.Losses);
+
     /// <summary>
     /// A message wakes all candidates. Each reads after the release and after the take, and on a busy machine also
     /// loses a race for the key in between.
@@ -28,12 +30,14 @@ public sealed class RedisContractTests(SharedDeployment shared) : DeploymentCont
     protected override Task<Deployment> DeployAsync() => Deployment.SingleAsync(RedisServer.Redis);
 }
 
+[Trait("Category", "Long")]
 public sealed class ValkeyContractTests(SharedDeployment shared) : DeploymentContract(shared)
 {
     protected override Task<Deployment> DeployAsync() => Deployment.SingleAsync(RedisServer.Valkey);
 }
 
 /// <summary>The primary stays the same here; <see cref="DataLossTests"/> has the failover.</summary>
+[Trait("Category", "Long")]
 public sealed class SentinelContractTests(SharedDeployment shared) : DeploymentContract(shared)
 {
     protected override Task<Deployment> DeployAsync() => Deployment.BehindSentinelAsync(downAfter: 600_000);

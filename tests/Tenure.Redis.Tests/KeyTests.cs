@@ -63,6 +63,7 @@ public sealed class KeyTests(SharedDeployment shared) : RedisTestBase, IClassFix
     [SkippableTheory]
     [InlineData("")]
     [InlineData("channelPrefix=app:,protocol=resp3")]
+    [Trait("Category", "Liveness")]
     public async Task Waiters_on_one_multiplexer_do_not_unsubscribe_each_other_and_the_last_one_unsubscribes(
         string keywords)
     {

@@ -3,6 +3,28 @@ namespace Tenure.Redis.Tests;
 /// <summary>The settings, users and topologies of servers.</summary>
 public sealed class ServerTests : RedisTestBase
 {
+    [SkippableFact]
+    public async Task Valkey_holds_an_election_with_notifications_a_record_and_a_fence()
+    {
+        await using RedisServer server = await RedisServer.StartAsync(program: RedisServer.Valkey);
+        await using ConnectionMultiplexer valkey = await server.ConnectAsync();
+        RedisElectionOptions options = new() { Connection = valkey, WaitIfMissing = false, PollInterval = Endless };
+
+        await ShouldHandOverAsync(options);
+
+        IVersionedObject record = Candidate(options).OpenRecord("a");
+        string first = (await record.TryWriteAsync("first"u8.ToArray(), null, default)).ShouldNotBeNull();
+        (await record.TryWriteAsync("second"u8.ToArray(), first, default)).ShouldNotBeNull();
+        (await record.TryWriteAsync("late"u8.ToArray(), first, default)).ShouldBeNull();
+
+        RedisFence fence = new(valkey.GetDatabase(), "fence");
+        await fence.ProvisionAsync(Election);
+        await fence.StringSetAsync("total", 2, FencingToken.Create(Election, 2, "b"));
+        await Should.ThrowAsync<FenceRefusedException>(
+            fence.StringSetAsync("total", 1, FencingToken.Create(Election, 1, "a")));
+        (await valkey.GetDatabase().StringGetAsync("total")).ShouldBe(2);
+    }
+
     [SkippableTheory]
     [InlineData(RedisServer.Redis)]
     [InlineData(RedisServer.Valkey)]

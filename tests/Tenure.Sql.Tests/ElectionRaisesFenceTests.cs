@@ -22,6 +22,7 @@ public sealed class ElectionRaisesFenceTests(PostgresDatabase database) : IClass
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task An_open_transaction_of_the_former_leader_does_not_hold_up_the_next()
     {
         SqlFence fence = new(_election);
@@ -43,6 +44,7 @@ public sealed class ElectionRaisesFenceTests(PostgresDatabase database) : IClass
 
     /// <summary>The former leader writes as another user, whose sessions the candidate has no right to end.</summary>
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_transaction_that_the_next_leader_may_not_end_is_waited_for()
     {
         SqlFence fence = new(_election);

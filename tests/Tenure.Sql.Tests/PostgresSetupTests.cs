@@ -14,6 +14,7 @@ public sealed class PostgresSetupTests(PostgresDatabase database) : IClassFixtur
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Liveness")]
     public async Task A_user_that_logs_in_with_another_role_ends_its_own_sessions(bool isRaisedByElection)
     {
         await ProvisionAsync($"CREATE ROLE {_name}_app; GRANT ALL ON SCHEMA public TO {_name}_app; "
@@ -51,6 +52,7 @@ public sealed class PostgresSetupTests(PostgresDatabase database) : IClassFixtur
     [SkippableTheory]
     [InlineData("FOR SELECT USING (true)")]
     [InlineData("USING (false)")]
+    [Trait("Category", "Liveness")]
     public async Task Row_level_security_that_hides_the_fence_is_named(string policy)
     {
         await ProvisionAsync($"ALTER TABLE {_name} ENABLE ROW LEVEL SECURITY; CREATE POLICY policy ON {_name} {policy}");

@@ -40,6 +40,7 @@ public abstract partial class ServerFenceTests<TDatabase>
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Serializable_transactions_of_different_jobs_do_not_conflict()
     {
         await using DbConnection one = await Database.OpenAsync(), two = await Database.OpenAsync();
@@ -64,6 +65,7 @@ public abstract partial class ServerFenceTests<TDatabase>
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Trimming_one_log_does_not_block_another()
     {
         await using DbConnection one = await Database.OpenAsync(), two = await Database.OpenAsync();
@@ -128,6 +130,7 @@ public abstract partial class ServerFenceTests<TDatabase>
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task An_open_tick_delays_neither_provisioning_nor_the_log()
     {
         SqlFence fence = await ProvisionAsync();

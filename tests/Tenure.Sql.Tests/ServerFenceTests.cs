@@ -17,8 +17,9 @@ public abstract partial class ServerFenceTests<TDatabase>(TDatabase database) : 
     [InlineData(IsolationLevel.RepeatableRead, true)]
     [InlineData(IsolationLevel.Serializable, false)]
     [InlineData(IsolationLevel.Serializable, true)]
+    [Trait("Category", "Liveness")]
     public Task No_write_of_a_former_leader_follows_the_first_read_of_the_next(IsolationLevel level, bool isInline) =>
-        PassOnAsync(times: 5, level, isInline);
+        PassOnAsync(times: TestRun.Choose(2, 5), level, isInline);
 
     [SkippableFact]
     public async Task Transactions_of_one_leader_run_beside_each_other()
@@ -34,6 +35,7 @@ public abstract partial class ServerFenceTests<TDatabase>(TDatabase database) : 
 
     /// <summary>Nobody has raised the fence yet, so all of them want to.</summary>
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task The_first_transactions_of_a_leader_do_not_wait_for_each_other()
     {
         SqlFence fence = await ProvisionAsync();
@@ -173,7 +175,7 @@ public abstract partial class ServerFenceTests<TDatabase>(TDatabase database) : 
     {
         SqlFence fence = await ProvisionAsync();
         await using DbConnection observer = await Database.OpenAsync();
-        for (int round = 1; round <= 10; round++)
+        for (int round = 1; round <= TestRun.Choose(4, 10); round++)
         {
             await using DbConnection former = await Database.OpenAsync(), next = await Database.OpenAsync();
             DbTransaction late = await fence.BeginTransactionAsync(former, Token(2 * round));
@@ -280,6 +282,7 @@ public abstract partial class ServerFenceTests<TDatabase>(TDatabase database) : 
 public sealed partial class PostgresFenceTests(PostgresDatabase database) : ServerFenceTests<PostgresDatabase>(database)
 {
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_short_statement_timeout_does_not_keep_the_next_leader_out()
     {
         SqlFence fence = await ProvisionAsync();

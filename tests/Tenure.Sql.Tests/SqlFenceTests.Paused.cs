@@ -6,11 +6,17 @@ namespace Tenure.Sql.Tests;
 // A leader is paused with SIGSTOP while it writes through ADO.NET, Dapper and EF Core: see PausedLeader.
 public abstract partial class SqlFenceTests<TDatabase>
 {
-    /// <summary>For a long run, set TENURE_STALE_ORM_WRITES to the number of stale writes through Dapper and EF Core.</summary>
-    [SkippableTheory]
-    [InlineData("Tenure.Sql.Tests")]
-    [InlineData("Tenure.Sql.PreviousDrivers")]
-    public Task No_write_of_a_paused_leader_lands_whatever_it_catches_and_retries(string drivers) =>
+    [SkippableFact]
+    public Task No_write_of_a_paused_leader_lands_whatever_it_catches_and_retries() =>
+        PauseLeaderAsync("Tenure.Sql.Tests");
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public Task No_write_of_a_paused_leader_lands_with_the_previous_drivers() =>
+        PauseLeaderAsync("Tenure.Sql.PreviousDrivers");
+
+    /// <summary>TENURE_STALE_ORM_WRITES sets the number of stale writes through Dapper and EF Core.</summary>
+    private Task PauseLeaderAsync(string drivers) =>
         int.TryParse(Environment.GetEnvironmentVariable("TENURE_STALE_ORM_WRITES"), out int total)
             ? PauseLeaderAsync(drivers, total, writesPerCaller: 20)
             : PauseLeaderAsync(drivers, total: 1, writesPerCaller: 6);

@@ -9,6 +9,7 @@ public sealed class SqliteFenceTests(SqliteDatabase database) : SqlFenceTests<Sq
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "Liveness")]
     public Task No_write_of_a_former_leader_follows_the_first_read_of_the_next(bool isInline) =>
         PassOnAsync(times: 2, IsolationLevel.Serializable, isInline);
 

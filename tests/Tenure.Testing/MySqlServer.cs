@@ -5,6 +5,13 @@ public sealed class MySqlServer : IDatabaseServer
 {
     private const string Package = "mariadb-server";
 
+    private static readonly DataTemplate MariaDbTemplate = new(folder => InitializeAsync(
+        folder, Installed.Program("mariadb-install-db", Package),
+        "--auth-root-authentication-method=normal", "--skip-test-db"));
+
+    private static readonly DataTemplate MySqlTemplate =
+        new(folder => InitializeAsync(folder, MySqlProgram, "--initialize-insecure"));
+
     private readonly string _program;
     private readonly PortLease _port = PortLease.Take();
     private readonly TempFolder _folder = new(inMemory: true);
@@ -20,24 +27,14 @@ public sealed class MySqlServer : IDatabaseServer
 
     public int Port => _port.Number;
 
-    /// <summary>
-    /// A server that starts deletes all temporary tables in its temporary folder, also those of other servers. And
-    /// native asynchronous I/O is not available on every file system in memory.
-    /// </summary>
-    private string[] CommonOptions =>
-        ["--no-defaults", $"--datadir={_folder["data"]}", $"--tmpdir={_folder.FullName}", "--innodb-use-native-aio=0"];
+    private static string MySqlProgram => Installed.Unpacked("mysql-server", "tools/get-mysql.sh artifacts");
 
     /// <summary>Starts Debian's MariaDB, or skips the test where it is not installed.</summary>
-    public static Task<MySqlServer> StartMariaDbAsync() => StartAsync(
-        Installed.Program("mariadbd", Package),
-        Installed.Program("mariadb-install-db", Package), "--auth-root-authentication-method=normal", "--skip-test-db");
+    public static Task<MySqlServer> StartMariaDbAsync() =>
+        StartAsync(Installed.Program("mariadbd", Package), MariaDbTemplate);
 
     /// <summary>Starts MySQL, or skips the test where it is not unpacked.</summary>
-    public static Task<MySqlServer> StartMySqlAsync()
-    {
-        string program = Installed.Unpacked("mysql-server", "tools/get-mysql.sh artifacts");
-        return StartAsync(program, program, "--initialize-insecure");
-    }
+    public static Task<MySqlServer> StartMySqlAsync() => StartAsync(MySqlProgram, MySqlTemplate);
 
     /// <summary>Kills the process as a crash does, but for what the kernel has to write.</summary>
     public Task KillAsync() => _server!.DisposeAsync().AsTask();
@@ -54,9 +51,9 @@ public sealed class MySqlServer : IDatabaseServer
         _server = await Unprivileged.StartAsync(
             _program,
             [
-                .. CommonOptions, $"--socket={_folder["socket"]}",
+                .. CommonOptions(_folder), "--performance-schema=OFF", $"--socket={_folder["socket"]}",
                 $"--port={_port.Number}", "--bind-address=127.0.0.1", "--max-connections=400",
-                $"--init-file={_folder["users.sql"]}", "--innodb-flush-log-at-trx-commit=2", "--innodb-buffer-pool-size=32M",
+                $"--init-file={_folder["users.sql"]}", "--innodb-flush-log-at-trx-commit=2",
                 "--loose-mysqlx=OFF", // It would listen on a port that we did not choose.
                 .. options,
             ],
@@ -71,23 +68,36 @@ public sealed class MySqlServer : IDatabaseServer
         _port.Dispose();
     }
 
-    private static async Task<MySqlServer> StartAsync(string program, string initializer, params string[] arguments)
+    /// <summary>
+    /// A server that starts deletes all temporary tables in its temporary folder, also those of other servers. And
+    /// native asynchronous I/O is not available on every file system in memory.
+    /// </summary>
+    private static string[] CommonOptions(TempFolder folder) =>
+    [
+        "--no-defaults", $"--datadir={folder["data"]}", $"--tmpdir={folder.FullName}", "--innodb-use-native-aio=0",
+        // These only save CPU time. A server ignores a loose option that it does not know.
+        "--innodb-buffer-pool-size=32M", "--loose-innodb-log-file-size=16M", "--loose-innodb-redo-log-capacity=16M",
+        "--loose-innodb-log-writer-threads=OFF", "--innodb-sync-spin-loops=0", "--loose-auto-generate-certs=OFF",
+    ];
+
+    private static async Task<MySqlServer> StartAsync(string program, DataTemplate template)
     {
         MySqlServer server = new(program);
-        await server.InitializeAsync(initializer, arguments);
+        await template.CopyToAsync(server._folder);
         await server.ServeAsync();
         return server;
     }
 
-    private async Task InitializeAsync(string program, string[] arguments)
+    private static async Task InitializeAsync(TempFolder folder, string program, params string[] arguments)
     {
-        await File.WriteAllTextAsync(_folder["users.sql"], """
+        await File.WriteAllTextAsync(folder["users.sql"], """
             CREATE DATABASE IF NOT EXISTS app;
             CREATE USER IF NOT EXISTS app@'%' IDENTIFIED BY 'app';
             GRANT ALL ON app.* TO app@'%';
 
             """);
-        await using ChildProcess install = await Unprivileged.StartAsync(program, [.. CommonOptions, .. arguments], _folder);
+        await using ChildProcess install =
+            await Unprivileged.StartAsync(program, [.. CommonOptions(folder), .. arguments], folder);
         (await install.WaitForExitAsync()).ShouldBe(0, $"{install.Output}\n{install.Errors}");
     }
 }

@@ -3,6 +3,7 @@ namespace Tenure.Contract;
 public abstract partial class ElectionContract
 {
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_caller_may_block_on_every_method_under_a_synchronization_context()
     {
         LeaderElection candidate = Candidate(await CoordinatorAsync(), "a");

@@ -3,6 +3,7 @@ namespace Tenure.Contract;
 public abstract partial class ElectionContract
 {
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task An_eviction_ends_the_leadership_that_it_names_and_no_other()
     {
         ICoordinator coordinator = await CoordinatorAsync();

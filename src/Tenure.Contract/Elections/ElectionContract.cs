@@ -49,6 +49,7 @@ public abstract partial class ElectionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_resigned_leadership_has_nothing_left_and_the_next_follows_with_a_higher_token()
     {
         ICoordinator coordinator = await CoordinatorAsync();
@@ -69,6 +70,7 @@ public abstract partial class ElectionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_candidate_that_leaves_the_queue_lets_nobody_past_the_leader()
     {
         ICoordinator coordinator = await CoordinatorAsync();
@@ -100,6 +102,7 @@ public abstract partial class ElectionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_candidate_that_dies_is_followed_and_its_loss_is_told_before()
     {
         ICoordinator coordinator = await CoordinatorAsync();
@@ -118,6 +121,7 @@ public abstract partial class ElectionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_candidate_that_dies_in_the_line_holds_nobody_up()
     {
         ICoordinator coordinator = await CoordinatorAsync();
@@ -135,6 +139,7 @@ public abstract partial class ElectionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_is_deposed_by_hand_is_told_and_wins_again_with_a_higher_token()
     {
         ICoordinator coordinator = await CoordinatorAsync();
@@ -174,6 +179,7 @@ public abstract partial class ElectionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_process_that_was_paused_knows_at_its_first_look_that_nothing_remains()
     {
         ICoordinator coordinator = await CoordinatorAsync();
@@ -189,6 +195,7 @@ public abstract partial class ElectionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_wall_clock_that_jumps_ahead_ends_the_leadership_and_one_that_is_set_back_gives_no_time()
     {
         ShiftedTime time = new();
@@ -229,6 +236,7 @@ public abstract partial class ElectionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_blocked_callback_of_a_lost_leadership_stops_no_renewal_of_another()
     {
         ICoordinator coordinator = await CoordinatorAsync();
@@ -251,6 +259,7 @@ public abstract partial class ElectionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Work_that_throws_gives_the_leadership_up()
     {
         ICoordinator coordinator = await CoordinatorAsync();

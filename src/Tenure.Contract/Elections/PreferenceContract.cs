@@ -7,6 +7,7 @@ namespace Tenure.Contract;
 public abstract partial class PreferenceContract : ElectionContract
 {
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_standby_is_told_that_a_preferred_candidate_waits_and_hands_over_when_its_work_has_ended()
     {
         ICoordinator coordinator = await CoordinatorAsync();

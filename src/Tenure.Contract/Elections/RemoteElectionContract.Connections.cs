@@ -67,6 +67,7 @@ public abstract partial class RemoteElectionContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task After_a_restart_of_the_service_the_former_leader_does_not_wait_for_its_own_lease()
     {
         await using IRemoteCoordinator coordinator = await StartAsync();

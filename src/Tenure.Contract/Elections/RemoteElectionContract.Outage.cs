@@ -7,6 +7,7 @@ namespace Tenure.Contract;
 public abstract partial class RemoteElectionContract
 {
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_try_throws_if_the_service_does_not_respond()
     {
         IRemoteCoordinator coordinator = await SharedAsync();

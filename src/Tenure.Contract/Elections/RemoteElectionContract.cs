@@ -62,6 +62,7 @@ public abstract partial class RemoteElectionContract : PreferenceContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_campaign_ends_with_the_candidate_that_is_disposed_of()
     {
         ICoordinator coordinator = await CoordinatorAsync();
@@ -75,6 +76,7 @@ public abstract partial class RemoteElectionContract : PreferenceContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task After_a_restart_of_the_service_nobody_leads_with_an_old_token()
     {
         await using IRemoteCoordinator coordinator = await StartAsync();
@@ -90,6 +92,7 @@ public abstract partial class RemoteElectionContract : PreferenceContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_whose_answers_are_lost_is_told_before_another_leads_and_can_lead_again()
     {
         IRemoteCoordinator coordinator = await SharedAsync();
@@ -118,6 +121,7 @@ public abstract partial class RemoteElectionContract : PreferenceContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_campaign_that_loses_any_of_its_answers_wins_and_leaves_nothing_in_the_way()
     {
         IRemoteCoordinator coordinator = await SharedAsync();
@@ -147,6 +151,7 @@ public abstract partial class RemoteElectionContract : PreferenceContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_campaign_that_is_cancelled_while_it_waits_for_any_answer_leaves_nothing_in_the_way()
     {
         IRemoteCoordinator coordinator = await SharedAsync();
@@ -185,6 +190,7 @@ public abstract partial class RemoteElectionContract : PreferenceContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Of_fifty_who_wait_few_ask_when_the_leader_goes()
     {
         Skip.IfNot(HearsOfChanges, "candidates of this backend have to poll");

@@ -14,6 +14,7 @@ public abstract class RemoteFenceContract : FenceContract
 
     /// <summary>Each response of a write is lost in turn, while the next leader begins and writes.</summary>
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_write_whose_response_is_lost_reports_what_happened_or_that_it_is_unknown()
     {
         await ProvisionAsync(Scope);

@@ -65,6 +65,7 @@ public abstract class PartitionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_member_that_leaves_keeps_its_partitions_until_their_work_has_ended()
     {
         TaskCompletionSource mayEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -89,6 +90,7 @@ public abstract class PartitionContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task The_partitions_of_a_member_that_dies_move_after_its_lease()
     {
         MemberProcess dying = await StartAsync("a", lease: ShortLease);

@@ -80,6 +80,7 @@ public abstract class ElectionRecordContract : RecordContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_wait_ends_after_an_earlier_change_and_after_a_deletion()
     {
         TimeSpan lease = NotifiesOfDeletions ? Lease : ShortLease;
@@ -96,6 +97,7 @@ public abstract class ElectionRecordContract : RecordContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_record_fails_when_its_candidate_is_disposed_of()
     {
         LeaderElection candidate = await ClientAsync(0);
@@ -111,6 +113,7 @@ public abstract class ElectionRecordContract : RecordContract
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_caller_may_block_on_every_method_under_a_synchronization_context()
     {
         IVersionedObject record = await OpenAsync(Name);

@@ -198,6 +198,7 @@ public abstract class RecordContract : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_wait_ends_with_a_change_or_its_cancellation()
     {
         IVersionedObject waiter = await OpenAsync(Name), writer = await OpenAsync(Name);

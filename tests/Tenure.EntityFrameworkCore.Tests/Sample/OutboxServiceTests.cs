@@ -16,6 +16,7 @@ public sealed class OutboxServiceTests(ITestOutputHelper output) : IAsyncLifetim
     private string PasswordFile => _folder["password"];
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Each_order_is_relayed_once_no_stale_row_lands_and_all_replicas_keep_serving()
     {
         await SetUpAsync();
@@ -26,8 +27,8 @@ public sealed class OutboxServiceTests(ITestOutputHelper output) : IAsyncLifetim
         paused.Process.Send(Signal.Continue);
         await ServeAndRelayAsync();
 
-        await ReplaceAsync(await SignalLeaderInWriteAsync(Signal.Kill), exitCode: 137);
-        await ReplaceAsync(await SignalLeaderInWriteAsync(Signal.Terminate), exitCode: 0);
+        await ContinueWithoutAsync(await SignalLeaderInWriteAsync(Signal.Kill), exitCode: 137);
+        await ContinueWithoutAsync(await SignalLeaderInWriteAsync(Signal.Terminate), exitCode: 0);
 
         await Server.KillAsync();
         await WaitForHealthAsync("Degraded");
@@ -101,12 +102,13 @@ public sealed class OutboxServiceTests(ITestOutputHelper output) : IAsyncLifetim
         return leader;
     }
 
-    private async Task ReplaceAsync(Replica ended, int exitCode)
+    private async Task ContinueWithoutAsync(Replica ended, int exitCode)
     {
         (await ended.Process.WaitForExitAsync()).ShouldBe(exitCode, ended.Process.Output.ToString());
         _replicas.Remove(ended);
         await ended.DisposeAsync();
-        _replicas.Add(await Replica.StartAsync($"{ended.Name}+", Server, PasswordFile));
+        // A new process costs seconds of CPU time, and one of the three is always left to take over.
+        if (TestRun.IsLong) _replicas.Add(await Replica.StartAsync($"{ended.Name}+", Server, PasswordFile));
         await ServeAndRelayAsync();
     }
 

@@ -7,7 +7,8 @@ using Microsoft.Extensions.Hosting;
 namespace Tenure.Objects.Tests;
 
 /// <summary>Runs the examples of the pages on Azure Blob Storage and S3.</summary>
-public sealed class ElectionPagesTests(Azurite azure, Minio minio) : IClassFixture<Azurite>, IClassFixture<Minio>
+[Collection(nameof(OnBothStores))]
+public sealed class ElectionPagesTests(Azurite azure, Minio minio)
 {
     [Theory]
     [InlineData("docs/backends/azure-blobs.md")]

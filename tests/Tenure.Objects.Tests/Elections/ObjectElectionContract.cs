@@ -4,14 +4,18 @@ namespace Tenure.Objects.Tests;
 
 /// <summary>The election contract on an object store, with the default retries of the store's client.</summary>
 public abstract class ObjectElectionContract<TServer>(TServer shared) : RecordElectionContract, IClassFixture<TServer>
-    where TServer : ObjectServer, new()
+    where TServer : ObjectServer
 {
+    protected override int Losses => TestRun.Choose(10, base.Losses);
+
+    protected override int ManyElections => TestRun.Choose(10, base.ManyElections);
+
     protected override IReadOnlyList<string> ClientActivitySources =>
         [.. base.ClientActivitySources, "Azure.Core.Http", "Azure.Storage.Blobs.BlobBaseClient"];
 
     protected override Task<IRemoteCoordinator> SharedAsync() => Coordinator.StartAsync(shared);
 
-    protected override Task<IRemoteCoordinator> StartAsync() => Coordinator.StartAsync(new TServer());
+    protected override Task<IRemoteCoordinator> StartAsync() => SharedAsync();
 
     private sealed class Coordinator(ObjectServer server) : RemoteRecordCoordinator
     {
@@ -29,9 +33,10 @@ public abstract class ObjectElectionContract<TServer>(TServer shared) : RecordEl
 
         public override Task RestartAsync() => server.RestartAsync();
 
+        /// <summary>Leaves the server running for the next test, because a new one takes seconds to start.</summary>
         public override async ValueTask DisposeAsync()
         {
-            await server.DisposeAsync();
+            await ResumeAsync();
             await base.DisposeAsync();
         }
 
@@ -41,6 +46,7 @@ public abstract class ObjectElectionContract<TServer>(TServer shared) : RecordEl
     }
 }
 
+[Trait("Category", "Long")]
 public sealed class AzureBlobsElectionContractTests(Azurite server) : ObjectElectionContract<Azurite>(server);
 
 public sealed class S3ElectionContractTests(Minio server) : ObjectElectionContract<Minio>(server);

@@ -3,8 +3,7 @@ using Tenure.Contract;
 namespace Tenure.Objects.Tests;
 
 /// <summary>What the contract leaves open: keys, errors and the connections of the store's client.</summary>
-public abstract class ObjectElectionTests<TServer>(TServer server) : IClassFixture<TServer>
-    where TServer : ObjectServer
+public abstract class ObjectElectionTests(ObjectServer server)
 {
     /// <summary>The keys are a stored format. The digests are those of <c>printf %s NAME | sha256sum</c>.</summary>
     [SkippableTheory]
@@ -104,7 +103,8 @@ public abstract class ObjectElectionTests<TServer>(TServer server) : IClassFixtu
     }
 }
 
-public sealed class AzureBlobsElectionTests(Azurite server) : ObjectElectionTests<Azurite>(server)
+[Collection(nameof(Azurite))]
+public sealed class AzureBlobsElectionTests(Azurite server) : ObjectElectionTests(server)
 {
     private readonly int _port = server.Port;
 
@@ -124,7 +124,8 @@ public sealed class AzureBlobsElectionTests(Azurite server) : ObjectElectionTest
     protected override IBucket Connect(string bucket, string? secret) => new AzureContainer(_port, bucket, secret);
 }
 
-public sealed class S3ElectionTests(Minio server) : ObjectElectionTests<Minio>(server)
+[Collection(nameof(Minio))]
+public sealed class S3ElectionTests(Minio server) : ObjectElectionTests(server)
 {
     private readonly int _port = server.Port;
 

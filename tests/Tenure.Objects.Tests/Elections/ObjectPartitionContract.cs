@@ -10,6 +10,9 @@ public abstract class ObjectPartitionContract(ObjectServer server) : PartitionCo
     protected override async Task<ICoordinator> CoordinatorAsync() => new BucketCoordinator(await server.BucketAsync());
 }
 
-public sealed class AzureBlobsPartitionTests(Azurite server) : ObjectPartitionContract(server), IClassFixture<Azurite>;
+[Collection(nameof(Azurite))]
+[Trait("Category", "Long")]
+public sealed class AzureBlobsPartitionTests(Azurite server) : ObjectPartitionContract(server);
 
-public sealed class S3PartitionTests(Minio server) : ObjectPartitionContract(server), IClassFixture<Minio>;
+[Collection(nameof(Minio))]
+public sealed class S3PartitionTests(Minio server) : ObjectPartitionContract(server);

@@ -3,8 +3,7 @@ using Tenure.Contract;
 namespace Tenure.Objects.Tests;
 
 /// <summary>The records that an election opens, with the mapping of names to keys that both stores share.</summary>
-public abstract class ObjectRecordTests<TServer>(TServer server) : ElectionRecordContract, IClassFixture<TServer>
-    where TServer : ObjectServer
+public abstract class ObjectRecordTests(ObjectServer server) : ElectionRecordContract
 {
     protected override async Task<ICoordinator> CoordinatorAsync() => new BucketCoordinator(await server.BucketAsync());
 
@@ -15,9 +14,11 @@ public abstract class ObjectRecordTests<TServer>(TServer server) : ElectionRecor
     }
 }
 
-public sealed class AzureBlobsRecordTests(Azurite server) : ObjectRecordTests<Azurite>(server);
+[Collection(nameof(Azurite))]
+public sealed class AzureBlobsRecordTests(Azurite server) : ObjectRecordTests(server);
 
-public sealed class S3RecordTests(Minio server) : ObjectRecordTests<Minio>(server)
+[Collection(nameof(Minio))]
+public sealed class S3RecordTests(Minio server) : ObjectRecordTests(server)
 {
     protected override bool ChecksVersionOfMissingRecord => false;
 

@@ -1,68 +1,69 @@
 namespace Tenure.Objects.Tests;
 
-public sealed class AzureBlobsRunTests(Azurite server) : RunSuite, IClassFixture<Azurite>
+[Collection(nameof(Azurite))]
+public sealed class AzureBlobsRunTests(Azurite server) : ObjectRunTests(server, "azure-blobs", "container")
 {
-    protected override async Task<string[]> PlaceAsync()
-    {
-        await server.BucketAsync();
-        return ["--connection", AzureContainer.ConnectionString(server.Port), "--container", "tests"];
-    }
+    protected override string[] Place =>
+        ["--connection", AzureContainer.ConnectionString(Port), "--container", "tests"];
+
+    protected override IBucket BucketOfPage => new AzureContainer(Port, "elections");
 }
 
-public sealed class S3RunTests(Minio server) : RunSuite, IClassFixture<Minio>
+[Collection(nameof(Minio))]
+public sealed class S3RunTests(Minio server) : ObjectRunTests(server, "s3", "bucket")
 {
+    protected override string[] Place =>
+        ["--backend", "s3", "--endpoints", $"http://127.0.0.1:{Port}", "--bucket", S3Bucket.Bucket];
+
+    protected override IBucket BucketOfPage => new S3Bucket(Port, "shop-elections");
+}
+
+/// <param name="server">The server with the objects.</param>
+/// <param name="backend">The name of the store's page.</param>
+/// <param name="term">The store's word for a bucket.</param>
+public abstract class ObjectRunTests(ObjectServer server, string backend, string term) : RunSuite
+{
+    protected int Port => server.Port;
+
+    protected abstract string[] Place { get; }
+
+    protected abstract IBucket BucketOfPage { get; }
+
+    [SkippableFact]
+    public async Task The_command_of_the_page_uses_the_object_of_the_library()
+    {
+        await server.BucketAsync();
+        await BucketOfPage.CreateAsync();
+        using TempFolder folder = new();
+
+        CommandOutput run = await new ManualPage($"docs/backends/{backend}.md")
+            .RunShellAsync(0, folder.FullName, ObjectCommandTests.Variables(Port));
+
+        (run.ExitCode, run.Text).ShouldBe((0, "leading"), run.ErrorText);
+        (await BucketOfPage.ListAsync("")).ShouldBe(["tenure/report"]);
+    }
+
+    [SkippableFact]
+    public async Task A_missing_container_or_bucket_is_one_line()
+    {
+        await server.BucketAsync();
+
+        CommandOutput run = await ObjectCommandTests.RunAsync($"--{term} missing --key-prefix a/", Port);
+
+        run.ErrorLines[^1].ShouldContain($"'missing/a/work': The specified {term} does not exist");
+        (run.ExitCode, run.Text).ShouldBe((1, ""));
+    }
+
     protected override async Task<string[]> PlaceAsync()
     {
         await server.BucketAsync();
-        return ["--backend", "s3", "--endpoints", $"http://127.0.0.1:{server.Port}", "--bucket", S3Bucket.Bucket];
+        return Place;
     }
 }
 
 /// <summary>The command line's settings for both stores.</summary>
-public sealed class ObjectCommandTests(Azurite azure, Minio minio) : IClassFixture<Azurite>, IClassFixture<Minio>
+public sealed class ObjectCommandTests
 {
-    private Dictionary<string, string> Variables => new()
-    {
-        ["AZURE_STORAGE_CONNECTION_STRING"] = AzureContainer.ConnectionString(azure.Port),
-        ["AWS_ENDPOINT_URL"] = $"http://127.0.0.1:{minio.Port}",
-    };
-
-    [SkippableFact]
-    public async Task The_commands_of_the_pages_use_the_objects_of_the_library()
-    {
-        await Task.WhenAll(azure.BucketAsync(), minio.BucketAsync());
-        using TempFolder folder = new();
-        (string Page, IBucket Bucket)[] stores =
-        [
-            ("azure-blobs", new AzureContainer(azure.Port, "elections")),
-            ("s3", new S3Bucket(minio.Port, "shop-elections")),
-        ];
-
-        foreach ((string name, IBucket bucket) in stores)
-        {
-            await bucket.CreateAsync();
-            ManualPage page = new($"docs/backends/{name}.md");
-
-            CommandOutput run = await page.RunShellAsync(0, folder.FullName, Variables);
-
-            (run.ExitCode, run.Text).ShouldBe((0, "leading"), run.ErrorText);
-            (await bucket.ListAsync("")).ShouldBe(["tenure/report"]);
-        }
-    }
-
-    [SkippableTheory]
-    [InlineData("--container missing --key-prefix a/", "'missing/a/work': The specified container does not exist")]
-    [InlineData("--bucket missing --key-prefix a/", "'missing/a/work': The specified bucket does not exist")]
-    public async Task A_missing_container_or_bucket_is_one_line(string options, string message)
-    {
-        await Task.WhenAll(azure.BucketAsync(), minio.BucketAsync());
-
-        CommandOutput run = await RunAsync(options);
-
-        run.ErrorLines[^1].ShouldContain(message);
-        (run.ExitCode, run.Text).ShouldBe((1, ""));
-    }
-
     [Theory]
     [InlineData("--backend azure-blobs", "set --container")]
     [InlineData("--container a?sig=secret", "--container: a name has only")]
@@ -73,15 +74,23 @@ public sealed class ObjectCommandTests(Azurite azure, Minio minio) : IClassFixtu
     [InlineData("--backend s3 --bucket tests --endpoints http://a:secret@127.0.0.1:1", "without a user or query")]
     public async Task Bad_input_is_one_line_without_a_secret(string options, string message)
     {
-        CommandOutput run = await RunAsync(options);
+        using PortLease closed = PortLease.Take();
+
+        CommandOutput run = await RunAsync(options, closed.Number);
 
         run.ErrorLines.ShouldHaveSingleItem().ShouldContain(message);
         run.ErrorText.ShouldNotContain("secret");
         run.ExitCode.ShouldBe(2);
     }
 
-    private Task<CommandOutput> RunAsync(string options) => Command.RunAsync(
+    internal static Dictionary<string, string> Variables(int port) => new()
+    {
+        ["AZURE_STORAGE_CONNECTION_STRING"] = AzureContainer.ConnectionString(port),
+        ["AWS_ENDPOINT_URL"] = $"http://127.0.0.1:{port}",
+    };
+
+    internal static Task<CommandOutput> RunAsync(string options, int port) => Command.RunAsync(
         TenureCommand.Program,
         [TenureCommand.File, "run", "work", .. options.Split(' '), "--", "echo", "ran"],
-        environment: Variables);
+        environment: Variables(port));
 }

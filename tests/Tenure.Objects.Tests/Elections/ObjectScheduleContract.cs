@@ -10,6 +10,9 @@ public abstract class ObjectScheduleContract(ObjectServer server) : ScheduleCont
     protected override async Task<ICoordinator> CoordinatorAsync() => new BucketCoordinator(await server.BucketAsync());
 }
 
-public sealed class AzureBlobsScheduleTests(Azurite server) : ObjectScheduleContract(server), IClassFixture<Azurite>;
+[Collection(nameof(Azurite))]
+[Trait("Category", "Long")]
+public sealed class AzureBlobsScheduleTests(Azurite server) : ObjectScheduleContract(server);
 
-public sealed class S3ScheduleTests(Minio server) : ObjectScheduleContract(server), IClassFixture<Minio>;
+[Collection(nameof(Minio))]
+public sealed class S3ScheduleTests(Minio server) : ObjectScheduleContract(server);

@@ -7,7 +7,10 @@ public sealed class Azurite : ObjectServer
 
     protected override ChildProcess Launch(int port, string folder) => ChildProcess.Start(
         Installed.Unpacked("azurite-blob", "tools/get-object-stores.sh artifacts"),
-        ["--blobHost", "127.0.0.1", "--blobPort", $"{port}", "--location", folder, "--skipApiVersionCheck", "--disableTelemetry"],
+        [
+            "--blobHost", "127.0.0.1", "--blobPort", $"{port}", "--location", folder,
+            "--skipApiVersionCheck", "--disableTelemetry", "--silent",
+        ],
         new Dictionary<string, string> { ["AZURITE_ACCOUNTS"] = $"{AzureContainer.Account}:{AzureContainer.Key}" });
 
     /// <summary>It writes its index every few seconds and at its end, so a crash would lose the last writes.</summary>

@@ -2,7 +2,7 @@ namespace Tenure.Objects.Tests;
 
 /// <summary>
 /// A real server for objects, on loopback, with a port and a folder of its own. The first test starts it, and all tests
-/// of its class use it.
+/// of its class or collection use it.
 /// </summary>
 public abstract class ObjectServer : IAsyncLifetime
 {
@@ -62,8 +62,18 @@ public abstract class ObjectServer : IAsyncLifetime
         await Eventually.IsTrueAsync("the server answers", async cancellationToken =>
         {
             _process.HasExited.ShouldBeFalse($"{_process.Output}\n{_process.Errors}");
-            using HttpResponseMessage answer = await client.GetAsync($"http://127.0.0.1:{Port}/", cancellationToken);
-            return (int)answer.StatusCode < 500;
+            try
+            {
+                using HttpResponseMessage response =
+                    await client.GetAsync($"http://127.0.0.1:{Port}/", cancellationToken);
+                return (int)response.StatusCode < 500;
+            }
+            catch (HttpRequestException)
+            {
+                // The start takes seconds, and each refused request costs CPU time that the server needs.
+                await Task.Delay(TimeSpan.FromMilliseconds(200), cancellationToken);
+                return false;
+            }
         });
     }
 }

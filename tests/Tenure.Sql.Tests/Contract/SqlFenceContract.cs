@@ -75,15 +75,19 @@ public sealed class PostgresConditionContractTests(PostgresDatabase database)
 
 public sealed class MariaDbTransactionContractTests(MariaDatabase database) : SqlFenceContract<MariaDatabase>(database, isInline: false);
 
+[Trait("Category", "Long")]
 public sealed class MariaDbConditionContractTests(MariaDatabase database) : SqlFenceContract<MariaDatabase>(database, isInline: true);
 
+[Trait("Category", "Long")]
 public sealed class MySqlTransactionContractTests(MySqlDatabase database) : SqlFenceContract<MySqlDatabase>(database, isInline: false);
 
+[Trait("Category", "Long")]
 public sealed class MySqlConditionContractTests(MySqlDatabase database) : SqlFenceContract<MySqlDatabase>(database, isInline: true);
 
 public sealed class SqliteTransactionContractTests(SqliteDatabase database)
     : DirectFenceContract<SqliteDatabase>(database, isInline: false);
 
+[Trait("Category", "Long")]
 public sealed class SqliteConditionContractTests(SqliteDatabase database)
     : DirectFenceContract<SqliteDatabase>(database, isInline: true);
 

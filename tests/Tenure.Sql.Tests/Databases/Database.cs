@@ -11,9 +11,16 @@ namespace Tenure.Sql.Tests;
 public abstract class Database : IAsyncLifetime
 {
     private readonly Lazy<Task<string>> _started;
+
+    /// <summary>Npgsql reads the catalog of types for each data source, which costs more than connecting.</summary>
+    private readonly Lazy<Task<DbDataSource>> _unpooled;
     private DbDataSource? _pool;
 
-    protected Database() => _started = new(StartAsync);
+    protected Database()
+    {
+        _started = new(StartAsync);
+        _unpooled = new(async () => Source(Dialect, await _started.Value + ";Pooling=false"));
+    }
 
     public abstract SqlDialect Dialect { get; }
 
@@ -21,7 +28,7 @@ public abstract class Database : IAsyncLifetime
     public Task<string> ConnectionStringAsync() => _started.Value;
 
     /// <summary>Opens a connection without a pool, so none outlives a restart.</summary>
-    public async Task<DbConnection> OpenAsync() => await Source(Dialect, await _started.Value + ";Pooling=false").OpenConnectionAsync();
+    public async Task<DbConnection> OpenAsync() => await (await _unpooled.Value).OpenConnectionAsync();
 
     /// <summary>
     /// Returns the pool that the tests share. The idle connections of a pool for each test would stay open, and add up

@@ -13,6 +13,9 @@ public abstract class MySqlElectionContract(DatabaseOnServer database) : RecordE
 {
     private IRemoteCoordinator? _shared;
 
+    /// <summary>Each election polls ten times a second, all through one connection.</summary>
+    protected override int ManyElections => TestRun.Choose(10, base.ManyElections);
+
     protected override IReadOnlyList<string> ClientActivitySources => ["MySqlConnector"];
 
     public override async Task DisposeAsync()
@@ -27,10 +30,12 @@ public abstract class MySqlElectionContract(DatabaseOnServer database) : RecordE
         new MySqlCoordinator(await database.MySqlServerAsync());
 }
 
-[Collection(nameof(MariaDatabase))]
-public sealed class MariaDbElectionContractTests(MariaDatabase database) : MySqlElectionContract(database);
+/// <summary>It has a server of its own, so that the collection need not wait for its leases.</summary>
+public sealed class MariaDbElectionContractTests(MariaDatabase database)
+    : MySqlElectionContract(database), IClassFixture<MariaDatabase>;
 
 [Collection(nameof(MySqlDatabase))]
+[Trait("Category", "Long")]
 public sealed class MySqlElectionContractTests(MySqlDatabase database) : MySqlElectionContract(database);
 
 public sealed class SqliteElectionContractTests(SqliteDatabase database)

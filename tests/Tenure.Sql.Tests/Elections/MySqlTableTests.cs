@@ -94,6 +94,7 @@ public abstract class MySqlTableContract(DatabaseOnServer database) : TableTests
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_renews_while_the_application_exhausts_the_pool_and_returns_its_connection_at_the_end()
     {
         await using MySqlDataSource source = new(await _database.ConnectionStringAsync() + ";Maximum Pool Size=2");

@@ -11,6 +11,7 @@ public abstract class SqlPartitionContract(Database database) : PartitionContrac
 public sealed class MariaDbPartitionTests(MariaDatabase database) : SqlPartitionContract(database);
 
 [Collection(nameof(MySqlDatabase))]
+[Trait("Category", "Long")]
 public sealed class MySqlPartitionTests(MySqlDatabase database) : SqlPartitionContract(database);
 
 public sealed class SqlitePartitionTests(SqliteDatabase database) : SqlPartitionContract(database), IClassFixture<SqliteDatabase>;

@@ -11,6 +11,7 @@ public abstract class SqlScheduleContract(Database database) : ScheduleContract
 public sealed class MariaDbScheduleTests(MariaDatabase database) : SqlScheduleContract(database);
 
 [Collection(nameof(MySqlDatabase))]
+[Trait("Category", "Long")]
 public sealed class MySqlScheduleTests(MySqlDatabase database) : SqlScheduleContract(database);
 
 public sealed class SqliteScheduleTests(SqliteDatabase database) : SqlScheduleContract(database), IClassFixture<SqliteDatabase>;

@@ -74,6 +74,7 @@ public abstract class TableTests(Database database) : ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_whose_table_is_dropped_steps_down_and_the_next_token_is_higher()
     {
         LeaderElection candidate = await CandidateAsync(lease: Lease * 2);

@@ -62,4 +62,7 @@ public abstract class MySqlFamilyGroupFenceTests<TDatabase>(TDatabase database) 
 
 public sealed class MariaDbGroupFenceTests(MariaDatabase database) : MySqlFamilyGroupFenceTests<MariaDatabase>(database);
 
-public sealed class MySqlGroupFenceTests(MySqlDatabase database) : MySqlFamilyGroupFenceTests<MySqlDatabase>(database);
+public sealed class MySqlGroupFenceTests(MySqlDatabase database) : MySqlFamilyGroupFenceTests<MySqlDatabase>(database)
+{
+    protected override int BatchSize => TestRun.Choose(100, base.BatchSize);
+}

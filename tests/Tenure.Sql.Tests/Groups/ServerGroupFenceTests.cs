@@ -61,6 +61,7 @@ public abstract class ServerGroupFenceTests<TDatabase>(TDatabase database) : Sql
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task No_write_of_a_former_owner_follows_the_first_read_of_the_next()
     {
         await using DbConnection next = await Database.OpenAsync();

@@ -12,6 +12,8 @@ public sealed class PostgresServer : IDatabaseServer
 
     private const string Programs = "/usr/lib/postgresql/15/bin";
 
+    private static readonly DataTemplate Template = new(InitializeAsync);
+
     private readonly PortLease _port = PortLease.Take();
     private readonly TempFolder _folder = new(inMemory: true);
     private readonly Dictionary<string, string> _settings;
@@ -31,7 +33,7 @@ public sealed class PostgresServer : IDatabaseServer
     {
         Installed.Require(File.Exists($"{Programs}/postgres"), "postgres is not installed; the Debian package postgresql-15 has it.");
         PostgresServer server = new(settings ?? []);
-        await server.InitializeAsync();
+        await Template.CopyToAsync(server._folder);
         await server.ServeAsync();
         return server;
     }
@@ -89,6 +91,7 @@ public sealed class PostgresServer : IDatabaseServer
             $"{Programs}/postgres",
             [
                 "-D", DataFolder, "-h", "127.0.0.1", "-p", $"{Port}", "-k", "", "-c", "fsync=off",
+                "-c", "shared_buffers=16MB",
                 // In the data folder. By default it is in /dev/shm, where a killed server would leave it.
                 "-c", "dynamic_shared_memory_type=mmap", .. settings,
             ],
@@ -136,14 +139,14 @@ public sealed class PostgresServer : IDatabaseServer
             await Command.RunAsync("ipcrm", ["--shmem-id", id]);
     }
 
-    private async Task InitializeAsync()
+    private static async Task InitializeAsync(TempFolder folder)
     {
         await using ChildProcess initdb = await Unprivileged.StartAsync(
             $"{Programs}/initdb",
-            ["-D", DataFolder, "-A", "trust", "-U", "postgres", "-E", "UTF8", "--no-locale", "--no-sync"],
-            _folder);
+            ["-D", folder["data"], "-A", "trust", "-U", "postgres", "-E", "UTF8", "--no-locale", "--no-sync"],
+            folder);
         (await initdb.WaitForExitAsync()).ShouldBe(0, initdb.Errors.ToString());
-        await File.WriteAllTextAsync(Path.Combine(DataFolder, "pg_hba.conf"), $"""
+        await File.WriteAllTextAsync(folder["data/pg_hba.conf"], $"""
             host all {Guarded} 127.0.0.1/32 scram-sha-256
             host all all 127.0.0.1/32 trust
 
