@@ -62,18 +62,8 @@ public abstract class ObjectServer : IAsyncLifetime
         await Eventually.IsTrueAsync("the server answers", async cancellationToken =>
         {
             _process.HasExited.ShouldBeFalse($"{_process.Output}\n{_process.Errors}");
-            try
-            {
-                using HttpResponseMessage response =
-                    await client.GetAsync($"http://127.0.0.1:{Port}/", cancellationToken);
-                return (int)response.StatusCode < 500;
-            }
-            catch (HttpRequestException)
-            {
-                // The start takes seconds, and each refused request costs CPU time that the server needs.
-                await Task.Delay(TimeSpan.FromMilliseconds(200), cancellationToken);
-                return false;
-            }
+            using HttpResponseMessage answer = await client.GetAsync($"http://127.0.0.1:{Port}/", cancellationToken);
+            return (int)answer.StatusCode < 500;
         });
     }
 }
