@@ -18,7 +18,7 @@ public sealed class ReplicaSet : RemoteRecordCoordinator, IAsyncLifetime
     private readonly int[] _ports;
     private Process[] _members = [];
 
-    public ReplicaSet() : this(members: 3)
+    public ReplicaSet() : this(int.Parse(Environment.GetEnvironmentVariable("MONGO_MEMBERS") ?? "3"))
     {
     }
 

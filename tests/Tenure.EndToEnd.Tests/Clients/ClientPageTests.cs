@@ -26,7 +26,7 @@ public sealed class ClientPageTests(SharedTenure shared)
     {
         Installed.Program("etcdctl", "etcd-client");
         CommandOutput shown = await Command.RunAsync("sh", ["-eu"], await ExampleAsync("sh"));
-        shown.ExitCode.ShouldBe(0, shown.ErrorText);
+        shown.ShouldSucceed();
         shown.Lines.SkipLast(1).ShouldBe(["OK", "greeting", "hello"]);
         shown.Lines[^1].ShouldMatch("^works with token [0-9]+$");
     }

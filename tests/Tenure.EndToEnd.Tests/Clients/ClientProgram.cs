@@ -51,7 +51,7 @@ internal sealed class ClientProgram : IDisposable
     {
         string program = Path.ChangeExtension(source, null);
         CommandOutput compiler = await Command.RunAsync(Installed.Unpacked("etcd-go", Script), [source, program], within: Compilation);
-        compiler.ExitCode.ShouldBe(0, compiler.ErrorText);
+        compiler.ShouldSucceed();
         return program;
     }
 

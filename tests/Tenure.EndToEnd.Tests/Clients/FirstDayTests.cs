@@ -4,6 +4,7 @@ namespace Tenure.EndToEnd.Tests.Clients;
 /// The first day of a user of etcd's clients for Go, Python and Node.js. One program for each language does what the
 /// client's manual teaches, on three members of etcd and on three of Tenure. It must see the same.
 /// </summary>
+[Trait("Category", "Liveness")]
 public sealed class FirstDayTests
 {
     private static readonly ClusterOptions ThreeMembers = new(Members: 3);

@@ -6,7 +6,7 @@ namespace Tenure.EndToEnd.Tests.Compatibility;
 
 /// <summary>
 /// Certificates and keys that etcd accepts are accepted, and those that it refuses are refused. etcd runs the same
-/// tests.
+/// tests in the long run.
 /// </summary>
 public sealed class CertificateTests
 {
@@ -99,7 +99,7 @@ public sealed class CertificateTests
         CommandOutput output = await server.ShellAsync(
             $"ETCDCTL_CACERT=ca.pem {TenureCommand.Program} '{TenureCommand.File}' member list --endpoints https://localhost:2379");
 
-        if (isAccepted) output.ExitCode.ShouldBe(0, output.ErrorText);
+        if (isAccepted) output.ShouldSucceed();
         else output.ErrorText.ShouldContain("has name constraints that do not allow its names");
     }
 
@@ -223,6 +223,6 @@ public sealed class CertificateTests
     {
         Installed.Program("openssl", "openssl");
         CommandOutput output = await server.ShellAsync(script);
-        output.ExitCode.ShouldBe(0, output.ErrorText);
+        output.ShouldSucceed();
     }
 }

@@ -21,7 +21,7 @@ public sealed class RetryTests
         CommandOutput output = await server.ShellAsync(
             $$$"""curl -s --noproxy '*' -w '%{time_total}\n' -d '{"create_request":{"key":"YQ=="}}' {{{Watch}}} {{{Watch}}} {{{Watch}}} >seconds""");
 
-        output.ExitCode.ShouldBe(0);
+        output.ShouldSucceed();
         File.ReadAllText(server.Folder["refusal"]).ShouldContain("has not caught up with a majority");
         File.ReadAllLines(server.Folder["seconds"]).Min(line => double.Parse(line, CultureInfo.InvariantCulture)).ShouldBeGreaterThan(0.05);
     }

@@ -9,7 +9,7 @@ internal sealed class SingleServer(string kind) : IAsyncDisposable
     private readonly PortLease[] _ports = [PortLease.Take(), PortLease.Take(), PortLease.Take()];
     private ChildProcess? _process;
 
-    public static TheoryData<string> Kinds => [Tenure, Etcd34, Etcd35];
+    public static TheoryData<string> Kinds => TestRun.IsLong ? [Tenure, Etcd34, Etcd35] : [Tenure];
 
     public TempFolder Folder { get; } = new();
 

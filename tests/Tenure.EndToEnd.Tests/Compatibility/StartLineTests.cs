@@ -1,8 +1,8 @@
 namespace Tenure.EndToEnd.Tests.Compatibility;
 
 /// <summary>
-/// The ways in which common tools start etcd, with this machine's addresses. etcd runs each line too, which shows that
-/// the line is a real one.
+/// The ways in which common tools start etcd, with this machine's addresses. In the long run, etcd runs each line too,
+/// which shows that the line is a real one.
 /// </summary>
 public sealed class StartLineTests
 {
@@ -91,7 +91,7 @@ public sealed class StartLineTests
             foreach (string tool in Lines.Keys)
             {
                 cases.Add(tool, SingleServer.Tenure);
-                cases.Add(tool, SingleServer.Etcd35);
+                if (TestRun.IsLong) cases.Add(tool, SingleServer.Etcd35);
             }
 
             return cases;

@@ -6,11 +6,12 @@ public sealed class RandomProgramTests
     /// <summary>How many programs run at the same time. Each of them mostly waits for a response.</summary>
     private const int AtOnce = 4;
 
-    /// <summary>How many operations a program has. It has servers of its own, and these take a second to start.</summary>
+    /// <summary>How many operations a program has at most. It has servers of its own, and these take a second to start.</summary>
     private const int OperationsInProgram = 50_000;
 
     /// <summary>TENURE_OPERATIONS=10000000 asks for more than a daily run has time for.</summary>
-    private static readonly int Operations = int.Parse(Environment.GetEnvironmentVariable("TENURE_OPERATIONS") ?? "200000");
+    private static readonly int Operations =
+        int.Parse(Environment.GetEnvironmentVariable("TENURE_OPERATIONS") ?? TestRun.Choose("10000", "200000"));
 
     /// <summary>TENURE_FIRST_PROGRAM=N repeats a program that has failed, or continues a long run.</summary>
     private static readonly int First = int.Parse(Environment.GetEnvironmentVariable("TENURE_FIRST_PROGRAM") ?? "1");
@@ -18,6 +19,7 @@ public sealed class RandomProgramTests
     [SkippableTheory]
     [InlineData(EtcdRelease.Installed)]
     [InlineData(EtcdRelease.Unpacked)]
+    [Trait("Category", "Liveness")]
     public async Task Random_programs_are_answered_alike(EtcdRelease release)
     {
         int programs = Math.Max(1, Operations / 2 / OperationsInProgram);
@@ -26,7 +28,7 @@ public sealed class RandomProgramTests
             {
                 await using ServerPair servers = await ServerPair.StartAsync(release, $"program {seed}");
                 RandomRequests requests = new(seed, mayRecreate: release == EtcdRelease.Installed);
-                await new RandomProgram(servers, requests).RunAsync(OperationsInProgram);
+                await new RandomProgram(servers, requests).RunAsync(Math.Min(Operations / 2, OperationsInProgram));
             });
     }
 }

@@ -182,9 +182,9 @@ public abstract class AdviceSuite
         string value = new('v', 1 << 20);
         for (int written = 0; written < mebibytes; written++)
         {
-            CommandOutput put = await client.OutputOfAsync(value, [.. Testing.Elections.Etcdctl.LongTimeouts, "put", "large"]);
+            CommandOutput put = await client.OutputOfAsync(value, "put", "large");
             if (put.ErrorText.Contains("space exceeded", StringComparison.Ordinal)) return;
-            put.ExitCode.ShouldBe(0, put.ErrorText);
+            put.ShouldSucceed();
         }
     }
 
@@ -223,13 +223,21 @@ public abstract class AdviceSuite
             await TenureCluster.StartAsync(options, file: null, flags);
     }
 
+    [Trait("Category", "Long")]
     public sealed class OnEtcd : AdviceSuite
+    {
+        protected override async Task<EtcdCompatibleCluster> StartAsync(ClusterOptions options, params string[] flags) =>
+            await RealEtcdCluster.StartAsync(options, flags);
+    }
+
+    /// <summary>The findings that only etcd can have.</summary>
+    public sealed class OnlyOnEtcd
     {
         [SkippableFact]
         [FollowsAdvice("shrink the file")]
         public async Task A_file_that_is_mostly_empty_shrinks()
         {
-            await using EtcdCompatibleCluster cluster = await StartAsync(new ClusterOptions());
+            await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync(new ClusterOptions(InMemory: true));
             await OverwriteAsync(cluster.Endpoints, mebibytes: 101);
             await new Testing.Elections.Etcdctl(cluster.Endpoints).RunAsync("compact", "--physical", "102");
             // etcd counts the free pages again at its next commit.
@@ -256,8 +264,5 @@ public abstract class AdviceSuite
             found.Of("versions").ShouldHaveSingleItem().ShouldStartWith("ok: 3.5.");
             found.Of("known-bugs").ShouldNotContain(line => line.Contains("no more fixes"));
         }
-
-        protected override async Task<EtcdCompatibleCluster> StartAsync(ClusterOptions options, params string[] flags) =>
-            await RealEtcdCluster.StartAsync(options, flags);
     }
 }

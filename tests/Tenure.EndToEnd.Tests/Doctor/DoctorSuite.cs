@@ -54,6 +54,7 @@ public abstract class DoctorSuite(SharedCluster server)
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_paused_member_does_not_hold_up_the_doctor()
     {
         await using EtcdCompatibleCluster cluster = await server.StartAsync(Three);
@@ -126,11 +127,9 @@ public abstract class DoctorSuite(SharedCluster server)
     }
 }
 
-[Collection(Servers.Tenure)]
-public sealed class TenureDoctorTests(SharedTenure server) : DoctorSuite(server);
+public sealed class TenureDoctorTests(SharedTenure server) : DoctorSuite(server), IClassFixture<SharedTenure>;
 
-[Collection(Servers.Etcd)]
-public sealed class EtcdDoctorTests(SharedEtcd server) : DoctorSuite(server)
+public sealed class EtcdDoctorTests(SharedEtcd server) : DoctorSuite(server), IClassFixture<SharedEtcd>
 {
     [SkippableFact]
     public async Task A_full_database_has_raised_an_alarm()

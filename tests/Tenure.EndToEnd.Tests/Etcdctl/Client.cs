@@ -13,8 +13,8 @@ public sealed class Client(string endpoints, string prefix)
     /// <summary>Runs a command that reads its standard input and must succeed, and returns what it printed.</summary>
     public async Task<IReadOnlyList<string>> RunWithInputAsync(string input, params string[] arguments)
     {
-        CommandOutput output = await OutputOfAsync(input, [.. Testing.Elections.Etcdctl.LongTimeouts, .. arguments]);
-        output.ExitCode.ShouldBe(0, $"etcdctl {string.Join(' ', arguments)}\n{output.Text}\n{output.ErrorText}");
+        CommandOutput output = await OutputOfAsync(input, arguments);
+        output.ShouldSucceed($"etcdctl {string.Join(' ', arguments)}");
         return output.Lines;
     }
 
@@ -53,7 +53,7 @@ public sealed class Client(string endpoints, string prefix)
     private static string Program => Installed.Program("etcdctl", "etcd-client");
 
     private string[] Arguments(string[] arguments) =>
-        ["--endpoints", endpoints, .. Testing.Elections.Etcdctl.LongLoginTimeout, .. arguments];
+        ["--endpoints", endpoints, .. Testing.Elections.Etcdctl.LongTimeouts, .. arguments];
 
     private List<string> Strip(IReadOnlyList<string> lines) => [.. lines.Select(Strip)];
 }

@@ -55,7 +55,7 @@ public abstract class ClusterSuite(SharedCluster shared) : EtcdctlSuite(shared)
     public async Task Every_endpoint_is_healthy()
     {
         CommandOutput output = await CtlOfAll.OutputOfAsync("", "endpoint", "health");
-        output.ExitCode.ShouldBe(0);
+        output.ShouldSucceed();
         string[] lines = [.. output.Lines, .. output.ErrorLines];
         lines.Count(line => line.Contains("is healthy: successfully committed proposal", StringComparison.Ordinal))
             .ShouldBe(3);
@@ -82,6 +82,7 @@ public abstract class ClusterSuite(SharedCluster shared) : EtcdctlSuite(shared)
         (await member.StatusAsync(CancellationToken.None)).ShouldNotBeNull();
 
     [Collection(Servers.Etcd)]
+    [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd shared) : ClusterSuite(shared);
 
     [Collection(Servers.Tenure)]

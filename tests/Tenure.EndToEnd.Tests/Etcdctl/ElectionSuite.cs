@@ -7,6 +7,7 @@ public abstract class ElectionSuite(SharedCluster shared) : EtcdctlSuite(shared)
     [SkippableTheory]
     [InlineData(Signal.Interrupt)]
     [InlineData(Signal.Terminate)]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_resigns_is_followed_at_once(Signal resignation)
     {
         await using ChildProcess first = Ctl.Start("elect", Key("e"), "first");
@@ -20,6 +21,7 @@ public abstract class ElectionSuite(SharedCluster shared) : EtcdctlSuite(shared)
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_leader_that_is_killed_leads_until_its_lease_is_gone()
     {
         await using ChildProcess first = Ctl.Start("elect", Key("e"), "first");
@@ -38,6 +40,7 @@ public abstract class ElectionSuite(SharedCluster shared) : EtcdctlSuite(shared)
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_listener_hears_of_each_leader()
     {
         await using ChildProcess listener = Ctl.Start("elect", "--listen", Key("e"));
@@ -50,6 +53,7 @@ public abstract class ElectionSuite(SharedCluster shared) : EtcdctlSuite(shared)
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_lock_is_held_by_one_and_passes_on_when_it_is_released()
     {
         await using ChildProcess first = Ctl.Start("lock", Key("l"));
@@ -64,6 +68,7 @@ public abstract class ElectionSuite(SharedCluster shared) : EtcdctlSuite(shared)
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_lock_of_a_killed_holder_passes_on_when_its_time_is_over()
     {
         await using ChildProcess first = Ctl.Start("lock", "--ttl", "2", Key("l"));
@@ -104,6 +109,7 @@ public abstract class ElectionSuite(SharedCluster shared) : EtcdctlSuite(shared)
         });
 
     [Collection(Servers.Etcd)]
+    [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd shared) : ElectionSuite(shared);
 
     [Collection(Servers.Tenure)]

@@ -60,6 +60,7 @@ public abstract class ErrorSuite(SharedCluster shared) : EtcdctlSuite(shared)
     }
 
     [Collection(Servers.Etcd)]
+    [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd shared) : ErrorSuite(shared);
 
     [Collection(Servers.Tenure)]

@@ -4,7 +4,7 @@ namespace Tenure.EndToEnd.Tests.Etcdctl;
 
 /// <summary>
 /// What the suites of Debian's etcdctl have in common. Each suite is written once, and runs against etcd and against
-/// Tenure: what it expects is what etcd does.
+/// Tenure: what it expects is what etcd does. The half on etcd tests only those expectations, so it is in the long run.
 /// </summary>
 public abstract class EtcdctlSuite(SharedCluster shared) : IAsyncLifetime
 {

@@ -64,7 +64,7 @@ public sealed class EveryCommandTests : IDisposable
         release == EtcdRelease.Installed
             ? Installed.Program("etcdctl", "etcd-client")
             : Installed.Unpacked("etcdctl-3.5", "tools/get-etcd.sh artifacts"),
-        new(variables) { ["ETCDCTL_DIAL_TIMEOUT"] = "30s", ["ETCDCTL_COMMAND_TIMEOUT"] = "30s" });
+        variables);
 
     private static async Task EnableUsersAsync(Tour tour, EtcdRelease release)
     {

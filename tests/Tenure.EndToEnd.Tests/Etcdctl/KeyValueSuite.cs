@@ -177,6 +177,7 @@ public abstract class KeyValueSuite(SharedCluster shared) : EtcdctlSuite(shared)
         Encoding.UTF8.GetString(pair.GetProperty(property).GetBytesFromBase64());
 
     [Collection(Servers.Etcd)]
+    [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd shared) : KeyValueSuite(shared);
 
     [Collection(Servers.Tenure)]

@@ -71,22 +71,24 @@ public abstract partial class LeaseSuite(SharedCluster shared) : EtcdctlSuite(sh
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Keep_alive_goes_on_until_the_lease_is_gone()
     {
-        string lease = await GrantAsync(3);
+        string lease = await GrantAsync(6);
         await using ChildProcess keepAlive = Ctl.Start("lease", "keep-alive", lease);
-        // Three answers are a second apart each: with the first they span more than half of the lease's time.
+        // Three answers are two seconds apart each: with the first they span more than half of the lease's time.
         await keepAlive.Output.WaitForLinesAsync(3);
         await Ctl.RunAsync("lease", "revoke", lease);
         (await keepAlive.WaitForExitAsync()).ShouldBe(0);
-        keepAlive.Output.Lines[0].ShouldBe($"lease {lease} keepalived with TTL(3)");
+        keepAlive.Output.Lines[0].ShouldBe($"lease {lease} keepalived with TTL(6)");
         keepAlive.Output.Lines[^1].ShouldBe($"lease {lease} expired or revoked.");
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_lease_that_nobody_keeps_alive_expires_with_its_keys()
     {
-        string lease = await GrantAsync(2);
+        string lease = await GrantAsync(6);
         await Ctl.RunAsync("put", "--lease", lease, Key("a"), "1");
         await using ChildProcess watch = Ctl.Start("watch", $"--rev={await RevisionAsync()}", Key("a"));
         await watch.Output.WaitForAsync(line => line == "DELETE", "the expiry's deletion");
@@ -131,6 +133,7 @@ public abstract partial class LeaseSuite(SharedCluster shared) : EtcdctlSuite(sh
     private static partial Regex LeaseId();
 
     [Collection(Servers.Etcd)]
+    [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd shared) : LeaseSuite(shared);
 
     [Collection(Servers.Tenure)]

@@ -50,6 +50,7 @@ public abstract class MaintenanceSuite(SharedCluster server) : EtcdctlSuite(serv
     }
 
     [Collection(Servers.Etcd)]
+    [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd server) : MaintenanceSuite(server);
 
     [Collection(Servers.Tenure)]

@@ -6,6 +6,7 @@ namespace Tenure.EndToEnd.Tests.Etcdctl;
 public abstract class MemberSuite(SharedCluster server)
 {
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_voter_is_added_started_and_removed()
     {
         await using EtcdCompatibleCluster cluster = await server.StartAsync(new ClusterOptions());
@@ -93,9 +94,8 @@ public abstract class MemberSuite(SharedCluster server)
     private static Task<IReadOnlyList<string>> MembersAsync(EtcdCompatibleCluster cluster) =>
         Ctl(cluster.Members[0]).RunAsync("member", "list");
 
-    [Collection(Servers.Etcd)]
-    public sealed class OnEtcd(SharedEtcd server) : MemberSuite(server);
+    [Trait("Category", "Long")]
+    public sealed class OnEtcd(SharedEtcd server) : MemberSuite(server), IClassFixture<SharedEtcd>;
 
-    [Collection(Servers.Tenure)]
-    public sealed class OnTenure(SharedTenure server) : MemberSuite(server);
+    public sealed class OnTenure(SharedTenure server) : MemberSuite(server), IClassFixture<SharedTenure>;
 }

@@ -12,11 +12,12 @@ public abstract class PerformanceSuite(SharedCluster shared) : EtcdctlSuite(shar
     {
         Skip.If(Environment.GetEnvironmentVariable(Switch) != "1", $"It takes a minute: set {Switch}=1 to run it.");
         CommandOutput output = await CtlOfAll.OutputOfAsync("", "check", "perf", "--load", "s");
-        output.ExitCode.ShouldBe(0, $"{output.Text}\n{output.ErrorText}");
+        output.ShouldSucceed();
         output.Lines[^1].ShouldBe("PASS");
     }
 
     [Collection(Servers.Etcd)]
+    [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd shared) : PerformanceSuite(shared);
 
     [Collection(Servers.Tenure)]

@@ -14,16 +14,15 @@ internal sealed partial class Tour(string program, Dictionary<string, string> va
     public async Task<string> RunAsync(string line, string expected, string input = "")
     {
         CommandOutput output = await TryAsync(line, input);
-        string all = $"{output.Text}\n{output.ErrorText}";
-        output.ExitCode.ShouldBe(0, $"{line}\n{all}");
-        all.ShouldContain(expected, customMessage: line);
+        output.ShouldSucceed(line);
+        $"{output.Text}\n{output.ErrorText}".ShouldContain(expected, customMessage: line);
         return output.Text;
     }
 
     public Task<CommandOutput> TryAsync(string line, string input = "")
     {
         _done.Add(line);
-        return Command.RunAsync(program, line.Split(' '), input, variables, within: 3 * Eventually.Deadline);
+        return Command.RunAsync(program, Arguments(line), input, variables, within: 3 * Eventually.Deadline);
     }
 
     /// <summary>Runs a command that does not end by itself, until it has printed a line.</summary>
@@ -36,7 +35,7 @@ internal sealed partial class Tour(string program, Dictionary<string, string> va
     public ChildProcess Start(string line)
     {
         _done.Add(line);
-        return ChildProcess.Start(program, line.Split(' '), variables);
+        return ChildProcess.Start(program, Arguments(line), variables);
     }
 
     public async Task<string[]> NotRunAsync() =>
@@ -45,6 +44,8 @@ internal sealed partial class Tour(string program, Dictionary<string, string> va
             .Select(match => match.Groups[1].Value)
             .Where(command => !_done.Any(line => $"{line} ".StartsWith($"{command} ", StringComparison.Ordinal))),
     ];
+
+    private static string[] Arguments(string line) => [.. Testing.Elections.Etcdctl.LongTimeouts, .. line.Split(' ')];
 
     [GeneratedRegex(@"^\t([a-z][a-z -]*)\t", RegexOptions.Multiline)]
     private static partial Regex CommandInHelp();

@@ -108,6 +108,7 @@ public abstract class TransactionSuite(SharedCluster shared) : EtcdctlSuite(shar
         string.Concat(parts.Select(part => string.Concat(part.Select(line => line + "\n")) + "\n"));
 
     [Collection(Servers.Etcd)]
+    [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd shared) : TransactionSuite(shared);
 
     [Collection(Servers.Tenure)]

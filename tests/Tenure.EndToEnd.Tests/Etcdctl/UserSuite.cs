@@ -42,9 +42,8 @@ public abstract class UserSuite(SharedCluster server)
         (await ctl.RunAsync("put", "anything", "1")).ShouldBe(["OK"]);
     }
 
-    [Collection(Servers.Etcd)]
-    public sealed class OnEtcd(SharedEtcd server) : UserSuite(server);
+    [Trait("Category", "Long")]
+    public sealed class OnEtcd(SharedEtcd server) : UserSuite(server), IClassFixture<SharedEtcd>;
 
-    [Collection(Servers.Tenure)]
-    public sealed class OnTenure(SharedTenure server) : UserSuite(server);
+    public sealed class OnTenure(SharedTenure server) : UserSuite(server), IClassFixture<SharedTenure>;
 }

@@ -2,6 +2,7 @@ using Tenure.EndToEnd.Tests.Clusters;
 
 namespace Tenure.EndToEnd.Tests.Etcdctl;
 
+[Trait("Category", "Liveness")]
 public abstract class WatchSuite(SharedCluster shared) : EtcdctlSuite(shared)
 {
     [SkippableFact]
@@ -141,6 +142,7 @@ public abstract class WatchSuite(SharedCluster shared) : EtcdctlSuite(shared)
     }
 
     [Collection(Servers.Etcd)]
+    [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd shared) : WatchSuite(shared);
 
     [Collection(Servers.Tenure)]

@@ -97,7 +97,7 @@ public sealed partial class AdviceTests : IAsyncLifetime
         refused.ErrorText.ShouldContain("set ETCDCTL_USER=NAME:PASSWORD");
         CommandOutput added = await Command.RunAsync(
             TenureCommand.Program, add, environment: new Dictionary<string, string> { ["ETCDCTL_USER"] = "root:secret" });
-        added.ExitCode.ShouldBe(0, added.ErrorText);
+        added.ShouldSucceed();
     }
 
     /// <summary>Adds a member, starts it with the line that the command prints, and returns its client URL.</summary>
@@ -146,7 +146,7 @@ public sealed partial class AdviceTests : IAsyncLifetime
     private static async Task<CommandOutput> SucceedAsync(params string[] arguments)
     {
         CommandOutput output = await TenureCommand.RunAsync(arguments);
-        output.ExitCode.ShouldBe(0, output.ErrorText);
+        output.ShouldSucceed();
         return output;
     }
 

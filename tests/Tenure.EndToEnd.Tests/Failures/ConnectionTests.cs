@@ -20,6 +20,7 @@ public sealed class ConnectionTests : IDisposable
     [SkippableTheory]
     [InlineData("moved")]
     [InlineData("forgot")]
+    [Trait("Category", "Liveness")]
     public async Task A_cluster_serves_again_after_its_connections_have_died(string fault)
     {
         CommandOutput probe = await Command.RunAsync(
@@ -39,7 +40,7 @@ public sealed class ConnectionTests : IDisposable
             ],
             within: TimeSpan.FromMinutes(7));
 
-        run.ExitCode.ShouldBe(0, run.ErrorText);
+        run.ShouldSucceed();
     }
 
     [Theory]
@@ -89,6 +90,7 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_client_that_does_not_respond_to_pings_loses_its_connection()
     {
         await using ChildProcess member = Serve("127.0.0.1", "--grpc-keepalive-interval", "1s", "--grpc-keepalive-timeout", "1s");

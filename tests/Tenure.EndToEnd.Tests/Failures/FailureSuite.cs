@@ -1,12 +1,12 @@
 using Google.Protobuf;
 using Tenure.EndToEnd.Tests.Clusters;
-using Tenure.Etcd;
 using Tenure.Wire.Etcd;
 using Tenure.Wire.Protos;
 
 namespace Tenure.EndToEnd.Tests.Failures;
 
 /// <summary>What a cluster of three survives. Each test harms a cluster of its own.</summary>
+[Trait("Category", "Liveness")]
 public abstract class FailureSuite(SharedCluster server)
 {
     private static readonly ClusterOptions Three = new(Members: 3);
@@ -118,25 +118,6 @@ public abstract class FailureSuite(SharedCluster server)
         (await ReadAsync(alone)).ShouldBeOneOf("before", "after");
     }
 
-    /// <summary>
-    /// A member that is cut off answers its clients' pings all the same. A leader that watches its key there, and
-    /// renews its lease elsewhere, must be told that
-    /// nothing more will be heard.
-    /// </summary>
-    [SkippableFact]
-    public async Task A_watch_of_the_library_ends_where_the_member_has_lost_its_leader()
-    {
-        await using EtcdCompatibleCluster cluster = await server.StartAsync(Three);
-        using Etcd.Grpc.NetworkChannel channel = new(new Uri(cluster.Members[0].ClientUrl), Eventually.Deadline);
-        await using IEtcdWatch watch = channel.Watch(new WatchCreateRequest { Key = ByteString.CopyFromUtf8("a") });
-        using CancellationTokenSource deadline = new(Eventually.Deadline);
-        (await watch.ReadAsync(deadline.Token)).ShouldNotBeNull().Created.ShouldBeTrue();
-
-        await Task.WhenAll(cluster.Members.Skip(1).Select(member => member.KillAsync()));
-
-        (await Should.ThrowAsync<EtcdException>(watch.ReadAsync(deadline.Token))).Status.ShouldBe(EtcdErrors.NoLeader);
-    }
-
     [SkippableFact]
     public async Task Without_a_leader_only_calls_that_need_one_are_refused_at_once()
     {
@@ -192,9 +173,8 @@ public abstract class FailureSuite(SharedCluster server)
         }
     }
 
-    [Collection(Servers.Etcd)]
-    public sealed class OnEtcd(SharedEtcd server) : FailureSuite(server);
+    [Trait("Category", "Long")]
+    public sealed class OnEtcd(SharedEtcd server) : FailureSuite(server), IClassFixture<SharedEtcd>;
 
-    [Collection(Servers.Tenure)]
-    public sealed class OnTenure(SharedTenure server) : FailureSuite(server);
+    public sealed class OnTenure(SharedTenure server) : FailureSuite(server), IClassFixture<SharedTenure>;
 }

@@ -1,16 +1,15 @@
 using System.Text.Json.Nodes;
-using Tenure.EndToEnd.Tests.Clusters;
 
 namespace Tenure.EndToEnd.Tests.Failures;
 
 /// <summary>What etcd has not, or does otherwise: growing without a gap, and members that lost their data.</summary>
-[Collection(Servers.Tenure)]
-public sealed class MembershipTests(SharedTenure server)
+public sealed class MembershipTests
 {
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_cluster_of_one_grows_to_five_and_shrinks_to_three_under_load_and_loses_nothing()
     {
-        await using EtcdCompatibleCluster cluster = await server.StartAsync(new ClusterOptions(SnapshotCount: 50));
+        await using EtcdCompatibleCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(SnapshotCount: 50));
         await using var writer = new Writer(cluster);
         for (int i = 1; i < 5; i++)
         {
@@ -40,9 +39,10 @@ public sealed class MembershipTests(SharedTenure server)
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_member_that_lost_its_data_does_not_come_back_as_the_one_that_it_was()
     {
-        await using EtcdCompatibleCluster cluster = await server.StartAsync(new ClusterOptions(Members: 3));
+        await using EtcdCompatibleCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(Members: 3));
         await using var writer = new Writer(cluster);
         await writer.MakesProgressAsync();
         ClusterMember lost = cluster.Members[2];
@@ -67,7 +67,7 @@ public sealed class MembershipTests(SharedTenure server)
     [Fact]
     public async Task A_member_that_nobody_added_is_told_so()
     {
-        await using EtcdCompatibleCluster cluster = await server.StartAsync(new ClusterOptions());
+        await using EtcdCompatibleCluster cluster = await TenureCluster.StartAsync(new ClusterOptions());
         ClusterMember stranger = cluster.Prepare("n1");
         cluster.Join(stranger);
 
@@ -81,7 +81,7 @@ public sealed class MembershipTests(SharedTenure server)
     private static async Task<JsonNode> MemberAsync(EtcdCompatibleCluster cluster, params string[] arguments)
     {
         CommandOutput output = await TenureCommand.RunAsync(["member", .. arguments, "--endpoints", cluster.Endpoints, "--json"]);
-        output.ExitCode.ShouldBe(0, output.ErrorText);
+        output.ShouldSucceed();
         return JsonNode.Parse(output.Lines.ShouldHaveSingleItem())!;
     }
 }

@@ -3,6 +3,7 @@ using Tenure.EndToEnd.Tests.Clusters;
 namespace Tenure.EndToEnd.Tests.Failures;
 
 /// <summary>Clusters that take a snapshot every few entries.</summary>
+[Trait("Category", "Liveness")]
 public abstract class SnapshotSuite(SharedCluster server)
 {
     protected static readonly ClusterOptions Often = new(Members: 3, SnapshotCount: 20);
@@ -13,7 +14,7 @@ public abstract class SnapshotSuite(SharedCluster server)
         await using EtcdCompatibleCluster cluster = await server.StartAsync(Often);
         await using var writer = new Writer(cluster);
         await writer.MakesProgressAsync();
-        ClusterMember away = cluster.Members.First(member => member != cluster.LeaderAsync().Result);
+        ClusterMember leader = await cluster.LeaderAsync(), away = cluster.Members.First(member => member != leader);
 
         await away.KillAsync();
         await writer.MakesProgressAsync(puts: 200);
@@ -28,7 +29,7 @@ public abstract class SnapshotSuite(SharedCluster server)
     {
         await using EtcdCompatibleCluster cluster = await server.StartAsync(Often);
         await using var writer = new Writer(cluster);
-        for (int round = 0; round < 6; round++)
+        for (int round = 0; round < TestRun.Choose(3, 6); round++)
         {
             ClusterMember victim = cluster.Members[round % 3];
             await writer.MakesProgressAsync(puts: 50);
@@ -47,11 +48,10 @@ public abstract class SnapshotSuite(SharedCluster server)
     /// <summary>What there is to see of how the member caught up.</summary>
     protected virtual Task CaughtUpAsync(ClusterMember member) => Task.CompletedTask;
 
-    [Collection(Servers.Etcd)]
-    public sealed class OnEtcd(SharedEtcd server) : SnapshotSuite(server);
+    [Trait("Category", "Long")]
+    public sealed class OnEtcd(SharedEtcd server) : SnapshotSuite(server), IClassFixture<SharedEtcd>;
 
-    [Collection(Servers.Tenure)]
-    public sealed class OnTenure(SharedTenure server) : SnapshotSuite(server)
+    public sealed class OnTenure(SharedTenure server) : SnapshotSuite(server), IClassFixture<SharedTenure>
     {
         protected override Task CaughtUpAsync(ClusterMember member) => member.Process.Errors.WaitForAsync(
             line => line.Contains("by a snapshot from another member", StringComparison.Ordinal), "it got a snapshot");

@@ -11,12 +11,19 @@ namespace Tenure.EndToEnd.Tests.Failures;
 /// </summary>
 internal sealed class Writer : IAsyncDisposable
 {
+    /// <summary>These follow the awaited puts without a pause, so that the test's next fault hits one.</summary>
+    private const int ExtraPuts = 100;
+
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>The pace after a failure, and while the test waits for something else.</summary>
+    private static readonly TimeSpan SlowPace = TimeSpan.FromMilliseconds(25);
 
     private readonly EtcdCompatibleCluster _cluster;
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentQueue<string> _acknowledged = new();
     private readonly Task _writing;
+    private volatile int _awaited;
 
     public Writer(EtcdCompatibleCluster cluster)
     {
@@ -27,7 +34,7 @@ internal sealed class Writer : IAsyncDisposable
     /// <summary>Waits until so many more puts are acknowledged.</summary>
     public async Task MakesProgressAsync(int puts = 20)
     {
-        int target = _acknowledged.Count + puts;
+        int target = _awaited = _acknowledged.Count + puts;
         try
         {
             await Eventually.IsTrueAsync($"{puts} more puts are acknowledged", () => _acknowledged.Count >= target);
@@ -57,13 +64,18 @@ internal sealed class Writer : IAsyncDisposable
 
     private async Task WriteAsync()
     {
+        using PeriodicTimer pace = new(SlowPace);
         for (int i = 0, target = 0; !_stop.IsCancellationRequested; i++)
         {
             string key = $"key {i:00000000}";
-            if (await TryPutAsync(_cluster.Members[target], key))
+            bool isAcknowledged = await TryPutAsync(_cluster.Members[target % _cluster.Members.Count], key);
+            if (isAcknowledged)
                 _acknowledged.Enqueue(key);
             else
-                target = (target + 1) % _cluster.Members.Count;
+                target++;
+
+            bool isNeeded = TestRun.IsLong || _acknowledged.Count < _awaited + ExtraPuts;
+            if (!isAcknowledged || !isNeeded) await pace.WaitForNextTickAsync();
         }
     }
 

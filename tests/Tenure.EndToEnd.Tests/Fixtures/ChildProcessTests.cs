@@ -3,6 +3,7 @@ namespace Tenure.EndToEnd.Tests.Fixtures;
 public sealed class ChildProcessTests
 {
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_process_dies_with_the_process_that_started_it()
     {
         // The shell stands for a test run that is killed: its child asked for the same signal that ours ask for.

@@ -5,6 +5,7 @@ namespace Tenure.EndToEnd.Tests.Integrity;
 /// <summary>
 /// A follower starts with an older copy of its directory, with this version or the last release on either side.
 /// </summary>
+[Trait("Category", "Liveness")]
 public sealed class OlderCopyTests
 {
     /// <summary>An election would repair the follower, so none may happen on a busy machine.</summary>
@@ -29,11 +30,19 @@ public sealed class OlderCopyTests
     }
 
     [SkippableFact]
-    public async Task With_a_leader_of_the_last_release_it_stops_and_catches_up_after_that_leaders_restart()
+    [FollowsAdvice("a new leader sends it")]
+    public async Task With_a_leader_of_the_last_release_the_doctor_finds_an_old_follower_and_a_new_one_stops()
     {
         Installed.Program("etcdctl", "etcd-client");
         await using TenureCluster cluster = await TenureCluster.StartAsync(Three, Released.Previous.Command);
-        (ClusterMember leader, ClusterMember follower) = await GoBackAsync(cluster, TenureCommand.File);
+        (ClusterMember leader, ClusterMember follower) = await GoBackAsync(cluster, Released.Previous.Command);
+
+        Findings found = await Findings.UntilAsync(leader.ClientUrl, "lag", $"broken: {follower.Name} does not catch up");
+        await found.AdviceOf("lag").RunAsync();
+        await Findings.UntilAsync(leader.ClientUrl, "lag", "ok");
+        await cluster.UntilHealthyAsync();
+
+        (leader, follower) = await GoBackAsync(cluster, TenureCommand.File);
 
         (await follower.Process.WaitForExitAsync()).ShouldBe(1);
         follower.Process.Errors.Lines.Last(line => line.StartsWith("tenure: ", StringComparison.Ordinal))
@@ -42,21 +51,6 @@ public sealed class OlderCopyTests
         await leader.StopAsync();
         await leader.RestartAsync();
         await follower.RestartAsync();
-        await cluster.UntilHealthyAsync();
-    }
-
-    [SkippableFact]
-    [FollowsAdvice("a new leader sends it")]
-    public async Task The_doctor_finds_a_follower_of_the_last_release_that_does_not_catch_up()
-    {
-        Installed.Program("etcdctl", "etcd-client");
-        await using TenureCluster cluster = await TenureCluster.StartAsync(Three, Released.Previous.Command);
-        (ClusterMember leader, ClusterMember follower) = await GoBackAsync(cluster, Released.Previous.Command);
-
-        Findings found = await Findings.UntilAsync(leader.ClientUrl, "lag", $"broken: {follower.Name} does not catch up");
-        await found.AdviceOf("lag").RunAsync();
-
-        await Findings.UntilAsync(leader.ClientUrl, "lag", "ok");
         await cluster.UntilHealthyAsync();
     }
 

@@ -200,7 +200,7 @@ public sealed class BackupTests : IDisposable
     private static async Task<CommandOutput> RunAsync(params string[] arguments)
     {
         CommandOutput output = await TenureCommand.RunAsync(arguments);
-        output.ExitCode.ShouldBe(0, output.ErrorText);
+        output.ShouldSucceed();
         return output;
     }
 }

@@ -5,6 +5,7 @@ using Tenure.EndToEnd.Tests.Failures;
 namespace Tenure.EndToEnd.Tests.Maintenance;
 
 /// <summary>A member whose disk is full, or fails.</summary>
+[Trait("Category", "Liveness")]
 public sealed class FullDiskTests
 {
     [SkippableFact]
@@ -24,7 +25,7 @@ public sealed class FullDiskTests
         await writer.MakesProgressAsync(100);
         using TempFolder other = new();
         CommandOutput backup = await TenureCommand.RunAsync("backup", member.ClientUrl, other["backup"]);
-        backup.ExitCode.ShouldBe(0, backup.ErrorText);
+        backup.ShouldSucceed();
 
         disk.MakeSpace();
         await Eventually.IsTrueAsync("it is healthy again", async _ => (await HealthAsync(member)).Status == HttpStatusCode.OK);

@@ -6,6 +6,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.EndToEnd.Tests.Maintenance;
 
 /// <summary>Members whose heap is limited, and so small that little data fills it.</summary>
+[Trait("Category", "Liveness")]
 public sealed class MemoryTests
 {
     private const long Heap = 192 << 20;
@@ -14,9 +15,11 @@ public sealed class MemoryTests
 
     private static readonly ByteString Megabyte = ByteString.CopyFrom(new byte[1 << 20]);
 
+    /// <summary>Tiny values need hundreds of thousands of puts on each member.</summary>
+    public static TheoryData<bool> AreValuesLarge => TestRun.IsLong ? [true, false] : [true];
+
     [SkippableTheory]
-    [InlineData(true)]
-    [InlineData(false)]
+    [MemberData(nameof(AreValuesLarge))]
     public async Task Concurrent_writers_end_in_the_alarm_and_the_cluster_restarts_and_recovers(bool areValuesLarge)
     {
         await using TenureCluster cluster = await StartAsync(members: 3);

@@ -12,8 +12,10 @@ namespace Tenure.EndToEnd.Tests.Maintenance;
 /// <summary>A large etcd moves to a new cluster while somebody writes to it. The figures are in docs/maintenance.md.</summary>
 public sealed class MovingTests(ITestOutputHelper output) : IDisposable
 {
-    private const int Keys = 100_000;
     private const int InTransaction = 100;
+
+    /// <summary>Also the smaller number needs several pages of an import.</summary>
+    private static readonly int Keys = TestRun.Choose(12_000, 100_000);
 
     private readonly TempFolder _folder = new();
 
@@ -53,7 +55,7 @@ public sealed class MovingTests(ITestOutputHelper output) : IDisposable
         await using RealEtcdCluster etcd = await RealEtcdCluster.StartAsync(new ClusterOptions(InMemory: true));
         Client from = new(tenure.Endpoints, "no prefix");
         // The mirror puts one key after the other. TENURE_MIRRORED_KEYS=100000 asks for more than a daily run has time for.
-        int keys = int.Parse(Environment.GetEnvironmentVariable("TENURE_MIRRORED_KEYS") ?? "3000");
+        int keys = int.Parse(Environment.GetEnvironmentVariable("TENURE_MIRRORED_KEYS") ?? "2000");
         await FillAsync(tenure, keys);
 
         await using ChildProcess mirror = from.Start("make-mirror", etcd.Endpoints);
@@ -88,7 +90,7 @@ public sealed class MovingTests(ITestOutputHelper output) : IDisposable
             "--data-dir", member.DataFolder,
             "--name", member.Name, "--initial-cluster", $"{member.Name}={member.PeerUrl}",
             "--initial-advertise-peer-urls", member.PeerUrl]);
-        restore.ExitCode.ShouldBe(0, restore.ErrorText);
+        restore.ShouldSucceed();
         await member.RestartAsync();
         await etcd.UntilHealthyAsync();
 

@@ -44,6 +44,7 @@ public abstract class QuotaSuite
         return await answer.Content.ReadAsStringAsync();
     }
 
+    [Trait("Category", "Long")]
     public sealed class OnEtcd : QuotaSuite
     {
         protected override async Task<EtcdCompatibleCluster> StartAsync() =>

@@ -23,7 +23,7 @@ internal sealed class RestoredCluster : IAsyncDisposable
     public async Task<string> JoinAsync()
     {
         CommandOutput added = await TenureCommand.RunAsync("member", "add", "n3", "--peer-urls", Url(7), "--endpoints", Url(0));
-        added.ExitCode.ShouldBe(0, added.ErrorText);
+        added.ShouldSucceed();
         string members = added.Lines[^1].Split(' ')[^1];
         _members.Add(TenureCommand.Start(
             "serve", "--name", "n3", "--data-dir", _folder["n3"], "--initial-cluster-state", "existing", "--initial-cluster", members,
@@ -68,7 +68,7 @@ internal sealed class RestoredCluster : IAsyncDisposable
             Url(i + 3),
         ];
         CommandOutput restored = await TenureCommand.RunAsync(["restore", file, .. member]);
-        restored.ExitCode.ShouldBe(0, restored.ErrorText);
+        restored.ShouldSucceed();
         return TenureCommand.Start(
             ["serve", .. member, "--listen-peer-urls", Url(i + 3), "--listen-client-urls", Url(i), "--election-timeout", "1500"]);
     }

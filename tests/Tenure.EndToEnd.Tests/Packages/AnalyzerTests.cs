@@ -1,8 +1,10 @@
 namespace Tenure.EndToEnd.Tests.Packages;
 
 /// <summary>
-/// Uses the analyzers as a new user does, who has installed the package <c>Tenure</c> and nothing else.
+/// Uses the analyzers as a new user does, who has installed the package <c>Tenure</c> and nothing else. In the usual
+/// run, <see cref="PlainRuntimeTests"/> sees the warning.
 /// </summary>
+[Trait("Category", "Long")]
 public sealed class AnalyzerTests
 {
     private const string Program = """

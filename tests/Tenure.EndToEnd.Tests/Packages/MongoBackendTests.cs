@@ -5,6 +5,14 @@ public sealed class MongoBackendTests
 {
     private const string Sample = "samples/MongoBackend";
 
+    /// <summary>
+    /// The usual run tests the whole adapter and the program. The rules of elections and fences are the same on every
+    /// record, so it takes only a few of them.
+    /// </summary>
+    private const string UsualTests = "MongoRecordTests|ProgramTests"
+        + "|One_of_three_candidates|A_candidate_that_dies_is_followed|A_lower_token_is_refused"
+        + "|A_write_whose_response_is_lost|The_record_survives_a_restart|A_leader_that_was_paused_writes";
+
     private static readonly ManualPage Page = new("docs/backends/custom.md");
 
     [Fact]
@@ -30,13 +38,15 @@ public sealed class MongoBackendTests
             cp -R '{Path.Combine(SourceTree.Root, Sample)}/.' .
             rm -rf bin obj Tests/bin Tests/obj
             dotnet nuget add source '{Package.Folder}' --name tenure
-            dotnet build Tests
+            dotnet build Tests -maxCpuCount:1
             """);
 
+        user.Environment["PATH"] = $"{Path.GetDirectoryName(mongod)}:{user.Environment["PATH"]}";
+        if (!TestRun.IsLong) (user.Environment["MONGO_MEMBERS"], user.Environment["TENURE_STALE_WRITES"]) = ("1", "20");
+        string tests = TestRun.Choose(
+            $"Tests/bin/Debug/net10.0/MongoBackend.Tests.dll --filter '{UsualTests}'", "Tests --no-build");
+
         // Without the setting, `dotnet test` would also succeed if it found no test.
-        await user.TypeAsync(
-            "mongo",
-            $"PATH='{Path.GetDirectoryName(mongod)}':$PATH dotnet test Tests --no-build -- RunConfiguration.TreatNoTestsAsError=true",
-            holdsLeases: true);
+        await user.TypeAsync("mongo", $"dotnet test {tests} -- RunConfiguration.TreatNoTestsAsError=true");
     }
 }

@@ -17,7 +17,8 @@ internal sealed class Newcomer : IDisposable
 
     private Newcomer()
     {
-        string machine = Path.Combine(System.Environment.GetFolderPath(System.Environment.SpecialFolder.UserProfile), Sources);
+        string realHome = System.Environment.GetFolderPath(System.Environment.SpecialFolder.UserProfile);
+        string machine = Path.Combine(realHome, Sources);
         Directory.CreateDirectory(Path.GetDirectoryName(_home[Sources])!);
         if (File.Exists(machine)) File.Copy(machine, _home[Sources]);
         Environment = new()
@@ -25,11 +26,17 @@ internal sealed class Newcomer : IDisposable
             ["HOME"] = _home.FullName,
             ["DOTNET_CLI_HOME"] = _home.FullName,
             ["NUGET_PACKAGES"] = _home["packages"],
+            ["NUGET_FALLBACK_PACKAGES"] = LinkThirdPartyPackages(
+                System.Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+                ?? Path.Combine(realHome, ".nuget/packages")),
             ["PATH"] = $"{_home[".dotnet/tools"]}:{System.Environment.GetEnvironmentVariable("PATH")}",
             ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1",
-            // Otherwise the compiler's servers would still run after the test.
-            ["UseSharedCompilation"] = "false",
+            // The compiler server of the tests' own build is reused. MSBuild's processes must end with the test.
+            ["UseSharedCompilation"] = "true",
             ["MSBUILDDISABLENODEREUSE"] = "1",
+            // The SDK's commands end too soon to gain from optimizing their code again, or from spinning.
+            ["DOTNET_TC_CallCounting"] = "0",
+            ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
         };
     }
 
@@ -46,15 +53,29 @@ internal sealed class Newcomer : IDisposable
     public void Dispose() => _home.Dispose();
 
     /// <summary>
-    /// Runs a script in a folder of the home directory. If the folder does not exist, this method creates it. The script
-    /// has a low priority, because its compilers would take both cores from the servers of other tests. That does not
-    /// apply to a script that holds leases itself, which it would lose.
+    /// Runs a script in a folder of the home directory. If the folder does not exist, this method creates it.
     /// </summary>
-    public async Task TypeAsync(string folder, string script, bool holdsLeases = false)
+    public async Task TypeAsync(string folder, string script)
     {
         Directory.CreateDirectory(_home[folder]);
-        string[] arguments = ["-n", holdsLeases ? "0" : "5", "sh", "-eu"];
-        CommandOutput output = await Command.RunAsync("nice", arguments, script, Environment, _home[folder], WaitTimeout);
-        output.ExitCode.ShouldBe(0, $"{script}\n{output.Text}\n{output.ErrorText}");
+        CommandOutput output = await Command.RunAsync("sh", ["-eu"], script, Environment, _home[folder], WaitTimeout);
+        output.ShouldSucceed(script);
+    }
+
+    /// <summary>
+    /// Returns a folder from which NuGet reads the packages that this machine already has. Tenure's own are left out,
+    /// because an older build may have the same version.
+    /// </summary>
+    private string LinkThirdPartyPackages(string cache)
+    {
+        string links = Directory.CreateDirectory(_home["third-party"]).FullName;
+        foreach (string package in Directory.Exists(cache) ? Directory.GetDirectories(cache) : [])
+        {
+            string id = Path.GetFileName(package);
+            if (!id.StartsWith("tenure", StringComparison.OrdinalIgnoreCase))
+                Directory.CreateSymbolicLink(Path.Combine(links, id), package);
+        }
+
+        return links;
     }
 }

@@ -3,29 +3,37 @@ using System.IO.Compression;
 namespace Tenure.EndToEnd.Tests.Packages;
 
 /// <summary>A package that <c>./pack</c> has made.</summary>
-/// <param name="Path">The path of the package's file.</param>
-internal sealed record Package(string Path)
+/// <param name="path">The path of the package's file.</param>
+internal sealed class Package(string path)
 {
+    private static readonly Lazy<Task<IReadOnlyList<Package>>> All = new(PackAsync);
+
+    private readonly Lazy<Dictionary<string, string>> _files = new(() => Read(path));
+
     /// <summary>The folder with all packages.</summary>
     public static string Folder { get; } = System.IO.Path.Combine(SourceTree.Root, "artifacts", "packages");
+
+    public string Path => path;
 
     /// <summary>The name of the package's file.</summary>
     public string Name => System.IO.Path.GetFileName(Path);
 
-    /// <summary>Builds all packages from this source tree.</summary>
-    public static async Task<IReadOnlyList<Package>> BuildAllAsync()
+    /// <summary>The files in the package by their names. Each byte of a file is one character of its text.</summary>
+    public IReadOnlyDictionary<string, string> Files => _files.Value;
+
+    /// <summary>Builds all packages from this source tree, once for all tests.</summary>
+    public static Task<IReadOnlyList<Package>> BuildAllAsync() => All.Value;
+
+    private static async Task<IReadOnlyList<Package>> PackAsync()
     {
         CommandOutput pack = await Command.RunAsync(System.IO.Path.Combine(SourceTree.Root, "pack"), [], within: TimeSpan.FromMinutes(10));
-        pack.ExitCode.ShouldBe(0, $"{pack.Text}\n{pack.ErrorText}");
-        return [.. Directory.GetFiles(Folder, "*.nupkg").Select(path => new Package(path))];
+        pack.ShouldSucceed();
+        return [.. Directory.GetFiles(Folder, "*.nupkg").Select(file => new Package(file))];
     }
 
-    /// <summary>
-    /// Returns the files in the package by their names. Each byte of a file is one character of its text.
-    /// </summary>
-    public Dictionary<string, string> Read()
+    private static Dictionary<string, string> Read(string file)
     {
-        using ZipArchive archive = ZipFile.OpenRead(Path);
+        using ZipArchive archive = ZipFile.OpenRead(file);
         return archive.Entries.ToDictionary(entry => entry.FullName, entry =>
         {
             using var reader = new StreamReader(entry.Open(), System.Text.Encoding.Latin1);

@@ -8,7 +8,7 @@ public sealed class PackageTests
     {
         IReadOnlyList<Package> packages = await Package.BuildAllAsync();
 
-        string[] assemblies = [.. packages.SelectMany(package => package.Read().Keys).Where(
+        string[] assemblies = [.. packages.SelectMany(package => package.Files.Keys).Where(
             file => file.StartsWith("lib/", StringComparison.Ordinal) && file.EndsWith(".dll", StringComparison.Ordinal))];
 
         assemblies.ShouldContain("lib/net10.0/Tenure.Elections.dll");
@@ -24,7 +24,7 @@ public sealed class PackageTests
 
         IEnumerable<string> others =
             from package in await Package.BuildAllAsync()
-            from file in package.Read()
+            from file in package.Files
             where file.Key.Split('/')[0] is "lib" or "analyzers" && Path.GetExtension(file.Key) == ".dll"
             where !file.Value.Contains(Release, StringComparison.Ordinal)
             select file.Key;
@@ -35,10 +35,10 @@ public sealed class PackageTests
     [Fact]
     public async Task A_packaged_readme_differs_from_its_source_only_in_its_links()
     {
-        Package library = (await Package.BuildAllAsync()).Single(package => package.Read().ContainsKey("lib/net10.0/Tenure.Elections.dll"));
+        Package library = (await Package.BuildAllAsync()).Single(package => package.Files.ContainsKey("lib/net10.0/Tenure.Elections.dll"));
         string[] lines = File.ReadAllLines(Path.Combine(SourceTree.Root, "src", "Tenure", "README.md"), System.Text.Encoding.Latin1);
 
-        lines.Except(library.Read()["README.md"].Split('\n')).ShouldAllBe(line => line.Contains("](../../"));
+        lines.Except(library.Files["README.md"].Split('\n')).ShouldAllBe(line => line.Contains("](../../"));
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class PackageTests
     {
         foreach (Package package in await Package.BuildAllAsync())
         {
-            Dictionary<string, string> files = package.Read();
+            IReadOnlyDictionary<string, string> files = package.Files;
             files.Keys.ShouldContain("README.md", package.Name);
             files.Keys.ShouldContain("LICENSE", package.Name);
             files.Where(file => file.Value.Contains(SourceTree.Root, StringComparison.Ordinal)).Select(file => file.Key)

@@ -20,6 +20,12 @@ public sealed class PlainRuntimeTests
         builder.Services.AddLeaderElection("job").UseLocal(local => local.Directory = args[0]).RunWhileLeader<Work>();
         await builder.Build().RunAsync();
 
+        static class Careless
+        {
+            public static void Write(FencedDirectory reports, Leadership leadership) =>
+                File.WriteAllText(Path.Combine(reports.Path, "report.txt"), "without a token");
+        }
+
         sealed class Work(IHostApplicationLifetime host) : ILeaderWork
         {
             public Task RunAsync(Leadership leadership, CancellationToken lost)
@@ -32,18 +38,19 @@ public sealed class PlainRuntimeTests
         """;
 
     [Fact]
-    public async Task A_console_program_elects_on_an_installation_without_ASP_NET_Core()
+    public async Task A_console_program_is_analyzed_and_elects_on_an_installation_without_ASP_NET_Core()
     {
         using Newcomer user = await Newcomer.ArriveAsync();
         using TempFolder elections = new();
         await user.TypeAsync("job", $"""
             dotnet nuget add source '{Package.Folder}' --name tenure
             dotnet new console --no-restore
-            dotnet add package Tenure
+            dotnet add package Tenure --no-restore
             cat >Program.cs <<'END'
             {Program}
             END
-            dotnet build --output out
+            dotnet build --output out -p:RunAnalyzers=true -fileLogger
+            grep 'warning TEN0001' msbuild.log
             """);
         string root = InstallPlainRuntime(user["dotnet"]);
         Dictionary<string, string> environment = new(user.Environment)
@@ -55,7 +62,7 @@ public sealed class PlainRuntimeTests
         CommandOutput output = await Command.RunAsync(
             user["job/out/job"], [elections.FullName], environment: environment);
 
-        output.ExitCode.ShouldBe(0, $"{output.Text}\n{output.ErrorText}");
+        output.ShouldSucceed();
         output.Text.ShouldContain("the program leads with token 1");
         output.Text.ShouldContain("the host leads with token 2");
     }
@@ -64,7 +71,7 @@ public sealed class PlainRuntimeTests
     public async Task Only_the_packages_that_serve_HTTP_refer_to_ASP_NET_Core()
     {
         IEnumerable<string> referring = (await Package.BuildAllAsync())
-            .SelectMany(package => package.Read())
+            .SelectMany(package => package.Files)
             .Where(file => file.Key.EndsWith(".nuspec", StringComparison.Ordinal))
             .Where(file => file.Value.Contains("Microsoft.AspNetCore.App", StringComparison.Ordinal))
             .Select(file => Path.GetFileNameWithoutExtension(file.Key))

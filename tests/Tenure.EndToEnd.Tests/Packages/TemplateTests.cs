@@ -3,15 +3,17 @@ namespace Tenure.EndToEnd.Tests.Packages;
 /// <summary>Uses the template as a new user does, with <c>dotnet new tenure-worker</c>.</summary>
 public sealed class TemplateTests
 {
+    private static readonly string Install = $"""
+        dotnet nuget add source '{Package.Folder}' --name tenure
+        dotnet new install Tenure.Templates
+        """;
+
     [Fact]
-    public async Task A_new_worker_plans_its_night_runs_on_request_and_compiles_for_another_backend()
+    public async Task A_new_worker_plans_its_night_and_runs_on_request()
     {
         using Newcomer user = await Newcomer.ArriveAsync();
         await user.TypeAsync("work", $"""
-            dotnet nuget add source '{Package.Folder}' --name tenure
-            dotnet new install Tenure.Templates
-            dotnet new tenure-worker --backend postgres --output elsewhere
-            dotnet build elsewhere
+            {Install}
             dotnet new tenure-worker --output worker
             dotnet run --project worker -- provision
             """);
@@ -22,5 +24,17 @@ public sealed class TemplateTests
         await user.TypeAsync("work/worker", "dotnet bin/Debug/net10.0/worker.dll now");
         await Eventually.IsTrueAsync(
             "the report is written", () => !worker.HasExited && File.Exists(user["work/worker/reports/report.txt"]));
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task A_new_worker_compiles_for_another_backend()
+    {
+        using Newcomer user = await Newcomer.ArriveAsync();
+        await user.TypeAsync("work", $"""
+            {Install}
+            dotnet new tenure-worker --backend postgres --output worker
+            dotnet build worker
+            """);
     }
 }

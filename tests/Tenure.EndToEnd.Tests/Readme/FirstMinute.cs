@@ -19,17 +19,19 @@ public sealed class FirstMinute(ITestOutputHelper report)
         IReadOnlyList<string> scripts = ReadmeText.Blocks("sh");
         var clock = Stopwatch.StartNew();
 
-        await user.TypeAsync(".", $"git clone --quiet 'file://{SourceTree.Root}' clone");
+        await user.TypeAsync(".", $"git clone --quiet --shared '{SourceTree.Root}' clone");
         // As if the clone had built the packages itself.
         Directory.CreateSymbolicLink(user["clone/artifacts"], Path.Combine(SourceTree.Root, "artifacts"));
-        await user.TypeAsync("clone", scripts[0].Replace("./pack\n", "", StringComparison.Ordinal), holdsLeases: true);
-        foreach (string script in scripts.Skip(1)) await user.TypeAsync("work", script, holdsLeases: true);
+        await user.TypeAsync("clone", scripts[0].Replace("./pack\n", "", StringComparison.Ordinal));
+        foreach (string script in scripts.Skip(1)) await user.TypeAsync("work", script);
         (await File.ReadAllTextAsync(user["work/reports/today.txt"])).ShouldNotBeEmpty();
 
         await WriteProgramAsync(user, tenure);
         await user.TypeAsync("work", "dotnet build");
         await WorkerWritesAsync(user, tenure, "work", "dotnet", user["work/bin/Debug/net10.0/work.dll"]);
         report.WriteLine($"The README's first minute took {clock.Elapsed.TotalSeconds:F0} s.");
+
+        if (!TestRun.IsLong) return;
 
         // The same program on etcd itself, and compiled natively. Another cluster counts its tokens from the beginning,
         // so this worker needs a fence of its own.

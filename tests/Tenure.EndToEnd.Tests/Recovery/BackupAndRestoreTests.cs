@@ -234,7 +234,7 @@ public sealed partial class BackupAndRestoreTests : IDisposable
     private async Task<string> RunAsync(string script)
     {
         CommandOutput output = await TryAsync(script);
-        output.ExitCode.ShouldBe(0, $"{script}\n{output.Text}\n{output.ErrorText}");
+        output.ShouldSucceed(script);
         return output.Text;
     }
 

@@ -1,6 +1,7 @@
 namespace Tenure.EndToEnd.Tests.Recovery;
 
 /// <summary>Causes each disaster of docs/recovery.md, and runs the commands of its section unchanged.</summary>
+[Trait("Category", "Liveness")]
 public sealed class RecoveryPageTests
 {
     internal const string EnableUsers = "etcdctl user add root:SECRET; etcdctl user grant-role root root; etcdctl auth enable";

@@ -13,7 +13,7 @@ internal sealed partial class Site : IAsyncDisposable
     private const string Network =
         "ip link set lo up; for i in 1 2 3 9; do ip address add 10.0.0.$i/32 dev lo; done; echo up; exec sleep infinity";
 
-    /// <summary>Most commands of etcdctl 3.4 start their timeout before they read the variable for it.</summary>
+    /// <summary>Most commands of etcdctl start their timeout before they read the variable for it.</summary>
     private const string EtcdctlWithLongTimeouts = "etcdctl() { command etcdctl --command-timeout 60s \"$@\"; }";
 
     private static readonly ManualPage Page = new("docs/recovery.md");
@@ -127,7 +127,7 @@ internal sealed partial class Site : IAsyncDisposable
     public async Task<string> RunAsync(string machine, string script)
     {
         CommandOutput output = await TryAsync(machine, script);
-        output.ExitCode.ShouldBe(0, $"{script}\n{output.Text}\n{output.ErrorText}\n{_members.GetValueOrDefault(machine)?.Errors}");
+        output.ShouldSucceed($"{script}\n{_members.GetValueOrDefault(machine)?.Errors}");
         return output.Text;
     }
 

@@ -1,6 +1,7 @@
 namespace Tenure.EndToEnd.Tests.Releases;
 
 /// <summary>Candidates of the last release and of this version in one election.</summary>
+[Trait("Category", "Liveness")]
 public sealed class MixedCandidateTests
 {
     [SkippableFact]

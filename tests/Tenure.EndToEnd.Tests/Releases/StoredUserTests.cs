@@ -26,7 +26,7 @@ public sealed class StoredUserTests : IDisposable
             "restore", new Released(commit)["users.backup"], "--name", "n0", "--data-dir", _folder["restored"],
             "--initial-cluster", $"n0={Peer}", "--initial-advertise-peer-urls", Peer);
 
-        restored.ExitCode.ShouldBe(0, restored.ErrorText);
+        restored.ShouldSucceed();
         await CheckAsync(_folder["restored"]);
     }
 

@@ -64,7 +64,7 @@ public sealed class LaggingMemberTests : IDisposable
 
         CommandOutput backup = await AsRootAsync("backup", last.ClientUrl, _folder["backup"]);
 
-        backup.ExitCode.ShouldBe(0, backup.ErrorText);
+        backup.ShouldSucceed();
         (await Ctl(last).RunAsync("--user", Root, "get", "secret", "--consistency", "s")).ShouldBe(["secret", "value"]);
         (await last.Grpc.CallAsync(EtcdMethods.Snapshot, [])).Error.ShouldBe(EtcdErrors.UserEmpty.Message);
         (await last.Grpc.CallAsync(EtcdMethods.Authenticate, RequestFor(EtcdMethods.Authenticate).ToByteArray())).Error

@@ -9,10 +9,12 @@ using Tenure.Wire.Protos;
 namespace Tenure.EndToEnd.Tests.Security;
 
 /// <summary>What careless clients cost a member whose memory is capped, so that it would end if they cost too much.</summary>
+[Trait("Category", "Liveness")]
 public sealed class LimitTests : IAsyncLifetime
 {
     private const int Megabyte = 1 << 20;
     private const int Files = 1500;
+    private const int LittleMemory = 200 * Megabyte;
 
     /// <summary>What docs/security.md asks for, if the member is to survive any number of calls.</summary>
     private const int EnoughMemory = 384 * Megabyte;
@@ -29,7 +31,7 @@ public sealed class LimitTests : IAsyncLifetime
 
     private string PeerUrl => $"http://127.0.0.1:{_peer.Number}";
 
-    public Task InitializeAsync() => StartAsync(200 * Megabyte);
+    public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
     {
@@ -43,6 +45,7 @@ public sealed class LimitTests : IAsyncLifetime
     [Fact]
     public async Task A_watch_that_nobody_reads_holds_no_changes()
     {
+        await StartAsync(LittleMemory);
         using GrpcConnection careless = new(new Uri(Url));
         using GrpcDuplexCall unread = careless.Open(EtcdMethods.Watch);
         unread.Send(new WatchRequest { CreateRequest = new WatchCreateRequest { Key = Key } }.ToByteArray());
@@ -156,6 +159,7 @@ public sealed class LimitTests : IAsyncLifetime
     [Fact]
     public async Task Finished_calls_keep_no_headers()
     {
+        await StartAsync(LittleMemory);
         GrpcConnection[] clients = [.. Enumerable.Range(0, 80)
             .Select(_ => new GrpcConnection(new Uri(Url), ("user-agent", new string('a', 30_000))))];
         byte[] keepAlive = new LeaseKeepAliveRequest { ID = 1 }.ToByteArray();
@@ -238,6 +242,7 @@ public sealed class LimitTests : IAsyncLifetime
     [InlineData(EtcdMethods.Watch)]
     public async Task A_client_that_reads_none_of_a_thousand_large_answers_loses_its_connection(string method)
     {
+        await StartAsync(LittleMemory);
         await OthersAreServedAsync();
         IMessage request = method == EtcdMethods.Range
             ? new RangeRequest { Key = Key }
@@ -256,6 +261,7 @@ public sealed class LimitTests : IAsyncLifetime
     [Fact]
     public async Task Responses_that_together_exceed_the_memory_all_arrive_and_one_that_does_alone_is_refused()
     {
+        await StartAsync(LittleMemory);
         using GrpcConnection client = new(new Uri(Url));
         for (int i = 0; i < 25; i++)
             await CallAsync(
@@ -276,6 +282,7 @@ public sealed class LimitTests : IAsyncLifetime
     [Fact]
     public async Task Clients_that_never_finish_large_requests_do_not_keep_others_out()
     {
+        await StartAsync(LittleMemory);
         byte[] begun = Encoding.ASCII.GetBytes(
             $"POST /v3/kv/put HTTP/1.1\r\nHost: member\r\nContent-Length: {2 * Megabyte}\r\n\r\n{{\"value\":\"{new string('A', Megabyte)}");
 
@@ -300,14 +307,13 @@ public sealed class LimitTests : IAsyncLifetime
         await Eventually.IsTrueAsync("there is room again", async _ => await Record.ExceptionAsync(OthersAreServedAsync) is null);
     }
 
-    /// <summary>Starts a new member, in place of the one that runs.</summary>
     private async Task StartAsync(int memory, int files = Files, params string[] flags)
     {
         string[] serve =
         [
             "serve",
             "--data-dir",
-            _folder[$"data-{memory}"],
+            _folder["data"],
             "--listen-client-urls",
             Url,
             "--listen-peer-urls",
@@ -316,7 +322,6 @@ public sealed class LimitTests : IAsyncLifetime
             "20",
             .. flags,
         ];
-        if (_member is not null) await _member.DisposeAsync();
         _member = ChildProcess.Start(
             "prlimit",
             [$"--nofile={files}", TenureCommand.Program, TenureCommand.File, .. serve],

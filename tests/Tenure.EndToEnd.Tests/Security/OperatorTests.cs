@@ -14,8 +14,8 @@ public sealed class OperatorTests
     {
         await using SecureCluster cluster = await SecureCluster.StartAsync(3, "--election-timeout", "2000");
         using PortLease port = PortLease.Take();
-        (await cluster.EtcdctlAsync("user", "add", "root:top", "--command-timeout", "60s")).ExitCode.ShouldBe(0);
-        (await cluster.EtcdctlAsync("auth", "enable", "--command-timeout", "60s")).ExitCode.ShouldBe(0);
+        (await cluster.EtcdctlAsync("user", "add", "root:top", "--command-timeout", "60s")).ShouldSucceed();
+        (await cluster.EtcdctlAsync("auth", "enable", "--command-timeout", "60s")).ShouldSucceed();
         Dictionary<string, string> root = new(cluster.Variables) { ["ETCDCTL_USER"] = "root:top" };
 
         foreach (string line in (string[])
@@ -56,6 +56,7 @@ public sealed class OperatorTests
         {
             CommandOutput output = await Command.RunAsync(
                 TenureCommand.Program, [TenureCommand.File, .. line.Split(' ')], environment: variables);
+            output.ThrowIfTimedOut(line);
             return output.Text + output.ErrorText;
         }
     }

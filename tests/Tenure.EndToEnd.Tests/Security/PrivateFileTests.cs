@@ -42,7 +42,7 @@ public sealed class PrivateFileTests
         await member.StopAsync();
         string notes = Path.Combine(member.DataFolder, "notes.txt");
         await File.WriteAllTextAsync(notes, "the operator's");
-        (await Command.RunAsync("chmod", ["-R", "go+rX", member.DataFolder])).ExitCode.ShouldBe(0);
+        (await Command.RunAsync("chmod", ["-R", "go+rX", member.DataFolder])).ShouldSucceed();
 
         await member.RestartAsync();
         await cluster.UntilHealthyAsync();

@@ -45,7 +45,7 @@ internal sealed class SecureCluster : IAsyncDisposable
         // A member says so when its port is open, and responds when somebody leads.
         foreach (ChildProcess member in cluster._members) await member.Output.WaitForLinesAsync(1);
         CommandOutput first = await cluster.EtcdctlAsync("get", "a", "--command-timeout", "60s");
-        first.ExitCode.ShouldBe(0, $"{first.ErrorText}\n{cluster._members[0].Errors}");
+        first.ShouldSucceed($"{cluster._members[0].Errors}");
         return cluster;
     }
 
@@ -77,7 +77,7 @@ internal sealed class SecureCluster : IAsyncDisposable
         if (own is not null) (variables["ETCDCTL_CERT"], variables["ETCDCTL_KEY"]) = (Folder[$"{own}.pem"], Folder[$"{own}.key"]);
         return Command.RunAsync(
             Installed.Program("etcdctl", "etcd-client"),
-            [.. Testing.Elections.Etcdctl.LongLoginTimeout, .. arguments],
+            [.. Testing.Elections.Etcdctl.LongTimeouts, .. arguments],
             environment: variables);
     }
 

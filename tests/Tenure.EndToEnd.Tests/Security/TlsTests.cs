@@ -77,6 +77,7 @@ public sealed class TlsTests
     }
 
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task Members_speak_tls_with_each_other_and_outlive_their_leader()
     {
         await using SecureCluster cluster = await SecureCluster.StartAsync(members: 3);
@@ -124,8 +125,7 @@ public sealed class TlsTests
             ["ETCDCTL_API"] = "3",
             ["ETCDCTL_CACERT"] = Path.Combine(folder["data"], "fixtures", "client", "cert.pem"),
         };
-        CommandOutput put = await Command.RunAsync(
-            Installed.Program("etcdctl", "etcd-client"), ["--endpoints", url, "put", "a", "b"], environment: variables);
+        CommandOutput put = await EtcdctlAsync(variables, "--endpoints", url, "put", "a", "b");
         put.Text.ShouldBe("OK", put.ErrorText);
         using X509Certificate2 own = X509CertificateLoader.LoadCertificateFromFile(variables["ETCDCTL_CACERT"]);
         (own.NotAfter - own.NotBefore).TotalDays.ShouldBe(3 * 365, tolerance: 3);
@@ -161,7 +161,7 @@ public sealed class TlsTests
             await SecureCluster.StartAsync(1, "--trusted-ca-file", "FOLDER/ca.pem", "--client-crl-file=", flag);
         cluster.Renew("root");
         await cluster.EtcdctlAsync("user", "add", "root", "--no-password");
-        (await cluster.EtcdctlAsync("auth", "enable")).ExitCode.ShouldBe(0);
+        (await cluster.EtcdctlAsync("auth", "enable")).ShouldSucceed();
 
         (await cluster.EtcdctlAsAsync("root", "user", "list")).Text.ShouldBe(users);
     }
@@ -201,11 +201,16 @@ public sealed class TlsTests
         {
             ["ETCDCTL_CACERT"] = Path.Combine(folder["data"], "fixtures", "client", "cert.pem"),
         };
-        string etcdctl = Installed.Program("etcdctl", "etcd-client");
-        (await Command.RunAsync(etcdctl, ["--endpoints", $"http://{host}", "put", "a", "b"], environment: plain)).Text.ShouldBe("OK");
-        (await Command.RunAsync(etcdctl, ["--endpoints", $"https://{host}", "get", "a", "--print-value-only"], environment: secure)).Text
+        (await EtcdctlAsync(plain, "--endpoints", $"http://{host}", "put", "a", "b")).Text.ShouldBe("OK");
+        (await EtcdctlAsync(secure, "--endpoints", $"https://{host}", "get", "a", "--print-value-only")).Text
             .ShouldBe("b");
     }
+
+    private static Task<CommandOutput> EtcdctlAsync(Dictionary<string, string> variables, params string[] arguments) =>
+        Command.RunAsync(
+            Installed.Program("etcdctl", "etcd-client"),
+            [.. Testing.Elections.Etcdctl.LongTimeouts, .. arguments],
+            environment: variables);
 
     private static HttpClient Http(SecureCluster cluster)
     {

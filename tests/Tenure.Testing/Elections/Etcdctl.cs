@@ -6,13 +6,11 @@ public sealed class Etcdctl(string endpoints)
     private static readonly Dictionary<string, string> Environment = new() { ["ETCDCTL_API"] = "3" };
 
     /// <summary>
-    /// Flags for a command that may log in. By default, etcdctl gives a login two seconds, and on a busy machine the
-    /// password's hash takes longer. A flag that follows these overrides them.
+    /// By default, a login has two seconds, and a command has five including its login. On a busy machine, the
+    /// password's hash takes longer. ETCDCTL_COMMAND_TIMEOUT does not help, because most commands start their timeout
+    /// before they read any variable. A flag that follows these overrides them.
     /// </summary>
-    public static readonly IReadOnlyList<string> LongLoginTimeout = ["--dial-timeout", "25s"];
-
-    /// <summary>Flags for a command that must succeed, however busy the machine is.</summary>
-    public static readonly IReadOnlyList<string> LongTimeouts = [.. LongLoginTimeout, "--command-timeout", "30s"];
+    public static readonly IReadOnlyList<string> LongTimeouts = ["--dial-timeout", "25s", "--command-timeout", "30s"];
 
     private static string Program => Installed.Program("etcdctl", "etcd-client");
 
@@ -21,7 +19,7 @@ public sealed class Etcdctl(string endpoints)
     {
         CommandOutput output = await Command.RunAsync(
             Program, ["--endpoints", endpoints, .. LongTimeouts, .. arguments], environment: Environment);
-        output.ExitCode.ShouldBe(0, output.ErrorText);
+        output.ShouldSucceed();
         return output.Lines;
     }
 
