@@ -7,7 +7,7 @@ namespace Tenure.Tooling.Tests;
 internal sealed class ScriptTree : IDisposable
 {
     private const string Portable =
-        "awk cat cksum cut dirname grep gzip head id mkdir mv rm sh sleep sort tar touch tr";
+        "awk cat cksum cut dirname grep gzip head id mkdir mv nice rm sh sleep sort tar touch tr";
 
     /// <summary>Commands whose GNU versions have more options, and a shell pattern for the usual ones.</summary>
     private static readonly Dictionary<string, string> GnuOnly = new()

@@ -61,7 +61,7 @@ public sealed class TestScriptTests : IDisposable
         test.Lines[^1].ShouldStartWith(
             $"runs tests/usual.runsettings Cache.Tests Store.Tests Wire.Tests with {_tree["artifacts/native"]}");
         CallsOf("dotnet build").ShouldHaveSingleItem().ShouldStartWith("dotnet build Tenure.slnx");
-        CallsOf("dotnet pack").ShouldAllBe(call => call.Contains("--no-build") || call.Contains("BuildProjectReferences=false"));
+        CallsOf("dotnet pack").ShouldAllBe(call => call.Contains("BuildProjectReferences=false"));
         string[] expected =
         [
             "install-packages.sh build-essential:gcc",
