@@ -69,7 +69,14 @@ public abstract class ElectionTestBase : IAsyncLifetime
     protected static async Task<Leadership> CampaignAsync(LeaderElection candidate)
     {
         using CancellationTokenSource deadline = new(Deadline);
-        return await candidate.CampaignAsync(deadline.Token);
+        try
+        {
+            return await candidate.CampaignAsync(deadline.Token);
+        }
+        catch (OperationCanceledException exception) when (deadline.IsCancellationRequested)
+        {
+            throw new TimeoutException($"Not elected within {Deadline.TotalSeconds} s.", exception);
+        }
     }
 
     /// <summary>Starts a campaign, and returns when the service knows that it waits behind the others.</summary>
@@ -109,10 +116,11 @@ public abstract class ElectionTestBase : IAsyncLifetime
         using CancellationTokenSource deadline = new(Deadline);
         while (!await condition())
         {
-            deadline.IsCancellationRequested.ShouldBeFalse($"not within {Deadline.TotalSeconds} s: {what}");
+            if (deadline.IsCancellationRequested) throw new TimeoutException($"Not within {Deadline.TotalSeconds} s: {what}");
             await Task.Delay(PollAgain);
         }
     }
+
     private LeaderElectionOptions Options(string id, TimeSpan? lease, double? clockDrift)
     {
         LeaderElectionOptions options = new() { CandidateId = id, LeaseDuration = lease ?? Lease };
