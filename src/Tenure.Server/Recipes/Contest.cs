@@ -56,10 +56,6 @@ internal readonly record struct Contest(Bytes Prefix)
 /// <param name="Created">The create revision of the key. When the place is the first, this is the fencing token.</param>
 internal readonly record struct Place(Bytes Key, Revision Created)
 {
-    /// <summary>The condition that the place is still valid.</summary>
-    public Comparison IsHeld => new(
-        KeyRange.Single(Key), ComparisonTarget.CreateRevision, ComparisonOperator.Equal, Created.Value, Bytes.Empty);
-
     public static Place Of(KeyValue key) => new(key.Key, key.CreateRevision);
 
     public bool IsHeldIn(StoreRoot root) => root.Find(Key)?.CreateRevision == Created;

@@ -20,8 +20,8 @@ internal sealed class ContestCalls
         }
     }
 
-    /// <summary>Returns the newest write of all these calls if this one was the last, and otherwise null.</summary>
-    /// <param name="written">The revision at which this call wrote the key, or none.</param>
+    /// <summary>Returns the newest write to withdraw if this call was the last, and otherwise null.</summary>
+    /// <param name="written">The revision of this call's write; none if the call has won, or has never waited.</param>
     public Revision? End(Bytes key, Revision written)
     {
         lock (_lock)

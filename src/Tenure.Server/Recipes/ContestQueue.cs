@@ -21,21 +21,24 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
         Contest contest, LeaseId lease, Bytes value, GrpcStatus lost, CancellationToken cancellationToken)
     {
         Bytes key = contest.KeyOf(lease);
-        Revision written = Revision.None;
-        bool hasWon = false;
+        Revision withdrawable = Revision.None;
         _calls.Begin(key);
         try
         {
             GrpcReply<Entry> entered = await keys.EnterAsync(contest, lease, value, cancellationToken);
             if (entered.Value is not { } entry) return entered;
-            written = entry.Written;
-            GrpcStatus turn = await WaitForTurnAsync(contest, entry.Place, lost, cancellationToken);
-            hasWon = turn.IsOk;
-            return hasWon ? entered : turn;
+
+            // This member has already applied the write. If the place still waits, nobody has won with it before that
+            // write. Otherwise it may have a holder, and must stay.
+            if (contest.Predecessor(node.Root, entry.Place) is not null) withdrawable = entry.Written;
+            GrpcStatus turn = await WaitForTurnAsync(contest, entry, lost, cancellationToken);
+            if (!turn.IsOk) return turn;
+            withdrawable = Revision.None;
+            return entered;
         }
         finally
         {
-            if (_calls.End(key, written) is { } newest && !hasWon) await WithdrawAsync(contest, key, newest);
+            if (_calls.End(key, withdrawable) is { } newest) await WithdrawAsync(key, newest);
         }
     }
 
@@ -43,15 +46,15 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
     /// Waits for one attempt. Further ones follow in the background, until there is a quorum or the node stops. They
     /// cannot pile up, because nobody gets a place without a quorum.
     /// </summary>
-    private async Task WithdrawAsync(Contest contest, Bytes key, Revision written)
+    private async Task WithdrawAsync(Bytes key, Revision written)
     {
         try
         {
-            await keys.WithdrawAsync(contest, key, written);
+            await keys.WithdrawAsync(key, written);
         }
         catch (NodeException exception) when (exception.Failure == NodeFailure.TimedOut)
         {
-            _ = WithdrawAsync(contest, key, written);
+            _ = WithdrawAsync(key, written);
         }
         catch (Exception exception) when (exception is NodeException or AccessException)
         {
@@ -60,23 +63,32 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
     }
 
     /// <summary>
-    /// Waits until the place is the first. Ok means that this is so, and that the place was still valid at the last
-    /// answer of the cluster.
+    /// Waits until the place is the first. Ok means that this is so, that the place was still valid at the last answer
+    /// of the cluster, and that no other call can withdraw it.
     /// </summary>
-    private async ValueTask<GrpcStatus> WaitForTurnAsync(Contest contest, Place place, GrpcStatus lost, CancellationToken cancellationToken)
+    private async ValueTask<GrpcStatus> WaitForTurnAsync(
+        Contest contest, Entry entry, GrpcStatus lost, CancellationToken cancellationToken)
     {
+        Place place = entry.Place;
         // This member has already applied the command that took the place. So its own root shows who is before it.
         StoreRoot root = node.Root;
         while (true)
         {
             if (!place.IsHeldIn(root)) return lost;
-            if (contest.Predecessor(root, place) is not { } predecessor) return GrpcStatus.Ok;
+            if (contest.Predecessor(root, place) is not { } predecessor) break;
 
             await WaitForEndAsync(Place.Of(predecessor), place, cancellationToken);
             // The participant before this one has gone, but there may be another one. Our own lease may also have
             // ended. So ask the cluster about both.
             root = await node.ReadAsync(cancellationToken);
         }
+
+        // A win that nobody receives would block the queue.
+        cancellationToken.ThrowIfCancellationRequested();
+        // Another call may withdraw its own write. One more write voids that, and all later ones find the place first.
+        return root.Find(place.Key)?.ModRevision == entry.Written
+            ? GrpcStatus.Ok
+            : await keys.AdoptAgainAsync(place, lost, cancellationToken);
     }
 
     private async ValueTask WaitForEndAsync(Place predecessor, Place own, CancellationToken cancellationToken)

@@ -43,7 +43,6 @@ internal sealed class RetryingClient(
     private void Acquire()
     {
         if (world.Scheduler.Now >= _leaseEnd) Start();
-        else if (!campaigns && random.Chance(200)) AdoptByReading();
         else Contend(Hold, Acquire);
     }
 
@@ -60,19 +59,6 @@ internal sealed class RetryingClient(
             won();
         }
     }
-
-    /// <summary>Like etcd's client-side recipe, it holds the lock without a write if its key is the oldest.</summary>
-    private void AdoptByReading() => ReadFirst(first =>
-    {
-        if (first?.Key != Key)
-        {
-            Acquire();
-            return;
-        }
-
-        world.Observations.Publish(new SituationReached("adopted by a read"));
-        Hold();
-    });
 
     private void Hold()
     {
@@ -108,8 +94,20 @@ internal sealed class RetryingClient(
     {
         world.Observations.Publish(new ReleaseSent(name));
         if (faults.AreOver || random.Chance(50)) Revoke();
-        else if (campaigns) Call(EtcdMethods.Resign, new ResignRequest { Leader = _leader }, _ => Rest(), Release);
-        else Call(EtcdMethods.Unlock, new UnlockRequest { Key = Key }, _ => Rest(), Release);
+        else if (campaigns) Call(EtcdMethods.Resign, new ResignRequest { Leader = _leader }, _ => Rest(), Failed);
+        else Call(EtcdMethods.Unlock, new UnlockRequest { Key = Key }, _ => Rest(), Failed);
+
+        void Failed()
+        {
+            if (random.Chance(500))
+            {
+                Release();
+                return;
+            }
+
+            world.Observations.Publish(new SituationReached("retry after a failed release"));
+            Acquire();
+        }
     }
 
     private void Rest() =>

@@ -61,7 +61,7 @@ internal sealed class RandomProgram(ServerPair servers, RandomRequests requests)
         89 => AskAsync<ProclaimResponse>(EtcdMethods.Proclaim, requests.Proclaim()),
         90 => AskAsync<LeaderResponse>(EtcdMethods.Leader, requests.Leader()),
         91 => AskAsync<ResignResponse>(EtcdMethods.Resign, requests.Resign()),
-        92 or 93 => AskAsync<LockResponse>(EtcdMethods.Lock, requests.Lock()),
+        92 or 93 => NoteRevisionAsync(servers.LockAsync(requests.Lock())),
         94 or 95 => AskAsync<UnlockResponse>(EtcdMethods.Unlock, requests.Unlock()),
         96 => AskAsync<MemberListResponse>(EtcdMethods.MemberList, new MemberListRequest { Linearizable = true }),
         97 => AskAsync<StatusResponse>(EtcdMethods.Status, new StatusRequest()),
@@ -103,10 +103,14 @@ internal sealed class RandomProgram(ServerPair servers, RandomRequests requests)
         _ => AskAsync<MoveLeaderResponse>(EtcdMethods.MoveLeader, new MoveLeaderRequest { TargetID = 404 }),
     };
 
-    private async Task<TResponse?> AskAsync<TResponse>(string method, IMessage request)
-        where TResponse : class, IMessage<TResponse>, new()
+    private Task<TResponse?> AskAsync<TResponse>(string method, IMessage request)
+        where TResponse : class, IMessage<TResponse>, new() =>
+        NoteRevisionAsync(servers.AskAsync<TResponse>(method, request));
+
+    private async Task<TResponse?> NoteRevisionAsync<TResponse>(Task<TResponse?> call)
+        where TResponse : class, IMessage
     {
-        TResponse? answer = await servers.AskAsync<TResponse>(method, request);
+        TResponse? answer = await call;
         if (answer?.Descriptor.FindFieldByNumber(1)?.Accessor.GetValue(answer) is ResponseHeader header)
             requests.Revision = Math.Max(requests.Revision, header.Revision);
         return answer;
@@ -121,7 +125,7 @@ internal sealed class RandomProgram(ServerPair servers, RandomRequests requests)
 
     private async Task CampaignAsync()
     {
-        if (await AskAsync<CampaignResponse>(EtcdMethods.Campaign, requests.Campaign()) is { } won)
+        if (await NoteRevisionAsync(servers.CampaignAsync(requests.Campaign())) is { } won)
             requests.Leaders[won.Leader.Lease] = won.Leader;
     }
 

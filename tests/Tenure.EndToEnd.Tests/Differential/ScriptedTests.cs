@@ -16,7 +16,7 @@ public sealed class ScriptedTests
         await GrantAsync(servers, 7001);
         var campaign = new CampaignRequest { Name = Text("e"), Lease = 7001, Value = Text("first") };
         LeaderKey leader = (await servers.AskAsync<CampaignResponse>(EtcdMethods.Campaign, campaign))!.Leader;
-        await servers.AskAsync<CampaignResponse>(EtcdMethods.Campaign, campaign);
+        await servers.CampaignAsync(campaign);
         await LeaderAsync(servers);
 
         var proclaim = new ProclaimRequest { Leader = leader, Value = Text("again") };
@@ -39,7 +39,7 @@ public sealed class ScriptedTests
         await GrantAsync(servers, 7001);
         var request = new LockRequest { Name = Text("l"), Lease = 7001 };
         LockResponse held = (await servers.AskAsync<LockResponse>(EtcdMethods.Lock, request))!;
-        await servers.AskAsync<LockResponse>(EtcdMethods.Lock, request);
+        await servers.LockAsync(request);
         await EverythingAsync(servers);
         await servers.AskAsync<UnlockResponse>(EtcdMethods.Unlock, new UnlockRequest { Key = held.Key });
         await servers.AskAsync<UnlockResponse>(EtcdMethods.Unlock, new UnlockRequest { Key = held.Key });

@@ -82,6 +82,13 @@ public sealed class ServerPair : IAsyncDisposable
         return null;
     }
 
+    /// <summary>Sends a request only to etcd, which must accept it.</summary>
+    internal async Task SendToEtcdAsync(string method, IMessage request)
+    {
+        GrpcResponse answer = await _expected.Members[0].Grpc.CallAsync(method, request.ToByteArray());
+        if (!answer.IsOk) Fail(method, request, $"{answer.Code} {answer.Error}");
+    }
+
     /// <summary>Sends bytes to both that are no request at all; only the codes must be the same.</summary>
     public async Task AskNonsenseAsync(string method, byte[] bytes)
     {

@@ -56,32 +56,112 @@ public sealed class GivenUpRequestTests
         Task ended = await WaitAndGiveUpAsync();
         DelayedCommand withdrawal = await LastDelayedAsync();
         Revision created = Own!.CreateRevision;
-        // The first place is adopted without a write, as by etcd's client-side recipe or an older member.
         if (holds) await Unlock(_b, lease: 2).SucceedsAsync();
         Call retry = Lock(_b);
 
         withdrawal.Apply();
         await ended;
 
-        (Own.ShouldNotBeNull().CreateRevision, Own.Version).ShouldBe((created, holds ? 1L : 2L));
+        (Own.ShouldNotBeNull().CreateRevision, Own.Version).ShouldBe((created, 2L));
         await Unlock(_b, lease: 2).SucceedsAsync();
         await retry.SucceedsAsync();
     }
 
+    /// <summary>A holder may use it without a write, as client-side recipes and older members do.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_place_that_is_the_first_when_it_is_written_is_never_withdrawn(bool hadPredecessor)
+    {
+        if (hadPredecessor) await Lock(_b, lease: 2).SucceedsAsync();
+        _a.DelaysCommands = true;
+        Task ended = Lock(_a).GiveUpAsync();
+        DelayedCommand entry = await LastDelayedAsync();
+        await Unlock(_b, lease: 2).SucceedsAsync();
+
+        entry.Apply();
+        await ended;
+
+        Own.ShouldNotBeNull();
+    }
+
     [Fact]
-    public async Task A_predecessor_that_has_queued_again_does_not_count_for_a_withdrawal()
+    public async Task An_abandoned_place_is_withdrawn_although_it_has_become_the_first()
     {
         Task ended = await WaitAndGiveUpAsync();
         DelayedCommand withdrawal = await LastDelayedAsync();
         await Unlock(_b, lease: 2).SucceedsAsync();
-        await Lock(_b).SucceedsAsync();
-        Call other = Lock(_b, lease: 2);
 
         withdrawal.Apply();
         await ended;
 
+        Own.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_waiter_that_gives_up_while_its_turn_is_confirmed_does_not_win()
+    {
+        await Lock(_b, lease: 2).SucceedsAsync();
+        Call waiting = Lock(_a);
+        TaskCompletionSource quorum = new();
+        _a.Quorum = quorum.Task;
+        await Unlock(_b, lease: 2).SucceedsAsync();
+
+        Task ended = waiting.GiveUpAsync();
+        quorum.SetResult();
+        await ended;
+
+        Own.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_winner_voids_the_withdrawal_of_a_later_call_and_keeps_the_newest_value()
+    {
+        await Lock(_b, lease: 2).SucceedsAsync();
+        Call winner = Campaign(_b, "older");
+        Call later = Campaign(_a, "newer");
+        _a.DelaysCommands = true;
+        Task ended = later.GiveUpAsync();
+        DelayedCommand withdrawal = await LastDelayedAsync();
+        await Unlock(_b, lease: 2).SucceedsAsync();
+        await winner.SucceedsAsync();
+
+        withdrawal.Apply();
+        await ended;
+
+        (Own.ShouldNotBeNull().Value, Own.Lease).ShouldBe((Bytes.Utf8("newer"), new LeaseId(1)));
+    }
+
+    [Fact]
+    public async Task An_earlier_call_does_not_recreate_the_key_that_its_retry_has_released()
+    {
+        await Lock(_b, lease: 2).SucceedsAsync();
+        (Call earlier, Call retry) = (Lock(_a), Lock(_b));
+        _a.DelaysCommands = true;
+        await Unlock(_b, lease: 2).SucceedsAsync();
+        DelayedCommand adoption = await LastDelayedAsync();
+        await retry.SucceedsAsync();
+        await Unlock(_b).SucceedsAsync();
+
+        adoption.Apply();
+
+        await earlier.EndsWithAsync(EtcdErrors.LockSessionExpired);
+        Own.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task The_last_call_at_a_member_does_not_withdraw_the_write_of_a_winner()
+    {
+        await Lock(_b, lease: 2).SucceedsAsync();
+        (Call earlier, Call retry) = (Lock(_a), Lock(_a));
+        _a.DelaysCommands = true;
+        await Unlock(_b, lease: 2).SucceedsAsync();
+        await LastDelayedAsync();
+        await retry.SucceedsAsync();
+
+        await earlier.GiveUpAsync();
+
         Own.ShouldNotBeNull();
-        await other.GiveUpAsync();
     }
 
     [Fact]
@@ -110,23 +190,6 @@ public sealed class GivenUpRequestTests
         (await _a.NextCommandAsync()).Apply();
 
         Own.ShouldBeNull();
-    }
-
-    [Fact]
-    public async Task Waiters_that_give_up_together_need_one_command_each()
-    {
-        await Lock(_b, lease: 3).SucceedsAsync();
-        Call before = Lock(_b, lease: 2);
-        Call own = Lock(_a);
-        _a.DelaysCommands = true;
-        Task ended = own.GiveUpAsync();
-        DelayedCommand withdrawal = await _a.NextCommandAsync();
-
-        await before.GiveUpAsync();
-        withdrawal.Apply();
-
-        Own.ShouldBeNull();
-        await ended;
     }
 
     [Theory]
@@ -186,6 +249,43 @@ public sealed class GivenUpRequestTests
         Own.ShouldBe(held);
     }
 
+    [Theory]
+    [InlineData(EtcdMethods.Unlock)]
+    [InlineData(EtcdMethods.Resign)]
+    public async Task A_holder_that_locks_again_voids_the_release_that_it_has_given_up(string method)
+    {
+        await Lock(_b).SucceedsAsync();
+        _a.DelaysCommands = true;
+        Task ended = SendToA(method).GiveUpAsync();
+        DelayedCommand late = await LastDelayedAsync();
+        await Lock(_b).SucceedsAsync();
+
+        late.Apply();
+        await ended;
+
+        Own.ShouldNotBeNull();
+    }
+
+    [Theory]
+    [InlineData(EtcdMethods.Unlock, false)]
+    [InlineData(EtcdMethods.Unlock, true)]
+    [InlineData(EtcdMethods.Resign, false)]
+    [InlineData(EtcdMethods.Resign, true)]
+    public async Task An_open_release_removes_its_place_after_a_write_but_no_later_place(string method, bool isLater)
+    {
+        await Lock(_b).SucceedsAsync();
+        _a.DelaysCommands = true;
+        Call release = SendToA(method);
+        DelayedCommand overtaken = await LastDelayedAsync();
+        if (isLater) await Unlock(_b).SucceedsAsync();
+        await Lock(_b).SucceedsAsync();
+
+        overtaken.Apply();
+        await release.SucceedsAsync();
+
+        (Own is not null).ShouldBe(isLater);
+    }
+
     private static ByteString Text(string text) => ByteString.CopyFromUtf8(text);
 
     private static Call Lock(StandInMember member, long lease = 1) =>
@@ -231,7 +331,9 @@ public sealed class GivenUpRequestTests
 
     private sealed class Call(Task<GrpcStatus> status, Action cancel)
     {
-        public async Task SucceedsAsync() => (await status).ShouldBe(GrpcStatus.Ok);
+        public Task SucceedsAsync() => EndsWithAsync(GrpcStatus.Ok);
+
+        public async Task EndsWithAsync(GrpcStatus expected) => (await status).ShouldBe(expected);
 
         /// <summary>Cancels at once, and completes when the member has ended the call.</summary>
         public async Task GiveUpAsync()

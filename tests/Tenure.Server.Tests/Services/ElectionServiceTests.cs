@@ -50,6 +50,7 @@ public sealed class ElectionServiceTests : ServiceTest
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_candidate_does_not_lead_because_the_one_before_it_gave_up()
     {
         CampaignResponse leader = await CampaignAsync(await GrantAsync(), "leader");
@@ -67,6 +68,7 @@ public sealed class ElectionServiceTests : ServiceTest
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task A_candidate_whose_deadline_passes_leaves_nothing_behind()
     {
         await CampaignAsync(await GrantAsync(), "leader");

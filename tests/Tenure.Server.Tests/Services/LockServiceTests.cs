@@ -49,6 +49,7 @@ public sealed class LockServiceTests : ServiceTest
     }
 
     [Fact]
+    [Trait("Category", "Liveness")]
     public async Task Who_gives_up_waiting_leaves_no_key_behind()
     {
         await LockAsync(await GrantAsync());
