@@ -14,6 +14,8 @@ namespace Tenure.Server.Recipes;
 /// </summary>
 internal sealed class ContestKeys(IClusterNode node, Proposals proposals)
 {
+    private readonly KeyGate _gate = new();
+
     /// <summary>
     /// Takes a place for the lease, or adopts the existing one. It writes even if nothing changes, because that voids
     /// the withdrawals and releases that are still on their way.
@@ -22,6 +24,7 @@ internal sealed class ContestKeys(IClusterNode node, Proposals proposals)
         Contest contest, LeaseId lease, Bytes value, CancellationToken cancellationToken)
     {
         PutCommand put = new(contest.KeyOf(lease), value) { Lease = lease };
+        using IDisposable turn = await _gate.EnterAsync(put.Key, cancellationToken);
         while (true)
         {
             StoreRoot root = await ReadAsync(cancellationToken);
@@ -88,6 +91,7 @@ internal sealed class ContestKeys(IClusterNode node, Proposals proposals)
     private async ValueTask<GrpcReply<TransactionResult>> RewriteAsync(
         Place place, PutCommand put, GrpcStatus lost, CancellationToken cancellationToken)
     {
+        using IDisposable turn = await _gate.EnterAsync(put.Key, cancellationToken);
         while (true)
         {
             StoreRoot root = await ReadAsync(cancellationToken);

@@ -38,7 +38,7 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
         }
         finally
         {
-            if (_calls.End(key, withdrawable) is { } newest) await WithdrawAsync(key, newest);
+            if (_calls.End(key, withdrawable) is { } newest) await WithdrawAsync(contest, key, newest);
         }
     }
 
@@ -46,15 +46,17 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
     /// Waits for one attempt. Further ones follow in the background, until there is a quorum or the node stops. They
     /// cannot pile up, because nobody gets a place without a quorum.
     /// </summary>
-    private async Task WithdrawAsync(Bytes key, Revision written)
+    private async Task WithdrawAsync(Contest contest, Bytes key, Revision written, bool isRepeated = false)
     {
         try
         {
+            // After a long partition, a first place may have a holder that has not written: a client of an older member.
+            if (isRepeated && contest.First(await node.ReadAsync(CancellationToken.None))?.Key == key) return;
             await keys.WithdrawAsync(key, written);
         }
         catch (NodeException exception) when (exception.Failure == NodeFailure.TimedOut)
         {
-            _ = WithdrawAsync(key, written);
+            _ = WithdrawAsync(contest, key, written, isRepeated: true);
         }
         catch (Exception exception) when (exception is NodeException or AccessException)
         {

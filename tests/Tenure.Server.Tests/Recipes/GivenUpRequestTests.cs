@@ -192,6 +192,33 @@ public sealed class GivenUpRequestTests
         Own.ShouldBeNull();
     }
 
+    [Fact]
+    public async Task A_withdrawal_is_not_repeated_for_a_place_that_has_become_the_first()
+    {
+        Task ended = await WaitAndGiveUpAsync();
+        DelayedCommand withdrawal = await _a.NextCommandAsync();
+        _store.Apply(new LeaseRevokeCommand(new LeaseId(2)));
+        _a.DelaysCommands = false;
+
+        withdrawal.TimeOut();
+        await ended;
+
+        Own.ShouldNotBeNull();
+    }
+
+    [Fact]
+    public async Task Concurrent_calls_with_one_lease_need_one_command_each_and_none_if_they_give_up_first()
+    {
+        await Lock(_b, lease: 2).SucceedsAsync();
+        _a.DelaysCommands = true;
+        Call[] calls = [Lock(_a), Lock(_a), Lock(_a), Lock(_a)];
+        await calls[1].GiveUpAsync();
+
+        for (int command = 0; command < 3; command++) (await _a.NextCommandAsync()).Apply();
+
+        Own.ShouldNotBeNull().Version.ShouldBe(3);
+    }
+
     [Theory]
     [InlineData(false, 0)]
     [InlineData(true, 0)]
