@@ -17,8 +17,9 @@ internal readonly record struct CandidateKey(int NameLength, long Lease, int Dig
 
     private static readonly SearchValues<byte> HexDigits = SearchValues.Create("0123456789abcdef"u8);
 
+    /// <summary>The leading zero of the share says that the candidate's renewals notice a deletion of the key.</summary>
     public static ByteString Create(string election, long lease, long share) =>
-        ByteString.CopyFromUtf8($"{election}/{lease:x}-{share:x}");
+        ByteString.CopyFromUtf8($"{election}/{lease:x}-0{share:x}");
 
     /// <summary>Returns null if the key does not have the form of a candidate's key.</summary>
     public static CandidateKey? Parse(ReadOnlySpan<byte> key)

@@ -43,15 +43,15 @@ internal sealed class EtcdElectionBackend(
 
     /// <summary>
     /// Deletes the leader's key. A revocation can have no condition, so a late one would also end the campaigns that
-    /// have joined the lease since. But clients of other kinds notice only the end of their lease, so theirs is revoked
-    /// if it has no other key.
+    /// have joined the lease since. But the renewals of other clients and older versions notice only the end of their
+    /// lease, so theirs is revoked if it has no other key.
     /// </summary>
     public async Task<LeaderInfo?> DeposeAsync(CancellationToken cancellationToken)
     {
         EtcdQueue queue = await SearchAsync(cancellationToken);
         if (queue.Candidate is not { } leader) return null;
         LeaseTimeToLiveRequest keys = new() { ID = leader.Lease, Keys = true };
-        bool revokes = !EtcdElectionKeys.IsOfShare(election, leader)
+        bool revokes = !EtcdElectionKeys.NoticesDeletion(election, leader)
             && await client.LeaseTimeToLiveAsync(keys, cancellationToken) is { Keys: [var only] } && only == leader.Key;
         if (revokes) await client.LeaseRevokeAsync(new LeaseRevokeRequest { ID = leader.Lease }, cancellationToken);
         else await TryDeleteAsync(leader, cancellationToken);

@@ -36,9 +36,9 @@ internal static class EtcdElectionKeys
         IsDirectlyBelow(election, key)
         && (key.Lease != 0 || (key.Version > 1 && CandidateKey.Parse(key.Key.Span)?.Digits >= MinLeaseDigits));
 
-    /// <summary>Whether this library has created the key, for a <see cref="LeaseShare"/>.</summary>
-    public static bool IsOfShare(string election, KeyValue key) =>
-        CandidateKey.Parse(key.Key.Span) is not null && NameOf(election, key).LastIndexOf('-') > 0;
+    /// <summary>Whether the key has the mark of <see cref="CandidateKey.Create"/>, which older versions do not write.</summary>
+    public static bool NoticesDeletion(string election, KeyValue key) =>
+        CandidateKey.Parse(key.Key.Span) is not null && NameOf(election, key).Split('-') is [[_, ..], ['0', _, ..]];
 
     public static bool IsDirectlyBelow(string election, KeyValue key) => !NameOf(election, key).Contains('/', StringComparison.Ordinal);
 

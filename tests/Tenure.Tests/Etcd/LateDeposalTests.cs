@@ -59,11 +59,13 @@ public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared)
         (await _client.RangeAsync(new() { Key = campaign.Key }, default)).Count.ShouldBe(1);
     }
 
-    [SkippableFact]
+    [SkippableTheory]
     [Trait("Category", "Liveness")]
-    public async Task Another_client_is_notified_by_the_end_of_its_lease()
+    [InlineData("")]
+    [InlineData("-1")]
+    public async Task Another_client_or_an_older_version_is_notified_by_the_end_of_its_lease(string share)
     {
-        PutRequest campaign = await CampaignAsOtherClientAsync();
+        PutRequest campaign = await CampaignAsOtherClientAsync(share);
 
         await DeposeAsync(beforeWrite: () => Task.CompletedTask);
 
@@ -89,10 +91,10 @@ public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared)
         leadership.LossReason.ShouldBe(LossReason.LeaseGone);
     }
 
-    private async Task<PutRequest> CampaignAsOtherClientAsync()
+    private async Task<PutRequest> CampaignAsOtherClientAsync(string share = "")
     {
         long lease = (await _client.LeaseGrantAsync(new() { TTL = 600 }, default)).ID;
-        PutRequest put = new() { Key = ByteString.CopyFromUtf8($"{Election}/{lease:x}"), Lease = lease };
+        PutRequest put = new() { Key = ByteString.CopyFromUtf8($"{Election}/{lease:x}{share}"), Lease = lease };
         await _client.PutAsync(put, default);
         return put;
     }
