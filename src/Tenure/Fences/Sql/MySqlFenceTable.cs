@@ -17,6 +17,9 @@ namespace Tenure;
 /// </remarks>
 internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
 {
+    /// <summary>A mark is a hash of the column's bytes, whatever the character set of the connection is.</summary>
+    protected const string ScopeParameter = "CONVERT(@scope USING ascii)";
+
     /// <summary>With <c>completion_type=CHAIN</c>, a bare COMMIT would begin a transaction that nobody commits.</summary>
     public const string Commit = "COMMIT AND NO CHAIN";
 
@@ -113,7 +116,7 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
 
     /// <summary>Lists the session if it has a mark of the election, in a form that KILL itself can evaluate.</summary>
     protected virtual string MarkOwners(long session) =>
-        $"IS_USED_LOCK({Mark(Election(Name, "@scope"), $"{session}")})";
+        $"IS_USED_LOCK({Mark(Election(Name, ScopeParameter), $"{session}")})";
 
     /// <summary>Lists the sessions with a mark, but not that of the token. This one may have the mark of an earlier leadership.</summary>
     protected string SessionsWith(string mark) => $"""

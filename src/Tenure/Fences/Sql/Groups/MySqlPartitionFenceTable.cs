@@ -35,7 +35,7 @@ internal sealed class MySqlPartitionFenceTable(string name) : MySqlFenceTable(na
     protected override string ConditionScope => ConditionMark("scope");
 
     protected override string MarkOwners(long session) =>
-        $"{base.MarkOwners(session)}, IS_USED_LOCK({Mark(ConditionMark("@scope"), $"{session}")})";
+        $"{base.MarkOwners(session)}, IS_USED_LOCK({Mark(ConditionMark(ScopeParameter), $"{session}")})";
 
     private static string IfHeld(string mark) => $"IF(IS_USED_LOCK({mark}) IS NULL, NULL, {mark})";
 
