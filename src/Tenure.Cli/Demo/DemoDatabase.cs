@@ -47,6 +47,9 @@ internal sealed class DemoDatabase : IAsyncDisposable
     {
         if (_server is not null)
         {
+            // SIGQUIT is PostgreSQL's immediate shutdown. A killed server would leave its shared memory behind.
+            if (!_server.HasExited) Posix.Send(_server.Id, Signal.Quit);
+            await _server.WaitForExitAsync().WaitAsync(WaitTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _server.Kill(entireProcessTree: true);
             await _server.WaitForExitAsync();
             _server.Dispose();
@@ -76,8 +79,8 @@ internal sealed class DemoDatabase : IAsyncDisposable
 
     /// <summary>The server also ends if the demo is killed.</summary>
     private static string[] AsNobody => Environment.IsPrivilegedProcess
-        ? [$"--reuid={Nobody}", "--clear-groups", "--pdeathsig=KILL", "--"]
-        : ["--pdeathsig=KILL", "--"];
+        ? [$"--reuid={Nobody}", "--clear-groups", "--pdeathsig=QUIT", "--"]
+        : ["--pdeathsig=QUIT", "--"];
 
     private async Task<bool> IsAnsweringAsync(CancellationToken cancellationToken)
     {
