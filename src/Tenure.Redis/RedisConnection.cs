@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using StackExchange.Redis;
 
 namespace Tenure.Redis;
@@ -5,6 +6,8 @@ namespace Tenure.Redis;
 /// <summary>The application's multiplexer, or one of our own that connects at its first use.</summary>
 internal sealed class RedisConnection : IDisposable
 {
+    private const int MaxConnectAttempts = 3;
+
     private readonly Lock _gate = new();
     private readonly ConfigurationOptions? _own;
     private Task<IConnectionMultiplexer>? _connecting;
@@ -95,6 +98,33 @@ internal sealed class RedisConnection : IDisposable
 
     /// <summary>The client blocks its caller while it asks Sentinel for the primary, even in ConnectAsync.</summary>
     private Task<IConnectionMultiplexer> ConnectAsync() => Task.Factory.StartNew<IConnectionMultiplexer>(
-        () => ConnectionMultiplexer.Connect(_own!.Clone()), CancellationToken.None, TaskCreationOptions.LongRunning,
-        TaskScheduler.Default);
+        Connect, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private ConnectionMultiplexer Connect()
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            ConnectionMultiplexer redis = ConnectionMultiplexer.Connect(_own!.Clone());
+            if (redis.IsConnected || attempt == MaxConnectAttempts || !HasLostCause(redis)) return redis;
+            redis.Dispose();
+        }
+    }
+
+    /// <summary>
+    /// The client closes its socket after a wrong password, and sometimes reports that instead of the cause. A command
+    /// such as <c>tenure leader</c> makes only one request, so its user would never see the cause.
+    /// </summary>
+    private static bool HasLostCause(ConnectionMultiplexer redis)
+    {
+        try
+        {
+            redis.GetDatabase().Ping();
+            return false;
+        }
+        catch (Exception exception) when (exception is RedisException or RedisCommandException or TimeoutException)
+        {
+            return exception.GetBaseException()
+                is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted };
+        }
+    }
 }
