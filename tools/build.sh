@@ -29,7 +29,7 @@ native_command() {
 # Each commit that changes the packages gives them a new version. NuGet never looks again at a version that it has
 # installed, so it would not notice a change. Without git, all packages have version 0.1.0.
 package_version() {
-    set -- pack src templates Directory.Build.props Directory.Packages.props
+    set -- pack src templates docs/guide Directory.Build.props Directory.Packages.props
     echo "0.1.$(git -C "$root" rev-list --count HEAD -- "$@" 2>/dev/null || echo 0)"
 }
 

@@ -48,7 +48,9 @@ members() {
 
 # One member with users, some in its snapshot and some in its log, and a backup of it.
 users() (
-    export ETCDCTL_ENDPOINTS=http://127.0.0.1:20942 ETCDCTL_DIAL_TIMEOUT=25s ETCDCTL_COMMAND_TIMEOUT=30s
+    export ETCDCTL_ENDPOINTS=http://127.0.0.1:20942
+    # As flags, because `put` starts its timeout before it reads the variables.
+    etcdctl() { command etcdctl --dial-timeout 25s --command-timeout 30s "$@"; }
     dotnet "$root/artifacts/releases/$release/tenure.dll" serve --name n0 --data-dir users --snapshot-count 10 --initial-cluster "${initial%%,*}" \
         --listen-peer-urls http://127.0.0.1:20941 --listen-client-urls $ETCDCTL_ENDPOINTS >&2 &
     member=$!

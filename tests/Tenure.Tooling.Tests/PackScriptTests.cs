@@ -26,5 +26,22 @@ public sealed class PackScriptTests
             ignoreOrder: true);
     }
 
+    [Fact]
+    public async Task It_packs_again_only_after_an_assembly_was_compiled_again()
+    {
+        const string Assembly = "artifacts/bin/Tenure/release/Tenure.dll";
+        using ScriptTree tree = new();
+        tree.Write("src/Tenure/Tenure.csproj", "");
+        await tree.RunAsync("pack", "--no-build");
+        await tree.RunAsync("pack", "--no-build");
+        tree.Calls.Length.ShouldBe(2);
+
+        tree.Write(Assembly, "");
+        File.SetLastWriteTime(tree[Assembly], DateTime.Now.AddMinutes(1));
+        await tree.RunAsync("pack", "--no-build");
+
+        tree.Calls.Length.ShouldBe(4);
+    }
+
     private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 }

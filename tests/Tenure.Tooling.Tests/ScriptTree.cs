@@ -50,7 +50,7 @@ internal sealed class ScriptTree : IDisposable
             Directory.CreateDirectory(this[folder]);
         foreach (string file in "test pack tenure tools/build.sh".Split(' '))
             File.Copy(Path.Combine(SourceTree.Root, file), this[file]);
-        foreach (string file in "Directory.Build.props global.json LICENSE Tenure.slnx calls".Split(' '))
+        foreach (string file in ".editorconfig Directory.Build.props global.json LICENSE Tenure.slnx calls".Split(' '))
             Write(file, "");
         Write("tests/Released/upgrade-from", "abc1234\n");
 

@@ -21,7 +21,7 @@ public sealed class TestScriptTests : IDisposable
     [Fact]
     public async Task A_name_that_no_test_project_has_is_refused_before_anything_is_done()
     {
-        CommandOutput test = await _tree.RunAsync("test", "Nonsense");
+        CommandOutput test = await _tree.RunAsync("test", "Store", "Nonsense");
 
         test.ExitCode.ShouldBe(2);
         test.ErrorText.ShouldBe(

@@ -12,6 +12,9 @@ internal sealed partial class DotnetTest(string settings, CancellationToken canc
     /// <summary>How many lines of the output explain an aborted run.</summary>
     private const int TailLines = 12;
 
+    /// <summary>A process that a test has left running may keep the output open.</summary>
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(30);
+
     private int _repetitions;
 
     /// <param name="testEnded">Receives the line that <c>dotnet test</c> prints for each test.</param>
@@ -35,12 +38,13 @@ internal sealed partial class DotnetTest(string settings, CancellationToken canc
         string[] arguments =
         [
             // Tests that only compute would take both cores from a test that must renew a real lease in time.
-            "-n", project.IsCpuBound ? "15" : "0",
+            "-n", project.IsCpuBound ? "10" : "0",
             "dotnet", "test", $"artifacts/bin/{project.Name}/release/{project.Name}.dll", "--settings", settings,
             "--logger", $"trx;LogFileName={name}.trx", "--logger", "console;verbosity=normal",
-            // A test that hangs is named and ended, so that the other projects still report.
-            "--results-directory", Results, "--blame-hang-timeout", "15m", "--blame-hang-dump-type", "none",
-            .. options,
+            // A test that hangs is named and ended, so that the other projects still report. With a low priority, a test
+            // may wait long for a core.
+            "--blame-hang-timeout", project.IsCpuBound ? "45m" : "15m", "--blame-hang-dump-type", "none",
+            "--results-directory", Results, .. options,
         ];
         Directory.CreateDirectory(Results);
         int exitCode = await RunProcessAsync(new ProcessStartInfo("nice", arguments), log, testEnded);
@@ -67,18 +71,19 @@ internal sealed partial class DotnetTest(string settings, CancellationToken canc
         using TextWriter log = TextWriter.Synchronized(new StreamWriter(logFile) { AutoFlush = true });
         using Process process = Process.Start(start)!;
         process.StandardInput.Close();
+        using CancellationTokenSource drained = new();
+        Task copying = Task.WhenAll(CopyAsync(process.StandardOutput), CopyAsync(process.StandardError));
         using (cancellationToken.Register(() => process.Kill(entireProcessTree: true)))
-        {
-            await Task.WhenAll(CopyAsync(process.StandardOutput), CopyAsync(process.StandardError));
             await process.WaitForExitAsync(CancellationToken.None);
-        }
+        drained.CancelAfter(DrainTimeout);
+        await copying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         cancellationToken.ThrowIfCancellationRequested();
         return process.ExitCode;
 
         async Task CopyAsync(StreamReader output)
         {
-            while (await output.ReadLineAsync(CancellationToken.None) is { } line)
+            while (await output.ReadLineAsync(drained.Token) is { } line)
             {
                 await log.WriteLineAsync(line);
                 if (TestEnded().IsMatch(line)) testEnded(line.Trim());

@@ -54,7 +54,7 @@ internal sealed partial class Repetition(Func<TestResult, Task<IReadOnlyList<Tes
     /// <summary>A test with one of these words in its name needs no trait: a missed deadline is its wrong result.</summary>
     [GeneratedRegex("""
         (?: (?<![A-Za-z]) | (?=[A-Z]) )
-        (?i: hang | hung | deadlock | stall | starv | stuck | liveness | progress | for_?ever | in_time(?![a-z]) )
+        (?i: hang | hung | deadlock | stall | starv | stuck | liveness | progress | for_?ever | at_once | in_time(?![a-z]) )
         """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Liveness();
 }

@@ -8,7 +8,7 @@ internal sealed class Scheduler(
     Func<TestProject, Action<string>, Task<IReadOnlyList<TestResult>>> runProject, TextWriter output)
 {
     /// <summary>Projects with real servers wait for much of their time. The CPU-bound ones use what they leave.</summary>
-    private const int WaitingProjectsAtOnce = 4;
+    private const int WaitingProjectsAtOnce = 3;
 
     private const int CpuBoundProjectsAtOnce = 1;
 

@@ -1,3 +1,4 @@
+using System.Xml;
 using System.Xml.Linq;
 
 namespace Tenure.TestRunner;
@@ -9,7 +10,18 @@ internal static class TrxReport
 
     public static IEnumerable<TestResult> Read(string project, string file)
     {
-        XDocument report = XDocument.Load(file);
+        try
+        {
+            return Read(project, XDocument.Load(file));
+        }
+        catch (XmlException exception)
+        {
+            return [TestResult.Aborted(project, $"{file} is damaged: {exception.Message}")];
+        }
+    }
+
+    private static IEnumerable<TestResult> Read(string project, XDocument report)
+    {
         Dictionary<string, XElement> methods = report.Descendants(Trx + "UnitTest")
             .ToDictionary(test => Text(test, "id"), test => test.Element(Trx + "TestMethod")!);
         return
