@@ -1,3 +1,3 @@
 // Most of these tests wait for elections and timeouts, so more of them than the machine has cores can run at once.
-[assembly: CollectionBehavior(MaxParallelThreads = 6)]
-[assembly: TestCollectionOrderer("Tenure.EndToEnd.Tests.LongestFirst", "Tenure.EndToEnd.Tests")]
+[assembly: CollectionBehavior(MaxParallelThreads = 4)]
+[assembly: TestCollectionOrderer("Tenure.Testing.LongestFirst", "Tenure.Testing")]

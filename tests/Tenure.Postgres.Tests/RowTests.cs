@@ -134,6 +134,8 @@ public sealed class RowTests(SharedPostgres shared) : ElectionTestBase, IClassFi
         (await backend.GetLeaderAsync(CancellationToken.None)).ShouldBe(new LeaderInfo("", 7));
         using CancellationTokenSource cancelled = new();
         Task<LeaseGrant?> attempt = backend.OpenSession().TryAcquireLeaseAsync(cancelled.Token);
+        await UntilAsync("the attempt has read the row, and waits", async () =>
+            await (await shared.Server).AskAsync("SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'LISTEN%'") is > 0L);
         await SetAsync("expires = '-infinity'");
 
         (await attempt.WaitAsync(Deadline)).ShouldBeNull();

@@ -143,7 +143,7 @@ public abstract partial class ElectionContract : ElectionTestBase
     public async Task A_leader_that_is_deposed_by_hand_is_told_and_wins_again_with_a_higher_token()
     {
         ICoordinator coordinator = await CoordinatorAsync();
-        LeaderElection candidate = Candidate(coordinator, "a");
+        LeaderElection candidate = SteadyCandidate(coordinator, "a");
         await using Leadership leadership = await CampaignAsync(candidate);
 
         await coordinator.DeposeAsync(Election);
@@ -184,10 +184,10 @@ public abstract partial class ElectionContract : ElectionTestBase
     {
         ICoordinator coordinator = await CoordinatorAsync();
         ShiftedTime time = new();
-        LeaderElection candidate = Candidate(coordinator, "a", time: time);
+        LeaderElection candidate = Candidate(coordinator, "a", SteadyLease, time);
         await using Leadership leadership = await CampaignAsync(candidate);
 
-        time.Pause(Lease);
+        time.Pause(SteadyLease);
 
         leadership.Remaining.ShouldBe(TimeSpan.Zero);
         await LostAsync(leadership);
@@ -199,10 +199,10 @@ public abstract partial class ElectionContract : ElectionTestBase
     public async Task A_wall_clock_that_jumps_ahead_ends_the_leadership_and_one_that_is_set_back_gives_no_time()
     {
         ShiftedTime time = new();
-        await using Leadership leadership = await CampaignAsync(Candidate(await CoordinatorAsync(), "a", time: time));
+        await using Leadership leadership = await CampaignAsync(Candidate(await CoordinatorAsync(), "a", SteadyLease, time));
 
         time.SetWallClock(-TimeSpan.FromHours(1));
-        leadership.Remaining.ShouldBeInRange(TimeSpan.FromTicks(1), Lease);
+        leadership.Remaining.ShouldBeInRange(TimeSpan.FromTicks(1), SteadyLease);
 
         time.SetWallClock(TimeSpan.FromHours(1));
         leadership.Remaining.ShouldBe(TimeSpan.Zero);
@@ -242,7 +242,7 @@ public abstract partial class ElectionContract : ElectionTestBase
         ICoordinator coordinator = await CoordinatorAsync();
         using ManualResetEventSlim blocked = new();
         TaskCompletionSource entered = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        LeaderElection candidate = Candidate(coordinator, "a");
+        LeaderElection candidate = SteadyCandidate(coordinator, "a");
         Leadership losing = await CampaignAsync(candidate);
         losing.Lost.Register(() =>
         {
@@ -263,13 +263,13 @@ public abstract partial class ElectionContract : ElectionTestBase
     public async Task Work_that_throws_gives_the_leadership_up()
     {
         ICoordinator coordinator = await CoordinatorAsync();
-        LeaderElection a = Candidate(coordinator, "a");
+        LeaderElection a = SteadyCandidate(coordinator, "a");
         Task<Leadership>? campaign = null;
 
         await Should.ThrowAsync<InvalidOperationException>(async () =>
         {
             await using Leadership leadership = await CampaignAsync(a);
-            campaign = await QueueAsync(coordinator, Candidate(coordinator, "b"));
+            campaign = await QueueAsync(coordinator, SteadyCandidate(coordinator, "b"));
             leadership.Lost.Register(() => throw new NotSupportedException("a callback's mistake"));
             throw new InvalidOperationException("the work's mistake");
         });

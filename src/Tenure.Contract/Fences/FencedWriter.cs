@@ -20,8 +20,9 @@ public sealed class FencedWriter : IAsyncDisposable
     private static readonly TimeSpan Longest = TimeSpan.FromMilliseconds(50);
 
     private readonly Process _process;
+    private readonly Task<string> _errors;
 
-    private FencedWriter(Process process) => _process = process;
+    private FencedWriter(Process process) => (_process, _errors) = (process, process.StandardError.ReadToEndAsync());
 
     /// <summary>The number in a text that this process wrote; zero if there is none.</summary>
     public static long NumberIn(string text) =>
@@ -45,7 +46,7 @@ public sealed class FencedWriter : IAsyncDisposable
 
     internal static FencedWriter Start(ProcessStartInfo start)
     {
-        start.RedirectStandardInput = start.RedirectStandardOutput = true;
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         return new FencedWriter(Process.Start(start)!);
     }
 
@@ -150,7 +151,9 @@ public sealed class FencedWriter : IAsyncDisposable
         }
 
         await _process.WaitForExitAsync(late.Token);
-        throw new InvalidOperationException($"the writing process exited with code {_process.ExitCode} before it said '{word}'");
+        string errors = _process.ExitCode == Killed ? "" : await _errors.WaitAsync(late.Token);
+        throw new InvalidOperationException(
+            $"the writing process exited with code {_process.ExitCode} before it said '{word}'\n{errors}");
     }
 
     private async Task SignalAsync(string signal)

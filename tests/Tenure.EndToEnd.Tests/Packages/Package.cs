@@ -21,12 +21,13 @@ internal sealed class Package(string path)
     /// <summary>The files in the package by their names. Each byte of a file is one character of its text.</summary>
     public IReadOnlyDictionary<string, string> Files => _files.Value;
 
-    /// <summary>Builds all packages from this source tree, once for all tests.</summary>
+    /// <summary>Builds all packages from the compiled assemblies, once for all tests.</summary>
     public static Task<IReadOnlyList<Package>> BuildAllAsync() => All.Value;
 
     private static async Task<IReadOnlyList<Package>> PackAsync()
     {
-        CommandOutput pack = await Command.RunAsync(System.IO.Path.Combine(SourceTree.Root, "pack"), [], within: TimeSpan.FromMinutes(10));
+        CommandOutput pack = await Command.RunAsync(
+            System.IO.Path.Combine(SourceTree.Root, "pack"), ["--no-build"], within: TimeSpan.FromMinutes(10));
         pack.ShouldSucceed();
         return [.. Directory.GetFiles(Folder, "*.nupkg").Select(file => new Package(file))];
     }

@@ -34,7 +34,8 @@ public sealed class RecoveryPageTests
         await site.UntilHealthyAsync("n2");
         (await site.KeysAsync("n2")).ShouldBe(["a"]);
 
-        await site.UntilAsync("n0", "! etcdctl member list | grep true");
+        // The new member must have published its name, and be no learner any more.
+        await site.UntilAsync("n0", "etcdctl member list | grep ', n2, .*, false$'");
         await site.KillAsync("n2");
         await site.UntilHealthyAsync("n0");
         await site.FollowAsync("A member has a new address");

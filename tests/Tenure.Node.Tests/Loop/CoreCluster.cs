@@ -179,7 +179,7 @@ internal sealed class CoreCluster
         MonotonicTime deadline = Now + TimeSpan.FromMinutes(2);
         while (!reached())
         {
-            if (Now > deadline) throw new TimeoutException($"Waited two simulated minutes for {what}.");
+            if (Now > deadline) throw new ShouldAssertException($"Waited two simulated minutes for {what}.");
             Advance();
         }
     }

@@ -48,7 +48,7 @@ internal sealed class TestPeer : IPeerSink, ILogger, IAsyncDisposable
     public static async Task UntilAsync(string what, Func<bool> condition)
     {
         for (long end = Environment.TickCount64 + 60_000; !condition(); await Task.Delay(10))
-            Environment.TickCount64.ShouldBeLessThan(end, $"not within 60 s: {what}");
+            if (Environment.TickCount64 >= end) throw new TimeoutException($"Not within 60 s: {what}");
     }
 
     public string[] Logged(string name) => [.. _events.Where(each => each.Name == name).Select(each => each.Text)];

@@ -51,9 +51,9 @@ internal sealed class GrpcTestClient : IDisposable
     {
         using HttpRequestMessage request = Post(path, new ByteArrayContent(body));
         change?.Invoke(request);
-        using CancellationTokenSource deadline = TestDeadline.Start(cancellationToken);
-        using HttpResponseMessage response = await _http.SendAsync(request, deadline.Token);
-        byte[] answer = await response.Content.ReadAsByteArrayAsync(deadline.Token);
+        using HttpResponseMessage response =
+            await _http.SendAsync(request, cancellationToken).WaitAsync(TestDeadline.Length, CancellationToken.None);
+        byte[] answer = await response.Content.ReadAsByteArrayAsync(cancellationToken);
         return GrpcOutcome.Of(response, answer);
     }
 

@@ -5,12 +5,7 @@ internal static class TestDeadline
 {
     public static readonly TimeSpan Length = TimeSpan.FromSeconds(30);
 
-    public static CancellationTokenSource Start(CancellationToken cancellationToken = default)
-    {
-        CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(Length);
-        return deadline;
-    }
+    public static CancellationTokenSource Start() => new(Length);
 
     /// <summary>Asks until the result is yes. For what only the server knows, and nobody announces.</summary>
     public static async Task UntilAsync(string what, Func<Task<bool>> isSo)

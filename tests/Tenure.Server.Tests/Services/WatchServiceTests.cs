@@ -86,7 +86,7 @@ public sealed class WatchServiceTests : ServiceTest
     public async Task A_long_history_arrives_whole()
     {
         // More than is gathered at once, and more bytes than one response carries.
-        await Task.WhenAll(Enumerable.Range(0, 2500).Select(number => PutAsync("k", new string('x', 1000))));
+        await PutManyAsync("k", 2500);
         await CreateAsync(new() { Key = Text("k"), StartRevision = 2 });
 
         List<Event> events = await EventsAsync(2500);
@@ -268,7 +268,7 @@ public sealed class WatchServiceTests : ServiceTest
     public async Task A_watch_that_was_cancelled_says_nothing_under_an_id_that_was_given_anew()
     {
         // So much that the first watch has not sent it all when it is cancelled.
-        await Task.WhenAll(Enumerable.Range(0, 4000).Select(number => PutAsync("old", new string('x', 1000))));
+        await PutManyAsync("old", 4000);
         await WriteAsync(new() { CreateRequest = new() { Key = Text("old"), StartRevision = 2, WatchId = 5 } });
         await CancelAsync(5);
         await WriteAsync(new() { CreateRequest = new() { Key = Text("new"), WatchId = 5 } });
@@ -282,6 +282,13 @@ public sealed class WatchServiceTests : ServiceTest
 
     private protected override EtcdServerOptions Change(EtcdServerOptions options) =>
         options with { WatchProgressInterval = TimeSpan.FromMilliseconds(50) };
+
+    /// <summary>In batches, because each call's deadline includes its wait behind the others.</summary>
+    private async Task PutManyAsync(string key, int count)
+    {
+        foreach (string[] batch in Enumerable.Repeat(new string('x', 1000), count).Chunk(100))
+            await Task.WhenAll(batch.Select(value => PutAsync(key, value)));
+    }
 
     private async Task WriteAsync(WatchRequest request)
     {

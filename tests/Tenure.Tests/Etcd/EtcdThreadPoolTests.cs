@@ -11,6 +11,9 @@ public sealed class EtcdThreadPoolTests : ThreadPoolContract
 {
     private RealEtcdCluster? _cluster;
 
+    /// <summary>The first renewal without the pool needs a new connection, with TLS or a login.</summary>
+    protected override TimeSpan Lease => TimeSpan.FromSeconds(6);
+
     public override async Task DisposeAsync()
     {
         await base.DisposeAsync();

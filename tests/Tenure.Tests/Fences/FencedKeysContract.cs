@@ -33,7 +33,8 @@ public abstract class FencedKeysContract(EtcdCompatibleServer shared) : RemoteFe
 
     public static async Task<int> RunAsync(string endpoint, string scope)
     {
-        await using Resource resource = new(new EtcdOptions { Endpoints = { endpoint } }, scope);
+        // The first request of a new process waits for the JIT, which takes seconds on a busy machine.
+        await using Resource resource = new(new EtcdOptions { Endpoints = { endpoint }, AttemptTimeout = Deadline }, scope);
         return await FencedWriter.RunAsync(resource);
     }
 

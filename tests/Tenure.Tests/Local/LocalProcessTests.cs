@@ -94,6 +94,8 @@ public sealed class LocalProcessTests : IDisposable
         await using ChildProcess worker = LocalWorker.Start(
             _folder["elections"], "a", Unending, new Dictionary<string, string> { ["TMPDIR"] = temporary });
 
+        // On a busy machine the warm-up can begin first, and a signal during the campaign makes the worker crash.
+        await worker.Output.WaitForAsync(line => line.StartsWith("leads"), "the worker leads");
         await hasBegun.Task.WaitAsync(Eventually.Deadline);
         if (endsMeanwhile)
         {
