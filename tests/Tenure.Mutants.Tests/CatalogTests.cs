@@ -1,5 +1,6 @@
 using System.Reflection;
 using Tenure.Mutants.Catalog;
+using Tenure.Mutants.Hunting;
 
 namespace Tenure.Mutants.Tests;
 
@@ -7,6 +8,7 @@ namespace Tenure.Mutants.Tests;
 public sealed class CatalogTests
 {
     private static readonly IReadOnlyList<Mutant> Catalog = MutantCatalog.Load(SourceTree.PathOf(MutantCatalog.Folder), []);
+    private static readonly ProductSources Sources = ProductSources.Read();
 
     public static TheoryData<string> Names => [.. Catalog.Select(mutant => mutant.Name)];
 
@@ -14,7 +16,7 @@ public sealed class CatalogTests
     [MemberData(nameof(Names))]
     public void What_a_mutant_replaces_stands_exactly_once_in_the_source(string name)
     {
-        foreach (Replacement replacement in Catalog.Single(mutant => mutant.Name == name).Replacements)
+        foreach (Replacement replacement in Sources.Locate(Catalog.Single(mutant => mutant.Name == name)).Replacements)
         {
             string source = File.ReadAllText(SourceTree.PathOf(replacement.File));
             replacement.CountIn(source).ShouldBe(
@@ -22,6 +24,12 @@ public sealed class CatalogTests
             replacement.With.ShouldNotBe(replacement.Text);
         }
     }
+
+    [Fact]
+    public void Each_mutant_of_a_simulation_has_a_seed() => Catalog
+        .Where(mutant => Proof.For(mutant.Finder) is { HasSeeds: true } && mutant.Seed is null)
+        .Select(mutant => mutant.Name)
+        .ShouldBeEmpty("Run tools/Tenure.Mutants with these names and --record.");
 
     [Fact]
     public void A_mutant_may_name_each_search_that_the_simulator_has() =>

@@ -33,6 +33,12 @@ public sealed class MutantFileTests
     }
 
     [Theory]
+    [InlineData("")]
+    [InlineData("finder: simulator groups\nseed: 3")]
+    public void A_recorded_seed_replaces_the_last(string lines) =>
+        MutantFile.Parse("timid", MutantFile.WithSeed($"{Head}\n{lines}\n{Change}", 17)).Seed.ShouldBe(17UL);
+
+    [Theory]
     [InlineData("simulator", typeof(SimulatorFinder))]
     [InlineData("search raft", typeof(SearchFinder))]
     [InlineData("crash-points", typeof(CrashPointsFinder))]
@@ -44,6 +50,7 @@ public sealed class MutantFileTests
     [InlineData("other", "its name is 'timid'")]
     [InlineData("timid", "there is no finder 'hope'", "finder: hope")]
     [InlineData("timid", "there is no finder 'search hope'", "finder: search hope")]
+    [InlineData("timid", "its seed '-1' is not a number", "seed: -1")]
     [InlineData("timid", "line 7: 'colour: red' is not a line that such a file can have", "colour: red")]
     [InlineData("timid", "line 7: it ends with a carriage return", "checker: lines\r")]
     [InlineData("timid", "'\uFFFD[31m' is not a line that such a file can have", "\u001b[31m")]

@@ -8,9 +8,10 @@ namespace Tenure.Mutants;
 /// <param name="Folder">The folder with the mutants.</param>
 /// <param name="Seeds">The number of seeds after which a mutant counts as missed.</param>
 /// <param name="Json">Whether to report one JSON object per line.</param>
-internal sealed record Arguments(IReadOnlyList<string> Names, string Folder, int Seeds, bool Json)
+/// <param name="Record">Whether to write the seed that found a mutant into its file.</param>
+internal sealed record Arguments(IReadOnlyList<string> Names, string Folder, int Seeds, bool Json, bool Record)
 {
-    public const string Usage = "usage: Tenure.Mutants [NAME...] [--from DIR] [--seeds N] [--json]";
+    public const string Usage = "usage: Tenure.Mutants [NAME...] [--from DIR] [--seeds N] [--json] [--record]";
 
     /// <summary>The text of <c>--help</c>.</summary>
     public const string Help = Usage + """
@@ -22,6 +23,7 @@ internal sealed record Arguments(IReadOnlyList<string> Names, string Folder, int
           --from DIR  the folder with the mutants; by default mutants/ of this source tree
           --seeds N   the number of seeds of the simulator after which a mutant counts as missed; by default 10000
           --json      write one JSON object per line: mutant, found, seed, seeds, checker
+          --record    write the seed that found a mutant into its file, so that every test run has it
 
         Exit codes: 0 if all mutants were found, 1 if one was missed, 2 if the input is wrong.
         """;
@@ -34,7 +36,7 @@ internal sealed record Arguments(IReadOnlyList<string> Names, string Folder, int
         List<string> names = [];
         string folder = SourceTree.PathOf(MutantCatalog.Folder);
         int seeds = DefaultSeeds;
-        bool json = false;
+        bool json = false, record = false;
         for (int i = 0; i < words.Count; i++)
         {
             switch (words[i])
@@ -42,12 +44,13 @@ internal sealed record Arguments(IReadOnlyList<string> Names, string Folder, int
                 case "--from": folder = ValueAfter(words, ref i); break;
                 case "--seeds": seeds = Number(ValueAfter(words, ref i)); break;
                 case "--json": json = true; break;
+                case "--record": record = true; break;
                 case ['-', ..]: throw new BadInputException($"there is no option '{words[i]}'; {Usage}");
                 default: names.Add(words[i]); break;
             }
         }
 
-        return new Arguments(names, folder, seeds, json);
+        return new Arguments(names, folder, seeds, json, record);
     }
 
     private static string ValueAfter(IReadOnlyList<string> words, ref int at) =>

@@ -40,7 +40,14 @@ static int HuntAll(Arguments arguments)
     }
 
     var report = new Report(arguments.Json, Console.Out);
-    foreach (Mutant mutant in mutants) report.Add(mutant, hunt.Run(mutant));
+    foreach (Mutant mutant in mutants)
+    {
+        Finding finding = hunt.Run(mutant);
+        report.Add(mutant, finding);
+        if (arguments.Record && finding.Counts(mutant) && finding.Seed is { } seed)
+            MutantCatalog.RecordSeed(arguments.Folder, mutant, seed);
+    }
+
     report.Close();
     return report.AllFound ? 0 : 1;
 }

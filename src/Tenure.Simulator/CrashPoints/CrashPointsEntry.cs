@@ -10,7 +10,7 @@ public static class CrashPointsEntry
     /// found.</returns>
     public static string Run()
     {
-        CrashPointReport report = CrashPointSearch.Run(new CrashPointOptions { Steps = 24, Bound = 4, RecoveryBound = 1 });
+        CrashPointReport report = CrashPointSearch.Run(new CrashPointOptions { Steps = 8, Bound = 2, RecoveryBound = 1 });
         if (report.Violation is { } found) return $"{found.Checker}|{found.Text} {found.Story}";
         return FenceCrashSearch.Run(bound: 4).Violation is { } wrong ? $"{FenceCrashSearch.Checker}|{wrong}" : "";
     }

@@ -8,7 +8,8 @@ namespace Tenure.Simulator.CrashPoints;
 /// several sectors, new terms and votes, changes of only the commit index, conflicts that remove uncommitted entries,
 /// changes of the members, saved and received snapshots, and a received snapshot that replaces the log.
 /// </summary>
-internal sealed class Workload
+/// <param name="receiveInterval">After how many steps the member receives a snapshot.</param>
+internal sealed class Workload(int receiveInterval)
 {
     private const int LargeEntry = 9 * 512;
     private const int SmallEntry = 300;
@@ -22,7 +23,8 @@ internal sealed class Workload
 
     public static IReadOnlyList<WorkloadStep> Steps(int count)
     {
-        var workload = new Workload();
+        // A short workload receives its snapshot earlier.
+        var workload = new Workload(Math.Clamp(count - 1, 1, 20));
         return [.. Enumerable.Range(1, count).Select(workload.NextStep)];
     }
 
@@ -44,11 +46,11 @@ internal sealed class Workload
             return new Commit([restart]);
         }
 
-        if (number % 20 == 0)
+        if (number % receiveInterval == 0)
         {
             var ahead = new LogPosition(_expected.State.Term.Next, new LogIndex(_expected.Last.Index.Value + 10));
             _expected = ExpectedState.Behind(ahead);
-            bool isRestarted = number % 40 == 0;
+            bool isRestarted = number % (2 * receiveInterval) == 0;
             if (!isRestarted) _received = ahead;
             return new Receive(ahead, isRestarted);
         }

@@ -29,6 +29,29 @@ public sealed class StaleResponseTests
         read.Reads.ShouldBeEmpty("no other member was asked whether this one still leads");
     }
 
+    [Fact]
+    public void An_acknowledgement_of_an_earlier_term_commits_nothing()
+    {
+        Lead();
+        Term earlier = _leader.Term;
+        _leader.Step(new VoteResponse(new NodeId(3), _leader.Id, earlier.Next, Granted: false), _now, new Effects());
+        _now = _leader.NextDeadline;
+        Effects campaign = new(), elected = new(), responses = new();
+        _leader.Tick(_now, campaign);
+        Persist(_leader, campaign, _now, elected);
+        _leader.Step(new VoteResponse(_follower.Id, _leader.Id, _leader.Term, Granted: true), _now, elected);
+        Persist(_leader, elected, _now, elected);
+        foreach (Send send in elected.Sends.Where(send => send.Message.To == _follower.Id)) _follower.Step(send.Message, _now, responses);
+        AppendAccepted accepted = responses.Sends.Select(send => send.Message).OfType<AppendAccepted>().Last();
+
+        // In the earlier term, that index would have been another entry's.
+        _leader.Step(accepted with { Term = earlier }, _now, new Effects());
+        _leader.CommitIndex.ShouldNotBe(_leader.LastPosition.Index);
+
+        _leader.Step(accepted, _now, new Effects());
+        _leader.CommitIndex.ShouldBe(_leader.LastPosition.Index);
+    }
+
     private static RaftNode Start(NodeId id) =>
         new(new RaftOptions { Id = id, PreVote = false }, default, LogBase.Bootstrap(Voters), [], seed: 1, MonotonicTime.Zero);
 

@@ -5,10 +5,15 @@ namespace Tenure.Simulator.Tests.CrashPoints;
 
 public sealed class CrashPointSearchTests(ITestOutputHelper output)
 {
+    /// <summary>The search that finds the mutants, for a member and for a fenced directory.</summary>
     [Fact]
+    public void Nothing_is_lost_in_a_short_workload() => CrashPointsEntry.Run().ShouldBeEmpty();
+
+    [Fact]
+    [Trait("Category", "Long")]
     public void Nothing_is_lost_wherever_a_member_ends()
     {
-        CrashPointReport report = CrashPointSearch.Run(new CrashPointOptions { Steps = 20, Bound = 4, RecoveryBound = 1 });
+        CrashPointReport report = CrashPointSearch.Run(new CrashPointOptions { Steps = 40, Bound = 4, RecoveryBound = 1 });
 
         output.WriteLine($"{report.Operations} operations, {report.Points} points ({report.Exhausted} exhausted), {report.States} states, "
             + $"{report.AfterFaults} after faults, {report.Damaged} damaged ({report.Refused} refused)");

@@ -18,6 +18,9 @@ internal sealed record Mutant(
     string? Checker,
     IReadOnlyList<Replacement> Replacements)
 {
+    /// <summary>A seed with which the simulator finds it. Every test run has this seed.</summary>
+    public ulong? Seed { get; init; }
+
     /// <summary>The folder of the one project that the mutant changes, relative to the root.</summary>
     public string Project => Replacements[0].Project;
 

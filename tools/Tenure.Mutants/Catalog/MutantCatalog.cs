@@ -19,4 +19,10 @@ internal static class MutantCatalog
         return [.. (names.Count > 0 ? names : all).Select(
             name => MutantFile.Parse(name, File.ReadAllText(Path.Combine(folder, name + MutantFile.Extension))))];
     }
+
+    public static void RecordSeed(string folder, Mutant mutant, ulong seed)
+    {
+        string file = Path.Combine(folder, mutant.Name + MutantFile.Extension);
+        File.WriteAllText(file, MutantFile.WithSeed(File.ReadAllText(file), seed));
+    }
 }

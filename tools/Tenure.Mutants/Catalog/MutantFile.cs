@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Tenure.Mutants.Catalog;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace Tenure.Mutants.Catalog;
 /// replacement</c>, and the replacement up to <c>--- end</c>. Several changes of one source file need to name it only
 /// once.
 /// </summary>
-internal sealed class MutantFile
+internal sealed partial class MutantFile
 {
     public const string Extension = ".mutant";
 
@@ -16,7 +18,7 @@ internal sealed class MutantFile
 
     private const string SourceFolder = "src/";
 
-    private static readonly string[] Keys = ["name", "group", "does", "breaks", "seen", "finder", "checker", "file"];
+    private static readonly string[] Keys = ["name", "group", "does", "breaks", "seen", "finder", "seed", "checker", "file"];
 
     private readonly string _name;
     private readonly string[] _lines;
@@ -33,6 +35,14 @@ internal sealed class MutantFile
     /// <exception cref="BadInputException">The content is not a valid mutant. The message says what is wrong, and
     /// where.</exception>
     public static Mutant Parse(string name, string content) => new MutantFile(name, content).Read();
+
+    /// <summary>Returns the content with this seed, in the line after the finder.</summary>
+    public static string WithSeed(string content, ulong seed)
+    {
+        string rest = SeedLine().Replace(content, "");
+        Match place = PlaceOfSeed().Match(rest);
+        return rest.Insert(place.Index + place.Length, $"seed: {seed}\n");
+    }
 
     private Mutant Read()
     {
@@ -60,8 +70,14 @@ internal sealed class MutantFile
             Value("seen"),
             finder,
             _head.GetValueOrDefault("checker"),
-            _replacements);
+            _replacements)
+        {
+            Seed = _head.TryGetValue("seed", out string? seed) ? SeedOf(seed) : null,
+        };
     }
+
+    private ulong SeedOf(string text) =>
+        ulong.TryParse(text, out ulong seed) ? seed : throw Bad($"its seed '{text}' is not a number");
 
     private string ReadKey(string line)
     {
@@ -98,4 +114,10 @@ internal sealed class MutantFile
     private BadInputException BadAt(int line, string what) => Bad($"line {line + 1}: {what}");
 
     private BadInputException Bad(string what) => new($"mutant {_name}: {what}");
+
+    [GeneratedRegex(@"^seed:.*\n", RegexOptions.Multiline)]
+    private static partial Regex SeedLine();
+
+    [GeneratedRegex(@"^finder:.*\n|^(?=file:)", RegexOptions.Multiline)]
+    private static partial Regex PlaceOfSeed();
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Reflection;
 using System.Text.Json;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -11,6 +12,9 @@ namespace Tenure.Mutants.Compilation;
 internal static class CompilerCall
 {
     private const string Item = "CscCommandLineArgs";
+
+    private static readonly string Version = typeof(CompilerCall).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
 
     /// <param name="project">The folder of the project, relative to the root.</param>
     public static CSharpCommandLineArguments Of(string project)
@@ -29,6 +33,8 @@ internal static class CompilerCall
             "msbuild", definition, "-nologo", "-nodeReuse:false", "-target:Compile", $"-getItem:{Item}",
             "-property:Configuration=Release", "-property:DesignTimeBuild=true", "-property:BuildProjectReferences=false",
             "-property:SkipCompilerExecution=true", "-property:ProvideCommandLineArgs=true",
+            // With another version than that of the last build, the next one would compile the project again.
+            $"-property:InformationalVersion={Version}",
             // This output never exists. If it existed, the build would find the project up to date and return nothing.
             "-property:NonExistentFile=none",
         ];

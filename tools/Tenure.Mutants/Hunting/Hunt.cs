@@ -14,18 +14,28 @@ internal sealed class Hunt(int seeds)
     private const int BaselineSeeds = 20;
 
     private readonly Dictionary<string, ProductProject> _projects = [];
+    private readonly ProductSources _sources = ProductSources.Read();
 
-    public Finding Run(Mutant mutant) => Run(mutant.Finder, mutant.Name, seeds, ProjectOf(mutant).With(mutant));
+    /// <summary>Tries the mutant's own seed first. A change of the product changes the runs, so it may need another.</summary>
+    public Finding Run(Mutant mutant)
+    {
+        Mutant located = _sources.Locate(mutant);
+        ProductAssembly mutated = ProjectOf(located).With(located);
+        if (mutant.Seed is { } seed && Proof.For(mutant.Finder) is { HasSeeds: true } proof)
+        {
+            Finding finding = HuntProcess.Run(proof, seed, seeds: 1, mutated);
+            if (finding.Counts(mutant)) return finding;
+        }
 
-    /// <summary>Only compiles a mutant.</summary>
-    public void Compile(Mutant mutant) => ProjectOf(mutant).With(mutant);
+        return Run(mutant.Finder, mutant.Name, seeds, mutated);
+    }
 
     /// <summary>Runs the proof on the unchanged product. It should find nothing.</summary>
     public Finding Baseline(Finder finder) => Run(finder, "baseline", Math.Min(seeds, BaselineSeeds), mutated: null);
 
     private static Finding Run(Finder finder, string name, int seeds, ProductAssembly? mutated) => finder is TestsFinder tests
         ? TestHunt.Run(tests, name, mutated)
-        : HuntProcess.Run(Proof.For(finder)!, seeds, mutated);
+        : HuntProcess.Run(Proof.For(finder)!, firstSeed: 1, seeds, mutated);
 
     private ProductProject ProjectOf(Mutant mutant)
     {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Tenure.Mutants.Compilation;
 
 namespace Tenure.Mutants.Hunting;
@@ -24,12 +23,14 @@ internal static class HuntProcess
     private const long MaxMemory = 3L << 30;
 
     /// <param name="mutated">The assembly that replaces the original, or null to run the unchanged product.</param>
-    public static Finding Run(Proof proof, int seeds, ProductAssembly? mutated)
+    public static Finding Run(Proof proof, ulong firstSeed, int seeds, ProductAssembly? mutated)
     {
-        using Process process = Start(proof, proof.HasSeeds ? seeds : 1, mutated);
+        using Process process = Start(proof, firstSeed, proof.HasSeeds ? seeds : 1, mutated);
         try
         {
-            return Watch(process, proof);
+            Finding finding = Watch(process, proof);
+            bool hasSeed = proof.HasSeeds && finding is { Checker: not null, Runs: > 0 };
+            return hasSeed ? finding with { Seed = firstSeed + (ulong)finding.Runs - 1 } : finding;
         }
         finally
         {
@@ -38,11 +39,13 @@ internal static class HuntProcess
         }
     }
 
-    private static Process Start(Proof proof, int seeds, ProductAssembly? mutated)
+    private static Process Start(Proof proof, ulong firstSeed, int seeds, ProductAssembly? mutated)
     {
         var start = new ProcessStartInfo("dotnet") { RedirectStandardInput = true, RedirectStandardOutput = true };
+        // A killed process would leave the pipes on which it waits for a debugger.
+        start.Environment["DOTNET_EnableDiagnostics"] = "0";
         string program = Path.Combine(SourceTree.OutputOf("Tenure.Mutants"), "Tenure.Mutants.dll");
-        string[] arguments = [program, Target.Word, seeds.ToString(CultureInfo.InvariantCulture), mutated?.Name ?? "", .. proof.Words];
+        string[] arguments = [program, Target.Word, $"{firstSeed}", $"{seeds}", mutated?.Name ?? "", .. proof.Words];
         foreach (string argument in arguments) start.ArgumentList.Add(argument);
 
         Process process = Process.Start(start)!;
@@ -60,14 +63,14 @@ internal static class HuntProcess
         {
             while (!next.Wait(BetweenPolls))
             {
-                if (Outgrown(process, proof, began) is { } limit) return Found(Finding.Hang, proof, runs, limit);
+                if (Outgrown(process, proof, began) is { } limit) return Found(Finding.Hang, runs, limit);
             }
 
             switch (next.Result)
             {
                 case null:
                     process.WaitForExit();
-                    return Found("crash", proof, runs, $"the process ended with {process.ExitCode}");
+                    return Found("crash", runs, $"the process ended with {process.ExitCode}");
                 case Target.NothingLine:
                     return Finding.Nothing(runs);
                 case var line when line.StartsWith(Target.SeedLine, StringComparison.Ordinal):
@@ -76,7 +79,7 @@ internal static class HuntProcess
                     break;
                 case var line when line.StartsWith(Target.FoundLine, StringComparison.Ordinal):
                     string[] parts = line[Target.FoundLine.Length..].Split('|', 2);
-                    return Found(parts[0], proof, runs, parts[^1]);
+                    return Found(parts[0], runs, parts[^1]);
             }
 
             next = process.StandardOutput.ReadLineAsync();
@@ -106,6 +109,5 @@ internal static class HuntProcess
         return process.WorkingSet64 > MaxMemory ? $"the run takes more than {MaxMemory >> 20} MB" : null;
     }
 
-    private static Finding Found(string checker, Proof proof, int runs, string text) =>
-        new(checker, proof.HasSeeds ? (ulong)runs : null, runs, text);
+    private static Finding Found(string checker, int runs, string text) => new(checker, Seed: null, runs, text);
 }

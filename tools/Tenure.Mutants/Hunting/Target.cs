@@ -19,14 +19,15 @@ internal static class Target
 
     public static void Run(string[] words)
     {
-        if (words is not [_, var seeds, var assembly, .. var proofWords]) throw new BadInputException(Arguments.Usage);
+        if (words is not [_, var firstSeed, var seeds, var assembly, .. var proofWords])
+            throw new BadInputException(Arguments.Usage);
         var proof = new Proof(proofWords);
         ProductAssembly? mutated = assembly.Length > 0 ? new ProductAssembly(assembly, ReadImage()) : null;
         var context = new MutantContext(SourceTree.OutputOf("Tenure.Cli"), mutated);
         Assembly simulator = context.LoadFromAssemblyName(new AssemblyName("Tenure.Simulator"));
 
-        ulong last = ulong.Parse(seeds, CultureInfo.InvariantCulture);
-        for (ulong seed = 1; seed <= last; seed++)
+        ulong seed = ulong.Parse(firstSeed, CultureInfo.InvariantCulture);
+        for (int left = int.Parse(seeds, CultureInfo.InvariantCulture); left > 0; left--, seed++)
         {
             Console.Out.WriteLine($"{SeedLine}{seed}");
             string outcome = proof.Run(simulator, seed);

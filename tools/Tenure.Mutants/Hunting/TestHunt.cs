@@ -39,10 +39,14 @@ internal static class TestHunt
             RedirectStandardError = true,
             WorkingDirectory = folder,
         };
+        // The tests of the usual run must find the mutant, and the native command does not contain it.
+        start.Environment.Remove("TENURE_LONG");
+        start.Environment.Remove("TENURE_NATIVE");
         // The watchdog waits longer than the tests: they wait up to a minute before they fail.
         string[] arguments =
         [
             "test", Path.Combine(folder, finder.Project + ".dll"), "--filter", "FullyQualifiedName~" + finder.NamePart,
+            "--settings", SourceTree.PathOf("tests/usual.runsettings"),
             "--logger", $"trx;LogFileName={Report}", "--results-directory", folder,
             "--blame-hang-timeout", "2m", "--blame-hang-dump-type", "none",
         ];

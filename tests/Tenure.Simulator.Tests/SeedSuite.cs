@@ -1,0 +1,83 @@
+using Tenure.Testing;
+
+namespace Tenure.Simulator.Tests;
+
+/// <summary>
+/// The seeds of one simulation. The usual run has the first seeds, and each that has found a fault or finds a mutant.
+/// The long run adds seeds that the commit chooses, so that in time each has its turn.
+/// </summary>
+/// <param name="finder">How a mutant names this simulation, or null if only the tests run it.</param>
+/// <param name="firstSeeds">How many seeds the usual run has at least.</param>
+public abstract class SeedSuite(string? finder, int firstSeeds)
+{
+    /// <summary>Each change of the product changes the runs, so a rare situation may need more than the first seeds.</summary>
+    private const int MaxFirstSeeds = 100;
+
+    private const int FurtherSeeds = 2000;
+
+    /// <summary>The seeds that have shown a bug or a false alarm.</summary>
+    private protected virtual ulong[] KnownSeeds => [];
+
+    /// <summary>The faults and situations that the first seeds must reach.</summary>
+    private protected abstract string[] Situations { get; }
+
+    [Fact]
+    public void The_first_seeds_break_no_guarantee_and_reach_the_faults_and_situations()
+    {
+        HashSet<string> missing = [.. Situations];
+        for (int seed = 1; seed <= (missing.Count > 0 ? MaxFirstSeeds : firstSeeds); seed++)
+        {
+            SimulationResult result = Check((ulong)seed);
+            missing.ExceptWith(result.Faults.Keys.Concat(result.Coverage.Keys));
+        }
+
+        missing.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void The_seeds_that_have_found_a_fault_or_find_a_mutant_break_no_guarantee()
+    {
+        ulong[] ofMutants =
+        [
+            .. from file in Directory.EnumerateFiles(Path.Combine(SourceTree.Root, "mutants"))
+               let lines = File.ReadAllLines(file)
+               where lines.Contains($"finder: {finder}")
+               from line in lines
+               where line.StartsWith("seed:", StringComparison.Ordinal)
+               select ulong.Parse(line["seed:".Length..]),
+        ];
+
+        if (finder is not null) ofMutants.ShouldNotBeEmpty();
+        foreach (ulong seed in KnownSeeds.Union(ofMutants).Where(seed => seed > (ulong)firstSeeds)) Check(seed);
+    }
+
+    [Fact]
+    public void A_seed_decides_the_whole_run()
+    {
+        ulong[] hashes = Hashes();
+
+        hashes.ShouldBeUnique();
+        Hashes().ShouldBe(hashes);
+
+        ulong[] Hashes() => [.. Enumerable.Range(1, TestRun.Choose(3, 20)).Select(seed => Run((ulong)seed).TraceHash)];
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Further_seeds_break_no_guarantee()
+    {
+        ulong chosen = 100_000 + ((ulong)SourceCommit.Number * FurtherSeeds);
+        for (ulong seed = 1; seed <= 200; seed++) Check(seed);
+        for (ulong seed = chosen; seed < chosen + FurtherSeeds; seed++) Check(seed);
+    }
+
+    private protected abstract SimulationResult Run(ulong seed);
+
+    private SimulationResult Check(ulong seed)
+    {
+        SimulationResult result = Run(seed);
+        string? command = finder?.Replace(" ", " --").Replace("simulator", "tenure simulate");
+        result.Violation.ShouldBeNull(command is null ? $"seed {seed}" : $"replay it: {command} --seed {seed}");
+        return result;
+    }
+}
