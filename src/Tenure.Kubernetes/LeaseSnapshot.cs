@@ -10,4 +10,6 @@ internal sealed record LeaseSnapshot(LeaseObject? Lease, TimeSpan Remaining) : I
 
     /// <summary>Not the resourceVersion, because a new label or an intent is no renewal.</summary>
     public string? Version => Lease?.Record.ToString();
+
+    public string? AcquireTime => Lease?.Record.AcquireTime;
 }

@@ -60,6 +60,26 @@ public sealed class ErrorTests : ElectionTestBase
             + $"\"default\": never so ({code} Wrong)");
     }
 
+    /// <summary>A holder of client-go has no token. Only its acquire time tells its leaderships apart.</summary>
+    [Theory]
+    [InlineData("renewTime", "")]
+    [InlineData("acquireTime", "go")]
+    public async Task A_refused_deposal_is_repeated_only_for_the_same_leadership(string changed, string holder)
+    {
+        await _server.CreateAsync(Election, """{"holderIdentity":"go","leaseDurationSeconds":600}""");
+        _server.Intercept = async context =>
+        {
+            if (context.Request.Method != HttpMethods.Put) return false;
+            _server.Intercept = null;
+            await _server.PatchAsync(Election, $$$"""{"spec":{"{{{changed}}}":"2030-01-01T00:00:00.000000Z"}}""");
+            return false;
+        };
+
+        (await TenureCommand.RunAsync("resign", Election, "--kubeconfig", _server.KubeConfig, "--namespace", "default")).ShouldSucceed();
+
+        ((string?)(await _server.ReadAsync(Election))!["spec"]!["holderIdentity"]).ShouldBe(holder);
+    }
+
     [Fact]
     public async Task A_server_that_asks_to_be_left_alone_is_left_alone()
     {

@@ -59,6 +59,9 @@ internal interface ILeaseSnapshot
 
     /// <summary>Changes with each renewal. A store that expires leases itself needs none.</summary>
     string? Version => null;
+
+    /// <summary>Distinguishes the leaderships of a holder that has no token.</summary>
+    string? AcquireTime => null;
 }
 
 /// <summary>Waits for changes of the lease on behalf of one caller.</summary>

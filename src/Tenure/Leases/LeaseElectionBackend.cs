@@ -55,8 +55,10 @@ internal sealed class LeaseElectionBackend<T>(
     {
         T snapshot = await store.ReadAsync(cancellationToken);
         if (LeaderIn(snapshot) is not { } leader) return null;
+        string? acquired = snapshot.AcquireTime;
         Backoff backoff = new(runtime);
-        while (LeaderIn(snapshot) == leader && !await store.TryDeposeAsync(snapshot, cancellationToken))
+        while (LeaderIn(snapshot) == leader && snapshot.AcquireTime == acquired
+            && !await store.TryDeposeAsync(snapshot, cancellationToken))
         {
             await backoff.PauseAsync(cancellationToken);
             snapshot = await store.ReadAsync(cancellationToken);
