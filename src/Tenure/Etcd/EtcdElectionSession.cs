@@ -95,10 +95,7 @@ internal sealed class EtcdElectionSession(EtcdClient client, string election, st
         }
         catch (EtcdException exception) when (exception.Status.Code == GrpcStatusCode.PermissionDenied)
         {
-            throw new LeaderElectionException(
-                $"{exception.Message}: a role of the user needs the permission readwrite on the prefix '{election}/'",
-                isTransient: false,
-                exception);
+            throw share.PermissionDenied(exception);
         }
     }
 

@@ -15,11 +15,28 @@ public sealed class EtcdAccessTests : Contract.ElectionTestBase
         EtcdOptions options = proxy.Options;
         (options.UserName, options.Password) = ("elector", "secret");
         using LeaderElection election =
-            LeaderElection.CreateEtcd(Election, options, new LeaderElectionOptions { LeaseDuration = 10 * Deadline });
+            LeaderElection.CreateEtcd(Election, options, new LeaderElectionOptions { LeaseDuration = LongLease });
 
         LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(CampaignAsync(election));
 
         refused.Message.ShouldContain("a role of the user needs the permission readwrite on the prefix '");
+    }
+
+    [SkippableFact]
+    public async Task A_refused_renewal_names_the_missing_permission()
+    {
+        await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync(new(InMemory: true), "--bcrypt-cost", "4");
+        await EtcdUserSuite.AddUsersAsync(cluster, Election);
+        using EtcdCluster etcd = new(new() { Endpoints = { cluster.Endpoints }, UserName = "elector", Password = "secret" });
+        LeaderElectionOptions options = new() { LeaseDuration = LongLease };
+        using LeaderElection allowed = LeaderElection.CreateEtcd(Election, etcd, options);
+        using LeaderElection forbidden = LeaderElection.CreateEtcd("forbidden", etcd, options);
+        await using Leadership leadership = await CampaignAsync(allowed);
+        await Eventually.IsTrueAsync("a new candidate must renew the shared lease", () => leadership.Remaining < 0.8 * LongLease);
+
+        LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(CampaignAsync(forbidden));
+
+        refused.Message.ShouldEndWith("needs the permission readwrite on the prefix 'forbidden/'");
     }
 
     [SkippableFact]

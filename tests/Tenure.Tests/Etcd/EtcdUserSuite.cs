@@ -93,11 +93,7 @@ public abstract class EtcdUserSuite : Contract.ElectionTestBase
 
         async Task RefusedAsync(string? user, string? password, string complaint)
         {
-            // After a slow login, a short lease would be renewed first, and that refusal names no prefix.
-            EtcdOptions etcd = Options(cluster, user, password);
-            etcd.AttemptTimeout = Deadline;
-            using LeaderElection election =
-                LeaderElection.CreateEtcd(Election, etcd, new LeaderElectionOptions { LeaseDuration = 10 * Deadline });
+            using LeaderElection election = Open(cluster, user, password);
             LeaderElectionException refused = await Should.ThrowAsync<LeaderElectionException>(CampaignAsync(election));
             refused.IsTransient.ShouldBeFalse();
             refused.Message.ShouldContain(complaint);

@@ -113,20 +113,20 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
             if (_attempt is not null) return _attempt;
             if (_isGranted && asked - _last.Sent < _fresh) return Task.FromResult(_last);
             // The attempt starts on a background task, so it cannot end before this assignment.
-            return _attempt = runtime.Run(() => AttemptAsync(share.Key));
+            return _attempt = runtime.Run(() => AttemptAsync(share));
         }
     }
 
-    /// <param name="readable">A key of the candidate that asks.</param>
-    private async Task<Answer> AttemptAsync(ByteString readable)
+    /// <param name="share">The candidate that asks. A renewal reads its key.</param>
+    private async Task<Answer> AttemptAsync(LeaseShare share)
     {
         MonotonicTime sent = runtime.Clock.Now;
         try
         {
             (long seconds, bool isKeyMissing) = _isGranted
-                ? await client.KeepAliveAsync(id, readable, CancellationToken.None)
-                : (await GrantAsync(readable), false);
-            Answer answer = new(sent, TimeSpan.FromSeconds(seconds), isKeyMissing ? readable : null);
+                ? await client.KeepAliveAsync(id, share.Key, CancellationToken.None)
+                : (await GrantAsync(share.Key), false);
+            Answer answer = new(sent, TimeSpan.FromSeconds(seconds), isKeyMissing ? share.Key : null);
             lock (_gate)
             {
                 _last = answer;
@@ -136,6 +136,10 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
 
             _ = runtime.Run(SweepAsync);
             return answer;
+        }
+        catch (EtcdException exception) when (exception.Status.Code == GrpcStatusCode.PermissionDenied)
+        {
+            throw share.PermissionDenied(exception);
         }
         finally
         {

@@ -34,4 +34,10 @@ internal sealed class LeaseShare(EtcdLease lease, string election, long number, 
 
     /// <inheritdoc cref="EtcdLease.Gone"/>
     public void Gone() => lease.Gone();
+
+    /// <summary>Adds the missing permission to etcd's refusal of a request for <see cref="Key"/>.</summary>
+    public LeaderElectionException PermissionDenied(EtcdException refusal) => new(
+        $"{refusal.Message}: a role of the user needs the permission readwrite on the prefix '{election}/'",
+        isTransient: false,
+        refusal);
 }
