@@ -1,6 +1,4 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Etcd;
-using Tenure.Etcd.Grpc;
 using Tenure.Testing.Elections;
 using Tenure.Tests.Fences;
 using Tenure.Wire.Grpc;
@@ -10,43 +8,20 @@ namespace Tenure.Tests.Etcd;
 
 /// <summary>What happens on a real etcd between two requests of one candidate.</summary>
 [Trait("Category", "Liveness")]
-public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared)
-    : Contract.ElectionTestBase, IClassFixture<FencedKeysOnEtcdTests.Server>
+public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared) : InterposedEtcdTestBase(shared)
 {
-    private EtcdCoordinator _etcd = null!;
-    private InterposedChannel _channel = null!;
-    private EtcdCluster _cluster = null!;
-
-    public override async Task InitializeAsync()
-    {
-        _etcd = new EtcdCoordinator(await shared.Cluster);
-        NetworkChannel channel = new(new Uri(_etcd.Options.Endpoints[0]), TimeSpan.FromSeconds(2));
-        ElectionRuntime runtime = ElectionRuntime.Of(TimeProvider.System);
-        _channel = new InterposedChannel(channel);
-        _cluster = new EtcdCluster(
-            new EtcdClient([_channel], TimeSpan.FromSeconds(2), runtime, NullLogger.Instance),
-            runtime,
-            NullLogger.Instance);
-    }
-
-    public override async Task DisposeAsync()
-    {
-        await base.DisposeAsync();
-        _cluster.Dispose();
-    }
-
     /// <summary>Before 3.4.36 and 3.5.18 etcd tells no watch of a deletion at its first revision, once that is compacted.</summary>
     [SkippableFact]
     public async Task A_leader_that_goes_and_is_compacted_away_before_the_watch_begins_is_followed()
     {
-        Leadership first = await CampaignAsync(Candidate(_etcd, "first"));
-        _channel.BeforeWatch = async _ =>
+        Leadership first = await CampaignAsync(Candidate(Direct, "first"));
+        Channel.BeforeWatch = async _ =>
         {
-            _channel.BeforeWatch = null;
+            Channel.BeforeWatch = null;
             await first.ResignAsync();
-            string revision = (await _etcd.Etcdctl.RunAsync("get", "--write-out", "fields", "none"))
+            string revision = (await Direct.Etcdctl.RunAsync("get", "--write-out", "fields", "none"))
                 .First(line => line.StartsWith("\"Revision\"", StringComparison.Ordinal));
-            await _etcd.Etcdctl.RunAsync("compact", "--physical", revision.Split(' ')[^1]);
+            await Direct.Etcdctl.RunAsync("compact", "--physical", revision.Split(' ')[^1]);
         };
         using LeaderElection second = Own(Election);
 
@@ -63,17 +38,17 @@ public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared)
     public async Task A_former_leader_whose_key_has_come_back_is_told_that_another_one_leads()
     {
         TaskCompletionSource<Leadership> passedOn = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _channel.BeforeWatch = async _ =>
+        Channel.BeforeWatch = async _ =>
         {
-            _channel.BeforeWatch = null;
-            string key = (await _etcd.KeysAsync(Election)).Single();
-            await _etcd.Etcdctl.RunAsync("del", key);
-            passedOn.SetResult(await CampaignAsync(Candidate(_etcd, "next")));
-            await _etcd.Etcdctl.RunAsync("put", "--lease", EtcdCoordinator.LeaseOf(key), key, "former");
+            Channel.BeforeWatch = null;
+            string key = (await Direct.KeysAsync(Election)).Single();
+            await Direct.Etcdctl.RunAsync("del", key);
+            passedOn.SetResult(await CampaignAsync(Candidate(Direct, "next", Deadline)));
+            await Direct.Etcdctl.RunAsync("put", "--lease", EtcdCoordinator.LeaseOf(key), key, "former");
         };
         // No renewal is due, which could notice the missing key before the watch does.
         using LeaderElection election = LeaderElection.CreateEtcd(
-            Election, _cluster, new LeaderElectionOptions { LeaseDuration = TimeSpan.FromMinutes(10) });
+            Election, Cluster, new LeaderElectionOptions { LeaseDuration = TimeSpan.FromMinutes(10) });
 
         await using Leadership former = await CampaignAsync(election);
         await using Leadership next = await passedOn.Task.WaitAsync(Deadline);
@@ -91,7 +66,7 @@ public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared)
         using LeaderElection other = Own(Election + "-other"), election = Own(Election);
         await using Leadership sharesTheLease = await CampaignAsync(other);
         Func<Task>? late = null;
-        _channel.Around = async (request, carryOut) =>
+        Channel.Around = async (request, carryOut) =>
         {
             if (late is not null || request is not TxnRequest)
             {
@@ -109,11 +84,11 @@ public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared)
         await first.ResignAsync();
         await late!();
 
-        await using Leadership next = await CampaignAsync(Candidate(_etcd, "next"));
+        await using Leadership next = await CampaignAsync(Candidate(Direct, "next"));
         next.Token.ShouldBeGreaterThan(first.Token);
     }
 
     /// <summary>A candidate that reaches etcd by the interposed channel.</summary>
     private LeaderElection Own(string name) =>
-        LeaderElection.CreateEtcd(name, _cluster, new LeaderElectionOptions { LeaseDuration = Lease });
+        LeaderElection.CreateEtcd(name, Cluster, new LeaderElectionOptions { LeaseDuration = Lease });
 }

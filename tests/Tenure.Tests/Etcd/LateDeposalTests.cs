@@ -1,34 +1,12 @@
 using Google.Protobuf;
-using Microsoft.Extensions.Logging.Abstractions;
-using Tenure.Etcd;
-using Tenure.Etcd.Grpc;
 using Tenure.Tests.Fences;
 using Tenure.Wire.Protos;
 
 namespace Tenure.Tests.Etcd;
 
 /// <summary>The write of <c>tenure resign</c> may reach etcd long after its reads.</summary>
-public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared)
-    : Contract.ElectionTestBase, IClassFixture<FencedKeysOnEtcdTests.Server>
+public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared) : InterposedEtcdTestBase(shared)
 {
-    private InterposedChannel _channel = null!;
-    private EtcdClient _client = null!;
-    private EtcdCluster _cluster = null!;
-
-    public override async Task InitializeAsync()
-    {
-        ElectionRuntime runtime = ElectionRuntime.Of(TimeProvider.System);
-        _channel = new(new NetworkChannel(new Uri((await shared.Cluster).Members[0].ClientUrl), Deadline));
-        _client = new([_channel], Deadline, runtime, NullLogger.Instance);
-        _cluster = new(_client, runtime, NullLogger.Instance);
-    }
-
-    public override async Task DisposeAsync()
-    {
-        await base.DisposeAsync();
-        _cluster.Dispose();
-    }
-
     [SkippableFact]
     public async Task An_election_that_has_joined_the_lease_since_keeps_its_leader()
     {
@@ -48,15 +26,15 @@ public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared)
     public async Task A_later_campaign_with_the_same_key_keeps_its_leadership()
     {
         PutRequest campaign = await CampaignAsOtherClientAsync();
-        await _client.PutAsync(new() { Key = ByteString.CopyFromUtf8(Election), Lease = campaign.Lease }, default);
+        await Client.PutAsync(new() { Key = ByteString.CopyFromUtf8(Election), Lease = campaign.Lease }, default);
 
         await DeposeAsync(beforeWrite: async () =>
         {
-            await _client.DeleteRangeAsync(new() { Key = campaign.Key }, default);
-            await _client.PutAsync(campaign, default);
+            await Client.DeleteRangeAsync(new() { Key = campaign.Key }, default);
+            await Client.PutAsync(campaign, default);
         });
 
-        (await _client.RangeAsync(new() { Key = campaign.Key }, default)).Count.ShouldBe(1);
+        (await Client.RangeAsync(new() { Key = campaign.Key }, default)).Count.ShouldBe(1);
     }
 
     [SkippableTheory]
@@ -69,7 +47,7 @@ public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared)
 
         await DeposeAsync(beforeWrite: () => Task.CompletedTask);
 
-        (await _client.LeaseTimeToLiveAsync(new() { ID = campaign.Lease }, default)).TTL.ShouldBe(-1);
+        (await Client.LeaseTimeToLiveAsync(new() { ID = campaign.Lease }, default)).TTL.ShouldBe(-1);
     }
 
     /// <summary>A starved thread pool stops the watch, but not the renewals.</summary>
@@ -78,9 +56,9 @@ public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared)
     public async Task A_leader_without_a_watch_is_notified_by_a_renewal()
     {
         TaskCompletionSource resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _channel.BeforeWatch = _ => resumed.Task;
+        Channel.BeforeWatch = _ => resumed.Task;
         using LeaderElection election = LeaderElection.CreateEtcd(
-            Election, _cluster, new LeaderElectionOptions { LeaseDuration = Lease * 10, RenewInterval = Lease });
+            Election, Cluster, new LeaderElectionOptions { LeaseDuration = Lease * 10, RenewInterval = Lease });
         Leadership leadership = await CampaignAsync(election);
 
         await election.DeposeAsync(CancellationToken.None);
@@ -93,19 +71,19 @@ public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared)
 
     private async Task<PutRequest> CampaignAsOtherClientAsync(string share = "")
     {
-        long lease = (await _client.LeaseGrantAsync(new() { TTL = 600 }, default)).ID;
+        long lease = (await Client.LeaseGrantAsync(new() { TTL = 600 }, default)).ID;
         PutRequest put = new() { Key = ByteString.CopyFromUtf8($"{Election}/{lease:x}{share}"), Lease = lease };
-        await _client.PutAsync(put, default);
+        await Client.PutAsync(put, default);
         return put;
     }
 
     private async Task DeposeAsync(Func<Task> beforeWrite)
     {
-        _channel.Around = async (request, carryOut) =>
+        Channel.Around = async (request, carryOut) =>
         {
             if (request is LeaseRevokeRequest or DeleteRangeRequest or TxnRequest)
             {
-                _channel.Around = null;
+                Channel.Around = null;
                 await beforeWrite();
             }
 
@@ -116,5 +94,5 @@ public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared)
     }
 
     private LeaderElection Open(string name) => LeaderElection.CreateEtcd(
-        name, _cluster, new LeaderElectionOptions { LeaseDuration = TimeSpan.FromMinutes(10), WarmUp = false });
+        name, Cluster, new LeaderElectionOptions { LeaseDuration = TimeSpan.FromMinutes(10), WarmUp = false });
 }

@@ -1,7 +1,5 @@
 using System.Text;
-using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Etcd;
-using Tenure.Etcd.Grpc;
 using Tenure.Tests.Etcd;
 using Tenure.Wire.Grpc;
 using Tenure.Wire.Protos;
@@ -9,20 +7,17 @@ using Tenure.Wire.Protos;
 namespace Tenure.Tests.Fences;
 
 /// <summary>A member that was stopped goes on, and carries out the requests that it had received before.</summary>
-public sealed class FencedKeysLateRequestTests(FencedKeysOnEtcdTests.Server shared)
-    : IClassFixture<FencedKeysOnEtcdTests.Server>
+public sealed class FencedKeysLateRequestTests(FencedKeysOnEtcdTests.Server shared) : InterposedEtcdTestBase(shared)
 {
     /// <summary>A refusal says that nothing was changed, so it would be wrong here.</summary>
     [SkippableFact]
     public async Task A_write_that_landed_without_an_answer_is_not_called_refused_when_the_leadership_ends()
     {
-        (InterposedChannel channel, EtcdCluster cluster) = await ConnectAsync();
-        using EtcdCluster closed = cluster;
-        using LeaderElection election = LeaderElection.CreateEtcd("landed", cluster);
+        using LeaderElection election = LeaderElection.CreateEtcd("landed", Cluster);
         await using Leadership leadership = await election.CampaignAsync();
-        using FencedKeys keys = FencedKeys.Open("landed", cluster);
+        using FencedKeys keys = FencedKeys.Open("landed", Cluster);
         bool hasLanded = false;
-        channel.Around = async (request, carryOut) =>
+        Channel.Around = async (request, carryOut) =>
         {
             await carryOut();
             if (hasLanded || request is not TxnRequest { Success: [{ RequestPut: not null }] }) return;
@@ -43,14 +38,12 @@ public sealed class FencedKeysLateRequestTests(FencedKeysOnEtcdTests.Server shar
     [InlineData(2)]
     public async Task A_write_that_was_not_answered_cannot_land_over_a_later_one(int unanswered)
     {
-        (InterposedChannel channel, EtcdCluster cluster) = await ConnectAsync();
-        using EtcdCluster closed = cluster;
         string name = $"late-{unanswered}", key = $"{name}-key";
-        using LeaderElection election = LeaderElection.CreateEtcd(name, cluster);
+        using LeaderElection election = LeaderElection.CreateEtcd(name, Cluster);
         await using Leadership leadership = await election.CampaignAsync();
-        using FencedKeys keys = FencedKeys.Open(name, cluster);
+        using FencedKeys keys = FencedKeys.Open(name, Cluster);
         List<Func<Task>> late = [];
-        channel.Around = async (request, carryOut) =>
+        Channel.Around = async (request, carryOut) =>
         {
             if (late.Count == unanswered || request is not TxnRequest { Success: [{ RequestPut: not null }] })
             {
@@ -69,13 +62,5 @@ public sealed class FencedKeysLateRequestTests(FencedKeysOnEtcdTests.Server shar
         (thrown is null).ShouldBe(unanswered == 1);
         late.Count.ShouldBe(unanswered);
         Encoding.UTF8.GetString((await keys.GetAsync(key, leadership.Token))!).ShouldBe("second");
-    }
-
-    private async Task<(InterposedChannel Channel, EtcdCluster Cluster)> ConnectAsync()
-    {
-        ElectionRuntime runtime = ElectionRuntime.Of(TimeProvider.System);
-        InterposedChannel channel = new(new NetworkChannel(new Uri((await shared.Cluster).Members[0].ClientUrl), TimeSpan.FromSeconds(10)));
-        EtcdClient client = new([channel], TimeSpan.FromSeconds(10), runtime, NullLogger.Instance);
-        return (channel, new EtcdCluster(client, runtime, NullLogger.Instance));
     }
 }
