@@ -6,8 +6,6 @@ namespace Tenure.AspNetCore.Tests.Contract;
 /// <summary>An HTTP service behind a load balancer keeps what every fence guarantees.</summary>
 public sealed class HttpFenceContractTests(BalancedService service) : RemoteFenceContract, IClassFixture<BalancedService>
 {
-    protected override int StaleWrites => TestRun.Choose(100, base.StaleWrites);
-
     protected override int Port => service[Scope].Port;
 
     protected override Task ProvisionAsync(string scope) => FencedDirectory.ProvisionAsync(service.Folder(scope), scope);

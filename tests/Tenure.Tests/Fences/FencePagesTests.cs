@@ -19,8 +19,6 @@ public sealed class FencePagesTests : FenceContract
 
     private readonly TempFolder _folder = new();
 
-    protected override int StaleWrites => TestRun.Choose(100, base.StaleWrites);
-
     public static Task<int> RunAsync(string path, string scope) => FencedWriter.RunAsync(new Resource(new FencedNote(path, scope)));
 
     [Fact]

@@ -11,8 +11,6 @@ public sealed class FencedDirectoryContractTests : FenceContract
 
     private readonly TempFolder _folder = new();
 
-    protected override int StaleWrites => TestRun.Choose(100, base.StaleWrites);
-
     public static Task<int> RunAsync(string path) =>
         FencedWriter.RunAsync(new Resource(FencedDirectory.Create(path, options: null, reached: _ => CrashPoints.Pass())));
 

@@ -27,8 +27,6 @@ public abstract class FencedKeysContract(EtcdCompatibleServer shared) : RemoteFe
 
     protected override FenceProblem WithoutRecord => FenceProblem.LeaseEnded;
 
-    protected override int StaleWrites => TestRun.Choose(100, base.StaleWrites);
-
     protected override int Port => new Uri(Cluster.Members[0].ClientUrl).Port;
 
     public static async Task<int> RunAsync(string endpoint, string scope)
