@@ -13,7 +13,20 @@ public abstract class SeedSuite(string? finder, int firstSeeds)
     /// <summary>Each change of the product changes the runs, so a rare situation may need more than the first seeds.</summary>
     private const int MaxFirstSeeds = 100;
 
-    private const int FurtherSeeds = 2000;
+    /// <summary>All further seeds in one test could take so long on a busy machine that it would count as hanging.</summary>
+    private const ulong BlockSize = 200;
+
+    private const int ChosenBlocks = 10;
+
+    /// <summary>The first seed of each block.</summary>
+    public static TheoryData<ulong> FurtherBlocks
+    {
+        get
+        {
+            ulong chosen = 100_000 + (SourceCommit.Number * BlockSize * ChosenBlocks);
+            return [1, .. Enumerable.Range(0, ChosenBlocks).Select(block => chosen + ((ulong)block * BlockSize))];
+        }
+    }
 
     /// <summary>The seeds that have shown a bug or a false alarm.</summary>
     private protected virtual ulong[] KnownSeeds => [];
@@ -62,13 +75,12 @@ public abstract class SeedSuite(string? finder, int firstSeeds)
         ulong[] Hashes() => [.. Enumerable.Range(1, TestRun.Choose(3, 20)).Select(seed => Run((ulong)seed).TraceHash)];
     }
 
-    [Fact]
+    [Theory]
+    [MemberData(nameof(FurtherBlocks))]
     [Trait("Category", "Long")]
-    public void Further_seeds_break_no_guarantee()
+    public void Further_seeds_break_no_guarantee(ulong first)
     {
-        ulong chosen = 100_000 + ((ulong)SourceCommit.Number * FurtherSeeds);
-        for (ulong seed = 1; seed <= 200; seed++) Check(seed);
-        for (ulong seed = chosen; seed < chosen + FurtherSeeds; seed++) Check(seed);
+        for (ulong seed = first; seed < first + BlockSize; seed++) Check(seed);
     }
 
     private protected abstract SimulationResult Run(ulong seed);
