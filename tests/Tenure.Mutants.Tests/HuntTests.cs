@@ -11,9 +11,6 @@ public sealed class HuntTests
 
     private static readonly Hunt Hunt = new(seeds: 500);
 
-    /// <summary>The finders that have found nothing in the unchanged product.</summary>
-    private static readonly HashSet<Finder> Quiet = [];
-
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 
     [Theory]
@@ -21,8 +18,8 @@ public sealed class HuntTests
     public void A_test_or_a_seed_of_the_usual_run_finds_the_mutant(string name)
     {
         Mutant mutant = Mutants.Single(each => each.Name == name);
-        if (!Quiet.Contains(mutant.Finder)) Hunt.Baseline(mutant.Finder).Checker.ShouldBeNull();
-        Quiet.Add(mutant.Finder);
+        Finding baseline = Hunt.Baseline(mutant);
+        baseline.Checker.ShouldBeNull($"Without the mutant: {baseline.Text}");
 
         Finding finding = Hunt.Run(mutant);
 

@@ -30,18 +30,16 @@ static int HuntAll(Arguments arguments)
 {
     IReadOnlyList<Mutant> mutants = MutantCatalog.Load(arguments.Folder, arguments.Names);
     var hunt = new Hunt(arguments.Seeds);
-    foreach (Finder finder in mutants.Select(mutant => mutant.Finder).Distinct())
-    {
-        Finding baseline = hunt.Baseline(finder);
-        if (baseline.Checker is null) continue;
-        Console.Error.WriteLine(
-            $"{finder} reports a fault in the unchanged product: {baseline.Checker}, seed {baseline.Seed}: {baseline.Text}");
-        return 1;
-    }
-
     var report = new Report(arguments.Json, Console.Out);
     foreach (Mutant mutant in mutants)
     {
+        if (hunt.Baseline(mutant) is { Checker: not null } baseline)
+        {
+            Console.Error.WriteLine(
+                $"{mutant.Finder} reports a fault in the unchanged product: {baseline.Checker}, seed {baseline.Seed}: {baseline.Text}");
+            return 1;
+        }
+
         Finding finding = hunt.Run(mutant);
         report.Add(mutant, finding);
         if (arguments.Record && finding.Counts(mutant) && finding.Seed is { } seed)

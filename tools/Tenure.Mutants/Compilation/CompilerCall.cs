@@ -6,8 +6,8 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Tenure.Mutants.Compilation;
 
 /// <summary>
-/// Asks the build how it compiles a project. So a mutant is compiled with the same sources, references, generators and
-/// options as the product, and <c>InternalsVisibleTo</c> still works.
+/// Asks the build how it compiles a project. So a mutant is compiled with the same sources, references, resources,
+/// generators and options as the product, and <c>InternalsVisibleTo</c> still works.
 /// </summary>
 internal static class CompilerCall
 {
@@ -30,7 +30,7 @@ internal static class CompilerCall
         var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true, WorkingDirectory = SourceTree.Root };
         string[] arguments =
         [
-            "msbuild", definition, "-nologo", "-nodeReuse:false", "-target:Compile", $"-getItem:{Item}",
+            "msbuild", definition, "-nologo", "-nodeReuse:false", "-target:PrepareResources;Compile", $"-getItem:{Item}",
             "-property:Configuration=Release", "-property:DesignTimeBuild=true", "-property:BuildProjectReferences=false",
             "-property:SkipCompilerExecution=true", "-property:ProvideCommandLineArgs=true",
             // With another version than that of the last build, the next one would compile the project again.

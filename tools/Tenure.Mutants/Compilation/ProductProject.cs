@@ -14,6 +14,7 @@ internal sealed class ProductProject
     private readonly string _assemblyName;
     private readonly CSharpParseOptions _parseOptions;
     private readonly CSharpCompilation _original;
+    private readonly ImmutableArray<ResourceDescription> _resources;
     private GeneratorDriver _generators;
 
     /// <param name="folder">Relative to the root.</param>
@@ -21,6 +22,7 @@ internal sealed class ProductProject
     {
         CSharpCommandLineArguments call = CompilerCall.Of(folder);
         _assemblyName = call.CompilationName!;
+        _resources = call.ManifestResources;
         _parseOptions = call.ParseOptions.WithDocumentationMode(DocumentationMode.Parse);
         _original = CSharpCompilation.Create(
             _assemblyName,
@@ -33,19 +35,28 @@ internal sealed class ProductProject
         _generators = CSharpGeneratorDriver.Create(Generators(call), parseOptions: _parseOptions);
     }
 
+    /// <summary>The project without a mutant, compiled in the same way.</summary>
+    public ProductAssembly Unchanged => field ??= Compile(_original, _assemblyName);
+
     /// <summary>Compiles the project with the mutant, in memory.</summary>
     /// <exception cref="BadInputException">The mutant does not apply, or does not compile.</exception>
     public ProductAssembly With(Mutant mutant)
     {
         CSharpCompilation changed = _original;
         foreach (string file in mutant.Replacements.Select(each => each.File).Distinct()) changed = Apply(changed, file, mutant);
-        _generators = _generators.RunGeneratorsAndUpdateCompilation(changed, out Microsoft.CodeAnalysis.Compilation complete, out _);
+        return Compile(changed, $"mutant {mutant.Name}");
+    }
+
+    private ProductAssembly Compile(CSharpCompilation sources, string subject)
+    {
+        _generators = _generators.RunGeneratorsAndUpdateCompilation(sources, out Microsoft.CodeAnalysis.Compilation complete, out _);
 
         using var image = new MemoryStream();
-        Diagnostic[] errors = [.. complete.Emit(image).Diagnostics.Where(each => each.Severity == DiagnosticSeverity.Error)];
-        return errors.Length == 0
+        Diagnostic? error = complete.Emit(image, manifestResources: _resources).Diagnostics
+            .FirstOrDefault(each => each.Severity == DiagnosticSeverity.Error);
+        return error is null
             ? new ProductAssembly(_assemblyName, image.ToArray())
-            : throw new BadInputException($"mutant {mutant.Name}: it does not compile: {errors[0]}");
+            : throw new BadInputException($"{subject}: it does not compile: {error}");
     }
 
     private CSharpCompilation Apply(CSharpCompilation compilation, string file, Mutant mutant)

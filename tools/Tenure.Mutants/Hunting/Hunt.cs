@@ -14,6 +14,7 @@ internal sealed class Hunt(int seeds)
     private const int BaselineSeeds = 20;
 
     private readonly Dictionary<string, ProductProject> _projects = [];
+    private readonly Dictionary<(Finder, ProductProject), Finding> _baselines = [];
     private readonly ProductSources _sources = ProductSources.Read();
 
     /// <summary>Tries the mutant's own seed first. A change of the product changes the runs, so it may need another.</summary>
@@ -30,10 +31,18 @@ internal sealed class Hunt(int seeds)
         return Run(mutant.Finder, mutant.Name, seeds, mutated);
     }
 
-    /// <summary>Runs the proof on the unchanged product. It should find nothing.</summary>
-    public Finding Baseline(Finder finder) => Run(finder, "baseline", Math.Min(seeds, BaselineSeeds), mutated: null);
+    /// <summary>
+    /// Runs the mutant's proof on the unchanged code, where it should find nothing. That code is compiled here too, or
+    /// a mistake of this tool's compilation would count as a finding of each mutant.
+    /// </summary>
+    public Finding Baseline(Mutant mutant)
+    {
+        ProductProject project = ProjectOf(_sources.Locate(mutant));
+        if (_baselines.TryGetValue((mutant.Finder, project), out Finding? known)) return known;
+        return _baselines[(mutant.Finder, project)] = Run(mutant.Finder, "baseline", Math.Min(seeds, BaselineSeeds), project.Unchanged);
+    }
 
-    private static Finding Run(Finder finder, string name, int seeds, ProductAssembly? mutated) => finder is TestsFinder tests
+    private static Finding Run(Finder finder, string name, int seeds, ProductAssembly mutated) => finder is TestsFinder tests
         ? TestHunt.Run(tests, name, mutated)
         : HuntProcess.Run(Proof.For(finder)!, firstSeed: 1, seeds, mutated);
 

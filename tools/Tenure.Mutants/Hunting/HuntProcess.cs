@@ -22,8 +22,8 @@ internal static class HuntProcess
 
     private const long MaxMemory = 3L << 30;
 
-    /// <param name="mutated">The assembly that replaces the original, or null to run the unchanged product.</param>
-    public static Finding Run(Proof proof, ulong firstSeed, int seeds, ProductAssembly? mutated)
+    /// <param name="mutated">The assembly that replaces the original.</param>
+    public static Finding Run(Proof proof, ulong firstSeed, int seeds, ProductAssembly mutated)
     {
         using Process process = Start(proof, firstSeed, proof.HasSeeds ? seeds : 1, mutated);
         try
@@ -39,17 +39,17 @@ internal static class HuntProcess
         }
     }
 
-    private static Process Start(Proof proof, ulong firstSeed, int seeds, ProductAssembly? mutated)
+    private static Process Start(Proof proof, ulong firstSeed, int seeds, ProductAssembly mutated)
     {
         var start = new ProcessStartInfo("dotnet") { RedirectStandardInput = true, RedirectStandardOutput = true };
         // A killed process would leave the pipes on which it waits for a debugger.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
         string program = Path.Combine(SourceTree.OutputOf("Tenure.Mutants"), "Tenure.Mutants.dll");
-        string[] arguments = [program, Target.Word, $"{firstSeed}", $"{seeds}", mutated?.Name ?? "", .. proof.Words];
+        string[] arguments = [program, Target.Word, $"{firstSeed}", $"{seeds}", mutated.Name, .. proof.Words];
         foreach (string argument in arguments) start.ArgumentList.Add(argument);
 
         Process process = Process.Start(start)!;
-        process.StandardInput.BaseStream.Write(mutated?.Image ?? []);
+        process.StandardInput.BaseStream.Write(mutated.Image);
         process.StandardInput.Close();
         return process;
     }

@@ -22,8 +22,7 @@ internal static class Target
         if (words is not [_, var firstSeed, var seeds, var assembly, .. var proofWords])
             throw new BadInputException(Arguments.Usage);
         var proof = new Proof(proofWords);
-        ProductAssembly? mutated = assembly.Length > 0 ? new ProductAssembly(assembly, ReadImage()) : null;
-        var context = new MutantContext(SourceTree.OutputOf("Tenure.Cli"), mutated);
+        var context = new MutantContext(SourceTree.OutputOf("Tenure.Cli"), new ProductAssembly(assembly, ReadImage()));
         Assembly simulator = context.LoadFromAssemblyName(new AssemblyName("Tenure.Simulator"));
 
         ulong seed = ulong.Parse(firstSeed, CultureInfo.InvariantCulture);

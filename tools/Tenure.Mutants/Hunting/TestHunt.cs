@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Tenure.Mutants.Compilation;
 using Tenure.Mutants.Catalog;
@@ -9,11 +10,11 @@ namespace Tenure.Mutants.Hunting;
 /// Runs tests against a mutant. It copies the built test project, replaces one assembly, and runs the tests in the
 /// usual way.
 /// </summary>
-internal static class TestHunt
+internal static partial class TestHunt
 {
     private const string Report = "report.trx";
 
-    public static Finding Run(TestsFinder finder, string name, ProductAssembly? mutated)
+    public static Finding Run(TestsFinder finder, string name, ProductAssembly mutated)
     {
         string built = SourceTree.OutputOf(finder.Project);
         if (!Directory.Exists(built)) throw new BadInputException($"there is no test project {finder.Project}");
@@ -22,7 +23,7 @@ internal static class TestHunt
         try
         {
             Copy(built, folder);
-            if (mutated is not null) File.WriteAllBytes(Path.Combine(folder, mutated.Name + ".dll"), mutated.Image);
+            File.WriteAllBytes(Path.Combine(folder, mutated.Name + ".dll"), mutated.Image);
             return Test(finder, folder);
         }
         finally
@@ -71,7 +72,7 @@ internal static class TestHunt
         let outcome = result.Attribute("outcome")!.Value
         where outcome != "NotExecuted"
         let text = result.Descendants().FirstOrDefault(element => element.Name.LocalName == "Message")
-        select (ShortName(result.Attribute("testName")!.Value), outcome == "Failed", text?.Value ?? "");
+        select (ShortName(result.Attribute("testName")!.Value), outcome == "Failed", ShouldlyPreamble().Replace(text?.Value ?? "", ""));
 
     /// <summary>Removes the namespace and the class from a test's name. The arguments stay; they may contain dots.</summary>
     private static string ShortName(string test)
@@ -86,4 +87,8 @@ internal static class TestHunt
         foreach (string file in Directory.GetFiles(from)) File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
         foreach (string folder in Directory.GetDirectories(from)) Copy(folder, Path.Combine(to, Path.GetFileName(folder)));
     }
+
+    /// <summary>It would fill the report's line, and hide the reason of the failure.</summary>
+    [GeneratedRegex(@"^Shouldly\.\w+ : (Shouldly uses your source code.*\n)?")]
+    private static partial Regex ShouldlyPreamble();
 }
