@@ -43,13 +43,13 @@ internal static partial class TestHunt
         // The tests of the usual run must find the mutant, and the native command does not contain it.
         start.Environment.Remove("TENURE_LONG");
         start.Environment.Remove("TENURE_NATIVE");
-        // The watchdog waits longer than the tests: they wait up to a minute before they fail.
+        // The watchdog waits longer than the tests: they wait up to three minutes before they fail.
         string[] arguments =
         [
             "test", Path.Combine(folder, finder.Project + ".dll"), "--filter", "FullyQualifiedName~" + finder.NamePart,
             "--settings", SourceTree.PathOf("tests/usual.runsettings"),
             "--logger", $"trx;LogFileName={Report}", "--results-directory", folder,
-            "--blame-hang-timeout", "2m", "--blame-hang-dump-type", "none",
+            "--blame-hang-timeout", "5m", "--blame-hang-dump-type", "none",
         ];
         foreach (string argument in arguments) start.ArgumentList.Add(argument);
         using Process test = Process.Start(start)!;
