@@ -52,11 +52,12 @@ internal sealed class TakeoverChecker
         _faults++;
         if (kind == "kill" && victim == Holder && victim.Beacon is { IsWatched: true } && Now > _heldSince + Recovery)
         {
-            long token = _token;
+            // The successor may have resigned by the time of the check.
+            int leaderships = _order.Count;
             Expect(
                 "slow-takeover",
                 SimulatedBeacon.MaxLinger + (RoundTrip * 8),
-                () => Holder is not null && _token > token,
+                () => _order.Count > leaderships,
                 $"nobody follows {victim.Name}");
         }
 
