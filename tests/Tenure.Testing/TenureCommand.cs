@@ -8,7 +8,7 @@ public static class TenureCommand
 {
     /// <summary>
     /// The command's file. All projects are built side by side (artifacts/bin/PROJECT/CONFIGURATION), so the test finds
-    /// the assembly of its own configuration from its own folder. A mutant of the assembly lies beside the test.
+    /// the assembly of its own configuration from its own folder.
     /// </summary>
     public static string File { get; } = Environment.GetEnvironmentVariable("TENURE_NATIVE") ?? FindAssembly();
 
@@ -40,7 +40,13 @@ public static class TenureCommand
     private static string FindAssembly()
     {
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Name;
-        string built = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "Tenure.Cli", configuration, "tenure.dll"));
-        return System.IO.File.Exists(built) ? built : Path.Combine(AppContext.BaseDirectory, "tenure.dll");
+        string[] files =
+        [
+            Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "Tenure.Cli", configuration, "tenure.dll")),
+            // The hunt for a mutant runs a copy of the tests' folder, which may or may not contain the command.
+            Path.Combine(AppContext.BaseDirectory, "tenure.dll"),
+            Path.Combine(SourceTree.Root, "artifacts", "bin", "Tenure.Cli", "release", "tenure.dll"),
+        ];
+        return files.FirstOrDefault(System.IO.File.Exists, files[0]);
     }
 }
