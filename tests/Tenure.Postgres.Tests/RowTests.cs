@@ -61,6 +61,8 @@ public sealed class RowTests(SharedPostgres shared) : ElectionTestBase, IClassFi
     [SkippableFact]
     public async Task A_change_between_a_look_and_the_beginning_of_listening_is_seen()
     {
+        await BackendAsync();
+        await WriteAsync("6, NULL, NULL, '-infinity'"); // A missing row would be read again after one lease.
         PostgresServer server = await shared.Server;
         PostgresCoordinator coordinator = new(server, postgres =>
             (postgres.PollInterval, postgres.AttemptTimeout) = (TimeSpan.FromHours(1), TimeSpan.FromSeconds(10)));
@@ -70,10 +72,19 @@ public sealed class RowTests(SharedPostgres shared) : ElectionTestBase, IClassFi
         await seen.MoveNextAsync();
         seen.Current.ShouldBeNull();
 
-        await using Leadership leadership = await CampaignAsync(Candidate(coordinator, "a"));
+        // By hand, because a leader in this process would begin to listen on the connection that both share.
+        await SetAsync("token = 7, holder = 'a', expires = 'infinity'");
 
         await seen.MoveNextAsync();
-        seen.Current.ShouldBe(new LeaderInfo("a", leadership.Token.Number));
+        seen.Current.ShouldBe(new LeaderInfo("a", 7));
+
+        // The next observer finds a connection that already listens.
+        await using IAsyncEnumerator<LeaderInfo?> next =
+            Candidate(coordinator, "c").ObserveAsync(deadline.Token).GetAsyncEnumerator(deadline.Token);
+        await next.MoveNextAsync();
+        await SetAsync("token = 8");
+        await next.MoveNextAsync();
+        next.Current.ShouldBe(new LeaderInfo("a", 8));
     }
 
     [SkippableFact]

@@ -288,6 +288,7 @@ public sealed class LeadershipTests : IDisposable
         await Eventually.IsTrueAsync("a session", () => _backend.Sessions == 1);
 
         await cancelled.CancelAsync();
+        await Assert.ThrowsAsync<TimeoutException>(() => campaign.WaitAsync(TimeSpan.FromMilliseconds(500)));
         _backend.OnTheWay.SetResult();
 
         await Should.ThrowAsync<OperationCanceledException>(campaign.WaitAsync(Eventually.Deadline));

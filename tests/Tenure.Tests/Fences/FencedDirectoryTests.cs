@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.Time.Testing;
 using Tenure.Tests.Local;
 
 namespace Tenure.Tests.Fences;
@@ -291,6 +292,27 @@ public sealed class FencedDirectoryTests : IDisposable
 
         await write;
         Seen("f").ShouldBe("x");
+    }
+
+    [Fact]
+    public async Task A_token_that_is_replaced_while_its_write_waits_for_the_lock_is_refused()
+    {
+        FakeTimeProvider time = new();
+        FencedDirectory next = await ProvisionAsync();
+        FencedDirectory former = FencedDirectory.Open(next.Path, new() { TimeProvider = time, LockTimeout = TimeSpan.FromHours(1) });
+        string turn = Path.Combine(next.Path, ".fence", "turn");
+        Task write;
+        using (await Eventually.HasAsync("the turn is taken", _ => Task.FromResult(DurableFiles.Instance.TryLock(turn))))
+            write = former.WriteAsync("f", Bytes("late"), Token(1));
+
+        await next.RaiseAsync(Token(2));
+        await Eventually.IsTrueAsync("the write has ended", () =>
+        {
+            time.Advance(TimeSpan.FromMilliseconds(20));
+            return write.IsCompleted;
+        });
+
+        await Should.ThrowAsync<FenceRefusedException>(write);
     }
 
     [Fact]
