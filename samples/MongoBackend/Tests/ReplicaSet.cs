@@ -12,8 +12,10 @@ using MongoDB.Driver;
 public sealed class ReplicaSet : RemoteRecordCoordinator, IAsyncLifetime
 {
     // Three journals on one shared disk would delay each other's writes, so the data is in memory where possible.
-    private readonly DirectoryInfo _folder = Directory.CreateDirectory(
-        Path.Combine(Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath(), $"mongo-{Guid.NewGuid():n}"));
+    private static readonly string DataRoot = Environment.GetEnvironmentVariable("MONGO_DATA")
+        ?? (Directory.Exists("/dev/shm") ? "/dev/shm" : Path.GetTempPath());
+
+    private readonly DirectoryInfo _folder = Directory.CreateDirectory(Path.Combine(DataRoot, $"mongo-{Guid.NewGuid():n}"));
     private readonly ConcurrentDictionary<int, Lazy<MongoClient>> _clients = [];
     private readonly int[] _ports;
     private Process[] _members = [];

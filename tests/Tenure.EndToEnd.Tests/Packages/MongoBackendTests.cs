@@ -41,6 +41,8 @@ public sealed class MongoBackendTests
             dotnet build Tests -maxCpuCount:1
             """);
 
+        using TempFolder data = new(inMemory: true);
+        user.Environment["MONGO_DATA"] = data.FullName;
         user.Environment["PATH"] = $"{Path.GetDirectoryName(mongod)}:{user.Environment["PATH"]}";
         if (!TestRun.IsLong) (user.Environment["MONGO_MEMBERS"], user.Environment["TENURE_STALE_WRITES"]) = ("1", "20");
         string tests = TestRun.Choose(
