@@ -41,6 +41,8 @@ public sealed class DashboardPagesTests : ServiceTest
 
         await GuardedPutAsync(key, token);
         await GuardedPutAsync(key, token);
+        // The node counts a write after its response, but before it applies the next one.
+        await PutAsync("next", "");
 
         JsonElement refused = (await StateAsync()).GetProperty("refused").EnumerateArray().ShouldHaveSingleItem();
         refused.GetProperty("writes").GetInt32().ShouldBe(2);
