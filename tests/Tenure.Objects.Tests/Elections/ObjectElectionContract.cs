@@ -47,10 +47,6 @@ public abstract class ObjectElectionContract<TServer>(TServer shared) : RecordEl
 }
 
 [Trait("Category", "Long")]
-public sealed class AzureBlobsElectionContractTests(Azurite server) : ObjectElectionContract<Azurite>(server)
-{
-    /// <summary>On a busy machine, Azurite cannot serve the polls of a hundred.</summary>
-    protected override int ManyElections => 25;
-}
+public sealed class AzureBlobsElectionContractTests(Azurite server) : ObjectElectionContract<Azurite>(server);
 
 public sealed class S3ElectionContractTests(Minio server) : ObjectElectionContract<Minio>(server);
