@@ -88,7 +88,7 @@ internal static partial class TestHunt
         foreach (string folder in Directory.GetDirectories(from)) Copy(folder, Path.Combine(to, Path.GetFileName(folder)));
     }
 
-    /// <summary>It would fill the report's line, and hide the reason of the failure.</summary>
+    /// <summary>Matches Shouldly's preamble, which would push the reason of a failure out of the report's line.</summary>
     [GeneratedRegex(@"^Shouldly\.\w+ : (Shouldly uses your source code.*\n)?")]
     private static partial Regex ShouldlyPreamble();
 }
