@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using StackExchange.Redis;
 
 namespace Tenure.Redis;
@@ -6,8 +5,6 @@ namespace Tenure.Redis;
 /// <summary>The application's multiplexer, or one of our own that connects at its first use.</summary>
 internal sealed class RedisConnection : IDisposable
 {
-    private const int MaxConnectAttempts = 3;
-
     private readonly Lock _gate = new();
     private readonly ConfigurationOptions? _own;
     private Task<IConnectionMultiplexer>? _connecting;
@@ -33,7 +30,10 @@ internal sealed class RedisConnection : IDisposable
         _own.IncludeDetailInExceptions = false;
     }
 
-    /// <summary>A multiplexer reconnects by itself, but its creation fails if no Sentinel responds.</summary>
+    /// <summary>
+    /// A multiplexer reconnects by itself. Its creation fails if no Sentinel responds, or if it would hide that
+    /// authentication has failed.
+    /// </summary>
     public Task<IConnectionMultiplexer> OpenAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -102,19 +102,13 @@ internal sealed class RedisConnection : IDisposable
 
     private ConnectionMultiplexer Connect()
     {
-        for (int attempt = 1; ; attempt++)
-        {
-            ConnectionMultiplexer redis = ConnectionMultiplexer.Connect(_own!.Clone());
-            if (redis.IsConnected || attempt == MaxConnectAttempts || !HasLostCause(redis)) return redis;
-            redis.Dispose();
-        }
+        ConnectionMultiplexer redis = ConnectionMultiplexer.Connect(_own!.Clone());
+        if (redis.IsConnected || !ReportsTransientFailure(redis) || FindPermanentFailure() is not { } failure) return redis;
+        redis.Dispose();
+        throw failure;
     }
 
-    /// <summary>
-    /// The client closes its socket after a wrong password, and sometimes reports that instead of the cause. A command
-    /// such as <c>tenure leader</c> makes only one request, so its user would never see the cause.
-    /// </summary>
-    private static bool HasLostCause(ConnectionMultiplexer redis)
+    private static bool ReportsTransientFailure(ConnectionMultiplexer redis)
     {
         try
         {
@@ -123,8 +117,27 @@ internal sealed class RedisConnection : IDisposable
         }
         catch (Exception exception) when (exception is RedisException or RedisCommandException or TimeoutException)
         {
-            return exception.GetBaseException()
-                is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted };
+            return !RedisErrors.IsPermanent(exception);
+        }
+    }
+
+    /// <summary>
+    /// The client closes its sockets after a wrong password or certificate, and its commands may then report a closed
+    /// socket instead of the cause. It stores the cause separately, and names it if it is set to abort on failure.
+    /// </summary>
+    private RedisConnectionException? FindPermanentFailure()
+    {
+        ConfigurationOptions once = _own!.Clone();
+        once.AbortOnConnectFail = true;
+        once.ConnectRetry = 1;
+        try
+        {
+            ConnectionMultiplexer.Connect(once).Dispose();
+            return null;
+        }
+        catch (RedisConnectionException exception)
+        {
+            return RedisErrors.IsPermanent(exception) ? exception : null;
         }
     }
 }

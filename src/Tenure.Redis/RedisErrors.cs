@@ -18,7 +18,12 @@ internal static class RedisErrors
     {
         null => false,
         InvalidDataException or NotSupportedException or ObjectDisposedException or AuthenticationException => true,
-        RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure } => true,
+        // The client also calls it an authentication failure if a connection was lost during a TLS handshake.
+        RedisConnectionException
+        {
+            FailureType: ConnectionFailureType.AuthenticationFailure,
+            InnerException: not (IOException or ObjectDisposedException),
+        } => true,
         RedisException or RedisCommandException
             when Permanent.Any(part => exception.Message.Contains(part, StringComparison.Ordinal)) => true,
         // An inner ObjectDisposedException is about the socket of a lost connection, not about the multiplexer.
