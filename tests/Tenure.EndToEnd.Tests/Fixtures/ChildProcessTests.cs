@@ -7,8 +7,9 @@ public sealed class ChildProcessTests
     public async Task A_process_dies_with_the_process_that_started_it()
     {
         // The shell stands for a test run that is killed: its child asked for the same signal that ours ask for.
+        // The child prints its id itself, because it gets no signal if its parent dies before it has asked.
         await using var parent = ChildProcess.Start(
-            "sh", ["-c", "setpriv --pdeathsig KILL -- sleep 600 & echo $!; wait"]);
+            "sh", ["-c", "setpriv --pdeathsig KILL -- sh -c 'echo $$; exec sleep 600' & wait"]);
         int child = int.Parse((await parent.Output.WaitForLinesAsync(1))[0]);
         Directory.Exists($"/proc/{child}").ShouldBeTrue();
 
