@@ -16,6 +16,10 @@ public sealed class LargeResponseTests : ServiceTest
 
     private static readonly RangeRequest All = new() { Key = Text("k/"), RangeEnd = Text("k0") };
 
+    private readonly StoppableTime _time = new();
+
+    private protected override TimeProvider ServerTime => _time;
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -122,6 +126,8 @@ public sealed class LargeResponseTests : ServiceTest
     public async Task More_large_reads_than_fit_at_once_wait_for_their_turn()
     {
         await FillAsync();
+        // On a busy machine, this client may not run for so long that the server would close it as stalled.
+        _time.Stop();
 
         RangeResponse[] responses = await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => RangeAsync(All)));
 
@@ -220,5 +226,15 @@ public sealed class LargeResponseTests : ServiceTest
             .Format(parsed).Replace(" ", "", StringComparison.Ordinal);
         (text == canonical).ShouldBeTrue("the text is the one that protobuf's own formatter writes");
         return parsed;
+    }
+
+    /// <summary>Its timers continue when its timestamp has stopped.</summary>
+    private sealed class StoppableTime : TimeProvider
+    {
+        private long _stoppedAt = long.MaxValue;
+
+        public void Stop() => Volatile.Write(ref _stoppedAt, base.GetTimestamp());
+
+        public override long GetTimestamp() => Math.Min(base.GetTimestamp(), Volatile.Read(ref _stoppedAt));
     }
 }

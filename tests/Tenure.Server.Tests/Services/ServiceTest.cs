@@ -15,7 +15,9 @@ public abstract class ServiceTest : IAsyncLifetime
 
     private protected GrpcTestClient Client => _node.Client;
 
-    public async Task InitializeAsync() => _node = await TestNode.StartAsync(Change);
+    private protected virtual TimeProvider ServerTime => TimeProvider.System;
+
+    public async Task InitializeAsync() => _node = await TestNode.StartAsync(Change, ServerTime);
 
     public async Task DisposeAsync() => await _node.DisposeAsync();
 

@@ -29,7 +29,7 @@ internal sealed class TestNode : IAsyncDisposable
 
     public Task StopAsync() => _server.StopAsync();
 
-    public static async Task<TestNode> StartAsync(Func<EtcdServerOptions, EtcdServerOptions>? change = null)
+    public static async Task<TestNode> StartAsync(Func<EtcdServerOptions, EtcdServerOptions>? change = null, TimeProvider? serverTime = null)
     {
         DirectoryInfo directory = Directory.CreateTempSubdirectory("tenure-server-tests-");
         NodeOptions nodeOptions = new()
@@ -43,7 +43,7 @@ internal sealed class TestNode : IAsyncDisposable
         ClusterNode node = ClusterNode.Start(nodeOptions, TimeProvider.System, log);
         EtcdServerOptions options = new() { Listen = [new IPEndPoint(IPAddress.Loopback, 0)] };
         EtcdServer server = await EtcdServer.StartAsync(
-            node, change?.Invoke(options) ?? options, TimeProvider.System, log, CancellationToken.None);
+            node, change?.Invoke(options) ?? options, serverTime ?? TimeProvider.System, log, CancellationToken.None);
 
         // The first response waits for the first leader, on a busy machine for longer than a client would.
         using CancellationTokenSource deadline = TestDeadline.Start();
