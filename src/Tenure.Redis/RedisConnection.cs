@@ -40,9 +40,10 @@ internal sealed class RedisConnection : IDisposable
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            if (_connecting is null or { IsFaulted: true }) _connecting = ConnectAsync();
+            if (_connecting is null || (_connecting.Exception is { } failure && !RedisErrors.IsPermanent(failure)))
+                _connecting = ConnectAsync();
             Task<IConnectionMultiplexer> ready = _own is null ? CheckConnectedAsync(_connecting) : _connecting;
-            return ready.IsCompleted ? ready : ready.OrCancelAsync(cancellationToken);
+            return ready.IsCompletedSuccessfully ? ready : WaitAsync(ready, cancellationToken);
         }
     }
 
@@ -66,6 +67,26 @@ internal sealed class RedisConnection : IDisposable
             connected => connected.Result.DisposeAsync().AsTask(), CancellationToken.None,
             TaskContinuationOptions.OnlyOnRanToCompletion | TaskContinuationOptions.ExecuteSynchronously,
             TaskScheduler.Default);
+    }
+
+    /// <summary>
+    /// Connecting can take longer than any call waits. So a permanent failure stays until one call has received it.
+    /// </summary>
+    private async Task<IConnectionMultiplexer> WaitAsync(Task<IConnectionMultiplexer> ready, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ready.OrCancelAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is not OperationCanceledException)
+        {
+            lock (_gate)
+            {
+                if (_connecting == ready) _connecting = null;
+            }
+
+            throw;
+        }
     }
 
     /// <summary>
@@ -103,9 +124,17 @@ internal sealed class RedisConnection : IDisposable
     private ConnectionMultiplexer Connect()
     {
         ConnectionMultiplexer redis = ConnectionMultiplexer.Connect(_own!.Clone());
-        if (redis.IsConnected || !ReportsTransientFailure(redis) || FindPermanentFailure() is not { } failure) return redis;
-        redis.Dispose();
-        throw failure;
+        try
+        {
+            // Of several servers, a replica may reject the password while the primary only restarts.
+            if (!redis.IsConnected && _own.EndPoints.Count == 1 && ReportsTransientFailure(redis)) ThrowIfAuthenticationFails();
+            return redis;
+        }
+        catch
+        {
+            redis.Dispose();
+            throw;
+        }
     }
 
     private static bool ReportsTransientFailure(ConnectionMultiplexer redis)
@@ -125,7 +154,7 @@ internal sealed class RedisConnection : IDisposable
     /// The client closes its sockets after a wrong password or certificate, and its commands may then report a closed
     /// socket instead of the cause. It stores the cause separately, and names it if it is set to abort on failure.
     /// </summary>
-    private RedisConnectionException? FindPermanentFailure()
+    private void ThrowIfAuthenticationFails()
     {
         ConfigurationOptions once = _own!.Clone();
         once.AbortOnConnectFail = true;
@@ -133,11 +162,10 @@ internal sealed class RedisConnection : IDisposable
         try
         {
             ConnectionMultiplexer.Connect(once).Dispose();
-            return null;
         }
-        catch (RedisConnectionException exception)
+        catch (RedisConnectionException exception) when (!RedisErrors.IsPermanent(exception))
         {
-            return RedisErrors.IsPermanent(exception) ? exception : null;
+            // The first multiplexer reports this failure, and reconnects.
         }
     }
 }

@@ -1,14 +1,19 @@
+using StackExchange.Redis.Configuration;
+
 namespace Tenure.Redis.Tests;
 
 /// <summary>Connections that close during their handshake.</summary>
 public sealed class HandshakeTests : RedisTestBase
 {
+    /// <summary>The client may wait for its whole timeout in each attempt, although the connection has closed.</summary>
+    private const string Keywords = "password=hunter2,connectRetry=1";
+
     [Fact]
     public async Task A_wrong_password_is_permanent_although_the_client_reports_a_closed_connection()
     {
         using StandInRedis server = new(StandInRedis.WrongPassword);
 
-        LeaderElectionException failure = await FailureAsync($"{server.Address},password=hunter2");
+        LeaderElectionException failure = await FailureAsync($"{server.Address},{Keywords}");
 
         failure.IsTransient.ShouldBeFalse(failure.Message);
         failure.Message.ShouldContain("WRONGPASS");
@@ -22,10 +27,44 @@ public sealed class HandshakeTests : RedisTestBase
         using StandInRedis server = new(StandInRedis.WrongPassword);
 
         CommandOutput run = await TenureCommand.RunAsync(
-            ["leader", "job", "--connection", $"redis://:hunter2@{server.Address}"]);
+            ["leader", "job", "--backend", "redis", "--connection", $"{server.Address},{Keywords}"]);
 
         run.ErrorLines.ShouldHaveSingleItem().ShouldContain("WRONGPASS");
         run.ErrorText.ShouldNotContain("hunter2");
+    }
+
+    [Fact]
+    [Trait("Category", "Liveness")]
+    public async Task A_wrong_password_that_no_call_has_waited_for_fails_the_next_call_only()
+    {
+        using StandInRedis server = new(StandInRedis.WrongPassword);
+        MultiplexerCounter multiplexers = new();
+        ConfigurationOptions options = ConfigurationOptions.Parse($"{server.Address},{Keywords}");
+        options.Defaults = multiplexers;
+        using RedisConnection connection = new(options);
+
+        await Eventually.IsTrueAsync("a call fails without waiting", async _ =>
+        {
+            using CancellationTokenSource timeout = new();
+            Task opening = connection.OpenAsync(timeout.Token);
+            await timeout.CancelAsync();
+            return await Record.ExceptionAsync(() => opening) is RedisConnectionException;
+        });
+
+        multiplexers.Count.ShouldBe(1);
+        await connection.OpenAsync(CancellationToken.None).ShouldThrowAsync<RedisConnectionException>();
+        multiplexers.Count.ShouldBe(2);
+    }
+
+    [Fact]
+    public async Task A_multiplexer_waits_for_a_server_that_is_down_although_another_rejects_the_password()
+    {
+        using StandInRedis primary = new(""), replica = new(StandInRedis.WrongPassword);
+        using RedisConnection connection = new($"{primary.Address},{replica.Address},{Keywords}");
+
+        IConnectionMultiplexer redis = await connection.OpenAsync(CancellationToken.None);
+
+        redis.IsConnected.ShouldBeFalse();
     }
 
     /// <summary>A load balancer does this while it has no server.</summary>
@@ -36,7 +75,7 @@ public sealed class HandshakeTests : RedisTestBase
     {
         using StandInRedis server = new("");
 
-        LeaderElectionException failure = await FailureAsync($"{server.Address},password=right,ssl={hasTls}");
+        LeaderElectionException failure = await FailureAsync($"{server.Address},{Keywords},ssl={hasTls}");
 
         failure.IsTransient.ShouldBeTrue(failure.Message);
         failure.InnerException.ShouldBeOfType<RedisConnectionException>();
@@ -47,5 +86,17 @@ public sealed class HandshakeTests : RedisTestBase
         LeaderElection candidate =
             Candidate(new() { ConnectionString = connectionString, AttemptTimeout = TimeSpan.FromMinutes(1) });
         return Should.ThrowAsync<LeaderElectionException>(candidate.GetLeaderAsync().AsTask());
+    }
+
+    /// <summary>Counts the multiplexers that the client returns, connected or not.</summary>
+    private sealed class MultiplexerCounter : DefaultOptionsProvider
+    {
+        public int Count { get; private set; }
+
+        public override Task AfterConnectAsync(ConnectionMultiplexer multiplexer, Action<string> log)
+        {
+            Count++;
+            return Task.CompletedTask;
+        }
     }
 }
