@@ -29,7 +29,8 @@ internal sealed class TestNode : IAsyncDisposable
 
     public Task StopAsync() => _server.StopAsync();
 
-    public static async Task<TestNode> StartAsync(Func<EtcdServerOptions, EtcdServerOptions>? change = null, TimeProvider? serverTime = null)
+    public static async Task<TestNode> StartAsync(
+        Func<EtcdServerOptions, EtcdServerOptions>? change = null, TimeProvider? serverTime = null)
     {
         DirectoryInfo directory = Directory.CreateTempSubdirectory("tenure-server-tests-");
         NodeOptions nodeOptions = new()
