@@ -88,16 +88,8 @@ public sealed class ServerTests : RedisTestBase
     public async Task The_applications_multiplexer_reports_a_wrong_password_and_works_when_it_is_accepted()
     {
         await using RedisServer server = await RedisServer.StartAsync("requirepass right");
-        // The client keeps only its first failure, which is sometimes the socket that it has closed itself.
-        await using ConnectionMultiplexer redis = await Eventually.HasAsync("a multiplexer knows the cause", async _ =>
-        {
-            ConnectionMultiplexer created = await ConnectionMultiplexer.ConnectAsync(
-                $"{server.Address},password=hunter2,abortConnect=false,connectTimeout=1000,asyncTimeout=2000");
-            Exception? failure = await Record.ExceptionAsync(() => created.GetDatabase().PingAsync());
-            if (failure is RedisConnectionException { FailureType: ConnectionFailureType.AuthenticationFailure }) return created;
-            await created.DisposeAsync();
-            return null;
-        });
+        await using ConnectionMultiplexer redis = await ConnectionMultiplexer.ConnectAsync(
+            $"{server.Address},password=hunter2,abortConnect=false,connectTimeout=1000,asyncTimeout=2000");
         // As with the defaults, the multiplexer queues a command for longer than the election waits.
         LeaderElection candidate = Candidate(
             new() { Connection = redis, WaitIfMissing = false, AttemptTimeout = TimeSpan.FromSeconds(1.5) });
