@@ -67,7 +67,7 @@ public sealed class HandshakeTests : RedisTestBase
         redis.IsConnected.ShouldBeFalse();
     }
 
-    /// <summary>A load balancer does this while it has no server.</summary>
+    /// <summary>A load balancer closes new connections while it has no server.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -126,7 +126,7 @@ public sealed class LargeResponseTests : ServiceTest
     public async Task More_large_reads_than_fit_at_once_wait_for_their_turn()
     {
         await FillAsync();
-        // On a busy machine, this client may not run for so long that the server would close it as stalled.
+        // A busy machine can pause this client, and the server would then close its connection as stalled.
         _time.Stop();
 
         RangeResponse[] responses = await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => RangeAsync(All)));
@@ -228,7 +228,7 @@ public sealed class LargeResponseTests : ServiceTest
         return parsed;
     }
 
-    /// <summary>Its timers continue when its timestamp has stopped.</summary>
+    /// <summary>A clock whose timestamp a test can stop. Its timers continue.</summary>
     private sealed class StoppableTime : TimeProvider
     {
         private long _stoppedAt = long.MaxValue;
