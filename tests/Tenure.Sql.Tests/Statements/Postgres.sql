@@ -1,0 +1,416 @@
+-- ElectionTable Create
+CREATE TABLE IF NOT EXISTS "the_schema"."the_table" (
+    election text PRIMARY KEY,
+    token bigint NOT NULL,
+    holder text,
+    lease_id uuid,
+    expires timestamptz NOT NULL
+)
+
+-- ElectionTable CreateInOneLine
+CREATE TABLE IF NOT EXISTS "the_schema"."the_table" ( election text PRIMARY KEY, token bigint NOT NULL, holder text, lease_id uuid, expires timestamptz NOT NULL )
+
+-- ElectionTable Free
+WITH terms AS MATERIALIZED (
+    SELECT set_config('lock_timeout', '4000', true),
+        set_config('synchronous_commit',
+            CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on'
+            ELSE current_setting('synchronous_commit') END, true)
+), request AS (
+    SELECT request.* FROM terms, unnest($1, $2::uuid[], $3) WITH ORDINALITY AS request (election, lease_id, argument, position)
+), locked AS MATERIALIZED (
+    SELECT request.* FROM request JOIN "the_schema"."the_table" AS held USING (election, lease_id)
+    WHERE held.expires > clock_timestamp() FOR NO KEY UPDATE OF held SKIP LOCKED
+), changed AS (
+    UPDATE "the_schema"."the_table" AS held SET expires = clock_timestamp() FROM locked
+    WHERE held.election = locked.election AND held.lease_id = locked.lease_id AND held.expires > clock_timestamp()
+    RETURNING held.election, held.lease_id, pg_notify(locked.argument, 'free')::text
+)
+SELECT request.position, changed.election IS NOT NULL
+FROM request LEFT JOIN changed USING (election, lease_id) LEFT JOIN "the_schema"."the_table" AS held USING (election, lease_id)
+WHERE changed.election IS NOT NULL OR held.expires > clock_timestamp()
+
+-- ElectionTable Look
+SELECT request.position, token, holder, lease_id,
+    extract(epoch FROM greatest(least(expires, clock.time + interval '1 hour'), clock.time) - clock.time)::float8
+FROM unnest($1) WITH ORDINALITY AS request (election, position) JOIN "the_schema"."the_table" USING (election), (SELECT clock_timestamp() AS time) AS clock
+
+-- ElectionTable Renew
+WITH terms AS MATERIALIZED (
+    SELECT set_config('lock_timeout', '4000', true),
+        set_config('synchronous_commit',
+            CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on'
+            ELSE current_setting('synchronous_commit') END, true)
+), request AS (
+    SELECT request.* FROM terms, unnest($1, $2::uuid[], $3) WITH ORDINALITY AS request (election, lease_id, argument, position)
+), locked AS MATERIALIZED (
+    SELECT request.* FROM request JOIN "the_schema"."the_table" AS held USING (election, lease_id)
+    WHERE held.expires > clock_timestamp() FOR NO KEY UPDATE OF held SKIP LOCKED
+), changed AS (
+    UPDATE "the_schema"."the_table" AS held SET expires = clock_timestamp() + locked.argument::interval FROM locked
+    WHERE held.election = locked.election AND held.lease_id = locked.lease_id AND held.expires > clock_timestamp()
+    RETURNING held.election, held.lease_id, NULL::text
+)
+SELECT request.position, changed.election IS NOT NULL
+FROM request LEFT JOIN changed USING (election, lease_id) LEFT JOIN "the_schema"."the_table" AS held USING (election, lease_id)
+WHERE changed.election IS NOT NULL OR held.expires > clock_timestamp()
+
+-- ElectionTable Take
+WITH terms AS MATERIALIZED (
+    SELECT set_config('lock_timeout', '4000', true),
+        set_config('synchronous_commit',
+            CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on'
+            ELSE current_setting('synchronous_commit') END, true)
+), taken AS (
+    INSERT INTO "the_schema"."the_table" AS held (election, token, holder, lease_id, expires)
+    SELECT $1, $6::bigint + 1, $2, $3::uuid, clock_timestamp() + $4::interval FROM terms
+    ON CONFLICT (election) DO UPDATE SET
+        token = CASE WHEN held.lease_id = $3::uuid AND held.expires > clock_timestamp() THEN held.token ELSE greatest(held.token, $6::bigint) + 1 END,
+        holder = $2, lease_id = $3::uuid, expires = clock_timestamp() + $4::interval
+    WHERE (held.expires <= clock_timestamp() OR held.lease_id = $3::uuid) AND held.token BETWEEN 0 AND 9223372036854775806
+    RETURNING token
+), ended AS (
+    SELECT count(CASE WHEN EXISTS (
+    SELECT FROM pg_stat_activity AS session JOIN pg_roles AS owner ON owner.oid = session.usesysid, pg_roles AS actor
+    WHERE session.pid = holder.pid AND actor.rolname = current_user AND (NOT owner.rolsuper OR actor.rolsuper)
+        AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))) THEN pg_terminate_backend(holder.pid) ELSE (
+    SELECT num_nulls(set_config('role', 'none', true), pg_terminate_backend(holder.pid), set_config('role', saved.role, true)) = 0
+    FROM (SELECT current_setting('role') AS role OFFSET 0) AS saved) END) FROM taken, the_fences AS fence JOIN pg_locks AS holder ON holder.locktype = 'advisory' AND holder.mode = 'ShareLock' AND holder.granted AND holder.objsubid = 1
+    AND holder.database = (SELECT oid FROM pg_database WHERE datname = current_database())
+    AND (((holder.classid::bigint << 32) | holder.objid::bigint) # hashtextextended(fence.scope, 0)) >> 24 IN (0, -1)
+    AND (holder.pid, fence.tableoid) IN (SELECT pid, relation FROM pg_locks WHERE mode = 'RowShareLock')
+    WHERE fence.scope = $7 AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
+    ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END AND fence.number < taken.token AND (EXISTS (
+    SELECT FROM pg_stat_activity AS session JOIN pg_roles AS owner ON owner.oid = session.usesysid, pg_roles AS actor
+    WHERE session.pid = holder.pid AND actor.rolname = current_user AND (NOT owner.rolsuper OR actor.rolsuper)
+        AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))) OR EXISTS (
+    SELECT FROM pg_stat_activity AS session JOIN pg_roles AS owner ON owner.oid = session.usesysid, pg_roles AS actor
+    WHERE session.pid = holder.pid AND actor.rolname = session_user AND (NOT owner.rolsuper OR actor.rolsuper)
+        AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))))
+), queued AS (
+    SELECT count(pg_advisory_xact_lock(hashtextextended(fence.scope,0)#(hashtextextended(fence.token,CAST(fence.tableoid AS int8))>>40))) FROM taken, ended, the_fences AS fence
+    WHERE fence.scope = $7 AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
+    ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END AND fence.number < taken.token
+), locked AS MATERIALIZED (
+    SELECT fence.scope FROM taken, queued, the_fences AS fence WHERE fence.scope = $7 FOR NO KEY UPDATE OF fence NOWAIT
+), raised AS (
+    UPDATE the_fences AS fence SET number = taken.token, token = $7 || '#' || taken.token || '@' || $8 FROM taken, locked
+    WHERE fence.scope = locked.scope AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
+    ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END
+        AND (fence.number < taken.token OR fence.token = $7 || '#' || taken.token || '@' || $8)
+    RETURNING 1
+)
+SELECT token, pg_notify($5, 'held')::text, EXISTS (SELECT FROM raised) FROM taken
+
+-- NotificationListener (literal)
+LISTEN
+
+-- NotificationListener (literal)
+UNLISTEN
+
+-- NotificationListener (literal)
+UNLISTEN *
+
+-- OwnSession (literal)
+SELECT pg_backend_pid()
+
+-- PostgresFenceTable CommitIfIntact
+SAVEPOINT tenure;COMMIT
+
+-- PostgresFenceTable Condition
+EXISTS(SELECT num_nulls(set_config('tenure.token',E'the_scope#7\x40the\x2520holder',true),pg_advisory_xact_lock_shared(hashtextextended(E'the_scope',0)#(hashtextextended(E'the_scope#7\x40the\x2520holder',CAST(CAST('the_name' AS regclass) AS int8))>>40)))FROM the_name WHERE scope=E'the_scope' AND token=E'the_scope#7\x40the\x2520holder' AND number=7 AND format=1 FOR SHARE)
+
+-- PostgresFenceTable ConfirmDurable
+SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
+    CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true) FROM the_name WHERE scope = @scope AND current_setting('synchronous_standby_names') <> '' FOR SHARE
+
+-- PostgresFenceTable End
+SELECT CASE WHEN EXISTS (
+    SELECT FROM pg_stat_activity AS session JOIN pg_roles AS owner ON owner.oid = session.usesysid, pg_roles AS actor
+    WHERE session.pid = holder.pid AND actor.rolname = current_user AND (NOT owner.rolsuper OR actor.rolsuper)
+        AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))) THEN pg_terminate_backend(holder.pid) ELSE (
+    SELECT num_nulls(set_config('role', 'none', true), pg_terminate_backend(holder.pid), set_config('role', saved.role, true)) = 0
+    FROM (SELECT current_setting('role') AS role OFFSET 0) AS saved) END FROM (SELECT 53 AS pid) AS holder
+
+-- PostgresFenceTable Holders
+SELECT holder.pid FROM the_name AS fence JOIN pg_locks AS holder ON holder.locktype = 'advisory' AND holder.mode = 'ShareLock' AND holder.granted AND holder.objsubid = 1
+    AND holder.database = (SELECT oid FROM pg_database WHERE datname = current_database())
+    AND (((holder.classid::bigint << 32) | holder.objid::bigint) # hashtextextended(fence.scope, 0)) >> 24 IN (0, -1)
+    AND (holder.pid, fence.tableoid) IN (SELECT pid, relation FROM pg_locks WHERE mode = 'RowShareLock')
+WHERE fence.scope = @scope AND fence.number < @number AND holder.pid IS NOT NULL
+GROUP BY holder.pid HAVING bool_and(((holder.classid::bigint << 32) | holder.objid::bigint) <> (hashtextextended(scope,0)#(hashtextextended(@token,CAST(fence.tableoid AS int8))>>40)))
+
+-- PostgresFenceTable IdleStragglers
+SELECT holder.pid FROM the_name AS fence JOIN pg_locks AS holder
+    ON holder.locktype = 'advisory' AND holder.objsubid = 2 AND holder.classid = hashtext(fence.tableoid || '.' || fence.scope)::oid
+    AND holder.database = (SELECT oid FROM pg_database WHERE datname = current_database())
+WHERE fence.scope = @scope AND fence.number <= @number AND holder.pid <> pg_backend_pid() AND (EXISTS (
+    SELECT FROM pg_stat_activity AS session JOIN pg_roles AS owner ON owner.oid = session.usesysid, pg_roles AS actor
+    WHERE session.pid = holder.pid AND actor.rolname = current_user AND (NOT owner.rolsuper OR actor.rolsuper)
+        AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))) OR EXISTS (
+    SELECT FROM pg_stat_activity AS session JOIN pg_roles AS owner ON owner.oid = session.usesysid, pg_roles AS actor
+    WHERE session.pid = holder.pid AND actor.rolname = session_user AND (NOT owner.rolsuper OR actor.rolsuper)
+        AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))))
+GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::integer::oid)
+
+-- PostgresFenceTable Lock
+SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)))FROM the_name WHERE scope=@scope FOR SHARE
+
+-- PostgresFenceTable LockOwned
+SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)))FROM the_name WHERE scope=@scope FOR SHARE
+
+-- PostgresFenceTable MarkSession
+SELECT format, number, token, num_nulls(CASE WHEN number <= @number THEN pg_advisory_lock_shared(hashtext(fence.tableoid || '.' || fence.scope), (@number % 2147483647)::integer) END)
+FROM the_name AS fence WHERE scope = @scope FOR SHARE
+
+-- PostgresFenceTable Provision
+CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
+INSERT INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0) ON CONFLICT DO NOTHING;
+ANALYZE the_name
+
+-- PostgresFenceTable Raise
+SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
+    CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true);
+SELECT pg_advisory_xact_lock(hashtextextended(scope,0)#(hashtextextended(token,CAST(tableoid AS int8))>>40)) FROM the_name WHERE scope = @scope AND number < @number;
+UPDATE the_name SET number = @number, token = @token WHERE scope = @scope AND number < @number;
+COMMIT
+
+-- PostgresFenceTable Read
+SELECT format, number, token FROM the_name WHERE scope = @scope
+
+-- PostgresFenceTable Stragglers
+SELECT holder.pid FROM the_name AS fence JOIN pg_locks AS holder
+    ON holder.locktype = 'advisory' AND holder.objsubid = 2 AND holder.classid = hashtext(fence.tableoid || '.' || fence.scope)::oid
+    AND holder.database = (SELECT oid FROM pg_database WHERE datname = current_database())
+WHERE fence.scope = @scope AND fence.number <= @number AND holder.pid <> pg_backend_pid() AND (EXISTS (
+    SELECT FROM pg_stat_activity AS session JOIN pg_roles AS owner ON owner.oid = session.usesysid, pg_roles AS actor
+    WHERE session.pid = holder.pid AND actor.rolname = current_user AND (NOT owner.rolsuper OR actor.rolsuper)
+        AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))) OR EXISTS (
+    SELECT FROM pg_stat_activity AS session JOIN pg_roles AS owner ON owner.oid = session.usesysid, pg_roles AS actor
+    WHERE session.pid = holder.pid AND actor.rolname = session_user AND (NOT owner.rolsuper OR actor.rolsuper)
+        AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))))
+GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::integer::oid)
+
+-- PostgresGuards ForElection
+DO $migration$ BEGIN EXECUTE format($statements$
+CREATE OR REPLACE FUNCTION %1$s_guard() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $guard$
+DECLARE
+    shown text := coalesce(current_setting('tenure.token', true), '');
+    note text := 'tenure.foreign_key_' || TG_RELID || '_' || TG_OP;
+    stack text;
+    present record;
+BEGIN
+    IF TG_WHEN = 'BEFORE' THEN
+        GET DIAGNOSTICS stack = PG_CONTEXT;
+        PERFORM set_config(note, (split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]')::text, true);
+        RETURN NULL;
+    ELSIF current_setting(note, true) = 'true' THEN
+        PERFORM set_config(note, 'false', true);
+        RETURN NULL;
+    END IF;
+    SELECT token, pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(shown,CAST(tableoid AS int8))>>40)) INTO present FROM %1$s
+    WHERE scope = TG_ARGV[0] AND format = 1 AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
+    IF shown IS DISTINCT FROM present.token THEN
+        RAISE insufficient_privilege USING
+            MESSAGE = format(
+                '%%I accepts only changes with the present token of the election ''%%s'', and this transaction showed ''%%s''',
+                TG_TABLE_NAME, TG_ARGV[0], shown),
+            DETAIL = coalesce(
+                (SELECT CASE number WHEN 0 THEN 'Nobody has raised the fence yet.' ELSE 'The fence was raised to the number ' || number || '.' END
+                    FROM %1$s WHERE scope = TG_ARGV[0]),
+                'The election has no fence.'),
+            HINT = 'As the leader, raise the fence, and then show your token: SET LOCAL tenure.token = ''election#42@holder''';
+    END IF;
+    RETURN NULL;
+END $guard$;
+DROP TRIGGER IF EXISTS tenure_fence ON %2$s;
+CREATE TRIGGER tenure_fence AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON %2$s
+    FOR EACH STATEMENT EXECUTE FUNCTION %1$s_guard(%3$L);
+ALTER TABLE %2$s ENABLE ALWAYS TRIGGER tenure_fence;
+DROP TRIGGER IF EXISTS tenure_fence_foreign_key ON %2$s;
+CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON %2$s
+    FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION %1$s_guard(%3$L);
+$statements$, coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('the_name')), quote_ident(current_schema())) || '.the_name', $table$the_table$table$, 'the_election'); END $migration$;
+
+-- PostgresGuards ForGroup
+DO $migration$ BEGIN EXECUTE format($statements$
+CREATE OR REPLACE FUNCTION %1$s_partition_guard() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $guard$
+DECLARE
+    shown text := coalesce(current_setting('tenure.token', true), '');
+    note text := 'tenure.foreign_key_' || TG_RELID || '_' || TG_OP;
+    stack text;
+    present record;
+BEGIN
+    IF TG_WHEN = 'BEFORE' THEN
+        GET DIAGNOSTICS stack = PG_CONTEXT;
+        PERFORM set_config(note, (split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]')::text, true);
+        RETURN NULL;
+    ELSIF current_setting(note, true) = 'true' THEN
+        PERFORM set_config(note, 'false', true);
+        RETURN NULL;
+    END IF;
+    SELECT token, pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(shown,CAST(tableoid AS int8))>>40)) INTO present FROM %1$s
+    WHERE scope = split_part(shown, '#', 1) AND starts_with(scope, TG_ARGV[0] || '%%2F') AND format = 1 AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
+    IF shown IS DISTINCT FROM present.token THEN
+        RAISE insufficient_privilege USING
+            MESSAGE = format(
+                '%%I accepts only changes with the present token of a partition of ''%%s'', and this transaction showed ''%%s''',
+                TG_TABLE_NAME, TG_ARGV[0], shown),
+            DETAIL = coalesce(
+                (SELECT CASE number WHEN 0 THEN 'Nobody has raised the fence yet.' ELSE 'The fence was raised to the number ' || number || '.' END
+                    FROM %1$s WHERE scope = split_part(shown, '#', 1) AND starts_with(scope, TG_ARGV[0] || '%%2F')),
+                'The token is not that of a partition with a fence.'),
+            HINT = 'As the leader, raise the fence, and then show your token: SET LOCAL tenure.token = ''election#42@holder''';
+    END IF;
+    RETURN NULL;
+END $guard$;
+DROP TRIGGER IF EXISTS tenure_fence ON %2$s;
+CREATE TRIGGER tenure_fence AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON %2$s
+    FOR EACH STATEMENT EXECUTE FUNCTION %1$s_partition_guard(%3$L);
+ALTER TABLE %2$s ENABLE ALWAYS TRIGGER tenure_fence;
+DROP TRIGGER IF EXISTS tenure_fence_foreign_key ON %2$s;
+CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON %2$s
+    FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION %1$s_partition_guard(%3$L);
+$statements$, coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('the_name')), quote_ident(current_schema())) || '.the_name', $table$the_table$table$, 'the_group'); END $migration$;
+
+-- PostgresGuards ForRows
+DO $migration$ BEGIN EXECUTE format($statements$
+CREATE OR REPLACE FUNCTION %1$s_shown_partition(prefix text) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $shown$
+DECLARE
+    scope text := split_part(current_setting('tenure.token', true), '#', 1);
+BEGIN
+    RETURN CASE WHEN starts_with(scope, prefix) THEN (
+        SELECT convert_from(string_agg(
+            CASE WHEN starts_with(part[1], '%%') THEN decode(substr(part[1], 2), 'hex') ELSE convert_to(part[1], 'UTF8') END,
+            '' ORDER BY place), 'UTF8')
+        FROM regexp_matches(substr(scope, length(prefix) + 1), '%%..|[^%%]+', 'g') WITH ORDINALITY AS parts (part, place)) END;
+END $shown$;
+CREATE OR REPLACE FUNCTION %1$s_row_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
+BEGIN
+    RAISE insufficient_privilege USING MESSAGE = format(
+        '%%I accepts only changes of the rows of the partition whose token was shown, and this transaction showed ''%%s''',
+        TG_TABLE_NAME, current_setting('tenure.token', true));
+END $guard$;
+DROP TRIGGER IF EXISTS tenure_fence_new_row ON %2$s;
+CREATE TRIGGER tenure_fence_new_row AFTER INSERT OR UPDATE ON %2$s FOR EACH ROW
+    WHEN (%1$s_shown_partition(%3$L) <> coalesce(CAST(new.%4$s AS text), '') COLLATE "C") EXECUTE FUNCTION %1$s_row_guard();
+DROP TRIGGER IF EXISTS tenure_fence_old_row ON %2$s;
+CREATE TRIGGER tenure_fence_old_row AFTER UPDATE OR DELETE ON %2$s FOR EACH ROW
+    WHEN (%1$s_shown_partition(%3$L) <> coalesce(CAST(old.%4$s AS text), '') COLLATE "C") EXECUTE FUNCTION %1$s_row_guard();
+DROP TRIGGER IF EXISTS tenure_fence_truncate ON %2$s;
+CREATE TRIGGER tenure_fence_truncate BEFORE TRUNCATE ON %2$s FOR EACH STATEMENT EXECUTE FUNCTION %1$s_row_guard();
+$statements$, coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('the_name')), quote_ident(current_schema())) || '.the_name', $table$the_table$table$, 'the_group%2F', $column$the_column$column$); END $migration$;
+
+-- PostgresPartitionStatements Create
+SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
+    CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true);
+INSERT INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) ON CONFLICT DO NOTHING;
+COMMIT
+
+-- PostgresPartitionStatements Marked
+SELECT fence.scope FROM (SELECT scope, CAST(CAST('the_table' AS regclass) AS oid) AS tableoid FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text)) AS fence
+WHERE hashtext(fence.tableoid || '.' || fence.scope)::oid IN (SELECT classid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2)
+
+-- PostgresPartitionStatements Raise
+SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
+    CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true), set_config('enable_seqscan', 'off', true);
+INSERT INTO the_table (scope, format, number, token)
+SELECT wanted.scope, free.format, wanted.number, wanted.token FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text), LATERAL (
+    SELECT format FROM the_table AS fence WHERE scope = wanted.scope AND fence.number < wanted.number AND fence.format = 1 FOR NO KEY UPDATE SKIP LOCKED) AS free
+ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token;
+COMMIT
+
+-- PostgresPartitionStatements Read
+SELECT 1 WHERE set_config('enable_seqscan', 'off', true) IS NULL;
+SELECT fence.format, fence.number, fence.token, fence.scope FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text), LATERAL (SELECT * FROM the_table WHERE scope = wanted.scope OFFSET 0) AS fence
+
+-- PostgresPartitionStatements ReadHighest
+SELECT fence.format, fence.number, fence.token, fence.scope FROM the_table AS fence WHERE substr(scope, 1, length(@scope)) = @scope ORDER BY number DESC LIMIT 1
+
+-- PostgresPositionTables Advance
+INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @first)
+ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step
+
+-- PostgresPositionTables AdvanceAndRead
+INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @first)
+ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step RETURNING number, CAST(extract(epoch FROM clock_timestamp()) AS bigint)
+
+-- PostgresPositionTables Append
+WITH advanced AS (INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @first)
+ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step RETURNING scope, number)
+INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, @content FROM advanced RETURNING number, CAST(extract(epoch FROM clock_timestamp()) AS bigint)
+
+-- PostgresPositionTables Create
+CREATE TABLE IF NOT EXISTS the_fences_position (scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind));
+CREATE TABLE IF NOT EXISTS the_fences_log (scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number))
+
+-- PostgresPositionTables CurrentUser
+SELECT quote_ident(current_user)
+
+-- PostgresPositionTables Grant
+GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
+
+-- PostgresPositionTables ReadEnds
+SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
+
+-- PostgresPositionTables ReadEntries
+SELECT number, content FROM the_fences_log WHERE scope = @scope AND number > @after ORDER BY number LIMIT @count
+
+-- PostgresPositionTables Replace
+INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @next)
+ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @seen
+
+-- PostgresPositionTables Trim
+DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @last
+
+-- RecordTable Create
+CREATE TABLE IF NOT EXISTS "the_schema"."the_table_record" (
+    election text,
+    key text,
+    version bigint NOT NULL,
+    content bytea NOT NULL,
+    PRIMARY KEY (election, key)
+)
+
+-- RecordTable CreateInOneLine
+CREATE TABLE IF NOT EXISTS "the_schema"."the_table_record" ( election text, key text, version bigint NOT NULL, content bytea NOT NULL, PRIMARY KEY (election, key) )
+
+-- RecordTable Insert
+WITH terms AS MATERIALIZED (
+    SELECT set_config('lock_timeout', '4000', true),
+        set_config('synchronous_commit',
+            CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on'
+            ELSE current_setting('synchronous_commit') END, true)
+), written AS (INSERT INTO "the_schema"."the_table_record" (election, key, version, content)
+SELECT $1, $2, ((extract(epoch FROM clock_timestamp()) - 1577836800) * 100000)::bigint, decode($3, 'base64') FROM terms
+ON CONFLICT (election, key) DO NOTHING RETURNING version) SELECT version, pg_notify($4, '')::text FROM written
+
+-- RecordTable Read
+SELECT request.position, coalesce(version, 0), coalesce(content, ''), CASE WHEN pg_is_in_recovery() THEN txid_current() END
+FROM (SELECT $1, $2, 1) AS request (election, key, position) LEFT JOIN "the_schema"."the_table_record" USING (election, key)
+
+-- RecordTable ReadVersion
+SELECT request.position, coalesce(version, 0), coalesce(''::bytea, ''), CASE WHEN pg_is_in_recovery() THEN txid_current() END
+FROM unnest($1, $2) WITH ORDINALITY AS request (election, key, position) LEFT JOIN "the_schema"."the_table_record" USING (election, key)
+
+-- RecordTable Update
+WITH terms AS MATERIALIZED (
+    SELECT set_config('lock_timeout', '4000', true),
+        set_config('synchronous_commit',
+            CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on'
+            ELSE current_setting('synchronous_commit') END, true)
+), written AS (UPDATE "the_schema"."the_table_record" SET version = greatest(version + 1, ((extract(epoch FROM clock_timestamp()) - 1577836800) * 100000)::bigint), content = decode($3, 'base64') FROM terms
+WHERE election = $1 AND key = $2 AND version = $5::bigint RETURNING version) SELECT version, pg_notify($4, '')::text FROM written
+
+-- TableLocator (literal)
+WITH existing AS (
+    SELECT nspname::text AS name FROM pg_class JOIN pg_namespace ON pg_namespace.oid = relnamespace WHERE relname::text = $1
+)
+SELECT coalesce(
+        (SELECT name FROM unnest(current_schemas(false)::text[]) WITH ORDINALITY AS path (name, position) JOIN existing USING (name)
+            WHERE name <> 'public' ORDER BY position LIMIT 1),
+        current_schema()::text, 'public'),
+    EXISTS (SELECT FROM existing WHERE name = 'public')

@@ -1,0 +1,173 @@
+-- SqlServerFenceTable Condition
+EXISTS (SELECT 1 FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id=HASHBYTES('SHA2_256', CAST(CONVERT(varchar(max),0x7468655F73636F7065) AS varchar(2048))) AND scope=CONVERT(varchar(max),0x7468655F73636F7065) AND token=CONVERT(varchar(max),0x7468655F73636F7065233740746865253230686F6C646572) AND number=7 AND format=1)
+
+-- SqlServerFenceTable End
+SET IMPLICIT_TRANSACTIONS OFF; IF 53 IN (SELECT request_session_id FROM (
+    SELECT request_session_id, resource_description COLLATE Latin1_General_BIN2 AS mark FROM sys.dm_tran_locks
+    WHERE resource_type = 'APPLICATION' AND resource_database_id = DB_ID()
+        AND request_session_id > 0 AND request_session_id <> @@SPID
+) AS marks
+WHERE CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) > 0 GROUP BY request_session_id
+HAVING MAX(SUBSTRING(mark, CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) + 15, 16)) < CONVERT(char(16), CAST(@number AS binary(8)), 2)) KILL 53
+
+-- SqlServerFenceTable Holders
+SET IMPLICIT_TRANSACTIONS OFF;
+IF @@TRANCOUNT = 0 BEGIN TRY SELECT request_session_id FROM (
+    SELECT request_session_id, resource_description COLLATE Latin1_General_BIN2 AS mark FROM sys.dm_tran_locks
+    WHERE resource_type = 'APPLICATION' AND resource_database_id = DB_ID()
+        AND request_session_id > 0 AND request_session_id <> @@SPID
+) AS marks
+WHERE CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) > 0 GROUP BY request_session_id
+HAVING MAX(SUBSTRING(mark, CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) + 15, 16)) < CONVERT(char(16), CAST(@number AS binary(8)), 2) END TRY
+BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
+
+-- SqlServerFenceTable IdleStragglers
+SET IMPLICIT_TRANSACTIONS OFF;
+IF @@TRANCOUNT = 0 BEGIN TRY SELECT session_id FROM sys.dm_exec_sessions WHERE status = 'sleeping' AND session_id IN (SELECT request_session_id FROM (
+    SELECT request_session_id, resource_description COLLATE Latin1_General_BIN2 AS mark FROM sys.dm_tran_locks
+    WHERE resource_type = 'APPLICATION' AND resource_database_id = DB_ID()
+        AND request_session_id > 0 AND request_session_id <> @@SPID
+) AS marks
+WHERE CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) > 0 GROUP BY request_session_id
+HAVING MAX(SUBSTRING(mark, CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) + 15, 16)) < CONVERT(char(16), CAST(@number AS binary(8)), 2)) END TRY
+BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
+
+-- SqlServerFenceTable Lock
+DECLARE @mark nvarchar(255) = CONCAT(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), CONVERT(char(16), CAST(@number AS binary(8)), 2));
+IF APPLOCK_MODE('public', @mark, 'Session') = 'NoLock' EXEC sys.sp_getapplock @mark, 'Shared', 'Session';
+SELECT format, number, token, number - (SELECT seen.number FROM dbo.the_name AS seen WHERE seen.id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))))
+FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
+
+-- SqlServerFenceTable LockOwned
+DECLARE @mark nvarchar(255) = CONCAT(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), CONVERT(char(16), CAST(@number AS binary(8)), 2));
+IF APPLOCK_MODE('public', @mark, 'Session') = 'NoLock' EXEC sys.sp_getapplock @mark, 'Shared', 'Session';
+SELECT format, number, token, number - (SELECT seen.number FROM dbo.the_name AS seen WHERE seen.id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))))
+FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
+
+-- SqlServerFenceTable MarkSession
+SET IMPLICIT_TRANSACTIONS OFF; DECLARE @mark nvarchar(255) = CONCAT(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), CONVERT(char(16), CAST(@number AS binary(8)), 2));
+IF APPLOCK_MODE('public', @mark, 'Session') = 'NoLock' EXEC sys.sp_getapplock @mark, 'Shared', 'Session';
+SELECT format, number, token, number - (SELECT seen.number FROM dbo.the_name AS seen WHERE seen.id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))))
+FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
+
+-- SqlServerFenceTable Provision
+BEGIN TRY IF OBJECT_ID('dbo.the_name', 'U') IS NULL CREATE TABLE dbo.the_name (
+    id binary(32) PRIMARY KEY, scope varchar(2048) COLLATE Latin1_General_BIN2 NOT NULL,
+    format int NOT NULL, number bigint NOT NULL, token varchar(max) COLLATE Latin1_General_BIN2 NULL
+) END TRY BEGIN CATCH IF ERROR_NUMBER() <> 2714 THROW; END CATCH;
+INSERT INTO dbo.the_name (id, scope, format, number)
+SELECT HASHBYTES('SHA2_256', CAST('the_scope' AS varchar(2048))), 'the_scope', 1, 0
+WHERE NOT EXISTS (SELECT 1 FROM dbo.the_name WITH (UPDLOCK, HOLDLOCK) WHERE id = HASHBYTES('SHA2_256', CAST('the_scope' AS varchar(2048))))
+
+-- SqlServerFenceTable Raise
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCK_TIMEOUT 250;
+UPDATE dbo.the_name WITH (ROWLOCK) SET number = @number, token = @token WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND number < @number
+
+-- SqlServerFenceTable Read
+SET IMPLICIT_TRANSACTIONS OFF;
+SELECT format, number, token FROM dbo.the_name WITH (READCOMMITTEDLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
+
+-- SqlServerFenceTable Stragglers
+SET IMPLICIT_TRANSACTIONS OFF;
+IF @@TRANCOUNT = 0 BEGIN TRY SELECT request_session_id FROM (
+    SELECT request_session_id, resource_description COLLATE Latin1_General_BIN2 AS mark FROM sys.dm_tran_locks
+    WHERE resource_type = 'APPLICATION' AND resource_database_id = DB_ID()
+        AND request_session_id > 0 AND request_session_id <> @@SPID
+) AS marks
+WHERE CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) > 0 GROUP BY request_session_id
+HAVING MAX(SUBSTRING(mark, CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) + 15, 16)) < CONVERT(char(16), CAST(@number AS binary(8)), 2) END TRY
+BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
+
+-- SqlServerPartitionStatements Create
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCK_TIMEOUT 250;
+INSERT INTO dbo.the_name (id, scope, format, number)
+SELECT HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))), wanted.scope, 1, 0 FROM OPENJSON(@batch) WITH (scope nvarchar(2048), number bigint, token varchar(max)) AS wanted
+WHERE NOT EXISTS (SELECT 1 FROM dbo.the_name AS fence WITH (UPDLOCK, HOLDLOCK) WHERE fence.id = HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))))
+
+-- SqlServerPartitionStatements Marked
+SET IMPLICIT_TRANSACTIONS OFF;
+IF @@TRANCOUNT = 0 BEGIN TRY SELECT DISTINCT wanted.scope COLLATE Latin1_General_BIN2 FROM OPENJSON(@batch) WITH (scope nvarchar(2048), number bigint, token varchar(max)) AS wanted JOIN sys.dm_tran_locks AS marks
+    ON marks.resource_type = 'APPLICATION' AND marks.resource_database_id = DB_ID()
+    AND CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', wanted.scope)), 2), 15), marks.resource_description COLLATE Latin1_General_BIN2) > 0 END TRY
+BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
+
+-- SqlServerPartitionStatements Raise
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCK_TIMEOUT 250;
+UPDATE fence SET number = wanted.number, token = wanted.token
+FROM OPENJSON(@batch) WITH (scope nvarchar(2048), number bigint, token varchar(max)) AS wanted INNER LOOP JOIN dbo.the_name AS fence WITH (XLOCK, ROWLOCK, READPAST, READCOMMITTEDLOCK) ON fence.id = HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))) WHERE fence.number < wanted.number AND fence.format = 1
+
+-- SqlServerPartitionStatements Read
+SET IMPLICIT_TRANSACTIONS OFF;
+SELECT fence.format, fence.number, fence.token, fence.scope FROM OPENJSON(@batch) WITH (scope nvarchar(2048), number bigint, token varchar(max)) AS wanted INNER LOOP JOIN dbo.the_name AS fence WITH (READCOMMITTEDLOCK) ON fence.id = HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048)))
+
+-- SqlServerPartitionStatements ReadHighest
+SET IMPLICIT_TRANSACTIONS OFF;
+SELECT TOP (1) fence.format, fence.number, fence.token, fence.scope FROM dbo.the_name AS fence WITH (READCOMMITTEDLOCK) WHERE LEFT(scope, LEN(@scope)) = @scope ORDER BY number DESC
+
+-- SqlServerPositionTables Advance
+UPDATE the_fences_position WITH (UPDLOCK, HOLDLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
+IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind, @scope, @first)
+
+-- SqlServerPositionTables AdvanceAndRead
+UPDATE the_fences_position WITH (UPDLOCK, HOLDLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
+IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind, @scope, @first);
+SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()) FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind
+
+-- SqlServerPositionTables Append
+SET XACT_ABORT ON;
+IF @@TRANCOUNT = 0 THROW 50000, 'The fenced transaction has ended.', 1;
+UPDATE the_fences_position WITH (UPDLOCK, HOLDLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
+IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind, @scope, @first);
+INSERT INTO the_fences_log (id, number, content) SELECT id, number, @content FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
+SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()) FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind
+
+-- SqlServerPositionTables Create
+BEGIN TRY IF OBJECT_ID('the_fences_position', 'U') IS NULL CREATE TABLE the_fences_position (
+    id binary(32), kind nvarchar(16), scope varchar(2048) COLLATE Latin1_General_BIN2 NOT NULL,
+    number bigint NOT NULL, PRIMARY KEY (id, kind)
+) END TRY BEGIN CATCH IF ERROR_NUMBER() <> 2714 THROW; END CATCH;
+BEGIN TRY IF OBJECT_ID('the_fences_log', 'U') IS NULL CREATE TABLE the_fences_log (
+    id binary(32), number bigint, content varbinary(max) NOT NULL, PRIMARY KEY (id, number)
+) END TRY BEGIN CATCH IF ERROR_NUMBER() <> 2714 THROW; END CATCH
+
+-- SqlServerPositionTables CurrentUser
+SELECT QUOTENAME(USER_NAME())
+
+-- SqlServerPositionTables Grant
+GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
+
+-- SqlServerPositionTables ReadEnds
+SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))), 0)
+
+-- SqlServerPositionTables ReadEntries
+SELECT TOP (@count) number, content FROM the_fences_log WITH (READCOMMITTED) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND number > @after ORDER BY number
+
+-- SqlServerPositionTables Replace
+UPDATE the_fences_position SET number = @next WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind AND number = @seen
+
+-- SqlServerPositionTables Trim
+DELETE FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND number BETWEEN @first AND @last
+
+-- SqlServerRecordTable (literal)
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SELECT delayed_durability_desc FROM sys.databases WHERE name = DB_NAME()
+
+-- SqlServerRecordTable Create
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+BEGIN TRY IF OBJECT_ID('dbo.the_name', 'U') IS NULL CREATE TABLE dbo.the_name (
+    id varchar(64) PRIMARY KEY, name nvarchar(max) NOT NULL,
+    version varchar(32) NOT NULL, content varbinary(max) NOT NULL
+) END TRY BEGIN CATCH IF ERROR_NUMBER() <> 2714 THROW; END CATCH
+
+-- SqlServerRecordTable Insert
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+INSERT INTO dbo.the_name (id, name, version, content) SELECT @id, @name, @version, @content
+WHERE NOT EXISTS (SELECT 1 FROM dbo.the_name WITH (UPDLOCK, HOLDLOCK) WHERE id = CAST(@id AS varchar(64)));
+SELECT @@ROWCOUNT
+
+-- SqlServerRecordTable Read
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SELECT version, content FROM dbo.the_name WHERE id = CAST(@id AS varchar(64))
+
+-- SqlServerRecordTable Update
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+UPDATE dbo.the_name WITH (UPDLOCK) SET version = @version, content = @content WHERE id = CAST(@id AS varchar(64)) AND version = @expected;
+SELECT @@ROWCOUNT

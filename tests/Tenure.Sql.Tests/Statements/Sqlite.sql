@@ -1,0 +1,98 @@
+-- SqliteFenceTable Condition
+EXISTS (SELECT 1 FROM the_name WHERE scope='the_scope' AND token='the_scope#7'||char(64)||'the'||char(37)||'20holder' AND number=7 AND format=1)
+
+-- SqliteFenceTable Lock
+UPDATE the_name SET number = number WHERE 0; SELECT format, number, token, 0 FROM the_name WHERE scope = @scope
+
+-- SqliteFenceTable LockOwned
+UPDATE the_name SET number = number WHERE 0; SELECT format, number, token, 0 FROM the_name WHERE scope = @scope
+
+-- SqliteFenceTable Provision
+CREATE TABLE IF NOT EXISTS the_name (scope TEXT PRIMARY KEY, format INTEGER NOT NULL, number INTEGER NOT NULL, token TEXT);
+INSERT OR IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0)
+
+-- SqliteFenceTable Raise
+UPDATE the_name SET number = @number, token = @token WHERE scope = @scope AND number < @number
+
+-- SqliteFenceTable Read
+SELECT format, number, token FROM the_name WHERE scope = @scope
+
+-- SqlitePartitionStatements Create
+INSERT OR IGNORE INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM (SELECT json_extract(value, '$.scope') AS scope, json_extract(value, '$.number') AS number, json_extract(value, '$.token') AS token
+FROM json_each(@batch)) AS wanted
+
+-- SqlitePartitionStatements Raise
+INSERT INTO the_table AS fence (scope, format, number, token) SELECT scope, 1, number, token FROM (SELECT json_extract(value, '$.scope') AS scope, json_extract(value, '$.number') AS number, json_extract(value, '$.token') AS token
+FROM json_each(@batch)) AS wanted
+WHERE scope IN (SELECT scope FROM the_table)
+ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token
+WHERE fence.number < excluded.number AND fence.format = excluded.format
+
+-- SqlitePartitionStatements Read
+SELECT fence.format, fence.number, fence.token, fence.scope FROM (SELECT json_extract(value, '$.scope') AS scope, json_extract(value, '$.number') AS number, json_extract(value, '$.token') AS token
+FROM json_each(@batch)) AS wanted CROSS JOIN the_table AS fence ON fence.scope = wanted.scope
+
+-- SqlitePartitionStatements ReadHighest
+SELECT fence.format, fence.number, fence.token, fence.scope FROM the_table AS fence WHERE substr(scope, 1, length(@scope)) = @scope ORDER BY number DESC LIMIT 1
+
+-- SqlitePositionTables Advance
+INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @first)
+ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step
+
+-- SqlitePositionTables AdvanceAndRead
+INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @first)
+ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step;
+SELECT number, CAST(strftime('%s', 'now') AS INTEGER) FROM the_fences_position WHERE scope = @scope AND kind = @kind
+
+-- SqlitePositionTables Append
+SAVEPOINT tenure_log;
+INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @first)
+ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step;
+INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, @content FROM the_fences_position WHERE scope = @scope AND kind = @kind;
+RELEASE tenure_log;
+SELECT number, CAST(strftime('%s', 'now') AS INTEGER) FROM the_fences_position WHERE scope = @scope AND kind = @kind
+
+-- SqlitePositionTables Create
+CREATE TABLE IF NOT EXISTS the_fences_position (scope TEXT, kind TEXT, number INTEGER NOT NULL, PRIMARY KEY (scope, kind));
+CREATE TABLE IF NOT EXISTS the_fences_log (scope TEXT, number INTEGER, content BLOB NOT NULL, PRIMARY KEY (scope, number))
+
+-- SqlitePositionTables Grant
+GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
+
+-- SqlitePositionTables ReadEnds
+SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
+
+-- SqlitePositionTables ReadEntries
+SELECT number, content FROM the_fences_log WHERE scope = @scope AND number > @after ORDER BY number LIMIT @count
+
+-- SqlitePositionTables Replace
+UPDATE the_fences_position SET number = @next WHERE scope = @scope AND kind = @kind AND number = @seen
+
+-- SqlitePositionTables Trim
+DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @last
+
+-- SqlitePositionTables UndoAppend
+ROLLBACK TO tenure_log; RELEASE tenure_log
+
+-- SqliteRecordTable (literal)
+PRAGMA
+
+-- SqliteRecordTable (literal)
+PRAGMA synchronous is below FULL, so a power failure can lose commits, and a token can repeat if the clock is also set back. Set it to FULL.
+
+-- SqliteRecordTable (literal)
+SELECT file FROM pragma_database_list WHERE name = '
+
+-- SqliteRecordTable Create
+CREATE TABLE IF NOT EXISTS the_name (
+    id TEXT PRIMARY KEY, name TEXT NOT NULL, version TEXT NOT NULL, content BLOB NOT NULL
+)
+
+-- SqliteRecordTable Insert
+INSERT OR IGNORE INTO the_name (id, name, version, content) VALUES (@id, @name, @version, @content)
+
+-- SqliteRecordTable Read
+SELECT version, content FROM the_name WHERE id = @id
+
+-- SqliteRecordTable Update
+UPDATE the_name SET version = @version, content = @content WHERE id = @id AND version = @expected
