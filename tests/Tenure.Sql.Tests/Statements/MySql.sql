@@ -5,7 +5,10 @@ RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN
 EXISTS (SELECT 1 FROM (SELECT 1 FROM the_name WHERE scope=_ascii x'7468655F73636F7065' AND token=_ascii x'7468655F73636F7065233740746865253230686F6C646572' AND number=7 AND format=1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(token, 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0) = 1 LIMIT 1 LOCK IN SHARE MODE) AS once)
 
 -- MySqlFenceTable End
-KILL 53
+SELECT COUNT(*) INTO /*! @tenure_listed */ FROM (SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL) AS listed WHERE id = 53;
+KILL IF(/*! @tenure_listed */ > 0 AND 53 IN (IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), 256), 40), '.', 53))), 53, 0)
 
 -- MySqlFenceTable Holders
 SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
@@ -63,7 +66,12 @@ RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN; DO RELEASE_LOCK(COALESCE(/*
 EXISTS (SELECT 1 FROM (SELECT 1 FROM the_name WHERE scope=_ascii x'7468655F73636F7065' AND token=_ascii x'7468655F73636F7065233740746865253230686F6C646572' AND number=7 AND format=1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(token, 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', CONNECTION_ID()), 0) = 1 LIMIT 1 LOCK IN SHARE MODE) AS once)
 
 -- MySqlPartitionFenceTable End
-KILL IF(53 IN (IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', 53)), IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), '#condition'), 256), 40), '.', 53))), 53, 0)
+SELECT COUNT(*) INTO /*! @tenure_listed */ FROM (SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL UNION SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL) AS listed WHERE id = 53;
+KILL IF(/*! @tenure_listed */ > 0 AND 53 IN (IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), 256), 40), '.', 53)), IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), '#condition'), 256), 40), '.', 53))), 53, 0)
 
 -- MySqlPartitionFenceTable Holders
 SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session

@@ -131,6 +131,22 @@ SELECT CASE WHEN EXISTS (
         AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))) THEN pg_terminate_backend(holder.pid) ELSE (
     SELECT num_nulls(set_config('role', 'none', true), pg_terminate_backend(holder.pid), set_config('role', saved.role, true)) = 0
     FROM (SELECT current_setting('role') AS role OFFSET 0) AS saved) END FROM (SELECT 53 AS pid) AS holder
+WHERE holder.pid IN (SELECT holder.pid FROM the_name AS fence JOIN pg_locks AS holder ON holder.locktype = 'advisory' AND holder.mode = 'ShareLock' AND holder.granted AND holder.objsubid = 1
+    AND holder.database = (SELECT oid FROM pg_database WHERE datname = current_database())
+    AND (((holder.classid::bigint << 32) | holder.objid::bigint) # hashtextextended(fence.scope, 0)) >> 24 IN (0, -1)
+    AND (holder.pid, fence.tableoid) IN (SELECT pid, relation FROM pg_locks WHERE mode = 'RowShareLock')
+WHERE fence.scope = @scope AND fence.number < @number AND holder.pid IS NOT NULL
+GROUP BY holder.pid HAVING bool_and(((holder.classid::bigint << 32) | holder.objid::bigint) <> (hashtextextended(scope,0)#(hashtextextended(@token,CAST(fence.tableoid AS int8))>>40)))) OR holder.pid IN (SELECT holder.pid FROM the_name AS fence JOIN pg_locks AS holder
+    ON holder.locktype = 'advisory' AND holder.objsubid = 2 AND holder.classid = hashtext(fence.tableoid || '.' || fence.scope)::oid
+    AND holder.database = (SELECT oid FROM pg_database WHERE datname = current_database())
+WHERE fence.scope = @scope AND fence.number <= @number AND holder.pid <> pg_backend_pid() AND (EXISTS (
+    SELECT FROM pg_stat_activity AS session JOIN pg_roles AS owner ON owner.oid = session.usesysid, pg_roles AS actor
+    WHERE session.pid = holder.pid AND actor.rolname = current_user AND (NOT owner.rolsuper OR actor.rolsuper)
+        AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))) OR EXISTS (
+    SELECT FROM pg_stat_activity AS session JOIN pg_roles AS owner ON owner.oid = session.usesysid, pg_roles AS actor
+    WHERE session.pid = holder.pid AND actor.rolname = session_user AND (NOT owner.rolsuper OR actor.rolsuper)
+        AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))))
+GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::integer::oid))
 
 -- PostgresFenceTable Holders
 SELECT holder.pid FROM the_name AS fence JOIN pg_locks AS holder ON holder.locktype = 'advisory' AND holder.mode = 'ShareLock' AND holder.granted AND holder.objsubid = 1
