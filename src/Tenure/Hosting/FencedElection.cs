@@ -53,7 +53,7 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
         try
         {
             foreach (ElectionFence registered in services.FencesOf(Name))
-                await registered.Fence.RaiseAsync(leadership.Token, cancellationToken);
+                await RaiseTimeout.RaiseAsync(registered.Fence, leadership.Token, election.Runtime.Time, cancellationToken);
         }
         catch
         {

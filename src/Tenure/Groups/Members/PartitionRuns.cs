@@ -126,13 +126,13 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, Action 
         }
     }
 
-    /// <summary>A raise that hangs would keep its partitions from ever running, on this member or on another.</summary>
     private async Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(IGroupFence fence, PartitionRun[] batch)
     {
         FencingToken[] tokens = [.. batch.Where(run => run.Leadership.LossReason is null).Select(run => run.Leadership.Token)];
         if (tokens.Length == 0) return [];
-        using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(1), runner.Election.Runtime.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, seat.Lost);
-        return await fence.RaiseAsync(tokens, either.Token).WaitAsync(either.Token);
+        Task<IReadOnlyList<FenceRefusedException>>? raise = null;
+        await RaiseTimeout.RunAsync(
+            fence.Group, limited => raise = fence.RaiseAsync(tokens, limited), runner.Election.Runtime.Time, seat.Lost);
+        return await raise!;
     }
 }
