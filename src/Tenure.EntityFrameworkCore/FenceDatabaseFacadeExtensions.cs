@@ -86,7 +86,7 @@ public static class FenceDatabaseFacadeExtensions
         ArgumentNullException.ThrowIfNull(work);
         if (Providers.IsInMemory(database)) return work(cancellationToken);
         DbContext context = database.GetService<ICurrentDbContext>().Context;
-        return FencedOperation.ExecuteAsync(context, tick: null, work, isolationLevel, cancellationToken);
+        return ContextTransaction.ExecuteAsync(context, tick: null, work, isolationLevel, cancellationToken);
     }
 
     /// <inheritdoc cref="ExecuteOnceAsync(DatabaseFacade, Tick, Func{CancellationToken, Task}, IsolationLevel, CancellationToken)"/>
@@ -136,7 +136,7 @@ public static class FenceDatabaseFacadeExtensions
 
         return Providers.IsInMemory(database)
             ? RunAndSaveAsync(cancellationToken)
-            : FencedOperation.ExecuteAsync(context, tick, RunAndSaveAsync, isolationLevel, cancellationToken);
+            : ContextTransaction.ExecuteAsync(context, tick, RunAndSaveAsync, isolationLevel, cancellationToken);
 
         // A tick that commits without its changes would never run again.
         async Task<bool> RunAndSaveAsync(CancellationToken token)

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Tenure.Protocols;
 
 namespace Tenure;
@@ -8,10 +7,8 @@ namespace Tenure;
 /// Send <see cref="Token"/> with every write. A process can be paused for any time between a check of
 /// <see cref="Remaining"/> and the write that follows. Only a fence at the resource can then refuse the late write.
 /// </remarks>
-public sealed class Leadership : IAsyncDisposable
+public sealed partial class Leadership : IAsyncDisposable
 {
-    private static readonly AsyncLocal<StrongBox<Leadership?>?> Ambient = new();
-
     private readonly ILeadershipOwner _owner;
 
     /// <summary>For a partition, the leadership of its member's seat. Its deadline is also this one's.</summary>
@@ -23,9 +20,6 @@ public sealed class Leadership : IAsyncDisposable
     private Task? _resigned;
     private object? _resigning;
     private Task _callbacks = Task.CompletedTask;
-
-    /// <summary>What was current before a caller's own campaign; null for a leadership that no caller has made current.</summary>
-    private StrongBox<Leadership?>? _outer;
 
     private long _deadline;
     private int _reason;
@@ -42,18 +36,6 @@ public sealed class Leadership : IAsyncDisposable
 
     internal Leadership(ILeadershipOwner owner, FencingToken token, Leadership seat)
         : this(owner, token, seat._clock, seat._runtime, MonotonicTime.Never) => _seat = seat;
-
-    /// <summary>
-    /// The leadership whose work runs here: in a leader's or a partition's work, and in all tasks, timers and scopes that it
-    /// starts. If an election has registered fences, it is also the result of your own campaign, in the calling method and
-    /// until you dispose of it. Null elsewhere, for example in an ordinary request. It stays set after the leadership has ended, so that a
-    /// late write still carries the old token and is refused.
-    /// </summary>
-    public static Leadership? Current
-    {
-        get => Ambient.Value?.Value;
-        internal set => Ambient.Value = new(value);
-    }
 
     /// <summary>The number to send with every write. A fence uses it to refuse writes after this leadership is over.</summary>
     public FencingToken Token { get; }
@@ -116,12 +98,6 @@ public sealed class Leadership : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, TimeSpan.FromDays(30));
         return new Watchdog(timeout, _clock.Time, () => _owner.Stall(timeout), Lost);
     }
-
-    /// <summary>Returns a place from which the calling flow reads <see cref="Current"/>, so that a campaign can fill it later.</summary>
-    internal static StrongBox<Leadership?> ReserveCurrent() => Ambient.Value = new(Current);
-
-    internal void BecomeCurrent(StrongBox<Leadership?> place) =>
-        (_outer, place.Value) = (new(place.Value?.Token.Scope == Token.Scope ? null : place.Value), this);
 
     /// <summary>Why a host resigns although it does not stop, as a value of <see cref="TenureDiagnostics.ReasonTag"/>.</summary>
     internal string? Failure { get; set; }

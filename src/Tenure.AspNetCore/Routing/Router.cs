@@ -73,6 +73,7 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options)
     private async Task ServeAsync(HttpContext context, RequestDelegate handle, IRouteTarget target, OpenRequests requests)
     {
         Leadership leadership = requests.Leadership;
+        IServiceProvider services = context.RequestServices;
         CancellationToken aborted = context.RequestAborted;
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(aborted, requests.Revoked);
         // A partition's leadership also ends when a planned move begins. The move waits for the request, but not for ever.
@@ -81,6 +82,7 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options)
         try
         {
             context.RequestAborted = either.Token;
+            context.RequestServices = LeaderRequestServices.Wrap(services, leadership);
             Leadership.Current = leadership;
             await handle(context);
             // The JSON writers take a cancelled request for a client that has left. They stop without an error, and the
@@ -98,6 +100,7 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options)
         finally
         {
             context.RequestAborted = aborted;
+            context.RequestServices = services;
             requests.Leave();
         }
     }

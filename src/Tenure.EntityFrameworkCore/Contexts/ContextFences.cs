@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Tenure.EntityFrameworkCore;
@@ -9,9 +10,7 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
     private readonly Dictionary<string, SqlFence> _byElection = fences.ToDictionary(fence => fence.Scope);
 
     /// <summary>Returns null if the context's options have no fence.</summary>
-    public static ContextFences? Of(DbContext context) =>
-        context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors?.OfType<CommandFence>()
-            .FirstOrDefault()?.Fences;
+    public static ContextFences? Of(DbContext context) => FindInterceptor<CommandFence>(context)?.Fences;
 
     /// <summary>Returns null if the context is neither resolved nor used in the work of an election that fences it.</summary>
     public LeaderContext? Find(DbContext? context)
@@ -19,10 +18,16 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
         if (context is null) return null;
         ContextState? state = ContextState.Find(context);
         Leadership? caller = IfFencing(Leadership.Current);
-        if ((IfFencing(state?.Owner) ?? caller) is not { } leadership || Providers.IsInMemory(context.Database)) return null;
+        Leadership? leadership = FindInterceptor<OptionsOwner>(context)?.Leadership ?? IfFencing(state?.Owner) ?? caller;
+        if (leadership is null || Providers.IsInMemory(context.Database)) return null;
         state ??= ContextState.Create(context, context.ContextId, owner: null);
         return new LeaderContext(context, state, FenceOf(leadership)!, leadership, caller);
     }
+
+    public static IEnumerable<IInterceptor> InterceptorsOf(DbContext context) =>
+        context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
+
+    private static T? FindInterceptor<T>(DbContext context) => InterceptorsOf(context).OfType<T>().FirstOrDefault();
 
     private Leadership? IfFencing(Leadership? leadership) => leadership is not null && FenceOf(leadership) is not null ? leadership : null;
 

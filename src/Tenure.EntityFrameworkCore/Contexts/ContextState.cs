@@ -18,11 +18,18 @@ internal sealed class ContextState
     {
         _lease = lease;
         Owner = owner;
+        Creator = owner is null ? null : Leadership.Replaced ?? owner;
         OwnerFlow = owner is null ? null : ExecutionContext.Capture();
     }
 
     /// <summary>The leadership in whose work the context was resolved, or null if that was elsewhere.</summary>
     public Leadership? Owner { get; }
+
+    /// <summary>
+    /// The leadership of the thread that created the context. It is not the owner in a callback of a shared client that
+    /// another work has started.
+    /// </summary>
+    public Leadership? Creator { get; }
 
     /// <summary>An execution context in which <see cref="Owner"/> is <see cref="Leadership.Current"/>.</summary>
     public ExecutionContext? OwnerFlow { get; }

@@ -28,11 +28,11 @@ internal sealed class LeaderContext(DbContext context, ContextState state, SqlFe
                 + "Stop writing when the work's cancellation token is cancelled, and resolve a new context for each leadership.");
         }
 
-        if (caller is not null && caller != leadership)
+        if (caller is not null && caller != leadership && caller != state.Creator)
         {
             throw new InvalidOperationException(
                 $"{Name} was resolved in the leadership {leadership.Token}, and cannot write for {caller.Token}. "
-                + "Resolve a context in each leader work.");
+                + "Resolve a context in each leader work. In a callback, create it with the work's IDbContextFactory or scope factory.");
         }
 
         if (Transaction.Current is not null || context.Database.GetEnlistedTransaction() is not null)

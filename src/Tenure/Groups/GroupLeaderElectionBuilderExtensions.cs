@@ -22,7 +22,7 @@ public static class GroupLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder RunForEachPartition<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         this LeaderElectionBuilder builder, int count, Action<GroupOptions>? configure = null)
         where TWork : class, IPartitionWork =>
-        HostedGroup.Add(builder, new(GroupKind.Partitions, count), configure, RunAsync<TWork>, problem: LeaderWork.MissingService<TWork>);
+        HostedGroup.Add(builder, new(GroupKind.Partitions, count), configure, RunAsync<TWork>, problem: builder.CheckWork<TWork>);
 
     /// <inheritdoc cref="RunForEachPartition{TWork}" path="/*[not(self::typeparam)]"/>
     /// <param name="builder">The group's election.</param>
@@ -55,7 +55,7 @@ public static class GroupLeaderElectionBuilderExtensions
             configure,
             RunAsync<TWork>,
             GetNamesAsync<TNames>,
-            services => LeaderWork.MissingService<TWork>(services) ?? LeaderWork.MissingService<TNames>(services));
+            services => builder.CheckWork<TWork>(services) ?? LeaderWork.MissingService<TNames>(services));
 
     /// <inheritdoc cref="RunForEachName{TWork, TNames}" path="/summary"/>
     /// <param name="builder">The group's election.</param>
@@ -82,7 +82,7 @@ public static class GroupLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder RunOnAtMost<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         this LeaderElectionBuilder builder, int count)
         where TWork : class, IPartitionWork =>
-        HostedGroup.Add(builder, new(GroupKind.Places, count), configure: null, RunAsync<TWork>, problem: LeaderWork.MissingService<TWork>);
+        HostedGroup.Add(builder, new(GroupKind.Places, count), configure: null, RunAsync<TWork>, problem: builder.CheckWork<TWork>);
 
     /// <inheritdoc cref="RunOnAtMost{TWork}" path="/summary"/>
     /// <param name="builder">The group's election.</param>

@@ -44,8 +44,8 @@ internal sealed record HostedGroup(
 
         async Task RunInScopeAsync(IServiceProvider services, Partition partition, Leadership leadership)
         {
-            await using AsyncServiceScope scope = services.CreateAsyncScope();
-            await work(scope.ServiceProvider, partition, leadership, leadership.Lost);
+            await using WorkScope scope = WorkServices.Of(services, name).CreateScope(leadership);
+            await work(scope, partition, leadership, leadership.Lost);
         }
 
         // The result may be a query, which must run while its scope lasts.

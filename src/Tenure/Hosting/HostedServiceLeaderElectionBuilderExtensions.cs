@@ -35,7 +35,7 @@ public static class HostedServiceLeaderElectionBuilderExtensions
             services => services.GetServices<IHostedService>().Any(hosted => hosted.GetType() == typeof(TService))
                 ? $"{typeof(TService).Name} is also added with AddHostedService or as an IHostedService, so every "
                     + "replica would run it. Remove that registration."
-                : create is null ? LeaderWork.MissingService<TService>(services) : null));
+                : builder.CheckWork<TService>(services) is { } problem && create is null ? problem : null));
 
         TimeSpan DrainTimeout(IServiceProvider services) =>
             services.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>().Get(builder.Name).DrainTimeout;

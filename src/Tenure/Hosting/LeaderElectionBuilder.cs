@@ -35,6 +35,10 @@ public sealed class LeaderElectionBuilder
 
     internal bool HasFence { get; private set; }
 
+    internal List<IServiceBinding> Bindings { get; } = [];
+
+    internal HashSet<Type> PerLeadership { get; } = [];
+
     internal bool HasJob { get; set; }
 
     /// <summary>Whether the host is a member of a group of this name. It is final only when the container has been built.</summary>
@@ -168,7 +172,7 @@ public sealed class LeaderElectionBuilder
         where TWork : class, ILeaderWork =>
         Add(new LeaderWork(
             (services, leadership, lost) => LeaderWork.UseAsync<TWork>(services, work => work.RunAsync(leadership, lost)),
-            LeaderWork.MissingService<TWork>));
+            CheckWork<TWork>));
 
     /// <inheritdoc cref="RunWhileLeader{TWork}" path="/*[not(self::typeparam)]"/>
     /// <param name="work">Gets the leadership, and a token that is cancelled when the work has to end.</param>
@@ -211,6 +215,26 @@ public sealed class LeaderElectionBuilder
         WithFence(provider => provider.GetService<TFence>() ?? throw new InvalidOperationException(
             $"Election '{Name}': {nameof(WithFence)} found no {typeof(TFence).Name} in the container. "
             + "Register the fence with AddSingleton, or pass a function that returns it."));
+
+    /// <summary>
+    /// Gives the works their own instance of a singleton for each leadership. That instance carries the leadership, so its loops
+    /// and callbacks are fenced, and it is disposed when the works have ended. Requests keep using the singleton.
+    /// </summary>
+    /// <typeparam name="TService">The type under which the singleton is registered, by its class or with a factory.</typeparam>
+    public LeaderElectionBuilder CreatePerLeadership<TService>()
+        where TService : class
+    {
+        PerLeadership.Add(typeof(TService));
+        return this;
+    }
+
+    /// <summary>Logs what is not fenced about a work. Returns why it could never run, or null.</summary>
+    internal string? CheckWork<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWork>(
+        IServiceProvider services)
+    {
+        WorkServices.Of(services, Name).CheckWork(typeof(TWork));
+        return LeaderWork.MissingService<TWork>(services);
+    }
 
     internal LeaderElectionBuilder Add(LeaderWork work) => AddWork(work, isGroup: false);
 

@@ -43,6 +43,8 @@ public static class LeaderElectionServiceCollectionExtensions
             return builder.HasFence ? new FencedElection(election, provider) : election;
         });
         services.AddKeyedSingleton<ILeaderStatus>(name, (provider, _) => provider.Election(name).Monitor.StartObserving());
+        services.TryAddSingleton(provider => new ServiceGraph(services, provider.GetService<IServiceProviderIsKeyedService>()));
+        services.AddKeyedSingleton(name, (provider, _) => new WorkServices(builder, provider));
         services.TryAddSingleton(provider => Single<ILeaderElection>(provider, services));
         services.TryAddSingleton(provider => Single<ILeaderStatus>(provider, services));
         return builder;

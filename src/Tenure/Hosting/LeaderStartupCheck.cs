@@ -24,7 +24,8 @@ internal static class LeaderStartupCheck
     /// <exception cref="BrokenOptionsException">A work cannot be created.</exception>
     public static void CheckWorks(string election, IEnumerable<Func<IServiceProvider, string?>?> checks, IServiceProvider services)
     {
-        string[] problems = [.. checks.Select(check => check?.Invoke(services)).OfType<string>()
+        string[] problems = [.. checks.Select(check => check?.Invoke(services))
+            .Append(WorkServices.Of(services, election).CheckContainer()).OfType<string>()
             .Select(problem => $"Election '{election}': {problem}")];
         if (problems.Length > 0) throw new BrokenOptionsException(election, typeof(LeaderElectionOptions), problems);
     }

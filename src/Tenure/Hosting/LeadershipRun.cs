@@ -47,16 +47,22 @@ internal sealed class LeadershipRun(LeaderElection election, Leadership leadersh
         CancellationToken lost = ended.Token;
         foreach (IFence fence in fences)
         {
-            if (!await TryAsync(() => fence.RaiseAsync(leadership.Token, lost), ended)) return false;
+            if (!await TryAsync(() => RaiseTimeout.RaiseAsync(fence, leadership.Token, _time, lost), ended)) return false;
         }
 
-        bool[] returned = await Task.WhenAll(works.Select(work => TryAsync(() => RunInScopeAsync(work, lost), ended)));
-        return !returned.Contains(false);
+        bool[] returned = [];
+        return await TryAsync(RunAllAsync, ended) && !returned.Contains(false);
+
+        async Task RunAllAsync()
+        {
+            await using WorkScope root = WorkServices.Of(services, election.Name).CreateScope(leadership);
+            returned = await Task.WhenAll(works.Select(work => TryAsync(() => RunInScopeAsync(root, work, lost), ended)));
+        }
     }
 
-    private async Task RunInScopeAsync(LeaderWork work, CancellationToken lost)
+    private async Task RunInScopeAsync(IServiceScopeFactory root, LeaderWork work, CancellationToken lost)
     {
-        await using AsyncServiceScope scope = services.CreateAsyncScope();
+        await using AsyncServiceScope scope = root.CreateAsyncScope();
         await work.RunAsync(scope.ServiceProvider, leadership, lost);
     }
 

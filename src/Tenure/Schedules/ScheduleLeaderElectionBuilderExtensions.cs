@@ -21,7 +21,7 @@ public static class ScheduleLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder RunOnSchedule<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         this LeaderElectionBuilder builder, string expression, Action<ScheduleOptions>? configure = null)
         where TWork : class, IScheduledWork =>
-        HostedJob.Add(builder, Set(expression) + configure, RunAsync<TWork>, LeaderWork.MissingService<TWork>);
+        HostedJob.Add(builder, Set(expression) + configure, RunAsync<TWork>, builder.CheckWork<TWork>);
 
     /// <inheritdoc cref="RunOnSchedule{TWork}(LeaderElectionBuilder, string, Action{ScheduleOptions})"/>
     /// <param name="builder">The job's election.</param>
@@ -40,7 +40,7 @@ public static class ScheduleLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder RunOnSchedule<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         this LeaderElectionBuilder builder, IConfiguration configuration, Action<ScheduleOptions>? configure = null)
         where TWork : class, IScheduledWork =>
-        HostedJob.Add(builder, Read(builder, configuration) + configure, RunAsync<TWork>, LeaderWork.MissingService<TWork>);
+        HostedJob.Add(builder, Read(builder, configuration) + configure, RunAsync<TWork>, builder.CheckWork<TWork>);
 
     /// <summary>Runs a function on a schedule, on the replica that leads, with the guarantees of the other overloads.</summary>
     /// <param name="builder">The job's election.</param>

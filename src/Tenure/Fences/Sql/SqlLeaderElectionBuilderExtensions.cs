@@ -47,7 +47,8 @@ public static class SqlLeaderElectionBuilderExtensions
 
     private static SqlFence Resolve(IServiceProvider services)
     {
-        if (Leadership.Current?.Token.Scope is { } election)
+        // A singleton is created outside the leadership of the work that needs it.
+        if ((Leadership.Current ?? Leadership.Replaced)?.Token.Scope is { } election)
         {
             return GroupScope.FindFence(election, services.GetKeyedService<SqlFence>) ?? throw new InvalidOperationException(
                 $"Election '{election}' has no {nameof(SqlFence)}, and that of another election would refuse its "

@@ -8,7 +8,7 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>Runs work in one fenced transaction, inside the context's execution strategy.</summary>
-internal static class FencedOperation
+internal static class ContextTransaction
 {
     private const string Savepoint = "tenure_fence";
 

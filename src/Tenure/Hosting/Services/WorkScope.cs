@@ -1,0 +1,125 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Tenure;
+
+/// <summary>
+/// The services of a work: a scope of the host's container, whose services carry one leadership to every thread. It is also
+/// the provider and the scope factory that these services get.
+/// </summary>
+/// <param name="services">The election's rules.</param>
+/// <param name="container">Creates the services that need no leadership.</param>
+/// <param name="leadership">The work's leadership.</param>
+/// <param name="root">The first scope of the leadership; null for that scope.</param>
+internal sealed class WorkScope(WorkServices services, AsyncServiceScope container, Leadership leadership, WorkScope? root)
+    : IKeyedServiceProvider, IServiceScope, IServiceScopeFactory, IAsyncDisposable
+{
+    private readonly Lock _gate = new();
+
+    // A member of a group has thousands of scopes, and many of them create nothing.
+    private Dictionary<ServiceNode, object?>? _scoped;
+    private Stack<object>? _disposables;
+    private volatile bool _isDisposed;
+
+    public IServiceProvider ServiceProvider => this;
+
+    private WorkScope Root => root ?? this;
+
+    public IServiceScope CreateScope() => services.CreateScope(leadership, Root);
+
+    public object? GetService(Type serviceType) => GetKeyedService(serviceType, serviceKey: null);
+
+    public object? GetKeyedService(Type serviceType, object? serviceKey)
+    {
+        ThrowIfDisposed();
+        using IDisposable? entry = services.IsFenced && Leadership.Current != leadership ? leadership.Enter() : null;
+        return Resolve(services.Graph.Find(serviceType, serviceKey));
+    }
+
+    public object GetRequiredKeyedService(Type serviceType, object? serviceKey) =>
+        GetKeyedService(serviceType, serviceKey) ?? container.ServiceProvider.GetRequiredKeyedService(serviceType, serviceKey);
+
+    public void Dispose()
+    {
+        using AsyncServiceScope last = container;
+        foreach (object service in TakeDisposables())
+        {
+            (service as IDisposable ?? throw new InvalidOperationException(
+                $"{service.GetType().Name} has only DisposeAsync, so dispose of its scope with DisposeAsync.")).Dispose();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await using var last = container.ConfigureAwait(false);
+        foreach (object service in TakeDisposables())
+        {
+            if (service is IAsyncDisposable asynchronous) await asynchronous.DisposeAsync().ConfigureAwait(false);
+            else ((IDisposable)service).Dispose();
+        }
+    }
+
+    private object? Resolve(ServiceNode node)
+    {
+        if (node.IsProvider) return this;
+        if (services.IsPerLeadership(node)) return Root.CreateOnce(node);
+        if (!services.IsConstructed(node)) return services.Bind(node.Type, services.Resolve(node, container.ServiceProvider), leadership);
+        if (node.Items is not null) return CreateList(node.Type, node.Items);
+        return node.Descriptor!.Lifetime == ServiceLifetime.Scoped ? CreateOnce(node) : Create(node);
+    }
+
+    private object? CreateOnce(ServiceNode node)
+    {
+        lock (_gate)
+        {
+            ThrowIfDisposed();
+            return (_scoped ??= []).TryGetValue(node, out object? service) ? service : _scoped[node] = Create(node);
+        }
+    }
+
+    private object? Create(ServiceNode node)
+    {
+        object? service = node.Factory is { } factory ? factory(this) : Construct(node.Construction!);
+        if (service is IDisposable or IAsyncDisposable && service != this) Track(service);
+        return services.Bind(node.Type, service, leadership);
+    }
+
+    private object Construct(ServiceConstruction construction)
+    {
+        object?[] arguments = [.. construction.Arguments.Select(argument => argument is ServiceNode node ? Resolve(node) : argument)];
+        return construction.Constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, arguments, culture: null);
+    }
+
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = ServiceGraph.AsTheContainer)]
+    private Array CreateList(Type type, ServiceNode[] items)
+    {
+        Array list = Array.CreateInstance(type.GenericTypeArguments[0], items.Length);
+        for (int index = 0; index < items.Length; index++) list.SetValue(Resolve(items[index]), index);
+        return list;
+    }
+
+    private void Track(object service)
+    {
+        lock (_gate)
+        {
+            // The scope may have ended while the service was being created.
+            if (_isDisposed) (service as IDisposable)?.Dispose();
+            ThrowIfDisposed();
+            (_disposables ??= []).Push(service);
+        }
+    }
+
+    /// <summary>Returns the newest first, so that a service ends before its dependencies.</summary>
+    private Stack<object> TakeDisposables()
+    {
+        lock (_gate)
+        {
+            Stack<object> taken = _disposables ?? [];
+            (_isDisposed, _disposables, _scoped) = (true, null, null);
+            return taken;
+        }
+    }
+
+    private void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(_isDisposed, typeof(IServiceProvider));
+}

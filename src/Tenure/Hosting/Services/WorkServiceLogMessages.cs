@@ -1,0 +1,30 @@
+using Microsoft.Extensions.Logging;
+
+namespace Tenure;
+
+/// <summary>The log messages about what a host cannot fence.</summary>
+internal static partial class WorkServiceLogMessages
+{
+    /// <summary>A category of its own, so that an application that has read these warnings can filter them.</summary>
+    public const string Category = "Tenure.Dependencies";
+
+    [LoggerMessage(295, LogLevel.Warning,
+        "Election '{Election}': the work {Service} is a singleton that requests may use too, so its writes with {Context} are not fenced "
+        + "in callbacks, nor on threads that its constructor starts. Remove its AddSingleton, or call leadership.Enter() there")]
+    public static partial void SingletonWork(this ILogger logger, string election, string service, string context);
+
+    [LoggerMessage(296, LogLevel.Warning,
+        "Election '{Election}': the work uses the singleton {Service}, which can write with {Context}. Its own loops and calls from "
+        + "callbacks are not fenced. If they write for the leader, add CreatePerLeadership for it to the election")]
+    public static partial void SingletonNotFenced(this ILogger logger, string election, string service, string context);
+
+    [LoggerMessage(297, LogLevel.Warning,
+        "Election '{Election}': with the container {Container}, only the work's direct dependencies carry its leadership. If another "
+        + "service creates a {Context} in a callback, that is not fenced: call leadership.Enter() there")]
+    public static partial void ContainerNotFenced(this ILogger logger, string election, string container, string context);
+
+    [LoggerMessage(298, LogLevel.Warning,
+        "Election '{Election}': {Context} has no database outside the work, so its fence is checked and raised only where the work uses "
+        + "it. If it needs a tenant, set SqlFenceOptions.PerTenant. The reason: {Reason}")]
+    public static partial void FenceCheckDeferred(this ILogger logger, string election, string context, string reason);
+}

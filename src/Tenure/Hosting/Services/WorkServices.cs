@@ -1,0 +1,140 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Tenure;
+
+/// <summary>Decides how the works of one election get the host's services: see docs/adr/0048.</summary>
+internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvider host)
+{
+    private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);
+    private readonly ConcurrentDictionary<ServiceNode, bool> _examined = new(concurrencyLevel: 1, capacity: 0);
+    private readonly ILogger _logger = host.GetRequiredService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category);
+
+    public ServiceGraph Graph { get; } = host.GetRequiredService<ServiceGraph>();
+
+    /// <summary>Whether the work's services have to keep its leadership. Without a fence, nothing depends on that.</summary>
+    public bool IsFenced => election.HasFence;
+
+    /// <summary>Another container has registrations and rules that <see cref="Graph"/> does not know.</summary>
+    public bool IsDefaultContainer { get; } = host.GetType().Assembly == typeof(ServiceProvider).Assembly;
+
+    private string FencedNames => string.Join(", ", election.Bindings.Select(binding => binding.Name));
+
+    public static WorkServices Of(IServiceProvider services, string election) => services.GetRequiredKeyedService<WorkServices>(election);
+
+    /// <param name="leadership">The leadership that the scope's services carry.</param>
+    /// <param name="root">The first scope of that leadership; null to create it.</param>
+    public WorkScope CreateScope(Leadership leadership, WorkScope? root = null) => new(this, host.CreateAsyncScope(), leadership, root);
+
+    public bool IsPerLeadership(ServiceNode node) => node.IsSingleton && election.PerLeadership.Contains(node.Type);
+
+    /// <summary>
+    /// Whether a <see cref="WorkScope"/> creates the service, because the container would give it something that lacks the
+    /// leadership. What cannot be created is left to the container, which reports the reason.
+    /// </summary>
+    public bool IsConstructed(ServiceNode node) =>
+        _isConstructed.GetOrAdd(node, static (node, services) => services.NeedsConstruction(node), this);
+
+    public object? Bind(Type type, object? service, Leadership leadership)
+    {
+        if (service is null) return null;
+        foreach (IServiceBinding binding in election.Bindings)
+        {
+            if (binding.CanBind(type)) service = binding.Bind(service, leadership);
+        }
+
+        return service;
+    }
+
+    /// <summary>Gets a service from a scope of the container, so that no singleton is created within a leadership.</summary>
+    public object? Resolve(ServiceNode node, IServiceProvider scope)
+    {
+        if (node.IsSingleton) return ResolveSingleton(node, scope);
+        foreach (ServiceNode dependency in node.Dependencies)
+        {
+            if (dependency.IsSingleton) ResolveSingleton(dependency, scope);
+        }
+
+        return Get(scope, node.Type, node.Key);
+    }
+
+    /// <summary>Logs what the container keeps from being fenced. Returns why the works could never run, or null.</summary>
+    public string? CheckContainer()
+    {
+        if (!IsDefaultContainer && election.Bindings.Count > 0) _logger.ContainerNotFenced(election.Name, host.GetType().Name, FencedNames);
+        return election.PerLeadership.FirstOrDefault(type => Graph.Find(type, key: null) is { Factory: null, Construction: null }) is { } bad
+            ? $"{nameof(LeaderElectionBuilder.CreatePerLeadership)} cannot create a {bad.Name}. Register it and its dependencies, "
+                + "by its class or with a factory, and not as an instance."
+            : null;
+    }
+
+    /// <summary>Logs the singletons of a work that can write without its leadership, as far as the registrations show them.</summary>
+    public void CheckWork(Type work)
+    {
+        if (election.Bindings.Count == 0) return;
+        ServiceNode node = Graph.Find(work, key: null);
+        if (node.IsSingleton && !IsPerLeadership(node))
+        {
+            if (_examined.TryAdd(node, true)) _logger.SingletonWork(election.Name, work.Name, FencedNames);
+            return;
+        }
+
+        foreach (ServiceNode dependency in (node.Descriptor is null ? Graph.Describe(work) : node).Dependencies)
+        {
+            if (dependency is { IsSingleton: true, Implementation: { } type } && !IsPerLeadership(dependency)) Examine(dependency, type);
+        }
+    }
+
+    private static object? Get(IServiceProvider scope, Type type, object? key) =>
+        key is null ? scope.GetService(type) : scope.GetKeyedService(type, key);
+
+    /// <summary>Many singletons of .NET, EF Core and Tenure take a provider, and none of them writes the application's data.</summary>
+    private static bool IsInfrastructure(Type type) =>
+        type.Assembly == typeof(WorkServices).Assembly || type.Namespace?.Split('.')[0] is "System" or "Microsoft" or "Npgsql";
+
+    private bool NeedsConstruction(ServiceNode node)
+    {
+        if (node.IsSingleton || !IsDefaultContainer || (!IsFenced && election.PerLeadership.Count == 0)) return false;
+        if (node is { Factory: null, Items: null, Construction: null } || node.Dependencies.Contains(node)) return false;
+        // Nothing shows what a factory will ask for.
+        return node.Hidden is not null || node.Dependencies.Append(node).Any(each =>
+            each.IsProvider || IsPerLeadership(each) || IsCovered(each.Type) || each is { IsSingleton: false, Factory: not null });
+    }
+
+    private object? ResolveSingleton(ServiceNode node, IServiceProvider scope)
+    {
+        object? instance = IsDefaultContainer ? node.Instance : null;
+        if (instance is null)
+        {
+            using IDisposable outside = Leadership.Leave();
+            node.Instance = instance = node.Hidden is var (list, index)
+                ? ((IEnumerable)Get(scope, list, node.Key)!).Cast<object>().ElementAtOrDefault(index)
+                : Get(scope, node.Type, node.Key);
+        }
+
+        if (instance is not null && election.Bindings.Count > 0) Examine(node, instance.GetType());
+        return instance;
+    }
+
+    private void Examine(ServiceNode singleton, Type implementation)
+    {
+        if (_examined.ContainsKey(singleton) || !_examined.TryAdd(singleton, true)) return;
+        if (election.Bindings.Any(binding => binding.CanBind(singleton.Type))) return;
+        bool canWrite = CanWrite(implementation) || (!IsInfrastructure(implementation)
+            && Graph.Describe(implementation).FindAllDependencies().Any(each => CanWrite(each.Implementation ?? each.Type)));
+        if (canWrite) _logger.SingletonNotFenced(election.Name, singleton.Type.Name, FencedNames);
+    }
+
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = ServiceGraph.AsTheContainer)]
+    private bool CanWrite(Type type)
+    {
+        if (IsCovered(type) || (type.IsSubclassOf(typeof(Delegate)) && type.GenericTypeArguments.Any(IsCovered))) return true;
+        return !IsInfrastructure(type) && type.GetConstructors().SelectMany(constructor => constructor.GetParameters())
+            .Any(parameter => IsCovered(parameter.ParameterType) || Graph.Find(parameter.ParameterType, key: null).IsProvider);
+    }
+
+    private bool IsCovered(Type type) => election.Bindings.Any(binding => binding.Covers(type));
+}
