@@ -52,7 +52,7 @@ public sealed class MySqlServer : IDatabaseServer
             _program,
             [
                 .. CommonOptions(_folder), "--performance-schema=OFF", $"--socket={_folder["socket"]}",
-                $"--port={_port.Number}", "--bind-address=127.0.0.1", "--max-connections=400",
+                $"--port={_port.Number}", "--bind-address=127.0.0.1", "--max-connections=400", "--log-bin-trust-function-creators",
                 $"--init-file={_folder["users.sql"]}", "--innodb-flush-log-at-trx-commit=2",
                 "--loose-mysqlx=OFF", // It would listen on a port that we did not choose.
                 .. options,

@@ -77,31 +77,36 @@ internal static class FenceSqlCommand
         CustomParser = result => CommonOptions.FenceTableName(result, "--table"),
     };
 
-    private static readonly Option<string[]> Guard = new("--guard")
+    private static readonly Option<string[]> Guard =
+        Tables("--guard", "A table that shall refuse every change without the present token. Repeat this for more tables.");
+
+    private static readonly Option<string[]> DropGuard = Tables("--drop-guard", "Print the removal of this table's guard instead.");
+
+    private static readonly Option<bool> AllowInserts = new("--allow-inserts")
     {
-        Description = "A table of PostgreSQL that shall refuse every change without the present token. Repeat this for more tables.",
-        HelpName = "TABLE",
-        CustomParser = result =>
-        {
-            string[] tables = [.. result.Tokens.Select(token => token.Value)];
-            if (tables.Any(string.IsNullOrWhiteSpace)) result.AddError("--guard '': it must not be empty");
-            return tables;
-        },
+        Description = "Let everybody insert into the guarded tables, as into an outbox.",
+    };
+
+    private static readonly Option<string[]> OtherWriters = new("--other-writer")
+    {
+        Description = "Another election whose leader may write to the guarded tables. Repeat this for more elections.",
+        HelpName = "ELECTION",
     };
 
     public static Command Create()
     {
         var command = new Command("sql", "Print the statements that create a fence in a database, once.")
         {
-            Database, Scope, Group, Table, Guard, Column, Highest,
+            Database, Scope, Group, Table, Guard, Column, AllowInserts, OtherWriters, DropGuard, Highest,
         };
         command.Validators.Add(result =>
         {
-            bool isOther = result.GetResult(Database) is { Tokens: [var named] }
-                && Dialects.TryGetValue(named.Value, out SqlDialect dialect) && dialect != SqlDialect.PostgreSql;
-            if (isOther && Has(Guard)) result.AddError("--guard is for postgres only");
-            else if (Has(Scope) == Has(Group)) result.AddError("set either --scope or --group");
+            if (Has(DropGuard) && (Has(Guard) || Has(Highest)))
+                result.AddError("--drop-guard cannot be combined with --guard or --highest");
+            else if (!Has(DropGuard) && Has(Scope) == Has(Group)) result.AddError("set either --scope or --group");
             else if (Has(Column) && !(Has(Group) && Has(Guard))) result.AddError("--partition-column needs --group and --guard");
+            else if ((Has(AllowInserts) || Has(OtherWriters)) && !Has(Guard))
+                result.AddError("--allow-inserts and --other-writer need --guard");
             else if (Has(Highest) && Has(Guard)) result.AddError("--highest cannot be combined with --guard");
 
             bool Has(Option option) => result.GetResult(option) is { Implicit: false };
@@ -110,14 +115,49 @@ internal static class FenceSqlCommand
         return command;
     }
 
+    private static Option<string[]> Tables(string flag, string description) => new(flag)
+    {
+        Description = description,
+        HelpName = "TABLE",
+        CustomParser = result =>
+        {
+            string[] tables = [.. result.Tokens.Select(token => token.Value)];
+            if (tables.Any(string.IsNullOrWhiteSpace)) result.AddError($"{flag} '': it must not be empty");
+            return tables;
+        },
+    };
+
+    /// <summary>Prints all or nothing, because the output is usually piped into a database.</summary>
     private static int Print(ParseResult parsed)
     {
+        try
+        {
+            Console.WriteLine(string.Join(Environment.NewLine, Scripts(parsed)));
+            return ExitCode.Done;
+        }
+        catch (Exception exception) when (exception is ArgumentException or NotSupportedException)
+        {
+            throw new CommandFailedException(exception.Message, ExitCode.WrongUsage);
+        }
+    }
+
+    private static IEnumerable<string> Scripts(ParseResult parsed)
+    {
         SqlDialect dialect = parsed.GetValue(Database);
+        if (parsed.GetValue(DropGuard) is [_, ..] dropped) return dropped.Select(table => SqlFence.DropGuardScript(dialect, table));
         SqlFenceOptions options = new() { Table = parsed.GetValue(Table)! };
         SqlFence fence = parsed.GetValue(Group) is { } group ? SqlFence.ForGroup(group, options) : new(parsed.GetValue(Scope)!, options);
-        Console.WriteLine(parsed.GetValue(Highest) ? fence.HighestTokenQuery(dialect) : fence.ProvisionScript(dialect));
-        foreach (string table in parsed.GetValue(Guard) ?? [])
-            Console.WriteLine(parsed.GetValue(Column) is { } column ? fence.PostgresGuard(table, column) : fence.PostgresGuard(table));
-        return ExitCode.Done;
+        if (parsed.GetValue(Highest)) return [fence.HighestTokenQuery(dialect)];
+        SqlGuardOptions guard = new()
+        {
+            AllowInserts = parsed.GetValue(AllowInserts),
+            PartitionColumn = parsed.GetValue(Column),
+            OtherWriters = [.. (parsed.GetValue(OtherWriters) ?? []).Select(election => new SqlFence(election, options))],
+        };
+        return
+        [
+            .. guard.OtherWriters.Prepend(fence).Select(writer => writer.ProvisionScript(dialect)),
+            .. (parsed.GetValue(Guard) ?? []).Select(table => SqlGuards.Of(dialect).CreateInClient(fence.GuardOf(table, guard))),
+        ];
     }
 }

@@ -164,7 +164,8 @@ public sealed class BadInputTests
     [InlineData("fence sql postgres --scope a --group a", "set either --scope or --group")]
     [InlineData("fence sql postgres --group a --partition-column b", "--partition-column needs --group and --guard")]
     [InlineData("fence sql postgres --group a --guard b --highest", "--highest cannot be combined with --guard")]
-    [InlineData("fence sql mysql --scope a --guard b", "--guard is for postgres only")]
+    [InlineData("fence sql mysql --scope a --allow-inserts", "--allow-inserts and --other-writer need --guard")]
+    [InlineData("fence sql mysql --drop-guard a --guard b", "--drop-guard cannot be combined with --guard or --highest")]
     [InlineData("fence sql postgres --scope a --guard ", "--guard '': it must not be empty")]
     public void No_statement_is_printed_for_a_fence_that_cannot_be(string typed, string expected) =>
         One_line_names_the_thing_and_the_rule(typed, $"{expected} (see tenure fence sql --help)");

@@ -45,6 +45,19 @@ public sealed class SqlServerSyntaxTests
         }));
     }
 
+    [Theory]
+    [InlineData("report")]
+    [InlineData("[my app].[it's ]] 5%]")]
+    public void Every_statement_of_a_guard_parses(string table)
+    {
+        SqlServerGuards guards = new();
+        TableGuard guard = new SqlFence(Token.Scope).GuardOf(table, new() { OtherWriters = [SqlFence.ForGroup("billing")] });
+        string create = guards.Create(guard);
+
+        ShouldParse($"{create} {guards.Drop(table)} {guards.BeginBypass} {guards.EndBypass} {guards.Find(guard, "INSERT")}");
+        ShouldParse(create["EXEC (N'".Length..^"');".Length].Replace("''", "'"));
+    }
+
     [Fact]
     public void The_statement_of_the_manual_parses() =>
         ShouldParse(new ManualPage("docs/backends/sql-server.md").Blocks("sql").Single());

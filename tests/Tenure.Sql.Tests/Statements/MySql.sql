@@ -59,6 +59,157 @@ SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS 
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
     AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL
 
+-- MySqlGuards (literal)
+EXECUTE IMMEDIATE
+
+-- MySqlGuards BeginBypass
+SET /*! @tenure_bypass */ = 1;
+
+-- MySqlGuards Create
+DROP TRIGGER IF EXISTS tenure_the_table_insert;
+CREATE TRIGGER tenure_the_table_insert BEFORE INSERT ON the_table FOR EACH ROW guard: BEGIN
+DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
+DECLARE rest blob;
+IF /*! @tenure_bypass */ = 1 THEN LEAVE guard; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.unreset.', CONNECTION_ID())) THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'the_table is guarded: set ConnectionReset=true, or the pool passes the leader''s token on to requests.'; END IF;
+SET wanted = 'the_election';
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SET wanted = IF(LEFT(/*! @tenure_partition */, 12) = CAST('the_group%2F' AS binary), /*! @tenure_partition */, '#');
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE LEFT(scope, 12) = 'the_group%2F' AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+SET /*! @tenure_partition */ = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary) = CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), NULL);
+WHILE LENGTH(rest) > 0 DO
+    SET wanted = CONCAT(wanted, IF(
+            ASCII(rest) IN (45, 46, 95, 126) OR ASCII(rest) BETWEEN 48 AND 57 OR (ASCII(rest) | 32) BETWEEN 97 AND 122,
+            LEFT(rest, 1), CONCAT('%', HEX(LEFT(rest, 1))))),
+        rest = SUBSTRING(rest, 2);
+END WHILE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
+END;
+DROP TRIGGER IF EXISTS tenure_the_table_update;
+CREATE TRIGGER tenure_the_table_update BEFORE UPDATE ON the_table FOR EACH ROW guard: BEGIN
+DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
+DECLARE rest blob;
+IF /*! @tenure_bypass */ = 1 THEN LEAVE guard; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.unreset.', CONNECTION_ID())) THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'the_table is guarded: set ConnectionReset=true, or the pool passes the leader''s token on to requests.'; END IF;
+SET wanted = 'the_election';
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SET wanted = IF(LEFT(/*! @tenure_partition */, 12) = CAST('the_group%2F' AS binary), /*! @tenure_partition */, '#');
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE LEFT(scope, 12) = 'the_group%2F' AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+SET /*! @tenure_partition */ = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary) = CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), NULL);
+WHILE LENGTH(rest) > 0 DO
+    SET wanted = CONCAT(wanted, IF(
+            ASCII(rest) IN (45, 46, 95, 126) OR ASCII(rest) BETWEEN 48 AND 57 OR (ASCII(rest) | 32) BETWEEN 97 AND 122,
+            LEFT(rest, 1), CONCAT('%', HEX(LEFT(rest, 1))))),
+        rest = SUBSTRING(rest, 2);
+END WHILE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
+END;
+DROP TRIGGER IF EXISTS tenure_the_table_delete;
+CREATE TRIGGER tenure_the_table_delete BEFORE DELETE ON the_table FOR EACH ROW guard: BEGIN
+DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
+DECLARE rest blob;
+IF /*! @tenure_bypass */ = 1 THEN LEAVE guard; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.unreset.', CONNECTION_ID())) THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'the_table is guarded: set ConnectionReset=true, or the pool passes the leader''s token on to requests.'; END IF;
+SET wanted = 'the_election';
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SET wanted = IF(LEFT(/*! @tenure_partition */, 12) = CAST('the_group%2F' AS binary), /*! @tenure_partition */, '#');
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE LEFT(scope, 12) = 'the_group%2F' AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+SET /*! @tenure_partition */ = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary) = CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary), CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary), NULL);
+WHILE LENGTH(rest) > 0 DO
+    SET wanted = CONCAT(wanted, IF(
+            ASCII(rest) IN (45, 46, 95, 126) OR ASCII(rest) BETWEEN 48 AND 57 OR (ASCII(rest) | 32) BETWEEN 97 AND 122,
+            LEFT(rest, 1), CONCAT('%', HEX(LEFT(rest, 1))))),
+        rest = SUBSTRING(rest, 2);
+END WHILE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
+END;
+
+-- MySqlGuards Drop
+DROP TRIGGER IF EXISTS tenure_the_table_insert;
+DROP TRIGGER IF EXISTS tenure_the_table_update;
+DROP TRIGGER IF EXISTS tenure_the_table_delete;
+
+-- MySqlGuards EndBypass
+SET /*! @tenure_bypass */ = NULL;
+
+-- MySqlGuards Find
+SHOW CREATE TRIGGER tenure_the_table_the_change
+
 -- MySqlPartitionFenceTable CommitIfIntact
 RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
 
@@ -90,21 +241,21 @@ SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
-    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID()))
+    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope
 
 -- MySqlPartitionFenceTable LockOwned
 SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
-    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())); SAVEPOINT tenure_fence
+    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope; SAVEPOINT tenure_fence
 
 -- MySqlPartitionFenceTable MarkSession
 SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
-    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID()))
+    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope
 
 -- MySqlPartitionFenceTable Provision
 CREATE TABLE IF NOT EXISTS the_name (

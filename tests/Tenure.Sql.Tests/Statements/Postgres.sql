@@ -207,15 +207,22 @@ WHERE fence.scope = @scope AND fence.number <= @number AND holder.pid <> pg_back
         AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))))
 GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::integer::oid)
 
--- PostgresGuards ForElection
-DO $migration$ BEGIN EXECUTE format($statements$
-CREATE OR REPLACE FUNCTION %1$s_guard() RETURNS trigger
+-- PostgresGuards BeginBypass
+SET LOCAL tenure.bypass = on;
+
+-- PostgresGuards Create
+DO $migration$ BEGIN EXECUTE replace($statements$
+DROP TRIGGER IF EXISTS tenure_fence ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_foreign_key ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_new_row ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_old_row ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_truncate ON the_table;
+CREATE OR REPLACE FUNCTION <tenure fences>_check() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $guard$
 DECLARE
     shown text := coalesce(current_setting('tenure.token', true), '');
     note text := 'tenure.foreign_key_' || TG_RELID || '_' || TG_OP;
     stack text;
-    present record;
 BEGIN
     IF TG_WHEN = 'BEFORE' THEN
         GET DIAGNOSTICS stack = PG_CONTEXT;
@@ -225,100 +232,63 @@ BEGIN
         PERFORM set_config(note, 'false', true);
         RETURN NULL;
     END IF;
-    SELECT token, pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(shown,CAST(tableoid AS int8))>>40)) INTO present FROM %1$s
-    WHERE scope = TG_ARGV[0] AND format = 1 AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
-    IF shown IS DISTINCT FROM present.token THEN
-        RAISE insufficient_privilege USING
-            MESSAGE = format(
-                '%%I accepts only changes with the present token of the election ''%%s'', and this transaction showed ''%%s''',
-                TG_TABLE_NAME, TG_ARGV[0], shown),
-            DETAIL = coalesce(
-                (SELECT CASE number WHEN 0 THEN 'Nobody has raised the fence yet.' ELSE 'The fence was raised to the number ' || number || '.' END
-                    FROM %1$s WHERE scope = TG_ARGV[0]),
-                'The election has no fence.'),
-            HINT = 'As the leader, raise the fence, and then show your token: SET LOCAL tenure.token = ''election#42@holder''';
-    END IF;
-    RETURN NULL;
+    PERFORM pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(shown,CAST(tableoid AS int8))>>40)) FROM <tenure fences>
+    WHERE scope = split_part(shown, '#', 1) AND token = shown AND shown ^@ ANY (TG_ARGV[1:])
+        AND format = 1 AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
+    IF FOUND OR current_setting('tenure.bypass', true) = 'on' THEN RETURN NULL; END IF;
+    RAISE insufficient_privilege USING
+        MESSAGE = format(
+            '%I accepts only changes with the present token of %s, and this transaction showed ''%s''. Write in its work, with FenceDbContext or SqlFence.',
+            TG_TABLE_NAME, TG_ARGV[0], shown),
+        DETAIL = coalesce(
+            (SELECT CASE number WHEN 0 THEN 'Nobody has raised the fence yet.' ELSE 'The fence was raised to the number ' || number || '.' END
+                FROM <tenure fences> WHERE scope = split_part(shown, '#', 1)),
+            CASE shown WHEN '' THEN 'The transaction is not fenced.' ELSE 'The token has no fence.' END),
+        HINT = 'A script shows its token with SET LOCAL tenure.token. An operator writes after SET LOCAL tenure.bypass = on.';
 END $guard$;
-DROP TRIGGER IF EXISTS tenure_fence ON %2$s;
-CREATE TRIGGER tenure_fence AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON %2$s
-    FOR EACH STATEMENT EXECUTE FUNCTION %1$s_guard(%3$L);
-ALTER TABLE %2$s ENABLE ALWAYS TRIGGER tenure_fence;
-DROP TRIGGER IF EXISTS tenure_fence_foreign_key ON %2$s;
-CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON %2$s
-    FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION %1$s_guard(%3$L);
-$statements$, coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('the_name')), quote_ident(current_schema())) || '.the_name', $table$the_table$table$, 'the_election'); END $migration$;
-
--- PostgresGuards ForGroup
-DO $migration$ BEGIN EXECUTE format($statements$
-CREATE OR REPLACE FUNCTION %1$s_partition_guard() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $guard$
-DECLARE
-    shown text := coalesce(current_setting('tenure.token', true), '');
-    note text := 'tenure.foreign_key_' || TG_RELID || '_' || TG_OP;
-    stack text;
-    present record;
-BEGIN
-    IF TG_WHEN = 'BEFORE' THEN
-        GET DIAGNOSTICS stack = PG_CONTEXT;
-        PERFORM set_config(note, (split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]')::text, true);
-        RETURN NULL;
-    ELSIF current_setting(note, true) = 'true' THEN
-        PERFORM set_config(note, 'false', true);
-        RETURN NULL;
-    END IF;
-    SELECT token, pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(shown,CAST(tableoid AS int8))>>40)) INTO present FROM %1$s
-    WHERE scope = split_part(shown, '#', 1) AND starts_with(scope, TG_ARGV[0] || '%%2F') AND format = 1 AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
-    IF shown IS DISTINCT FROM present.token THEN
-        RAISE insufficient_privilege USING
-            MESSAGE = format(
-                '%%I accepts only changes with the present token of a partition of ''%%s'', and this transaction showed ''%%s''',
-                TG_TABLE_NAME, TG_ARGV[0], shown),
-            DETAIL = coalesce(
-                (SELECT CASE number WHEN 0 THEN 'Nobody has raised the fence yet.' ELSE 'The fence was raised to the number ' || number || '.' END
-                    FROM %1$s WHERE scope = split_part(shown, '#', 1) AND starts_with(scope, TG_ARGV[0] || '%%2F')),
-                'The token is not that of a partition with a fence.'),
-            HINT = 'As the leader, raise the fence, and then show your token: SET LOCAL tenure.token = ''election#42@holder''';
-    END IF;
-    RETURN NULL;
-END $guard$;
-DROP TRIGGER IF EXISTS tenure_fence ON %2$s;
-CREATE TRIGGER tenure_fence AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON %2$s
-    FOR EACH STATEMENT EXECUTE FUNCTION %1$s_partition_guard(%3$L);
-ALTER TABLE %2$s ENABLE ALWAYS TRIGGER tenure_fence;
-DROP TRIGGER IF EXISTS tenure_fence_foreign_key ON %2$s;
-CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON %2$s
-    FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION %1$s_partition_guard(%3$L);
-$statements$, coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('the_name')), quote_ident(current_schema())) || '.the_name', $table$the_table$table$, 'the_group'); END $migration$;
-
--- PostgresGuards ForRows
-DO $migration$ BEGIN EXECUTE format($statements$
-CREATE OR REPLACE FUNCTION %1$s_shown_partition(prefix text) RETURNS text
+CREATE TRIGGER tenure_fence AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON the_table
+    FOR EACH STATEMENT EXECUTE FUNCTION <tenure fences>_check('the election ''the_election'' or a partition of ''the_group'' or a partition of ''the_tenants''', 'the_election#', 'the_group%2F', 'the_tenants%2F');
+ALTER TABLE the_table ENABLE ALWAYS TRIGGER tenure_fence;
+CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON the_table
+    FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION <tenure fences>_check();
+CREATE OR REPLACE FUNCTION <tenure fences>_shown_partition(prefix text) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $shown$
 DECLARE
     scope text := split_part(current_setting('tenure.token', true), '#', 1);
 BEGIN
     RETURN CASE WHEN starts_with(scope, prefix) THEN (
         SELECT convert_from(string_agg(
-            CASE WHEN starts_with(part[1], '%%') THEN decode(substr(part[1], 2), 'hex') ELSE convert_to(part[1], 'UTF8') END,
+            CASE WHEN starts_with(part[1], '%') THEN decode(substr(part[1], 2), 'hex') ELSE convert_to(part[1], 'UTF8') END,
             '' ORDER BY place), 'UTF8')
-        FROM regexp_matches(substr(scope, length(prefix) + 1), '%%..|[^%%]+', 'g') WITH ORDINALITY AS parts (part, place)) END;
+        FROM regexp_matches(substr(scope, length(prefix) + 1), '%..|[^%]+', 'g') WITH ORDINALITY AS parts (part, place)) END;
 END $shown$;
-CREATE OR REPLACE FUNCTION %1$s_row_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
+CREATE OR REPLACE FUNCTION <tenure fences>_row_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
 BEGIN
+    IF current_setting('tenure.bypass', true) = 'on' THEN RETURN NULL; END IF;
     RAISE insufficient_privilege USING MESSAGE = format(
-        '%%I accepts only changes of the rows of the partition whose token was shown, and this transaction showed ''%%s''',
+        '%I accepts only changes of the rows of the partition whose token was shown, and this transaction showed ''%s''',
         TG_TABLE_NAME, current_setting('tenure.token', true));
 END $guard$;
-DROP TRIGGER IF EXISTS tenure_fence_new_row ON %2$s;
-CREATE TRIGGER tenure_fence_new_row AFTER INSERT OR UPDATE ON %2$s FOR EACH ROW
-    WHEN (%1$s_shown_partition(%3$L) <> coalesce(CAST(new.%4$s AS text), '') COLLATE "C") EXECUTE FUNCTION %1$s_row_guard();
-DROP TRIGGER IF EXISTS tenure_fence_old_row ON %2$s;
-CREATE TRIGGER tenure_fence_old_row AFTER UPDATE OR DELETE ON %2$s FOR EACH ROW
-    WHEN (%1$s_shown_partition(%3$L) <> coalesce(CAST(old.%4$s AS text), '') COLLATE "C") EXECUTE FUNCTION %1$s_row_guard();
-DROP TRIGGER IF EXISTS tenure_fence_truncate ON %2$s;
-CREATE TRIGGER tenure_fence_truncate BEFORE TRUNCATE ON %2$s FOR EACH STATEMENT EXECUTE FUNCTION %1$s_row_guard();
-$statements$, coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('the_name')), quote_ident(current_schema())) || '.the_name', $table$the_table$table$, 'the_group%2F', $column$the_column$column$); END $migration$;
+CREATE TRIGGER tenure_fence_new_row AFTER INSERT OR UPDATE ON the_table FOR EACH ROW
+    WHEN (<tenure fences>_shown_partition('the_tenants%2F') <> coalesce(CAST(new.the_column AS text), '') COLLATE "C") EXECUTE FUNCTION <tenure fences>_row_guard();
+CREATE TRIGGER tenure_fence_old_row AFTER UPDATE OR DELETE ON the_table FOR EACH ROW
+    WHEN (<tenure fences>_shown_partition('the_tenants%2F') <> coalesce(CAST(old.the_column AS text), '') COLLATE "C") EXECUTE FUNCTION <tenure fences>_row_guard();
+CREATE TRIGGER tenure_fence_truncate BEFORE TRUNCATE ON the_table FOR EACH STATEMENT EXECUTE FUNCTION <tenure fences>_row_guard();
+$statements$, '<tenure fences>', coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('the_name')), quote_ident(current_schema())) || '.the_name'); END $migration$;
+
+-- PostgresGuards Drop
+DROP TRIGGER IF EXISTS tenure_fence ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_foreign_key ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_new_row ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_old_row ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_truncate ON the_table;
+
+-- PostgresGuards EndBypass
+SET LOCAL tenure.bypass = off;
+
+-- PostgresGuards Find
+SELECT 1 FROM pg_trigger WHERE tgrelid = to_regclass('the_table') AND tgname = 'tenure_fence' AND tgenabled IN ('O', 'A')
+    AND pg_get_triggerdef(oid) LIKE '% the_change OR %'
 
 -- PostgresPartitionStatements Create
 SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',

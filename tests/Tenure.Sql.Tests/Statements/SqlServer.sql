@@ -78,6 +78,52 @@ WHERE CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('d
 HAVING MAX(SUBSTRING(mark, CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) + 15, 16)) < CONVERT(char(16), CAST(@number AS binary(8)), 2) END TRY
 BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
 
+-- SqlServerGuards (literal)
+) AND CHARINDEX(CONVERT(varchar(3999), CAST(token AS varbinary(max)), 1) + ')', event_info) > 0;
+IF @id IS NOT NULL IF EXISTS (
+    SELECT 1 FROM
+
+-- SqlServerGuards (literal)
+, 'Session') <> 'NoLock';
+IF @id IS NULL SELECT @id = id, @shown = token FROM
+
+-- SqlServerGuards (literal)
+AS BEGIN
+SET NOCOUNT ON;
+IF NOT EXISTS (SELECT 1 FROM inserted) AND NOT EXISTS (SELECT 1 FROM deleted) RETURN;
+IF CAST(SESSION_CONTEXT(N'tenure.bypass') AS int) = 1 RETURN;
+DECLARE @id binary(32), @shown varchar(max);
+SELECT @id = id, @shown = token FROM
+
+-- SqlServerGuards BeginBypass
+EXEC sp_set_session_context 'tenure.bypass', 1;
+
+-- SqlServerGuards Create
+EXEC (N'CREATE OR ALTER TRIGGER tenure_the_table_guard ON the_table AFTER INSERT, UPDATE, DELETE AS BEGIN
+SET NOCOUNT ON;
+IF NOT EXISTS (SELECT 1 FROM inserted) AND NOT EXISTS (SELECT 1 FROM deleted) RETURN;
+IF CAST(SESSION_CONTEXT(N''tenure.bypass'') AS int) = 1 RETURN;
+DECLARE @id binary(32), @shown varchar(max);
+SELECT @id = id, @shown = token FROM dbo.the_name WITH (NOLOCK)
+WHERE (scope = ''the_election'' OR LEFT(scope, 12) = ''the_group%2F'' OR LEFT(scope, 14) = ''the_tenants%2F'') AND APPLOCK_MODE(''public'', CONCAT(LEFT(CONVERT(char(64), HASHBYTES(''SHA2_256'', CONCAT(OBJECT_ID(''dbo.the_name''), ''.'', CAST(scope AS nvarchar(max)))), 2), 15), CONVERT(char(16), CAST(number AS binary(8)), 2)), ''Session'') <> ''NoLock'';
+IF @id IS NULL SELECT @id = id, @shown = token FROM dbo.the_name WITH (NOLOCK), sys.dm_exec_input_buffer(@@SPID, CURRENT_REQUEST_ID())
+WHERE (scope = ''the_election'' OR LEFT(scope, 12) = ''the_group%2F'' OR LEFT(scope, 14) = ''the_tenants%2F'') AND CHARINDEX(CONVERT(varchar(3999), CAST(token AS varbinary(max)), 1) + '')'', event_info) > 0;
+IF @id IS NOT NULL IF EXISTS (
+    SELECT 1 FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id = @id AND token = @shown AND format = 1) RETURN;
+THROW 50000, N''Only the leader of ''''the_election'''' or an owner in ''''the_group'''' or an owner in ''''the_tenants'''' may change the_table. Write in its work, with FenceDbContext or SqlFence.'', 1;
+END');
+
+-- SqlServerGuards Drop
+DROP TRIGGER IF EXISTS tenure_the_table_guard;
+
+-- SqlServerGuards EndBypass
+EXEC sp_set_session_context 'tenure.bypass', NULL;
+
+-- SqlServerGuards Find
+SELECT 1 FROM sys.triggers AS guard JOIN sys.trigger_events AS event ON event.object_id = guard.object_id
+WHERE guard.parent_id = OBJECT_ID(N'the_table') AND guard.name = 'tenure_the_table_guard'
+    AND guard.is_disabled = 0 AND event.type_desc = 'the_change'
+
 -- SqlServerPartitionStatements Create
 SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCK_TIMEOUT 250;
 INSERT INTO dbo.the_name (id, scope, format, number)

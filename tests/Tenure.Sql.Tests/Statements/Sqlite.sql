@@ -17,6 +17,57 @@ UPDATE the_name SET number = @number, token = @token WHERE scope = @scope AND nu
 -- SqliteFenceTable Read
 SELECT format, number, token FROM the_name WHERE scope = @scope
 
+-- SqliteGuards BeginBypass
+CREATE TABLE IF NOT EXISTS tenure_bypass (since TEXT NOT NULL DEFAULT CURRENT_TIMESTAMP);
+INSERT INTO tenure_bypass DEFAULT VALUES;
+
+-- SqliteGuards Create
+CREATE TABLE IF NOT EXISTS tenure_bypass (since TEXT NOT NULL DEFAULT CURRENT_TIMESTAMP);
+DROP TRIGGER IF EXISTS tenure_the_table_insert;
+DROP TRIGGER IF EXISTS tenure_the_table_update;
+DROP TRIGGER IF EXISTS tenure_the_table_delete;
+CREATE TRIGGER tenure_the_table_insert BEFORE INSERT ON the_table
+WHEN NOT EXISTS (
+    SELECT 1 FROM the_name
+    WHERE scope = substr(char(), 1, instr(char(), '#') - 1) AND format = 1
+        AND instr(token, scope || '#' || number || char(64)) = 1
+        AND (char() = token || ' the_election' OR instr(char(), token || ' the_group/') = 1 OR char() = token || ' the_tenants/' || NEW.the_column))
+BEGIN
+    SELECT RAISE(ABORT, 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in its work, with FenceDbContext or SqlFence.')
+    WHERE NOT EXISTS (SELECT 1 FROM tenure_bypass WHERE since > datetime('now', '-10 minutes'));
+END;
+CREATE TRIGGER tenure_the_table_update BEFORE UPDATE ON the_table
+WHEN NOT EXISTS (
+    SELECT 1 FROM the_name
+    WHERE scope = substr(char(), 1, instr(char(), '#') - 1) AND format = 1
+        AND instr(token, scope || '#' || number || char(64)) = 1
+        AND (char() = token || ' the_election' OR instr(char(), token || ' the_group/') = 1 OR char() = token || ' the_tenants/' || OLD.the_column AND char() = token || ' the_tenants/' || NEW.the_column))
+BEGIN
+    SELECT RAISE(ABORT, 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in its work, with FenceDbContext or SqlFence.')
+    WHERE NOT EXISTS (SELECT 1 FROM tenure_bypass WHERE since > datetime('now', '-10 minutes'));
+END;
+CREATE TRIGGER tenure_the_table_delete BEFORE DELETE ON the_table
+WHEN NOT EXISTS (
+    SELECT 1 FROM the_name
+    WHERE scope = substr(char(), 1, instr(char(), '#') - 1) AND format = 1
+        AND instr(token, scope || '#' || number || char(64)) = 1
+        AND (char() = token || ' the_election' OR instr(char(), token || ' the_group/') = 1 OR char() = token || ' the_tenants/' || OLD.the_column))
+BEGIN
+    SELECT RAISE(ABORT, 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in its work, with FenceDbContext or SqlFence.')
+    WHERE NOT EXISTS (SELECT 1 FROM tenure_bypass WHERE since > datetime('now', '-10 minutes'));
+END;
+
+-- SqliteGuards Drop
+DROP TRIGGER IF EXISTS tenure_the_table_insert;
+DROP TRIGGER IF EXISTS tenure_the_table_update;
+DROP TRIGGER IF EXISTS tenure_the_table_delete;
+
+-- SqliteGuards EndBypass
+DELETE FROM tenure_bypass;
+
+-- SqliteGuards Find
+SELECT 1 FROM sqlite_master WHERE name = 'tenure_the_table_the_change' COLLATE NOCASE AND tbl_name = 'the_table' COLLATE NOCASE
+
 -- SqlitePartitionStatements Create
 INSERT OR IGNORE INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM (SELECT json_extract(value, '$.scope') AS scope, json_extract(value, '$.number') AS number, json_extract(value, '$.token') AS token
 FROM json_each(@batch)) AS wanted

@@ -47,6 +47,7 @@ internal static partial class StatementCatalog
 
     private static IEnumerable<Entry> Evaluate(Type type) =>
         from method in type.GetMethods(BindingFlags.Public | BindingFlags.Instance)
+        where method.Name != nameof(SqlGuards.CreateInClient)
         where method.ReturnType == typeof(string) || method.ReturnType.Name == "Statement"
         let result = Call(method, Create(type))
         let text = result as string ?? (string?)result?.GetType().GetProperty("Text")!.GetValue(result)
@@ -78,6 +79,14 @@ internal static partial class StatementCatalog
         Type type when type == typeof(long) => 53L,
         Type type when type == typeof(TimeSpan) => TimeSpan.FromSeconds(5),
         Type type when type == typeof(FencingToken) => FencingToken.Create("the_scope", 7, "the holder"),
+        Type type when type == typeof(TableGuard) => new TableGuard(
+            "the_table",
+            "the_name",
+            [
+                new("the_election", IsGroup: false), new("the_group", IsGroup: true),
+                new("the_tenants", IsGroup: true, parameter.Member.ReflectedType == typeof(SqlServerGuards) ? null : "the_column"),
+            ],
+            AllowsInserts: false),
         Type type when HasStatements(type) => Create(type),
         Type type => throw new NotSupportedException($"Add an example of {type.Name}, which {parameter.Member.DeclaringType} needs."),
     };

@@ -86,6 +86,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     {
         await using DbCommand command = Command(OwnsTransaction ? table.LockOwned : table.Lock, transaction, token);
         (FenceStatus status, bool isSeen) = await ReadAsync(command, cancellationToken, expected: token);
+        table.Show(connection, transaction, token);
         return Has(token, status) && isSeen;
     }
 

@@ -60,6 +60,9 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
 
     public string Name => name;
 
+    /// <summary>Whether the next user of a session inherits its marks: see <see cref="MySqlPool"/>.</summary>
+    public bool PoolKeepsMarks { get; private init; }
+
     public PositionTables Positions => field ??= PositionTables.Of(this);
 
     public PartitionStatements Partitions => field ??= PartitionStatements.Of(this);
@@ -136,12 +139,18 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     /// <summary>A condition that holds if the row has this token, and keeps the row as it is.</summary>
     public abstract string Condition(string scope, FencingToken token);
 
+    /// <summary>Shows the token to guarded tables, where <see cref="Lock"/> and <see cref="Condition"/> cannot do that in SQL.</summary>
+    public virtual void Show(DbConnection connection, DbTransaction? transaction, FencingToken token)
+    {
+    }
+
     public abstract FenceError FailureIn(DbException exception);
 
-    public static FenceTable Of(SqlDialect dialect, string name, bool isForGroup = false) => dialect switch
+    public static FenceTable Of(SqlDialect dialect, string name, bool isForGroup = false, bool poolKeepsMarks = false) => dialect switch
     {
         SqlDialect.PostgreSql => new PostgresFenceTable(name),
-        SqlDialect.MySql => isForGroup ? new MySqlPartitionFenceTable(name) : new MySqlFenceTable(name),
+        SqlDialect.MySql when isForGroup => new MySqlPartitionFenceTable(name) { PoolKeepsMarks = poolKeepsMarks },
+        SqlDialect.MySql => new MySqlFenceTable(name) { PoolKeepsMarks = poolKeepsMarks },
         SqlServer.Dialect => new SqlServerFenceTable(name),
         _ => new SqliteFenceTable(name),
     };

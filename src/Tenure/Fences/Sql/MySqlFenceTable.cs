@@ -36,10 +36,10 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// A locking read sees the newest row, but the transaction's other reads may see an older state of the database. The
     /// fourth column tells.
     /// </remarks>
-    public override string Lock { get; } = $"""
-        SELECT format, number, token, number - (SELECT seen.number FROM {name} AS seen WHERE seen.scope = @scope),
-            GET_LOCK({Mark("@token", "CONNECTION_ID()")}, 0), GET_LOCK({Mark(Election(name), "CONNECTION_ID()")}, 0)
-        FROM {name} WHERE scope = @scope LOCK IN SHARE MODE
+    public override string Lock => field ??= $"""
+        SELECT format, number, token, number - (SELECT seen.number FROM {Name} AS seen WHERE seen.scope = @scope),
+            GET_LOCK({Mark("@token", "CONNECTION_ID()")}, 0), GET_LOCK({Mark(Election(Name), "CONNECTION_ID()")}, 0){AndUnreset}
+        FROM {Name} WHERE scope = @scope LOCK IN SHARE MODE
         """;
 
     /// <remarks>
@@ -78,6 +78,8 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// <summary>Names the election of a row in the mark that a condition takes.</summary>
     protected virtual string ConditionScope => Election(Name);
 
+    private string AndUnreset => PoolKeepsMarks ? $" AND GET_LOCK({MySqlPool.UnresetMark}, 0) = 1" : "";
+
     /// <remarks>
     /// KILL allows no subquery, and no session has the number 0. The variable is in an executable comment, because the
     /// drivers would take it for a parameter.
@@ -95,7 +97,7 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// </remarks>
     public override string Condition(string scope, FencingToken token) =>
         $"EXISTS (SELECT 1 FROM (SELECT 1 FROM {Name} WHERE {Has(scope, token)} AND GET_LOCK({Mark("token", "CONNECTION_ID()")}, 0) = 1 "
-        + $"AND GET_LOCK({Mark(ConditionScope, "CONNECTION_ID()")}, 0) = 1 LIMIT 1 LOCK IN SHARE MODE) AS once)";
+        + $"AND GET_LOCK({Mark(ConditionScope, "CONNECTION_ID()")}, 0) = 1{AndUnreset} LIMIT 1 LOCK IN SHARE MODE) AS once)";
 
     /// <summary>The drivers for MySQL agree only on this way to tell the server's error number.</summary>
     public static int ErrorNumber(DbException exception) =>

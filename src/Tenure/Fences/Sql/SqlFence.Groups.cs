@@ -75,20 +75,6 @@ public sealed partial class SqlFence
         return await rows.RowOf(scope).ReadAsync(cancellationToken);
     }
 
-    /// <summary>
-    /// Returns a migration for PostgreSQL, for a table whose rows belong to the partitions of this group. After it, a
-    /// transaction can change only the rows of the partition whose present token it showed.
-    /// </summary>
-    /// <param name="table">The table to guard, written as in SQL: <c>orders</c> or <c>app."Orders"</c>.</param>
-    /// <param name="partitionColumn">The column with the partition's number or name, also written as in SQL.</param>
-    /// <exception cref="InvalidOperationException">This is not the fence of a group.</exception>
-    public string PostgresGuard(string table, string partitionColumn)
-    {
-        ThrowIfNoGroup();
-        ArgumentException.ThrowIfNullOrWhiteSpace(partitionColumn);
-        return $"{PostgresGuard(table)}\n{new PostgresGuards(_options.Table).ForRows(Scope, table, partitionColumn)}";
-    }
-
     /// <summary>Returns a query for the highest token of the election, or of any partition of the group.</summary>
     internal string HighestTokenQuery(SqlDialect dialect)
     {

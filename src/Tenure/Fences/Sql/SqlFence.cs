@@ -145,6 +145,7 @@ public sealed partial class SqlFence
         if (!raiser.HasSeen(token)) throw NotRaised(token);
         raiser.Conditions.Track(connection, token);
         FenceTable table = Table(connection);
+        table.Show(connection, transaction: null, token);
         if (_condition is { } known && known.Item1 == table && known.Item2 == token) return known.Item3;
         string condition = table.Condition(Uri.EscapeDataString(raiser.Scope), token);
         _condition = Tuple.Create(table, token, condition);
@@ -166,19 +167,6 @@ public sealed partial class SqlFence
         return $"{table.Provision(FenceRow.KeyOf(Scope, IsGroup))};\n{table.Positions.Create};";
     }
 
-    /// <summary>
-    /// Returns a migration for PostgreSQL. After it, the table accepts changes only in transactions that showed the
-    /// present token, whatever program makes them. Transactions and conditions of this class do so by themselves.
-    /// For a group, the present token of any partition permits all changes.
-    /// </summary>
-    /// <param name="table">The table to guard, written as in SQL: <c>orders</c> or <c>app."Orders"</c>.</param>
-    public string PostgresGuard(string table)
-    {
-        ArgumentException.ThrowIfNullOrWhiteSpace(table);
-        PostgresGuards guards = new(_options.Table);
-        return IsGroup ? guards.ForGroup(Scope, table) : guards.ForElection(Scope, table);
-    }
-
     /// <summary>Returns the row that checks a token.</summary>
     private FenceRow Row(DbConnection connection, FencingToken token, DbTransaction? open = null, bool ownsTransaction = false) =>
         Row(connection, Raiser(token).Scope, open, ownsTransaction);
@@ -196,7 +184,10 @@ public sealed partial class SqlFence
     private FenceTable Table(DbConnection connection)
     {
         SqlDialect dialect = _options.Dialect ?? FenceTable.DialectOf(connection, nameof(SqlFenceOptions));
-        return _table is { } known && known.Dialect == dialect ? known : _table = FenceTable.Of(dialect, _options.Table, IsGroup);
+        bool poolKeepsMarks = dialect == SqlDialect.MySql && MySqlPool.KeepsMarks(connection);
+        return _table is { } known && known.Dialect == dialect && known.PoolKeepsMarks == poolKeepsMarks
+            ? known
+            : _table = FenceTable.Of(dialect, _options.Table, IsGroup, poolKeepsMarks);
     }
 
     private InvalidOperationException NotRaised(FencingToken token) => new(

@@ -23,6 +23,9 @@ internal sealed class SqliteFenceTable(string name) : FenceTable(SqlDialect.Sqli
 
     public override string Condition(string scope, FencingToken token) => $"EXISTS (SELECT 1 FROM {Name} WHERE {Has(scope, token)})";
 
+    public override void Show(DbConnection connection, DbTransaction? transaction, FencingToken token) =>
+        SqliteSession.Show(connection, transaction, token);
+
     /// <summary>
     /// The drivers for SQLite agree only on the texts, which come from SQLite itself. It reports its locking protocol if a
     /// process was stopped in the short moment in which it changes the index of the write-ahead log.

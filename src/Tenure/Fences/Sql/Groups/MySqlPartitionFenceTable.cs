@@ -24,20 +24,20 @@ internal sealed class MySqlPartitionFenceTable(string name) : MySqlFenceTable(na
     public override string Lock => field ??= $"""
         {base.Lock}; {Release};
         SET /*! @tenure_token */ = {IfHeld(Mark("@token", "CONNECTION_ID()"))},
-            /*! @tenure_scope */ = {IfHeld(Mark(Election(Name, "@scope"), "CONNECTION_ID()"))}
+            /*! @tenure_scope */ = {IfHeld(Mark(Election(Name, "@scope"), "CONNECTION_ID()"))}, {MySqlGuards.Hint} = @scope
         """;
 
     public override string CommitIfIntact => field ??=
         $"{base.CommitIfIntact}; {Release}; SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL";
 
-    public override string Holders => $"{Stragglers} UNION {SessionsWith(ConditionMark("scope"))}";
+    public override string Holders => $"{Stragglers} UNION {SessionsWith(ConditionMark(Name, "scope"))}";
 
-    protected override string ConditionScope => ConditionMark("scope");
+    protected override string ConditionScope => ConditionMark(Name, "scope");
+
+    public static string ConditionMark(string table, string scope) => $"CONCAT({Election(table, scope)}, '#condition')";
 
     protected override string MarkOwners(long session) =>
-        $"{base.MarkOwners(session)}, IS_USED_LOCK({Mark(ConditionMark(ScopeParameter), $"{session}")})";
+        $"{base.MarkOwners(session)}, IS_USED_LOCK({Mark(ConditionMark(Name, ScopeParameter), $"{session}")})";
 
     private static string IfHeld(string mark) => $"IF(IS_USED_LOCK({mark}) IS NULL, NULL, {mark})";
-
-    private string ConditionMark(string scope) => $"CONCAT({Election(Name, scope)}, '#condition')";
 }

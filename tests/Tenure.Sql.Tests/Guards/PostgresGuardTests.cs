@@ -5,10 +5,8 @@ using Npgsql;
 namespace Tenure.Sql.Tests;
 
 /// <summary>A guarded table accepts no change without the present token, whoever makes it. These tests are the superuser.</summary>
-public sealed class PostgresGuardTests(PostgresDatabase database) : IClassFixture<PostgresDatabase>
+public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<PostgresDatabase>(database)
 {
-    private readonly string _scope = $"guard-{Guid.NewGuid():n}";
-
     [SkippableTheory]
     [InlineData("INSERT INTO {0} VALUES (1)")]
     [InlineData("UPDATE {0} SET id = 2")]
@@ -19,20 +17,20 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : IClassFixtur
         + "SET tenure.token = 'x#1@y'; DELETE FROM {0}")]
     public async Task A_change_that_shows_no_token_is_refused(string change)
     {
-        (_, DbConnection connection, string table) = await GuardAsync();
+        (_, DbConnection connection, string table) = await GuardOneColumnAsync();
         await using DbConnection closed = connection;
 
         PostgresException refused = await Should.ThrowAsync<PostgresException>(connection.ExecuteAsync(string.Format(change, table)));
 
         refused.SqlState.ShouldBe(PostgresErrorCodes.InsufficientPrivilege);
-        refused.MessageText.ShouldStartWith($"{table} accepts only changes with the present token of the election '{_scope}'");
+        refused.MessageText.ShouldStartWith($"{table} accepts only changes with the present token of the election '{Scope}'");
         (await connection.QuerySingleAsync<int>($"SELECT id FROM {table}")).ShouldBe(0);
     }
 
     [SkippableFact]
     public async Task Whatever_shows_the_present_token_is_accepted()
     {
-        (SqlFence fence, DbConnection connection, string table) = await GuardAsync();
+        (SqlFence fence, DbConnection connection, string table) = await GuardOneColumnAsync();
         await using DbConnection closed = connection;
 
         await using (DbTransaction transaction = await fence.BeginTransactionAsync(connection, Token(1)))
@@ -50,7 +48,7 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : IClassFixtur
     [SkippableFact]
     public async Task An_old_token_is_refused_and_nothing_stays_shown_after_a_transaction()
     {
-        (SqlFence fence, DbConnection connection, string table) = await GuardAsync();
+        (SqlFence fence, DbConnection connection, string table) = await GuardOneColumnAsync();
         await using DbConnection closed = connection;
         await fence.RaiseAsync(connection, Token(2));
 
@@ -65,10 +63,10 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : IClassFixtur
     [SkippableFact]
     public async Task An_open_transaction_with_an_old_token_is_ended()
     {
-        (SqlFence fence, DbConnection connection, string table) = await GuardAsync();
+        (SqlFence fence, DbConnection connection, string table) = await GuardOneColumnAsync();
         await using DbConnection closed = connection;
         await fence.RaiseAsync(connection, Token(1));
-        await using DbConnection former = await database.OpenAsync();
+        await using DbConnection former = await Database.OpenAsync();
         await former.ExecuteAsync($"BEGIN; SET LOCAL tenure.token = '{Token(1)}'; UPDATE {table} SET id = 7");
 
         await fence.RaiseAsync(connection, Token(2));
@@ -80,7 +78,7 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : IClassFixtur
     [SkippableFact]
     public async Task Writers_need_no_rights_on_the_table_of_fences()
     {
-        (SqlFence fence, DbConnection connection, string table) = await GuardAsync();
+        (SqlFence fence, DbConnection connection, string table) = await GuardOneColumnAsync();
         await using DbConnection closed = connection;
         await fence.RaiseAsync(connection, Token(1));
         string role = $"writer_{Guid.NewGuid():n}";
@@ -96,10 +94,10 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : IClassFixtur
     [InlineData("number = 9")]
     public async Task A_row_that_this_version_did_not_write_stops_all_writes(string change)
     {
-        (SqlFence fence, DbConnection connection, string table) = await GuardAsync();
+        (SqlFence fence, DbConnection connection, string table) = await GuardOneColumnAsync();
         await using DbConnection closed = connection;
         await fence.RaiseAsync(connection, Token(1));
-        await connection.ExecuteAsync($"UPDATE tenure_fence SET {change} WHERE scope = @_scope", new { _scope });
+        await connection.ExecuteAsync($"UPDATE tenure_fence SET {change} WHERE scope = @Scope", new { Scope });
 
         Task write = connection.ExecuteAsync($"SET tenure.token = '{Token(1)}'; DELETE FROM {table}");
 
@@ -112,11 +110,11 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : IClassFixtur
     [InlineData("public.Other_Fence", false)]
     public async Task The_guard_finds_the_table_of_fences_where_the_leader_does(string fences, bool isProvisioned)
     {
-        FencingToken token = FencingToken.Create($"{_scope} ü", 1, "a");
+        FencingToken token = FencingToken.Create($"{Scope} ü", 1, "a");
         SqlFence fence = new(token.Scope, new SqlFenceOptions { Table = fences });
-        await using DbConnection connection = await database.OpenAsync();
+        await using DbConnection connection = await Database.OpenAsync();
         await connection.ExecuteAsync(
-            $"""CREATE SCHEMA "{_scope}"; SET search_path = "{_scope}"; CREATE TABLE "it's 5%" AS SELECT 0 AS id""");
+            $"""CREATE SCHEMA "{Scope}"; SET search_path = "{Scope}"; CREATE TABLE "it's 5%" AS SELECT 0 AS id""");
         if (isProvisioned) await fence.ProvisionAsync(connection);
 
         await connection.ExecuteAsync(fence.PostgresGuard("\"it's 5%\""));
@@ -132,7 +130,7 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : IClassFixtur
     [InlineData("ON UPDATE CASCADE", "UPDATE {0} SET id = id + 10")]
     public async Task The_action_of_a_foreign_key_is_left_to_the_guard_of_the_parent(string action, string change)
     {
-        (SqlFence fence, DbConnection connection, string table) = await GuardAsync();
+        (SqlFence fence, DbConnection connection, string table) = await GuardOneColumnAsync();
         await using DbConnection closed = connection;
         string parent = $"{table}_parent";
         await connection.ExecuteAsync(
@@ -151,7 +149,7 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : IClassFixtur
     [SkippableFact]
     public async Task A_trigger_of_another_table_cannot_change_a_guarded_one()
     {
-        (_, DbConnection connection, string table) = await GuardAsync();
+        (_, DbConnection connection, string table) = await GuardOneColumnAsync();
         await using DbConnection closed = connection;
         await connection.ExecuteAsync($"""
             CREATE TABLE {table}_other (id int);
@@ -164,12 +162,10 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : IClassFixtur
         refused.SqlState.ShouldBe(PostgresErrorCodes.InsufficientPrivilege);
     }
 
-    private FencingToken Token(long number) => FencingToken.Create(_scope, number, "a");
-
-    private async Task<(SqlFence Fence, DbConnection Connection, string Table)> GuardAsync()
+    private async Task<(SqlFence Fence, DbConnection Connection, string Table)> GuardOneColumnAsync()
     {
-        SqlFence fence = new(_scope);
-        DbConnection connection = await database.OpenAsync();
+        SqlFence fence = new(Scope);
+        DbConnection connection = await Database.OpenAsync();
         await fence.ProvisionAsync(connection);
         string table = $"guarded_{Guid.NewGuid():n}";
         await connection.ExecuteAsync($"CREATE TABLE {table} AS SELECT 0 AS id");

@@ -1,0 +1,136 @@
+using System.Data.Common;
+
+namespace Tenure;
+
+/// <summary>Guards on MariaDB and MySQL, where a session shows its token by the marks of <see cref="MySqlFenceTable"/>.</summary>
+/// <remarks>
+/// A mark outlasts its transaction, so the trigger locks the fence's row again, and compares the token. It does so only in a
+/// session with the election's mark, which the next leader can end. Variables of the session are in executable comments,
+/// because the drivers would take them for parameters.
+/// </remarks>
+internal sealed class MySqlGuards : SqlGuards
+{
+    /// <summary>The partition that the session has shown last. It only saves a search among all partitions.</summary>
+    public const string Hint = "/*! @tenure_partition */";
+
+    private const string Bypass = "/*! @tenure_bypass */";
+    private const int MaxMessageLength = 128;
+    private const int NoRightToTriggers = 1227;
+    private const int NoSuchTrigger = 1360;
+
+    public override string BeginBypass => $"SET {Bypass} = 1;";
+
+    public override string EndBypass => $"SET {Bypass} = NULL;";
+
+    public override string Create(TableGuard guard) => Lines(Statements(guard).Select(statement => $"{statement};"));
+
+    /// <remarks>The client would end a trigger at its first semicolon.</remarks>
+    public override string CreateInClient(TableGuard guard) =>
+        Lines(["DELIMITER //", .. Statements(guard).Select(statement => $"{statement}//"), "DELIMITER ;"]);
+
+    public override string Drop(string table) => Lines(TableGuard.AllEvents.Select(change => $"{DropTrigger(table, change)};"));
+
+    /// <remarks>The information schema hides triggers from a user who may not create them. This statement's error tells.</remarks>
+    public override string Find(TableGuard guard, string change) => $"SHOW CREATE TRIGGER {Trigger(guard.Table, change)}";
+
+    /// <summary><see cref="Create"/>, for the body of a procedure. Only MariaDB can create a trigger there.</summary>
+    public static string CreateInProcedure(TableGuard guard) =>
+        Lines(Statements(guard).Select(statement => $"EXECUTE IMMEDIATE {Quote(statement)};"));
+
+    protected override async Task<bool> IsFoundAsync(DbCommand find, TableGuard guard, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // A trigger keeps its name when its table is renamed, and another table may have taken that one's place.
+            await using DbDataReader trigger = await find.ExecuteReaderAsync(cancellationToken);
+            return await trigger.ReadAsync(cancellationToken) && Unquoted(trigger.GetString(2)).Contains(
+                $"{Unquoted(SqlName.Parse(guard.Table).Text)} FOR EACH ROW", StringComparison.OrdinalIgnoreCase);
+        }
+        catch (DbException exception) when (MySqlFenceTable.ErrorNumber(exception) is NoSuchTrigger or NoRightToTriggers)
+        {
+            return MySqlFenceTable.ErrorNumber(exception) == NoRightToTriggers;
+        }
+
+        static string Unquoted(string text) => string.Concat(text.Split('`', '"'));
+    }
+
+    private static IEnumerable<string> Statements(TableGuard guard)
+    {
+        foreach (string change in TableGuard.AllEvents)
+        {
+            yield return DropTrigger(guard.Table, change);
+            if (guard.Events.Contains(change)) yield return CreateTrigger(guard, change);
+        }
+    }
+
+    private static string DropTrigger(string table, string change) => $"DROP TRIGGER IF EXISTS {Trigger(table, change)}";
+
+    private static string CreateTrigger(TableGuard guard, string change) => $"""
+        CREATE TRIGGER {Trigger(guard.Table, change)} BEFORE {change} ON {guard.Table} FOR EACH ROW guard: BEGIN
+        DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
+        DECLARE rest blob;
+        IF {Bypass} = 1 THEN LEAVE guard; END IF;
+        IF IS_USED_LOCK({MySqlPool.UnresetMark}) THEN {Signal($"{SqlName.Parse(guard.Table).Text} is guarded: {MySqlPool.Fix}")} END IF;
+        {Lines(guard.Writers.Select(writer => Accept(guard.Fences, writer, change)))}
+        {Signal(guard.Refusal)}
+        END
+        """;
+
+    /// <summary>Leaves the trigger if the session has shown a present token of the writer.</summary>
+    private static string Accept(string fences, GuardWriter writer, string change) => writer switch
+    {
+        { IsGroup: false } => $"SET wanted = '{writer.Key}';\n{AcceptWanted(fences)}",
+        { Column: { } column } => $"{WantPartitionOfRow(writer.Key, SqlName.Parse(column).Written, change)}\n{AcceptWanted(fences)}",
+        _ => $"""
+            SET wanted = IF(LEFT({Hint}, {writer.Key.Length}) = CAST('{writer.Key}' AS binary), {Hint}, '#');
+            {AcceptWanted(fences)}
+            SELECT COALESCE(MAX(scope), '#') INTO wanted FROM {fences}
+            WHERE LEFT(scope, {writer.Key.Length}) = '{writer.Key}' AND {HasMark("COALESCE(token, '#')")};
+            SET {Hint} = wanted;
+            {AcceptWanted(fences)}
+            """,
+    };
+
+    /// <remarks>MySQL refuses null as the name of a lock, so <c>#</c> stands for a missing scope or token.</remarks>
+    private static string AcceptWanted(string fences) => $"""
+        IF {HasMark(MySqlFenceTable.Election(fences, "wanted"))}
+            OR {HasMark(MySqlPartitionFenceTable.ConditionMark(fences, "wanted"))} THEN
+            SELECT COALESCE(MAX(token), '#') INTO present FROM {fences}
+            WHERE scope = wanted AND format = {FenceRow.CurrentFormat} AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+            IF {HasMark("present")} THEN LEAVE guard; END IF;
+        END IF;
+        """;
+
+    /// <summary>Percent-encodes the row's partition. A row that moves to another partition belongs to none.</summary>
+    private static string WantPartitionOfRow(string prefix, string column, string change)
+    {
+        string before = Bytes(change == "INSERT" ? "NEW" : "OLD"), after = Bytes(change == "DELETE" ? "OLD" : "NEW");
+        return $"""
+            SET wanted = '{prefix}', rest = IF({before} = {after}, {after}, NULL);
+            WHILE LENGTH(rest) > 0 DO
+                SET wanted = CONCAT(wanted, IF(
+                        ASCII(rest) IN (45, 46, 95, 126) OR ASCII(rest) BETWEEN 48 AND 57 OR (ASCII(rest) | 32) BETWEEN 97 AND 122,
+                        LEFT(rest, 1), CONCAT('%', HEX(LEFT(rest, 1))))),
+                    rest = SUBSTRING(rest, 2);
+            END WHILE;
+            """;
+
+        string Bytes(string row) => $"CAST(CONVERT({row}.{column} USING utf8mb4) AS binary)";
+    }
+
+    private static string HasMark(string text) => $"IS_USED_LOCK({MySqlFenceTable.Mark(text, "CONNECTION_ID()")})";
+
+    /// <remarks>A message cannot have characters outside the basic plane, and the SQL mode decides what a backslash means.</remarks>
+    private static string Signal(string message)
+    {
+        if (message.Length > MaxMessageLength) message = message.Replace(TableGuard.Fix, "Write in its work.", StringComparison.Ordinal);
+        IEnumerable<char> text = message.Take(MaxMessageLength).Select(letter => char.IsSurrogate(letter) || letter == '\\' ? '?' : letter);
+        return $"SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = {Quote(string.Concat(text))};";
+    }
+
+    private static string Trigger(string table, string change)
+    {
+        SqlName name = SqlName.Parse(table);
+        return name.Schema + name.Trigger(change);
+    }
+}

@@ -1,0 +1,30 @@
+using System.Data.Common;
+
+namespace Tenure;
+
+/// <summary>
+/// Recognises a pool that does not reset its sessions. A request would inherit the leader's marks there, and pass the guards. No
+/// state of a session ends with a commit, so the fence adds a mark for which the guards refuse the session.
+/// </summary>
+internal static class MySqlPool
+{
+    public const string UnresetMark = "CONCAT('tenure.unreset.', CONNECTION_ID())";
+
+    public const string Fix = "set ConnectionReset=true, or the pool passes the leader's token on to requests.";
+
+    /// <summary>Each fenced write asks, and usually about the same pool.</summary>
+    private static Tuple<Type, string, bool>? _last;
+
+    public static bool KeepsMarks(DbConnection connection)
+    {
+        (Type driver, string text) = (connection.GetType(), connection.ConnectionString);
+        if (_last is { } last && last.Item1 == driver && last.Item2 == text) return last.Item3;
+        DbConnectionStringBuilder settings = new() { ConnectionString = text };
+        bool resetsByDefault = driver.Namespace != "MySql.Data.MySqlClient";
+        bool keepsMarks = (Flag("Pooling") ?? true) && !(Flag("ConnectionReset") ?? Flag("Connection Reset") ?? resetsByDefault);
+        _last = Tuple.Create(driver, text, keepsMarks);
+        return keepsMarks;
+
+        bool? Flag(string key) => settings.TryGetValue(key, out object? value) ? $"{value}".ToUpperInvariant() is "TRUE" or "YES" : null;
+    }
+}

@@ -1,0 +1,140 @@
+namespace Tenure;
+
+/// <summary>Guards on PostgreSQL, where a transaction shows its token in a setting.</summary>
+/// <remarks>A trigger binds everybody, also the table's owner and superusers, whom REVOKE does not bind.</remarks>
+internal sealed class PostgresGuards : SqlGuards
+{
+    private const string Shown = PostgresFenceTable.Shown;
+    private const string IsBypassed = "current_setting('tenure.bypass', true) = 'on'";
+
+    /// <summary>The table of fences with its schema, in the text that <see cref="Create"/> executes.</summary>
+    private const string Fences = "<tenure fences>";
+
+    private static readonly string[] Triggers =
+        ["tenure_fence", "tenure_fence_foreign_key", "tenure_fence_new_row", "tenure_fence_old_row", "tenure_fence_truncate"];
+
+    public override string BeginBypass => "SET LOCAL tenure.bypass = on;";
+
+    public override string EndBypass => "SET LOCAL tenure.bypass = off;";
+
+    /// <summary>The function of all guards. Its arguments are the writers for the message, and the starts of their tokens.</summary>
+    /// <remarks>
+    /// <para>
+    /// It runs after the statement, because the condition inside a statement shows the token only while the statement runs. It
+    /// has the rights of its owner, so writers need none on the table of fences. Earlier versions name their functions
+    /// differently, so none replaces this one.
+    /// </para>
+    /// <para>
+    /// The action of a foreign key, such as ON DELETE CASCADE, is part of a change of the parent table, so the parent's
+    /// guard decides. PostgreSQL fires the AFTER trigger of such an action as if a client had sent the statement. Only a
+    /// BEFORE trigger sees the query that PostgreSQL has generated, so it leaves a note for the other one.
+    /// </para>
+    /// </remarks>
+    private static string Check => $"""
+        CREATE OR REPLACE FUNCTION {Fences}_check() RETURNS trigger
+        LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $guard$
+        DECLARE
+            shown text := coalesce(current_setting('{Shown}', true), '');
+            note text := 'tenure.foreign_key_' || TG_RELID || '_' || TG_OP;
+            stack text;
+        BEGIN
+            IF TG_WHEN = 'BEFORE' THEN
+                GET DIAGNOSTICS stack = PG_CONTEXT;
+                PERFORM set_config(note, (split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]')::text, true);
+                RETURN NULL;
+            ELSIF current_setting(note, true) = 'true' THEN
+                PERFORM set_config(note, 'false', true);
+                RETURN NULL;
+            END IF;
+            PERFORM {PostgresFenceTable.MarkOf("shown")} FROM {Fences}
+            WHERE scope = split_part(shown, '#', 1) AND token = shown AND shown ^@ ANY (TG_ARGV[1:])
+                AND format = {FenceRow.CurrentFormat} AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
+            IF FOUND OR {IsBypassed} THEN RETURN NULL; END IF;
+            RAISE insufficient_privilege USING
+                MESSAGE = format(
+                    '%I accepts only changes with the present token of %s, and this transaction showed ''%s''. {TableGuard.Fix}',
+                    TG_TABLE_NAME, TG_ARGV[0], shown),
+                DETAIL = coalesce(
+                    (SELECT CASE number WHEN 0 THEN 'Nobody has raised the fence yet.' ELSE 'The fence was raised to the number ' || number || '.' END
+                        FROM {Fences} WHERE scope = split_part(shown, '#', 1)),
+                    CASE shown WHEN '' THEN 'The transaction is not fenced.' ELSE 'The token has no fence.' END),
+                HINT = 'A script shows its token with SET LOCAL {Shown}. An operator writes after SET LOCAL tenure.bypass = on.';
+        END $guard$;
+        """;
+
+    /// <remarks>
+    /// The first function decodes the partition's name in the token. It returns null for a token that is not of the group,
+    /// and leaves the decision to <see cref="Check"/>.
+    /// </remarks>
+    private static string RowFunctions => $"""
+        CREATE OR REPLACE FUNCTION {Fences}_shown_partition(prefix text) RETURNS text
+        LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $shown$
+        DECLARE
+            scope text := split_part(current_setting('{Shown}', true), '#', 1);
+        BEGIN
+            RETURN CASE WHEN starts_with(scope, prefix) THEN (
+                SELECT convert_from(string_agg(
+                    CASE WHEN starts_with(part[1], '%') THEN decode(substr(part[1], 2), 'hex') ELSE convert_to(part[1], 'UTF8') END,
+                    '' ORDER BY place), 'UTF8')
+                FROM regexp_matches(substr(scope, length(prefix) + 1), '%..|[^%]+', 'g') WITH ORDINALITY AS parts (part, place)) END;
+        END $shown$;
+        CREATE OR REPLACE FUNCTION {Fences}_row_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
+        BEGIN
+            IF {IsBypassed} THEN RETURN NULL; END IF;
+            RAISE insufficient_privilege USING MESSAGE = format(
+                '%I accepts only changes of the rows of the partition whose token was shown, and this transaction showed ''%s''',
+                TG_TABLE_NAME, current_setting('{Shown}', true));
+        END $guard$;
+        """;
+
+    /// <remarks>The functions must not trust a writer's search path, so the migration writes the schema of the fences into them.</remarks>
+    public override string Create(TableGuard guard) => $"""
+        DO $migration$ BEGIN EXECUTE replace($statements$
+        {Drop(guard.Table)}
+        {Check}
+        CREATE TRIGGER tenure_fence AFTER {string.Join(" OR ", guard.Events)} OR TRUNCATE ON {guard.Table}
+            FOR EACH STATEMENT EXECUTE FUNCTION {Fences}_check({Arguments(guard)});
+        ALTER TABLE {guard.Table} ENABLE ALWAYS TRIGGER tenure_fence;
+        CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON {guard.Table}
+            FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION {Fences}_check();
+        {(guard.Writers.Any(writer => writer.Column is not null) ? RowTriggers(guard) : "")}
+        $statements$, '{Fences}', {Qualified(guard.Fences)}); END $migration$;
+        """;
+
+    public override string Drop(string table) => Lines(Triggers.Select(trigger => $"DROP TRIGGER IF EXISTS {trigger} ON {table};"));
+
+    public override string Find(TableGuard guard, string change) => $"""
+        SELECT 1 FROM pg_trigger WHERE tgrelid = to_regclass({Quote(guard.Table)}) AND tgname = 'tenure_fence' AND tgenabled IN ('O', 'A')
+            AND pg_get_triggerdef(oid) LIKE '% {change} OR %'
+        """;
+
+    private static string Arguments(TableGuard guard)
+    {
+        IEnumerable<string> names = guard.Writers.Select(writer =>
+            $"{(writer.IsGroup ? "a partition of" : "the election")} '{Uri.EscapeDataString(writer.Name)}'");
+        IEnumerable<string> starts = guard.Writers.Select(writer => writer.IsGroup ? writer.Key : $"{writer.Key}#");
+        return string.Join(", ", starts.Prepend(string.Join(" or ", names)).Select(Quote));
+    }
+
+    /// <remarks>The comparisons are in the triggers, where they follow a renamed column.</remarks>
+    private static string RowTriggers(TableGuard guard) => $"""
+        {RowFunctions}
+        CREATE TRIGGER tenure_fence_new_row AFTER {(guard.AllowsInserts ? "" : "INSERT OR ")}UPDATE ON {guard.Table} FOR EACH ROW
+            WHEN ({IsForeign(guard, "new")}) EXECUTE FUNCTION {Fences}_row_guard();
+        CREATE TRIGGER tenure_fence_old_row AFTER UPDATE OR DELETE ON {guard.Table} FOR EACH ROW
+            WHEN ({IsForeign(guard, "old")}) EXECUTE FUNCTION {Fences}_row_guard();
+        CREATE TRIGGER tenure_fence_truncate BEFORE TRUNCATE ON {guard.Table} FOR EACH STATEMENT EXECUTE FUNCTION {Fences}_row_guard();
+        """;
+
+    private static string IsForeign(TableGuard guard, string row) => string.Join(
+        " OR ",
+        from writer in guard.Writers
+        where writer.Column is not null
+        select $"{Fences}_shown_partition('{writer.Key}') <> coalesce(CAST({row}.{writer.Column} AS text), '') COLLATE \"C\"");
+
+    /// <summary>An expression for a table's name with the schema in which the session finds it, or would create it.</summary>
+    private static string Qualified(string name) => name.Contains('.', StringComparison.Ordinal)
+        ? $"'{name}'"
+        : $"coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('{name}')), "
+            + $"quote_ident(current_schema())) || '.{name}'";
+}

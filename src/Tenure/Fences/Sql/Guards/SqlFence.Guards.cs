@@ -1,0 +1,65 @@
+namespace Tenure;
+
+// Tables that only the leader writes.
+public sealed partial class SqlFence
+{
+    /// <inheritdoc cref="GuardScript(SqlDialect, string, SqlGuardOptions)"/>
+    public string GuardScript(SqlDialect dialect, string table) => GuardScript(dialect, table, new SqlGuardOptions());
+
+    /// <summary>
+    /// Returns a migration that one command can run. After it, the table refuses each change that does not show the present
+    /// token, whatever program makes it. Transactions and conditions of this class show the token by themselves.
+    /// </summary>
+    /// <remarks>Provision the fence first. A table has one guard, so the script replaces an existing one.</remarks>
+    /// <param name="dialect">The database.</param>
+    /// <param name="table">The table to guard, written as in SQL: <c>orders</c> or <c>app."Orders"</c>.</param>
+    /// <param name="options">Who else may write, and what.</param>
+    /// <exception cref="ArgumentException">A name is not valid, or the options do not fit the fence.</exception>
+    /// <exception cref="NotSupportedException">The options name a partition column on SQL Server.</exception>
+    public string GuardScript(SqlDialect dialect, string table, SqlGuardOptions options) =>
+        SqlGuards.Of(dialect).Create(GuardOf(table, options));
+
+    /// <summary>Returns a migration that removes the guard of a table, if it has one. The fence stays.</summary>
+    /// <param name="dialect">The database.</param>
+    /// <param name="table">The table, written as in SQL.</param>
+    /// <exception cref="ArgumentException">The table's name is not valid.</exception>
+    public static string DropGuardScript(SqlDialect dialect, string table)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(table);
+        return SqlGuards.Of(dialect).Drop(table);
+    }
+
+    /// <summary>Returns <see cref="GuardScript(SqlDialect, string)"/> for PostgreSQL.</summary>
+    /// <param name="table">The table to guard, written as in SQL: <c>orders</c> or <c>app."Orders"</c>.</param>
+    public string PostgresGuard(string table) => GuardScript(SqlDialect.PostgreSql, table);
+
+    /// <summary>Returns the same script with a <see cref="SqlGuardOptions.PartitionColumn"/>.</summary>
+    /// <param name="table">The table to guard, written as in SQL: <c>orders</c> or <c>app."Orders"</c>.</param>
+    /// <param name="partitionColumn">The column with the partition's number or name, also written as in SQL.</param>
+    /// <exception cref="InvalidOperationException">This is not the fence of a group.</exception>
+    public string PostgresGuard(string table, string partitionColumn)
+    {
+        ThrowIfNoGroup();
+        ArgumentException.ThrowIfNullOrWhiteSpace(partitionColumn);
+        return GuardScript(SqlDialect.PostgreSql, table, new SqlGuardOptions { PartitionColumn = partitionColumn });
+    }
+
+    internal TableGuard GuardOf(string table, SqlGuardOptions options)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(table);
+        ArgumentNullException.ThrowIfNull(options);
+        SqlFence[] fences = [this, .. options.OtherWriters];
+        if (fences.FirstOrDefault(fence => fence._options.Table != _options.Table) is { } other)
+            throw new ArgumentException(
+                $"The fences of '{Scope}' and '{other.Scope}' cannot share a guard: give them the same SqlFenceOptions.Table.",
+                nameof(options));
+        if (options.PartitionColumn is not null && !fences.Any(fence => fence.IsGroup))
+            throw new ArgumentException(
+                $"The election '{Scope}' has no partitions: remove PartitionColumn, or use SqlFence.ForGroup.", nameof(options));
+        return new TableGuard(
+            table,
+            _options.Table,
+            [.. fences.Select(fence => new GuardWriter(fence.Scope, fence.IsGroup, fence.IsGroup ? options.PartitionColumn : null))],
+            options.AllowInserts);
+    }
+}
