@@ -21,12 +21,13 @@ internal sealed class ReopenBlocker : IDisposable
 
     /// <summary>Leaves a connection closed whose <see cref="DbConnection.StateChange"/> handler is about to throw.</summary>
     /// <remarks>
-    /// The drivers for MySQL and SQLite stay open when a handler throws. Npgsql returns the session to its pool itself, and
+    /// Most drivers stay open when a handler throws. Npgsql returns the session to its pool itself, and
     /// would return it a second time after a call of Close.
     /// </remarks>
     public static void UndoOpen(DbConnection connection, SqlDialect dialect)
     {
-        if (dialect != SqlDialect.PostgreSql) connection.Close();
+        if (dialect == SqlServer.Dialect) SqlClientOpen.Close(connection);
+        else if (dialect != SqlDialect.PostgreSql) connection.Close();
     }
 
     public void Dispose() => _connection.StateChange -= OnStateChange;
