@@ -60,7 +60,24 @@ public abstract class MySqlFamilyGroupFenceTests<TDatabase>(TDatabase database) 
     }
 }
 
-public sealed class MariaDbGroupFenceTests(MariaDatabase database) : MySqlFamilyGroupFenceTests<MariaDatabase>(database);
+public sealed class MariaDbGroupFenceTests(MariaDatabase database) : MySqlFamilyGroupFenceTests<MariaDatabase>(database)
+{
+    [SkippableTheory]
+    [InlineData("EMPTY_STRING_IS_NULL,STRICT_ALL_TABLES")]
+    [InlineData("EMPTY_STRING_IS_NULL,ORACLE")]
+    public async Task Where_empty_text_is_null_a_former_owner_is_ended_and_an_entry_may_be_empty(string mode)
+    {
+        await using DbConnection former = await Database.OpenAsync(), next = await Database.OpenAsync();
+        foreach (DbConnection each in (DbConnection[])[former, next]) await each.ExecuteAsync($"SET sql_mode = '{mode}'");
+        await (await (await ProvisionAsync(next)).BeginTransactionAsync(former, Token("7", 1))).CommitAsync();
+        (SqlFence fence, FencingToken token) = (NewFence(), Token("7", 2, "b"));
+
+        (await fence.RaiseAsync(next, [token])).ShouldBeEmpty();
+
+        await Should.ThrowAsync<Exception>(() => former.ExecuteAsync("DO 1"));
+        (await fence.ExecuteAsync(next, token, (_, open, lost) => fence.AppendLogAsync(open, token, default, lost))).ShouldBe(1);
+    }
+}
 
 public sealed class MySqlGroupFenceTests(MySqlDatabase database) : MySqlFamilyGroupFenceTests<MySqlDatabase>(database)
 {

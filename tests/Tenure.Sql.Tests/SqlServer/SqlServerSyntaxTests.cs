@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Reflection;
 using Microsoft.Data.SqlClient;
 using Microsoft.SqlServer.TransactSql.ScriptDom;
+using static Microsoft.SqlServer.TransactSql.ScriptDom.TableHintKind;
 
 namespace Tenure.Sql.Tests;
 
@@ -58,6 +59,16 @@ public sealed class SqlServerSyntaxTests
         ShouldParse(create["EXEC (N'".Length..^"');".Length].Replace("''", "'"));
     }
 
+    /// <summary>A lock on the range of a missing key covers the next key too, which belongs to another job.</summary>
+    [Fact]
+    public void A_position_is_advanced_without_a_range_lock_at_any_isolation_level()
+    {
+        string advance = new SqlServerFenceTable("t").Positions.Advance;
+
+        advance.ShouldNotMatch("HOLDLOCK|SERIALIZABLE");
+        advance.ShouldContain("REPEATABLEREAD");
+    }
+
     [Fact]
     public void The_statement_of_the_manual_parses() =>
         ShouldParse(new ManualPage("docs/backends/sql-server.md").Blocks("sql").Single());
@@ -112,10 +123,30 @@ public sealed class SqlServerSyntaxTests
         {
             TSqlFragment script = parser.Parse(new StringReader(statement), out IList<ParseError> errors);
             errors.Select(error => $"{error.Line}:{error.Column} {error.Message}").ShouldBeEmpty(statement);
+            script.Accept(new ServerRules(statement));
             Variables variables = new();
             script.Accept(variables);
             variables.Used.Except(variables.Declared).Except(parameters).ShouldBeEmpty(statement);
         }
+    }
+
+    /// <summary>Rules of Microsoft's documentation that the parser does not check.</summary>
+    private sealed class ServerRules(string statement) : TSqlFragmentVisitor
+    {
+        /// <summary>A table may have one hint for the granularity, and one for the isolation level.</summary>
+        private static readonly TableHintKind[][] HintGroups =
+        [
+            [PagLock, NoLock, ReadCommittedLock, Rowlock, TabLock, TabLockX],
+            [HoldLock, NoLock, ReadCommitted, RepeatableRead, Serializable],
+        ];
+
+        public override void Visit(NamedTableReference node)
+        {
+            foreach (TableHintKind[] group in HintGroups)
+                node.TableHints.Count(hint => group.Contains(hint.HintKind)).ShouldBeLessThanOrEqualTo(1, statement);
+        }
+
+        public override void Visit(OpenJsonTableReference node) => Assert.Fail($"This needs compatibility level 130: {statement}");
     }
 
     private sealed class Variables : TSqlFragmentVisitor

@@ -1,24 +1,27 @@
 -- MySqlFenceTable CommitIfIntact
-RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN
+RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlFenceTable Condition
 EXISTS (SELECT 1 FROM (SELECT 1 FROM the_name WHERE scope=_ascii x'7468655F73636F7065' AND token=_ascii x'7468655F73636F7065233740746865253230686F6C646572' AND number=7 AND format=1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(token, 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0) = 1 LIMIT 1 LOCK IN SHARE MODE) AS once)
 
 -- MySqlFenceTable End
-SELECT COUNT(*) INTO /*! @tenure_listed */ FROM (SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+DO 0; SELECT COUNT(*) INTO /*! @tenure_listed */ FROM ((SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL) AS listed WHERE id = 53;
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)) AS listed WHERE id = 53;
 KILL IF(/*! @tenure_listed */ > 0 AND 53 IN (IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), 256), 40), '.', 53))), 53, 0)
 
 -- MySqlFenceTable Holders
-SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+(SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)
 
 -- MySqlFenceTable IdleStragglers
-SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+(SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL AND session.command = 'Sleep'
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL AND session.command = 'Sleep')
+
+-- MySqlFenceTable KeepSession
+DO 0; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')
 
 -- MySqlFenceTable Lock
 SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
@@ -28,36 +31,42 @@ FROM the_name WHERE scope = @scope LOCK IN SHARE MODE
 -- MySqlFenceTable LockOwned
 SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
-FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; SAVEPOINT tenure_fence
+FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'); SAVEPOINT tenure_fence
 
 -- MySqlFenceTable MarkSession
 SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE
 
+-- MySqlFenceTable Name
+the_name
+
 -- MySqlFenceTable Provision
 CREATE TABLE IF NOT EXISTS the_name (
     scope varchar(2048) PRIMARY KEY, format int NOT NULL, number bigint NOT NULL, token text
-) ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin;
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET ascii COLLATE ascii_bin;
 INSERT IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0);
-COMMIT AND NO CHAIN
+COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlFenceTable Raise
 /*M! SET STATEMENT max_statement_time = 250 / 1000 FOR */
 SELECT /*+ MAX_EXECUTION_TIME(250) */ number FROM the_name WHERE scope = @scope FOR UPDATE;
 UPDATE the_name SET number = @number, token = @token WHERE scope = @scope AND number < @number;
-COMMIT AND NO CHAIN
+COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlFenceTable Read
-SELECT format, number, token FROM the_name WHERE scope = @scope
+(SELECT format, number, token FROM the_name WHERE scope = @scope)
 
 -- MySqlFenceTable Refresh
-COMMIT AND NO CHAIN
+COMMIT AND NO CHAIN NO RELEASE
+
+-- MySqlFenceTable RightToEnd
+PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB
 
 -- MySqlFenceTable Stragglers
-SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+(SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)
 
 -- MySqlGuards (literal)
 EXECUTE IMMEDIATE
@@ -211,30 +220,33 @@ SET /*! @tenure_bypass */ = NULL;
 SHOW CREATE TRIGGER tenure_the_table_the_change
 
 -- MySqlPartitionFenceTable CommitIfIntact
-RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
+RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
 
 -- MySqlPartitionFenceTable Condition
 EXISTS (SELECT 1 FROM (SELECT 1 FROM the_name WHERE scope=_ascii x'7468655F73636F7065' AND token=_ascii x'7468655F73636F7065233740746865253230686F6C646572' AND number=7 AND format=1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(token, 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', CONNECTION_ID()), 0) = 1 LIMIT 1 LOCK IN SHARE MODE) AS once)
 
 -- MySqlPartitionFenceTable End
-SELECT COUNT(*) INTO /*! @tenure_listed */ FROM (SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+DO 0; SELECT COUNT(*) INTO /*! @tenure_listed */ FROM ((SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL UNION SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL) UNION (SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL) AS listed WHERE id = 53;
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)) AS listed WHERE id = 53;
 KILL IF(/*! @tenure_listed */ > 0 AND 53 IN (IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), 256), 40), '.', 53)), IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), '#condition'), 256), 40), '.', 53))), 53, 0)
 
 -- MySqlPartitionFenceTable Holders
-SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+(SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL UNION SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL) UNION (SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)
 
 -- MySqlPartitionFenceTable IdleStragglers
-SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+(SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL AND session.command = 'Sleep'
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL AND session.command = 'Sleep')
+
+-- MySqlPartitionFenceTable KeepSession
+DO 0; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')
 
 -- MySqlPartitionFenceTable Lock
 SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
@@ -248,7 +260,7 @@ SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
-    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope; SAVEPOINT tenure_fence
+    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'); SAVEPOINT tenure_fence
 
 -- MySqlPartitionFenceTable MarkSession
 SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
@@ -257,41 +269,47 @@ FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
     /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope
 
+-- MySqlPartitionFenceTable Name
+the_name
+
 -- MySqlPartitionFenceTable Provision
 CREATE TABLE IF NOT EXISTS the_name (
     scope varchar(2048) PRIMARY KEY, format int NOT NULL, number bigint NOT NULL, token text
-) ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin;
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET ascii COLLATE ascii_bin;
 INSERT IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0);
-COMMIT AND NO CHAIN
+COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlPartitionFenceTable Raise
 /*M! SET STATEMENT max_statement_time = 250 / 1000 FOR */
 SELECT /*+ MAX_EXECUTION_TIME(250) */ number FROM the_name WHERE scope = @scope FOR UPDATE;
 UPDATE the_name SET number = @number, token = @token WHERE scope = @scope AND number < @number;
-COMMIT AND NO CHAIN
+COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlPartitionFenceTable Read
-SELECT format, number, token FROM the_name WHERE scope = @scope
+(SELECT format, number, token FROM the_name WHERE scope = @scope)
 
 -- MySqlPartitionFenceTable Refresh
-COMMIT AND NO CHAIN
+COMMIT AND NO CHAIN NO RELEASE
+
+-- MySqlPartitionFenceTable RightToEnd
+PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB
 
 -- MySqlPartitionFenceTable Stragglers
-SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
+(SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL
+    AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)
 
 -- MySqlPartitionStatements Create
 INSERT IGNORE INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
     scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
-    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted; COMMIT AND NO CHAIN
+    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted; COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlPartitionStatements Marked
-SELECT DISTINCT marks.scope
-FROM (SELECT scope, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_table'))), '.', scope), 256), 40), '.', '') AS mark FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
+(SELECT DISTINCT marks.scope
+FROM (SELECT scope, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_table'))), '.', scope), 256), 40), '.', SPACE(0)) AS mark FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
     scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
     number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted LIMIT 2147483647) AS marks
-JOIN information_schema.processlist AS session WHERE IS_USED_LOCK(CONCAT(marks.mark, session.id)) = session.id
+JOIN information_schema.processlist AS session WHERE IS_USED_LOCK(CONCAT(marks.mark, session.id)) = session.id)
 
 -- MySqlPartitionStatements Raise
 /*M! SET STATEMENT sql_safe_updates = 0 FOR */
@@ -299,12 +317,12 @@ UPDATE (SELECT wanted.* FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMN
     scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
     number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted STRAIGHT_JOIN the_table AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope WHERE fence.number < wanted.number AND fence.format = 1 LIMIT 2147483647 FOR UPDATE /*!80000 OF fence */ SKIP LOCKED) AS wanted STRAIGHT_JOIN the_table AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope
 SET fence.number = wanted.number, fence.token = wanted.token WHERE fence.number < wanted.number AND fence.format = 1;
-COMMIT AND NO CHAIN
+COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlPartitionStatements Read
-SELECT fence.format, fence.number, fence.token, fence.scope FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
+(SELECT fence.format, fence.number, fence.token, fence.scope FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (
     scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
-    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted STRAIGHT_JOIN the_table AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope
+    number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted STRAIGHT_JOIN the_table AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope)
 
 -- MySqlPartitionStatements ReadHighest
 SELECT fence.format, fence.number, fence.token, fence.scope FROM the_table AS fence WHERE substr(scope, 1, length(@scope)) = @scope ORDER BY number DESC LIMIT 1
@@ -319,23 +337,29 @@ SELECT number, UNIX_TIMESTAMP() FROM the_fences_position WHERE scope = @scope AN
 -- MySqlPositionTables Append
 SAVEPOINT tenure_log; ROLLBACK TO SAVEPOINT tenure_log;
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @first) ON DUPLICATE KEY UPDATE number = number + @step;
-INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, UNHEX(@content) FROM the_fences_position WHERE scope = @scope AND kind = @kind;
+INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, COALESCE(UNHEX(@content), x'') FROM the_fences_position WHERE scope = @scope AND kind = @kind;
 RELEASE SAVEPOINT tenure_log;
 SELECT number, UNIX_TIMESTAMP() FROM the_fences_position WHERE scope = @scope AND kind = @kind
 
 -- MySqlPositionTables Create
 CREATE TABLE IF NOT EXISTS the_fences_log (
     scope varchar(2048), number bigint, content mediumblob NOT NULL, PRIMARY KEY (scope, number)
-) ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin;
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET ascii COLLATE ascii_bin;
 CREATE TABLE IF NOT EXISTS the_fences_position (
     scope varchar(2048), kind varchar(16), number bigint NOT NULL, PRIMARY KEY (scope, kind)
-) ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET ascii COLLATE ascii_bin
 
 -- MySqlPositionTables CurrentUser
 SELECT CONCAT(QUOTE(LEFT(CURRENT_USER(), CHAR_LENGTH(CURRENT_USER()) - LOCATE('@', REVERSE(CURRENT_USER())))), '@', QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))
 
 -- MySqlPositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
+
+-- MySqlPositionTables LogName
+the_fences_log
+
+-- MySqlPositionTables PositionName
+the_fences_position
 
 -- MySqlPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
@@ -369,12 +393,18 @@ CREATE TABLE IF NOT EXISTS the_name (
     id varchar(64) PRIMARY KEY, name text NOT NULL, version varchar(32) NOT NULL, content mediumblob NOT NULL
 ) ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin
 
+-- MySqlRecordTable Encode
+7468655F74657874
+
 -- MySqlRecordTable Insert
 INSERT IGNORE INTO the_name (id, name, version, content)
-VALUES (@id, CONVERT(UNHEX(@name) USING utf8mb4), @version, UNHEX(@content)); COMMIT AND NO CHAIN
+VALUES (@id, CONVERT(UNHEX(@name) USING utf8mb4), @version, COALESCE(UNHEX(@content), x'')); COMMIT AND NO CHAIN NO RELEASE
+
+-- MySqlRecordTable Name
+the_name
 
 -- MySqlRecordTable Read
-SELECT version, content FROM the_name WHERE id = @id; COMMIT AND NO CHAIN
+SELECT version, content FROM the_name WHERE id = @id; COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlRecordTable Update
-UPDATE the_name SET version = @version, content = UNHEX(@content) WHERE id = @id AND version = @expected; COMMIT AND NO CHAIN
+UPDATE the_name SET version = @version, content = COALESCE(UNHEX(@content), x'') WHERE id = @id AND version = @expected; COMMIT AND NO CHAIN NO RELEASE

@@ -1,3 +1,6 @@
+-- ElectionTable Channel
+tenure_402d2e12a15e98dc0c471dae32b3ad0f
+
 -- ElectionTable Create
 CREATE TABLE IF NOT EXISTS "the_schema"."the_table" (
     election text PRIMARY KEY,
@@ -9,6 +12,9 @@ CREATE TABLE IF NOT EXISTS "the_schema"."the_table" (
 
 -- ElectionTable CreateInOneLine
 CREATE TABLE IF NOT EXISTS "the_schema"."the_table" ( election text PRIMARY KEY, token bigint NOT NULL, holder text, lease_id uuid, expires timestamptz NOT NULL )
+
+-- ElectionTable Fences
+the_fences
 
 -- ElectionTable Free
 WITH terms AS MATERIALIZED (
@@ -35,6 +41,12 @@ SELECT request.position, token, holder, lease_id,
     extract(epoch FROM greatest(least(expires, clock.time + interval '1 hour'), clock.time) - clock.time)::float8
 FROM unnest($1) WITH ORDINALITY AS request (election, position) JOIN "the_schema"."the_table" USING (election), (SELECT clock_timestamp() AS time) AS clock
 
+-- ElectionTable Name
+the_table
+
+-- ElectionTable QuotedName
+"the_schema"."the_table"
+
 -- ElectionTable Renew
 WITH terms AS MATERIALIZED (
     SELECT set_config('lock_timeout', '4000', true),
@@ -54,6 +66,12 @@ WITH terms AS MATERIALIZED (
 SELECT request.position, changed.election IS NOT NULL
 FROM request LEFT JOIN changed USING (election, lease_id) LEFT JOIN "the_schema"."the_table" AS held USING (election, lease_id)
 WHERE changed.election IS NOT NULL OR held.expires > clock_timestamp()
+
+-- ElectionTable Schema
+the_schema
+
+-- ElectionTable Subject
+election
 
 -- ElectionTable Take
 WITH terms AS MATERIALIZED (
@@ -179,6 +197,9 @@ SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_a
 SELECT format, number, token, num_nulls(CASE WHEN number <= @number THEN pg_advisory_lock_shared(hashtext(fence.tableoid || '.' || fence.scope), (@number % 2147483647)::integer) END)
 FROM the_name AS fence WHERE scope = @scope FOR SHARE
 
+-- PostgresFenceTable Name
+the_name
+
 -- PostgresFenceTable Provision
 CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
 INSERT INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0) ON CONFLICT DO NOTHING;
@@ -193,6 +214,9 @@ COMMIT
 
 -- PostgresFenceTable Read
 SELECT format, number, token FROM the_name WHERE scope = @scope
+
+-- PostgresFenceTable RightToEnd
+the role pg_signal_backend
 
 -- PostgresFenceTable Stragglers
 SELECT holder.pid FROM the_name AS fence JOIN pg_locks AS holder
@@ -339,6 +363,12 @@ SELECT quote_ident(current_user)
 -- PostgresPositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
 
+-- PostgresPositionTables LogName
+the_fences_log
+
+-- PostgresPositionTables PositionName
+the_fences_position
+
 -- PostgresPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
 
@@ -351,6 +381,9 @@ ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @s
 
 -- PostgresPositionTables Trim
 DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @last
+
+-- RecordTable Channel
+tenure_3b7681f00ab4e51dfadef96a27cd801a
 
 -- RecordTable Create
 CREATE TABLE IF NOT EXISTS "the_schema"."the_table_record" (
@@ -374,6 +407,12 @@ WITH terms AS MATERIALIZED (
 SELECT $1, $2, ((extract(epoch FROM clock_timestamp()) - 1577836800) * 100000)::bigint, decode($3, 'base64') FROM terms
 ON CONFLICT (election, key) DO NOTHING RETURNING version) SELECT version, pg_notify($4, '')::text FROM written
 
+-- RecordTable Name
+the_table_record
+
+-- RecordTable QuotedName
+"the_schema"."the_table_record"
+
 -- RecordTable Read
 SELECT request.position, coalesce(version, 0), coalesce(content, ''), CASE WHEN pg_is_in_recovery() THEN txid_current() END
 FROM (SELECT $1, $2, 1) AS request (election, key, position) LEFT JOIN "the_schema"."the_table_record" USING (election, key)
@@ -381,6 +420,12 @@ FROM (SELECT $1, $2, 1) AS request (election, key, position) LEFT JOIN "the_sche
 -- RecordTable ReadVersion
 SELECT request.position, coalesce(version, 0), coalesce(''::bytea, ''), CASE WHEN pg_is_in_recovery() THEN txid_current() END
 FROM unnest($1, $2) WITH ORDINALITY AS request (election, key, position) LEFT JOIN "the_schema"."the_table_record" USING (election, key)
+
+-- RecordTable Schema
+the_schema
+
+-- RecordTable Subject
+record
 
 -- RecordTable Update
 WITH terms AS MATERIALIZED (

@@ -50,6 +50,12 @@ IF APPLOCK_MODE('public', @mark, 'Session') = 'NoLock' EXEC sys.sp_getapplock @m
 SELECT format, number, token, number - (SELECT seen.number FROM dbo.the_name AS seen WHERE seen.id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))))
 FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
 
+-- SqlServerFenceTable Name
+dbo.the_name
+
+-- SqlServerFenceTable PrefixOf
+LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', the_scope)), 2), 15)
+
 -- SqlServerFenceTable Provision
 BEGIN TRY IF OBJECT_ID('dbo.the_name', 'U') IS NULL CREATE TABLE dbo.the_name (
     id binary(32) PRIMARY KEY, scope varchar(2048) COLLATE Latin1_General_BIN2 NOT NULL,
@@ -66,6 +72,9 @@ UPDATE dbo.the_name WITH (ROWLOCK) SET number = @number, token = @token WHERE id
 -- SqlServerFenceTable Read
 SET IMPLICIT_TRANSACTIONS OFF;
 SELECT format, number, token FROM dbo.the_name WITH (READCOMMITTEDLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
+
+-- SqlServerFenceTable RightToEnd
+VIEW SERVER STATE and ALTER ANY CONNECTION, or on Azure SQL VIEW DATABASE STATE and KILL DATABASE CONNECTION
 
 -- SqlServerFenceTable Stragglers
 SET IMPLICIT_TRANSACTIONS OFF;
@@ -127,42 +136,52 @@ WHERE guard.parent_id = OBJECT_ID(N'the_table') AND guard.name = 'tenure_the_tab
 -- SqlServerPartitionStatements Create
 SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCK_TIMEOUT 250;
 INSERT INTO dbo.the_name (id, scope, format, number)
-SELECT HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))), wanted.scope, 1, 0 FROM OPENJSON(@batch) WITH (scope nvarchar(2048), number bigint, token varchar(max)) AS wanted
+SELECT HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))), wanted.scope, 1, 0 FROM (SELECT item.value('@scope', 'nvarchar(2048)') AS scope, item.value('@number', 'bigint') AS number,
+    item.value('@token', 'varchar(max)') AS token FROM @batch.nodes('/batch/row') AS items (item)) AS wanted
 WHERE NOT EXISTS (SELECT 1 FROM dbo.the_name AS fence WITH (UPDLOCK, HOLDLOCK) WHERE fence.id = HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))))
 
 -- SqlServerPartitionStatements Marked
 SET IMPLICIT_TRANSACTIONS OFF;
-IF @@TRANCOUNT = 0 BEGIN TRY SELECT DISTINCT wanted.scope COLLATE Latin1_General_BIN2 FROM OPENJSON(@batch) WITH (scope nvarchar(2048), number bigint, token varchar(max)) AS wanted JOIN sys.dm_tran_locks AS marks
+IF @@TRANCOUNT = 0 BEGIN TRY SELECT DISTINCT wanted.scope COLLATE Latin1_General_BIN2 FROM (SELECT item.value('@scope', 'nvarchar(2048)') AS scope, item.value('@number', 'bigint') AS number,
+    item.value('@token', 'varchar(max)') AS token FROM @batch.nodes('/batch/row') AS items (item)) AS wanted JOIN sys.dm_tran_locks AS marks
     ON marks.resource_type = 'APPLICATION' AND marks.resource_database_id = DB_ID()
     AND CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', wanted.scope)), 2), 15), marks.resource_description COLLATE Latin1_General_BIN2) > 0 END TRY
 BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
 
 -- SqlServerPartitionStatements Raise
-SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCK_TIMEOUT 250;
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET LOCK_TIMEOUT 250;
 UPDATE fence SET number = wanted.number, token = wanted.token
-FROM OPENJSON(@batch) WITH (scope nvarchar(2048), number bigint, token varchar(max)) AS wanted INNER LOOP JOIN dbo.the_name AS fence WITH (XLOCK, ROWLOCK, READPAST, READCOMMITTEDLOCK) ON fence.id = HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))) WHERE fence.number < wanted.number AND fence.format = 1
+FROM (SELECT item.value('@scope', 'nvarchar(2048)') AS scope, item.value('@number', 'bigint') AS number,
+    item.value('@token', 'varchar(max)') AS token FROM @batch.nodes('/batch/row') AS items (item)) AS wanted INNER LOOP JOIN dbo.the_name AS fence WITH (XLOCK, ROWLOCK, READPAST) ON fence.id = HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))) WHERE fence.number < wanted.number AND fence.format = 1
 
 -- SqlServerPartitionStatements Read
 SET IMPLICIT_TRANSACTIONS OFF;
-SELECT fence.format, fence.number, fence.token, fence.scope FROM OPENJSON(@batch) WITH (scope nvarchar(2048), number bigint, token varchar(max)) AS wanted INNER LOOP JOIN dbo.the_name AS fence WITH (READCOMMITTEDLOCK) ON fence.id = HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048)))
+SELECT fence.format, fence.number, fence.token, fence.scope FROM (SELECT item.value('@scope', 'nvarchar(2048)') AS scope, item.value('@number', 'bigint') AS number,
+    item.value('@token', 'varchar(max)') AS token FROM @batch.nodes('/batch/row') AS items (item)) AS wanted INNER LOOP JOIN dbo.the_name AS fence WITH (READCOMMITTEDLOCK) ON fence.id = HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048)))
 
 -- SqlServerPartitionStatements ReadHighest
 SET IMPLICIT_TRANSACTIONS OFF;
 SELECT TOP (1) fence.format, fence.number, fence.token, fence.scope FROM dbo.the_name AS fence WITH (READCOMMITTEDLOCK) WHERE LEFT(scope, LEN(@scope)) = @scope ORDER BY number DESC
 
 -- SqlServerPositionTables Advance
-UPDATE the_fences_position WITH (UPDLOCK, HOLDLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
+DECLARE @position nvarchar(255) = CONCAT(@kind, '.', OBJECT_ID('the_fences_position'), '.', CONVERT(char(64), HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), 2));
+EXEC sys.sp_getapplock @position, 'Exclusive', 'Transaction';
+UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
 IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind, @scope, @first)
 
 -- SqlServerPositionTables AdvanceAndRead
-UPDATE the_fences_position WITH (UPDLOCK, HOLDLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
+DECLARE @position nvarchar(255) = CONCAT(@kind, '.', OBJECT_ID('the_fences_position'), '.', CONVERT(char(64), HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), 2));
+EXEC sys.sp_getapplock @position, 'Exclusive', 'Transaction';
+UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
 IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind, @scope, @first);
 SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()) FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind
 
 -- SqlServerPositionTables Append
 SET XACT_ABORT ON;
 IF @@TRANCOUNT = 0 THROW 50000, 'The fenced transaction has ended.', 1;
-UPDATE the_fences_position WITH (UPDLOCK, HOLDLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
+DECLARE @position nvarchar(255) = CONCAT(@kind, '.', OBJECT_ID('the_fences_position'), '.', CONVERT(char(64), HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), 2));
+EXEC sys.sp_getapplock @position, 'Exclusive', 'Transaction';
+UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
 IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind, @scope, @first);
 INSERT INTO the_fences_log (id, number, content) SELECT id, number, @content FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
 SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()) FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind
@@ -181,6 +200,12 @@ SELECT QUOTENAME(USER_NAME())
 
 -- SqlServerPositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
+
+-- SqlServerPositionTables LogName
+the_fences_log
+
+-- SqlServerPositionTables PositionName
+the_fences_position
 
 -- SqlServerPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))), 0)
@@ -204,11 +229,17 @@ BEGIN TRY IF OBJECT_ID('dbo.the_name', 'U') IS NULL CREATE TABLE dbo.the_name (
     version varchar(32) NOT NULL, content varbinary(max) NOT NULL
 ) END TRY BEGIN CATCH IF ERROR_NUMBER() <> 2714 THROW; END CATCH
 
+-- SqlServerRecordTable Encode
+the_text
+
 -- SqlServerRecordTable Insert
 SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
 INSERT INTO dbo.the_name (id, name, version, content) SELECT @id, @name, @version, @content
 WHERE NOT EXISTS (SELECT 1 FROM dbo.the_name WITH (UPDLOCK, HOLDLOCK) WHERE id = CAST(@id AS varchar(64)));
 SELECT @@ROWCOUNT
+
+-- SqlServerRecordTable Name
+dbo.the_name
 
 -- SqlServerRecordTable Read
 SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SELECT version, content FROM dbo.the_name WHERE id = CAST(@id AS varchar(64))

@@ -7,6 +7,9 @@ UPDATE the_name SET number = number WHERE 0; SELECT format, number, token, 0 FRO
 -- SqliteFenceTable LockOwned
 UPDATE the_name SET number = number WHERE 0; SELECT format, number, token, 0 FROM the_name WHERE scope = @scope
 
+-- SqliteFenceTable Name
+the_name
+
 -- SqliteFenceTable Provision
 CREATE TABLE IF NOT EXISTS the_name (scope TEXT PRIMARY KEY, format INTEGER NOT NULL, number INTEGER NOT NULL, token TEXT);
 INSERT OR IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0)
@@ -110,6 +113,12 @@ CREATE TABLE IF NOT EXISTS the_fences_log (scope TEXT, number INTEGER, content B
 -- SqlitePositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
 
+-- SqlitePositionTables LogName
+the_fences_log
+
+-- SqlitePositionTables PositionName
+the_fences_position
+
 -- SqlitePositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
 
@@ -139,8 +148,14 @@ CREATE TABLE IF NOT EXISTS the_name (
     id TEXT PRIMARY KEY, name TEXT NOT NULL, version TEXT NOT NULL, content BLOB NOT NULL
 )
 
+-- SqliteRecordTable Encode
+the_text
+
 -- SqliteRecordTable Insert
 INSERT OR IGNORE INTO the_name (id, name, version, content) VALUES (@id, @name, @version, @content)
+
+-- SqliteRecordTable Name
+the_name
 
 -- SqliteRecordTable Read
 SELECT version, content FROM the_name WHERE id = @id

@@ -49,9 +49,10 @@ internal static partial class StatementCatalog
         from method in type.GetMethods(BindingFlags.Public | BindingFlags.Instance)
         where method.Name != nameof(SqlGuards.CreateInClient)
         where method.ReturnType == typeof(string) || method.ReturnType.Name == "Statement"
+        where method.DeclaringType != typeof(object)
         let result = Call(method, Create(type))
         let text = result as string ?? (string?)result?.GetType().GetProperty("Text")!.GetValue(result)
-        where text is not null && StartOfStatement().IsMatch(text)
+        where text is not null
         select new Entry(type, method.Name.Replace("get_", ""), text);
 
     /// <summary>Returns null if the database has no such statement.</summary>
@@ -122,7 +123,7 @@ internal static partial class StatementCatalog
     private static partial Regex ClassName();
 
     [GeneratedRegex(
-        @"(^|;|\*/)\s*(ALTER|ANALYZE|BEGIN(?! ENCRYPTED)|CALL|COMMIT|CREATE|DECLARE|DELETE FROM|DO|DROP|EXEC(UTE)?|EXISTS|GRANT|IF"
+        @"(^|;|\*/)[\s(]*(ALTER|ANALYZE|BEGIN(?! ENCRYPTED)|CALL|COMMIT|CREATE|DECLARE|DELETE FROM|DO|DROP|EXEC(UTE)?|EXISTS|GRANT|IF"
         + @"|INSERT|KILL|LOCK|MERGE|PRAGMA|RELEASE|RESET|ROLLBACK|SAVEPOINT|SELECT|SET|SHOW|START|TRUNCATE|(UN)?LISTEN|UPDATE|WITH)\b",
         RegexOptions.Multiline)]
     private static partial Regex StartOfStatement();

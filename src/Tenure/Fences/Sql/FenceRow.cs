@@ -87,7 +87,9 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         await using DbCommand command = Command(OwnsTransaction ? table.LockOwned : table.Lock, transaction, token);
         (FenceStatus status, bool isSeen) = await ReadAsync(command, cancellationToken, expected: token);
         table.Show(connection, transaction, token);
-        return Has(token, status) && isSeen;
+        bool isAccepted = Has(token, status) && isSeen;
+        if (!isAccepted) await KeepSessionAsync(transaction, cancellationToken);
+        return isAccepted;
     }
 
     /// <summary>Stores a higher token, in a transaction of its own.</summary>
@@ -103,6 +105,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         await using DbTransaction? transaction =
             table.RaisesInTransaction ? await connection.BeginTransactionAsync(cancellationToken) : null;
         command.Transaction = transaction ?? open;
+        await KeepSessionAsync(transaction, cancellationToken);
         if (table.ConfirmDurable is null) await command.ExecuteNonQueryAsync(cancellationToken);
         else await WaitForStandbysAsync(command, cancellationToken);
         if (!table.RaiseCommits) await transaction!.CommitAsync(cancellationToken);
@@ -120,6 +123,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
     public void MarkSession(FencingToken token)
     {
+        if (table.Dialect == SqlServer.Dialect) SqlClientOpen.TryAllowClose(connection);
         using DbCommand command = Command(table.MarkSession!, transaction: null, token);
         using DbDataReader row = command.ExecuteReader();
         if (!row.Read()) throw NotProvisioned();
@@ -188,6 +192,13 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
                 + "so a failover could lose it. Check that the synchronous standbys are connected, and try again.",
                 exception);
         }
+    }
+
+    private async Task KeepSessionAsync(DbTransaction? transaction, CancellationToken cancellationToken)
+    {
+        if (table.KeepSession is not { } statement) return;
+        await using DbCommand command = Command(statement, transaction);
+        await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
     private async Task RefreshAsync(CancellationToken cancellationToken)

@@ -100,6 +100,9 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     /// <summary>Whether the driver begins a transaction for <see cref="Raise"/>.</summary>
     public virtual bool RaisesInTransaction => true;
 
+    /// <summary>Keeps the driver's own commit or rollback from ending the session; null if these never do.</summary>
+    public virtual string? KeepSession => null;
+
     /// <summary>Waits until the synchronous standbys have the row; null if the database cannot be asked.</summary>
     public virtual string? ConfirmDurable => null;
 

@@ -14,20 +14,36 @@ namespace Tenure;
 /// A transaction takes the mark of its token before that of its election. Otherwise another session of the same leader
 /// could end it between the two.
 /// </para>
+/// <para>
+/// ProxySQL handles a request that begins with KILL or SET itself, and usually sends one that begins with SELECT to a replica,
+/// which has other sessions. So the requests of a raise begin with a parenthesis or with <c>DO 0</c> instead.
+/// </para>
 /// </remarks>
 internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
 {
     /// <summary>A mark is a hash of the column's bytes, whatever the character set of the connection is.</summary>
     protected const string ScopeParameter = "CONVERT(@scope USING ascii)";
 
-    /// <summary>With <c>completion_type=CHAIN</c>, a bare COMMIT would begin a transaction that nobody commits.</summary>
-    public const string Commit = "COMMIT AND NO CHAIN";
+    /// <summary>With another <c>completion_type</c>, a bare COMMIT would begin a transaction, or end the session.</summary>
+    public const string Commit = "COMMIT AND NO CHAIN NO RELEASE";
+
+    /// <summary>The server's default may be an older row format, in which a key has at most 767 bytes.</summary>
+    public const string TableOptions = "ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET ascii COLLATE ascii_bin";
+
+    /// <summary>Decodes <c>@content</c>. In MariaDB's mode EMPTY_STRING_IS_NULL, an empty one arrives as null.</summary>
+    public const string Content = "COALESCE(UNHEX(@content), x'')";
+
+    private const string NoRelease = "SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')";
+
+    public override string KeepSession => $"DO 0; {NoRelease}";
+
+    public override string Read => $"({base.Read})";
 
     /// <remarks>The session may have switched autocommit off.</remarks>
     public override string Provision(string scope) => $"""
         CREATE TABLE IF NOT EXISTS {Name} (
             scope varchar({MaxScopeLength}) PRIMARY KEY, format int NOT NULL, number bigint NOT NULL, token text
-        ) ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin;
+        ) {TableOptions};
         INSERT IGNORE INTO {Name} (scope, format, number) VALUES ('{scope}', {FenceRow.CurrentFormat}, 0);
         {Commit}
         """;
@@ -46,7 +62,7 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// The savepoint ends with the transaction, so the commit can tell. Statements after a deadlock still commit by
     /// themselves. Autocommit cannot be turned off for them: EF Core's providers turn it on again, which would commit.
     /// </remarks>
-    public override string LockOwned => $"{Lock}; SAVEPOINT tenure_fence";
+    public override string LockOwned => $"{Lock}; {NoRelease}; SAVEPOINT tenure_fence";
 
     public override string CommitIfIntact => $"RELEASE SAVEPOINT tenure_fence; {Commit}";
 
@@ -69,7 +85,7 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// </remarks>
     public override string Stragglers => SessionsWith(Election(Name));
 
-    public override string IdleStragglers => $"{Stragglers} AND session.command = 'Sleep'";
+    public override string IdleStragglers => SessionsWith(Election(Name), " AND session.command = 'Sleep'");
 
     public override string MarkSession => Lock;
 
@@ -85,7 +101,7 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// drivers would take it for a parameter.
     /// </remarks>
     public override string End(long session) => $"""
-        SELECT COUNT(*) INTO /*! @tenure_listed */ FROM ({Holders}) AS listed WHERE id = {session};
+        DO 0; SELECT COUNT(*) INTO /*! @tenure_listed */ FROM ({Holders}) AS listed WHERE id = {session};
         KILL IF(/*! @tenure_listed */ > 0 AND {session} IN ({MarkOwners(session)}), {session}, 0)
         """;
 
@@ -121,10 +137,10 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
         $"IS_USED_LOCK({Mark(Election(Name, ScopeParameter), $"{session}")})";
 
     /// <summary>Lists the sessions with a mark, but not that of the token. This one may have the mark of an earlier leadership.</summary>
-    protected string SessionsWith(string mark) => $"""
-        SELECT session.id FROM {Name} AS fence JOIN information_schema.processlist AS session
+    protected string SessionsWith(string mark, string filter = "") => $"""
+        (SELECT session.id FROM {Name} AS fence JOIN information_schema.processlist AS session
         WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
-            AND IS_USED_LOCK({Mark(mark, "session.id")}) = session.id AND IS_USED_LOCK({Mark("@token", "session.id")}) IS NULL
+            AND IS_USED_LOCK({Mark(mark, "session.id")}) = session.id AND IS_USED_LOCK({Mark("@token", "session.id")}) IS NULL{filter})
         """;
 
     /// <summary>

@@ -1,6 +1,4 @@
 using System.Data.Common;
-using System.Globalization;
-using System.Text;
 
 namespace Tenure;
 
@@ -91,22 +89,14 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
         }
     }
 
-    /// <summary>Percent-encoded text needs no escaping in JSON. The order keeps two insertions from deadlocking.</summary>
+    /// <summary>The order keeps two insertions from deadlocking.</summary>
     private DbCommand Command(string text, IEnumerable<FencingToken> tokens)
     {
-        StringBuilder batch = new("[");
-        foreach (FencingToken token in tokens.OrderBy(token => token.Scope, StringComparer.Ordinal))
-        {
-            if (batch.Length > 1) batch.Append(',');
-            batch.Append(
-                CultureInfo.InvariantCulture,
-                $$"""{"scope":"{{Uri.EscapeDataString(token.Scope)}}","number":{{token.Number}},"token":"{{token}}"}""");
-        }
-
-        // The driver for MySQL would escape the quotes with backslashes, which a server with NO_BACKSLASH_ESCAPES keeps.
-        if (table.Dialect == SqlDialect.MySql) batch.Replace('"', '!');
         DbCommand command = Own.Command(text);
-        FenceRow.AddParameter(command, "@batch", batch.Append(']').ToString());
+        DbParameter batch = command.CreateParameter();
+        batch.ParameterName = "@batch";
+        _statements.SetBatch(batch, tokens.OrderBy(token => token.Scope, StringComparer.Ordinal));
+        command.Parameters.Add(batch);
         return command;
     }
 }

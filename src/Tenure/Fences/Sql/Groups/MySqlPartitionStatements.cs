@@ -1,3 +1,5 @@
+using System.Data.Common;
+
 namespace Tenure;
 
 /// <summary>Batches of partitions on MariaDB and MySQL.</summary>
@@ -10,7 +12,7 @@ internal sealed class MySqlPartitionStatements(string table) : PartitionStatemen
     /// <summary>MySQL refuses to lock a JSON table, and MariaDB cannot name the table to lock.</summary>
     private const string SkipLocked = "FOR UPDATE /*!80000 OF fence */ SKIP LOCKED";
 
-    public override string Read => $"SELECT {Columns} FROM {Wanted} {Join}";
+    public override string Read => $"(SELECT {Columns} FROM {Wanted} {Join})";
 
     public override string Create => $"INSERT IGNORE INTO {Table} {NewRows}; {MySqlFenceTable.Commit}";
 
@@ -22,10 +24,11 @@ internal sealed class MySqlPartitionStatements(string table) : PartitionStatemen
         {MySqlFenceTable.Commit}
         """;
 
+    /// <remarks>An empty literal would be null in MariaDB's mode EMPTY_STRING_IS_NULL.</remarks>
     public override string Marked => $"""
-        SELECT DISTINCT marks.scope
-        FROM (SELECT scope, {MySqlFenceTable.Mark(MySqlFenceTable.Election(Table), "''")} AS mark FROM {Wanted} {Materialize}) AS marks
-        JOIN information_schema.processlist AS session WHERE IS_USED_LOCK(CONCAT(marks.mark, session.id)) = session.id
+        (SELECT DISTINCT marks.scope
+        FROM (SELECT scope, {MySqlFenceTable.Mark(MySqlFenceTable.Election(Table), "SPACE(0)")} AS mark FROM {Wanted} {Materialize}) AS marks
+        JOIN information_schema.processlist AS session WHERE IS_USED_LOCK(CONCAT(marks.mark, session.id)) = session.id)
         """;
 
     protected override string Wanted => $"""
@@ -35,4 +38,8 @@ internal sealed class MySqlPartitionStatements(string table) : PartitionStatemen
         """;
 
     private string Join => $"STRAIGHT_JOIN {Table} AS fence FORCE INDEX (PRIMARY) ON fence.scope = wanted.scope";
+
+    /// <remarks>The drivers would escape the quotes with backslashes, which a server with NO_BACKSLASH_ESCAPES keeps.</remarks>
+    public override void SetBatch(DbParameter parameter, IEnumerable<FencingToken> tokens) =>
+        parameter.Value = Json(tokens).Replace('"', '!');
 }

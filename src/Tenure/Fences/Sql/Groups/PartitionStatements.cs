@@ -1,8 +1,11 @@
+using System.Data.Common;
+using System.Globalization;
+
 namespace Tenure;
 
 /// <summary>The statements on many rows of a table of fences at once.</summary>
 /// <remarks>
-/// The parameter <c>@batch</c> is a JSON array of objects with a scope, a number and a token, sorted by scope. So the
+/// The parameter <c>@batch</c> is a list of rows with a scope, a number and a token, sorted by scope. So the
 /// text of a statement does not depend on the partitions.
 /// </remarks>
 /// <param name="table">The name of the table of fences.</param>
@@ -47,4 +50,16 @@ internal abstract class PartitionStatements(string table)
         SqlServerFenceTable table => new SqlServerPartitionStatements(table),
         _ => new SqlitePartitionStatements(fences.Name),
     };
+
+    /// <summary>Sets the value of <c>@batch</c>.</summary>
+    public virtual void SetBatch(DbParameter parameter, IEnumerable<FencingToken> tokens) => parameter.Value = Json(tokens);
+
+    /// <summary>Percent-encoded text needs no escaping.</summary>
+    protected static string Json(IEnumerable<FencingToken> tokens)
+    {
+        IEnumerable<string> rows = tokens.Select(token => string.Create(
+            CultureInfo.InvariantCulture,
+            $$"""{"scope":"{{Uri.EscapeDataString(token.Scope)}}","number":{{token.Number}},"token":"{{token}}"}"""));
+        return $"[{string.Join(',', rows)}]";
+    }
 }

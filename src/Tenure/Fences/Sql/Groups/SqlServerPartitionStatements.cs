@@ -1,3 +1,7 @@
+using System.Data;
+using System.Data.Common;
+using System.Globalization;
+
 namespace Tenure;
 
 /// <summary>Batches of partitions on SQL Server. They are not tested against a real server.</summary>
@@ -22,11 +26,14 @@ internal sealed class SqlServerPartitionStatements(SqlServerFenceTable table) : 
         WHERE NOT EXISTS (SELECT 1 FROM {Table} AS fence WITH (UPDLOCK, HOLDLOCK) WHERE {IsWanted})
         """;
 
-    /// <remarks>An update lock is compatible with the shared locks of open transactions, so it would skip none of their rows.</remarks>
+    /// <remarks>
+    /// An update lock is compatible with the shared locks of open transactions, so it would skip none of their rows. At READ
+    /// COMMITTED, READPAST may need the hint READCOMMITTEDLOCK, which the documentation does not allow beside ROWLOCK.
+    /// </remarks>
     public override string Raise => $"""
-        {SqlServer.Autocommit} SET LOCK_TIMEOUT {FenceTable.WaitTimeout};
+        {SqlServer.Autocommit} SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SET LOCK_TIMEOUT {FenceTable.WaitTimeout};
         UPDATE fence SET number = wanted.number, token = wanted.token
-        FROM {Wanted} INNER LOOP JOIN {Table} AS fence WITH (XLOCK, ROWLOCK, READPAST, READCOMMITTEDLOCK) ON {IsWanted} WHERE {IsBehind}
+        FROM {Wanted} INNER LOOP JOIN {Table} AS fence WITH (XLOCK, ROWLOCK, READPAST) ON {IsWanted} WHERE {IsBehind}
         """;
 
     public override string Marked => SqlServerFenceTable.List($"""
@@ -36,6 +43,17 @@ internal sealed class SqlServerPartitionStatements(SqlServerFenceTable table) : 
         """);
 
     /// <remarks>The scope is UTF-16, as a parameter is, so that both have the same mark.</remarks>
-    protected override string Wanted =>
-        $"OPENJSON(@batch) WITH (scope nvarchar({FenceTable.MaxScopeLength}), number bigint, token varchar(max)) AS wanted";
+    protected override string Wanted => $"""
+        (SELECT item.value('@scope', 'nvarchar({FenceTable.MaxScopeLength})') AS scope, item.value('@number', 'bigint') AS number,
+            item.value('@token', 'varchar(max)') AS token FROM @batch.nodes('/batch/row') AS items (item)) AS wanted
+        """;
+
+    /// <remarks>The batch is XML, because OPENJSON needs compatibility level 130.</remarks>
+    public override void SetBatch(DbParameter parameter, IEnumerable<FencingToken> tokens)
+    {
+        IEnumerable<string> rows = tokens.Select(token => string.Create(
+            CultureInfo.InvariantCulture,
+            $"""<row scope="{Uri.EscapeDataString(token.Scope)}" number="{token.Number}" token="{token}"/>"""));
+        (parameter.DbType, parameter.Value) = (DbType.Xml, $"<batch>{string.Concat(rows)}</batch>");
+    }
 }

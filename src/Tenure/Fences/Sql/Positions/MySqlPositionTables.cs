@@ -9,10 +9,10 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
     public override string Create => $"""
         CREATE TABLE IF NOT EXISTS {LogName} (
             scope varchar({FenceTable.MaxScopeLength}), number bigint, content mediumblob NOT NULL, PRIMARY KEY (scope, number)
-        ) ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin;
+        ) {MySqlFenceTable.TableOptions};
         CREATE TABLE IF NOT EXISTS {PositionName} (
             scope varchar({FenceTable.MaxScopeLength}), kind varchar(16), number bigint NOT NULL, PRIMARY KEY (scope, kind)
-        ) ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin
+        ) {MySqlFenceTable.TableOptions}
         """;
 
     public override string Advance =>
@@ -38,7 +38,8 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
     protected override string Now => "UNIX_TIMESTAMP()";
 
     protected override string InsertEntry =>
-        $"INSERT INTO {LogName} (scope, number, content) SELECT scope, number, UNHEX(@content) FROM {PositionName} WHERE {IsPosition}";
+        $"INSERT INTO {LogName} (scope, number, content) "
+        + $"SELECT scope, number, {MySqlFenceTable.Content} FROM {PositionName} WHERE {IsPosition}";
 
     /// <remarks>The drivers escape bytes with backslashes, which a server with NO_BACKSLASH_ESCAPES would store.</remarks>
     public override object Encode(ReadOnlyMemory<byte> content) => Convert.ToHexString(content.Span);

@@ -15,9 +15,15 @@ internal sealed class SqlServerPositionTables(string fences) : PositionTables(fe
         {SqlServer.CreateIfMissing(LogName, "id binary(32), number bigint, content varbinary(max) NOT NULL, PRIMARY KEY (id, number)")}
         """;
 
-    /// <remarks>The hints lock a missing key until the row is inserted.</remarks>
+    /// <remarks>
+    /// A range lock for a missing row would cover the next key, which is another job's, until the commit. The hint prevents
+    /// one also at <c>Serializable</c>, and an application lock orders the first two transactions instead. If that lock is not
+    /// granted, the primary key still refuses a second row.
+    /// </remarks>
     public override string Advance => $"""
-        UPDATE {PositionName} WITH (UPDLOCK, HOLDLOCK) SET number = number + @step WHERE {IsPosition};
+        DECLARE @position nvarchar(255) = CONCAT(@kind, '.', OBJECT_ID('{PositionName}'), '.', CONVERT(char(64), {Id}, 2));
+        EXEC sys.sp_getapplock @position, 'Exclusive', 'Transaction';
+        UPDATE {PositionName} WITH (REPEATABLEREAD, ROWLOCK) SET number = number + @step WHERE {IsPosition};
         IF @@ROWCOUNT = 0 INSERT INTO {PositionName} (id, kind, scope, number) VALUES ({Id}, @kind, @scope, @first)
         """;
 
