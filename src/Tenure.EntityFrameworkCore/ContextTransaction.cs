@@ -1,31 +1,31 @@
 using System.Data;
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Runs work in one fenced transaction, inside the context's execution strategy.</summary>
-internal static class ContextTransaction
+/// <summary>A fenced transaction that begins and commits through a context, so that the application's interceptors see both.</summary>
+internal sealed class ContextTransaction(DbContext context, LeaderContext leader, Tick? tick, IsolationLevel level)
+    : FencedTransaction(leader.Fence, context.Database.GetDbConnection(), leader.Token, tick, level)
 {
-    private const string Savepoint = "tenure_fence";
+    private IDbContextTransaction? _transaction;
+    private AttemptChanges? _changes;
+    private bool _isTickDone;
+    private bool _isCommitted;
 
-    /// <summary>
-    /// Copies of the ticks whose transactions have failed. The fence throws if a run uses its tick object again after a
-    /// commit, but a commit whose response was lost has to be retried.
-    /// </summary>
-    private static readonly ConditionalWeakTable<Tick, Tick> Retries = [];
+    public override string Method => MethodFor(HasTick);
 
-    /// <summary>With a tick that is done, it returns the default value, and the work does not run.</summary>
+    /// <summary>Runs the work in the context's execution strategy. With a tick that is done, it returns the default value.</summary>
     public static async Task<T> ExecuteAsync<T>(
         DbContext context, Tick? tick, Func<CancellationToken, Task<T>> work, IsolationLevel level, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        (string name, string method) = (context.GetType().Name, tick is null ? "ExecuteFencedAsync" : "ExecuteOnceAsync");
+        (string name, string method) = (context.GetType().Name, MethodFor(tick is not null));
         LeaderContext leader = ContextFences.Of(context)?.Find(context) ?? throw new InvalidOperationException(
             $"{name} is not fenced here. Call {method} in the leader work of an election with FenceDbContext<{name}>().");
+        if (tick is not null) leader.Fence.ThrowIfForeign(tick);
 
         // A refusal passes the strategy as a value, because a custom strategy may retry every IOException.
         FenceRefusedException? refusal = null;
@@ -34,9 +34,9 @@ internal static class ContextTransaction
             {
                 try
                 {
-                    return await AttemptAsync(context, leader, tick, work, level, token);
+                    return await new ContextTransaction(context, leader, tick, level).RunAsync((_, _, _) => work(token), token);
                 }
-                catch (Exception exception) when ((refusal = RefusalIn(exception)) is not null)
+                catch (Exception exception) when ((refusal = FenceRefusedException.FindIn(exception)) is not null)
                 {
                     return default!;
                 }
@@ -46,54 +46,60 @@ internal static class ContextTransaction
         return result;
     }
 
-    private static async Task<T> AttemptAsync<T>(
-        DbContext context,
-        LeaderContext leader,
-        Tick? tick,
-        Func<CancellationToken, Task<T>> work,
-        IsolationLevel isolationLevel,
-        CancellationToken cancellationToken)
+    /// <summary>Called by the interceptor. EF Core needs a transaction also if the tick is done, and that one stays empty.</summary>
+    public async Task<DbTransaction> OnStartingAsync(CancellationToken cancellationToken)
     {
-        await using IDbContextTransaction transaction = await BeginAsync(context, leader.State, tick, isolationLevel, cancellationToken);
-        if (tick is not null && !(leader.State.HasStoredTick ?? throw NotIntercepted(context))) return default!;
-        using AttemptChanges changes = new(context.ChangeTracker);
-        leader.State.IsInFencedOperation = true;
-        leader.State.HasFailedCommand = false;
-        try
-        {
-            SqlDialect? dialect = Providers.DialectOf(context.Database.ProviderName);
-            if (dialect == SqlDialect.MySql) await transaction.CreateSavepointAsync(Savepoint, cancellationToken);
-            T result = await work(cancellationToken);
-            // The work may have caught a refusal or an error. PostgreSQL would then roll back at the commit, without an error.
-            leader.ThrowIfCannotWrite();
-            if (leader.State.HasFailedCommand) await leader.CheckAsync(transaction, cancellationToken);
-            // No interceptor sees an error among a query's rows, or of a command on the bare connection. A savepoint fails in
-            // an aborted transaction, and Npgsql sends it in the commit's round trip.
-            if (dialect == SqlDialect.PostgreSql) await transaction.GetDbTransaction().SaveAsync(Savepoint, cancellationToken);
-            if (dialect == SqlDialect.MySql) await ReleaseSavepointAsync(context, transaction, cancellationToken);
-            await transaction.CommitAsync(cancellationToken);
-            return result;
-        }
-        catch
-        {
-            if (tick is not null) Retries.TryAdd(tick, tick with { });
-            changes.Undo();
-            throw;
-        }
-        finally
-        {
-            leader.State.IsInFencedOperation = false;
-        }
+        DbTransaction? transaction = await BeginFencedAsync(cancellationToken);
+        _isTickDone = transaction is null;
+        return transaction ?? await Row.Connection.BeginTransactionAsync(cancellationToken);
     }
 
-    private static async Task<IDbContextTransaction> BeginAsync(
-        DbContext context, ContextState state, Tick? tick, IsolationLevel isolationLevel, CancellationToken cancellationToken)
+    protected override async Task<DbTransaction?> BeginAsync(CancellationToken cancellationToken)
     {
-        state.PendingTick = tick is not null && Retries.TryGetValue(tick, out Tick? copy) ? copy : tick;
-        state.HasStoredTick = null;
+        _transaction = await BeginInContextAsync(cancellationToken);
+        if (_isTickDone) return null;
+        DbTransaction transaction = _transaction.GetDbTransaction();
+        if (leader.State.FencedTransactionId != _transaction.TransactionId)
+        {
+            if (HasTick)
+            {
+                throw new InvalidOperationException(
+                    $"Another interceptor of {context.GetType().Name} has begun the transaction, so {Method} cannot store the tick.");
+            }
+
+            await Row.LockAsync(transaction, leader.Token, cancellationToken);
+        }
+
+        _changes = new AttemptChanges(context.ChangeTracker);
+        return transaction;
+    }
+
+    protected override async Task CommitAsync(DbTransaction transaction)
+    {
+        // The work may have caught a refusal.
+        leader.ThrowIfCannotWrite();
+        await RequireIntactAsync(() => Row.PrepareCommitAsync(transaction));
+        await _transaction!.CommitAsync();
+        _isCommitted = true;
+    }
+
+    protected override async Task EndAsync()
+    {
+        using AttemptChanges? changes = _changes;
+        await (_transaction is null ? base.EndAsync() : Row.RollbackAsync(_transaction));
+        if (!_isCommitted) changes?.Undo();
+    }
+
+    private static string MethodFor(bool hasTick) => hasTick
+        ? nameof(FenceDatabaseFacadeExtensions.ExecuteOnceAsync)
+        : nameof(FenceDatabaseFacadeExtensions.ExecuteFencedAsync);
+
+    private async Task<IDbContextTransaction> BeginInContextAsync(CancellationToken cancellationToken)
+    {
+        leader.State.StartingTransaction = this;
         try
         {
-            return await context.Database.BeginTransactionAsync(isolationLevel, cancellationToken);
+            return await context.Database.BeginTransactionAsync(Level, cancellationToken);
         }
         catch
         {
@@ -103,31 +109,7 @@ internal static class ContextTransaction
         }
         finally
         {
-            state.PendingTick = null;
+            leader.State.StartingTransaction = null;
         }
     }
-
-    /// <summary>On MySQL, a deadlock ends the transaction with its savepoints, and a commit would then succeed without it.</summary>
-    private static async Task ReleaseSavepointAsync(
-        DbContext context, IDbContextTransaction transaction, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await transaction.ReleaseSavepointAsync(Savepoint, cancellationToken);
-        }
-        catch (DbException exception) when (context.Database.GetDbConnection().State == ConnectionState.Open)
-        {
-            throw new FenceException(
-                FenceProblem.TransactionAborted,
-                $"The transaction of {context.GetType().Name} ended before its work did, so ExecuteFencedAsync could not commit it. "
-                + "The work must not catch a deadlock, and must not run a statement that commits, such as TRUNCATE.",
-                exception);
-        }
-    }
-
-    private static InvalidOperationException NotIntercepted(DbContext context) => new(
-        $"Another interceptor of {context.GetType().Name} has begun the transaction, so ExecuteOnceAsync cannot store the tick.");
-
-    private static FenceRefusedException? RefusalIn(Exception? exception) =>
-        exception is null ? null : exception as FenceRefusedException ?? RefusalIn(exception.InnerException);
 }

@@ -145,7 +145,8 @@ public abstract partial class SqlFenceTests<TDatabase>
 
         (await connection.QueryAsync<(string, string, long)>(
             "SELECT * FROM tenure_fence_position WHERE scope = @scope ORDER BY kind", new { scope }))
-            .ShouldBe([(scope, "log", 1), (scope, "tick", 1_577_845_800_007)]);
+            .Select(row => row is (_, "transaction", long id) ? row with { Item3 = Math.Sign(id) } : row)
+            .ShouldBe([(scope, "log", 1), (scope, "tick", 1_577_845_800_007), (scope, "transaction", 1)]);
         dynamic entry = await connection.QuerySingleAsync("SELECT * FROM tenure_fence_log WHERE scope = @scope", new { scope });
         ((IDictionary<string, object>)entry).Keys.ShouldBe(["scope", "number", "content"]);
         (((long)entry.number), Convert.ToHexString((byte[])entry.content)).ShouldBe((1, "00FF"));

@@ -18,9 +18,10 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
         if (context is null) return null;
         ContextState? state = ContextState.Find(context);
         Leadership? caller = IfFencing(Leadership.Current);
-        Leadership? leadership = FindInterceptor<OptionsOwner>(context)?.Leadership ?? IfFencing(state?.Owner) ?? caller;
-        if (leadership is null || Providers.IsInMemory(context.Database)) return null;
+        Leadership? owner = FindInterceptor<OptionsOwner>(context)?.Leadership ?? IfFencing(state?.Owner);
+        if ((owner ?? caller) is not { } leadership || Providers.IsInMemory(context.Database)) return null;
         state ??= ContextState.Create(context, context.ContextId, owner: null);
+        state.Owner = owner;
         return new LeaderContext(context, state, FenceOf(leadership)!, leadership, caller);
     }
 

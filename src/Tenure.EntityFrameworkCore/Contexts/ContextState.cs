@@ -19,11 +19,10 @@ internal sealed class ContextState
         _lease = lease;
         Owner = owner;
         Creator = owner is null ? null : Leadership.Replaced ?? owner;
-        OwnerFlow = owner is null ? null : ExecutionContext.Capture();
     }
 
     /// <summary>The leadership in whose work the context was resolved, or null if that was elsewhere.</summary>
-    public Leadership? Owner { get; }
+    public Leadership? Owner { get; set; }
 
     /// <summary>
     /// The leadership of the thread that created the context. It is not the owner in a callback of a shared client that
@@ -31,26 +30,14 @@ internal sealed class ContextState
     /// </summary>
     public Leadership? Creator { get; }
 
-    /// <summary>An execution context in which <see cref="Owner"/> is <see cref="Leadership.Current"/>.</summary>
-    public ExecutionContext? OwnerFlow { get; }
-
     /// <summary>EF Core's id of the last transaction that began with the fence's check. Drivers reuse their transaction objects.</summary>
     public Guid? FencedTransactionId { get; set; }
 
     /// <summary>The transaction of a command that would otherwise have run in autocommit mode.</summary>
     public DbTransaction? CommandTransaction { get; set; }
 
-    /// <summary>Whether <c>ExecuteFencedAsync</c> is running, so that all writes have to be in its transaction.</summary>
-    public bool IsInFencedOperation { get; set; }
-
-    /// <summary>Whether a command has failed since <c>ExecuteFencedAsync</c> began its transaction.</summary>
-    public bool HasFailedCommand { get; set; }
-
-    /// <summary>The tick to store, while <c>ExecuteOnceAsync</c> begins its transaction.</summary>
-    public Tick? PendingTick { get; set; }
-
-    /// <summary>Whether that transaction has stored the tick. False if the tick was done, and null if it was not checked.</summary>
-    public bool? HasStoredTick { get; set; }
+    /// <summary>The transaction of <c>ExecuteFencedAsync</c> or <c>ExecuteOnceAsync</c>, while it begins.</summary>
+    public ContextTransaction? StartingTransaction { get; set; }
 
     public static ContextState? Find(DbContext? context) =>
         context is not null && States.TryGetValue(context, out ContextState? state) && state._lease == context.ContextId ? state : null;

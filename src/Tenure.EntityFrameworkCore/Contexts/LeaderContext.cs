@@ -13,6 +13,10 @@ internal sealed class LeaderContext(DbContext context, ContextState state, SqlFe
 {
     public ContextState State => state;
 
+    public SqlFence Fence => fence;
+
+    public FencingToken Token => leadership.Token;
+
     private string Name => context.GetType().Name;
 
     /// <summary>Refuses what is known to be wrong without a round trip. Only the database's check makes a write safe.</summary>
@@ -42,8 +46,9 @@ internal sealed class LeaderContext(DbContext context, ContextState state, SqlFe
                 + "Use Database.ExecuteFencedAsync instead.");
         }
 
-        // EF Core drops the transaction of a lost connection without an error, and opens another connection.
-        if (state.IsInFencedOperation && context.Database.CurrentTransaction is null) throw TransactionEnded();
+        // EF Core drops a transaction that was rolled back or has lost its connection, and would continue without it.
+        if (context.Database.CurrentTransaction is null && FencedTransaction.On(context.Database.GetDbConnection()) is not null)
+            throw TransactionEnded();
 
         // SqlClient ignores a transaction that the server has rolled back, so the write would commit by itself.
         if (Providers.IsSqlServer(context.Database.ProviderName)
@@ -54,40 +59,36 @@ internal sealed class LeaderContext(DbContext context, ContextState state, SqlFe
     }
 
     /// <summary>Begins a transaction that can commit only while no later leader has raised the fence.</summary>
-    public Task<DbTransaction> BeginAsync(DbConnection connection, IsolationLevel isolationLevel, CancellationToken cancellationToken) =>
-        AsLeader(() => fence.BeginTransactionAsync(connection, leadership.Token, isolationLevel, cancellationToken));
-
-    /// <summary>Returns null if the tick is done.</summary>
-    public Task<DbTransaction?> BeginOnceAsync(
-        DbConnection connection, Tick tick, IsolationLevel isolationLevel, CancellationToken cancellationToken) =>
-        AsLeader(() => fence.BeginOnceAsync(connection, leadership.Token, tick, isolationLevel, cancellationToken));
-
-    /// <summary>Oracle's driver for MySQL would commit the empty transaction of a reopened connection, and report success.</summary>
-    public void ThrowIfLost(Guid transactionId)
+    public async Task<DbTransaction> BeginAsync(DbConnection connection, IsolationLevel level, CancellationToken cancellationToken)
     {
-        if (context.Database.CurrentTransaction?.TransactionId != transactionId) throw TransactionEnded();
+        using IDisposable entry = leadership.Enter();
+        return await fence.BeginAndWatchAsync(connection, Token, level, IsHeld, cancellationToken);
     }
 
-    public Task CheckAsync(IDbContextTransaction transaction, CancellationToken cancellationToken) =>
-        AsLeader(() => fence.CheckAsync(transaction.GetDbTransaction(), leadership.Token, cancellationToken));
+    public async Task CheckAsync(IDbContextTransaction transaction, CancellationToken cancellationToken)
+    {
+        using IDisposable entry = leadership.Enter();
+        await fence.CheckAndWatchAsync(transaction.GetDbTransaction(), Token, IsHeld, cancellationToken);
+    }
+
+    public void ThrowIfCannotCommit(Guid transactionId)
+    {
+        // Oracle's driver for MySQL would commit the empty transaction of a reopened connection, and report success.
+        if (context.Database.CurrentTransaction?.TransactionId != transactionId) throw TransactionEnded();
+        if (FencedTransaction.On(context.Database.GetDbConnection()) is not { } owner) return;
+        throw new InvalidOperationException(
+            $"{Name} cannot commit inside {owner.Method}, which commits when its work returns. "
+            + "Call only SaveChanges there. A unit of work must not commit a transaction that it did not begin.");
+    }
 
     public InvalidOperationException CannotMigrate() => new(
         $"{Name} cannot change the schema in the leader work of the election '{fence.Scope}', because migrations cannot be fenced. "
         + "Migrate before the host starts, or in an election without FenceDbContext.");
 
-    /// <summary>
-    /// After a lost transaction, the fence refuses to reopen the connection for the leadership that was current at its begin.
-    /// Without one, it would also refuse the request that gets a pooled context next.
-    /// </summary>
-    private T AsLeader<T>(Func<T> call)
-    {
-        if (caller is not null || state.OwnerFlow is not { } flow) return call();
-        T result = default!;
-        ExecutionContext.Run(flow, _ => result = call(), null);
-        return result;
-    }
+    /// <summary>After a lost transaction, the fence checks each reopening. That must end when a pool hands the context on.</summary>
+    private bool IsHeld() => ContextState.Find(context)?.Owner == leadership;
 
     private InvalidOperationException TransactionEnded() => new(
         $"{Name} cannot write: its transaction has ended, or its connection was lost. "
-        + "Begin a new transaction, and repeat all of its statements.");
+        + "Begin a new transaction, and repeat all of its statements. A second context joins a transaction with UseTransaction.");
 }

@@ -131,10 +131,10 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         return result;
     }
 
-    /// <summary>Records the failure, and returns the transaction to roll back.</summary>
+    /// <summary>Returns the command's own transaction. The failure may have ended any other, so later writes check it again.</summary>
     private static DbTransaction? Fail(CommandEventData eventData)
     {
-        ContextState.Find(eventData.Context)?.HasFailedCommand = true;
+        ContextState.Find(eventData.Context)?.FencedTransactionId = null;
         return TakeTransaction(eventData);
     }
 

@@ -3,7 +3,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Begins each transaction of leader work with the fence's check, and refuses to commit one that was lost.</summary>
+/// <summary>Begins each transaction of leader work with the fence's check, and refuses a commit that would be incomplete.</summary>
 internal sealed class TransactionFence(ContextFences fences) : DbTransactionInterceptor
 {
     public override InterceptionResult<DbTransaction> TransactionStarting(
@@ -24,7 +24,7 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     public override InterceptionResult TransactionCommitting(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        fences.Find(eventData.Context)?.ThrowIfLost(eventData.TransactionId);
+        fences.Find(eventData.Context)?.ThrowIfCannotCommit(eventData.TransactionId);
         return result;
     }
 
@@ -40,15 +40,9 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     {
         CallerContext.Leave();
         leader.ThrowIfCannotWrite();
-        DbTransaction? transaction = null;
-        if (leader.State.PendingTick is { } tick)
-        {
-            transaction = await leader.BeginOnceAsync(connection, tick, eventData.IsolationLevel, cancellationToken);
-            leader.State.HasStoredTick = transaction is not null;
-        }
-
-        // EF Core needs a transaction also if the tick is done. That one stays empty.
-        transaction ??= await leader.BeginAsync(connection, eventData.IsolationLevel, cancellationToken);
+        DbTransaction transaction = leader.State.StartingTransaction is { } owned
+            ? await owned.OnStartingAsync(cancellationToken)
+            : await leader.BeginAsync(connection, eventData.IsolationLevel, cancellationToken);
         leader.State.FencedTransactionId = eventData.TransactionId;
         return InterceptionResult<DbTransaction>.SuppressWithResult(transaction);
     }

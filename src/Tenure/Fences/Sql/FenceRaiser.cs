@@ -55,6 +55,7 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
     /// <summary>Returns whether the row had an older token.</summary>
     public async Task<bool> RaiseAsync(FenceRow row, FencingToken token, CancellationToken cancellationToken)
     {
+        await ReopenCheck.HandOverAsync(row.Connection, token);
         long began = Stopwatch.GetTimestamp();
         bool wasRaised = HasRaised(row, token), wasBehind = false, isStored = false;
         while (true)

@@ -5,37 +5,33 @@ namespace Tenure;
 // The end of a fenced transaction.
 internal sealed partial class FenceRow
 {
-    /// <summary>Whether the transaction ends with <see cref="TryCommitAsync"/>.</summary>
+    /// <summary>Whether the transaction is a <see cref="FencedTransaction"/>.</summary>
     public bool OwnsTransaction { get; init; }
 
-    /// <summary>Commits the transaction. Returns false if it was aborted or has ended before.</summary>
-    /// <remarks>A commit is not cancelled, because nobody would know its outcome.</remarks>
-    public async Task<bool> TryCommitAsync(DbTransaction transaction)
-    {
-        if (table.CommitIfIntact is not { } commit)
-        {
-            await transaction.CommitAsync();
-            return true;
-        }
+    /// <summary>Commits the transaction. Fails if it was aborted or has ended before.</summary>
+    public Task CommitIfIntactAsync(DbTransaction transaction) =>
+        table.CommitIfIntact is { } commit ? ExecuteAsync(commit, transaction) : transaction.CommitAsync();
 
-        try
-        {
-            await using DbCommand command = connection.CreateCommand();
-            (command.CommandText, command.Transaction) = (commit, transaction);
-            await command.ExecuteNonQueryAsync();
-            return true;
-        }
-        catch (DbException exception) when (table.FailureIn(exception) == FenceError.NotIntact)
-        {
-            return false;
-        }
+    /// <summary>Fails like <see cref="CommitIfIntactAsync"/>, or makes the driver's own commit fail.</summary>
+    /// <remarks>Npgsql sends a savepoint in the commit's round trip.</remarks>
+    public Task PrepareCommitAsync(DbTransaction transaction) =>
+        table.Dialect == SqlDialect.PostgreSql ? transaction.SaveAsync("tenure") : ExecuteAsync(table.RequireIntact, transaction);
+
+    /// <summary>Runs a statement that controls the transaction, if the database has one.</summary>
+    /// <remarks>It is not cancelled, because nobody would know its outcome.</remarks>
+    public async Task ExecuteAsync(string? statement, DbTransaction? transaction)
+    {
+        if (statement is null) return;
+        await using DbCommand command = connection.CreateCommand();
+        (command.CommandText, command.Transaction) = (statement, transaction);
+        await command.ExecuteNonQueryAsync();
     }
 
     /// <summary>
     /// Rolls back what is not committed. A failure here must not hide the transaction's outcome, so it closes the connection
     /// instead, which rolls back too.
     /// </summary>
-    public async Task RollbackAsync(DbTransaction transaction)
+    public async Task RollbackAsync(IAsyncDisposable transaction)
     {
         try
         {

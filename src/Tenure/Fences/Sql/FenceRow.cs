@@ -19,6 +19,8 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
 
     public string Scope => scope;
 
+    public DbConnection Connection => connection;
+
     public FenceRowKind Kind { get; init; }
 
     /// <summary>What messages call the owner of this row.</summary>
@@ -119,12 +121,12 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         await WaitForStandbysAsync(command, cancellationToken);
     }
 
-    /// <summary>Checks the token outside a transaction, and lets the next leader end the session. Blocks, for an event handler.</summary>
+    /// <summary>Checks the token outside a transaction, with a statement that selects the row. Blocks, for an event handler.</summary>
     /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
-    public void MarkSession(FencingToken token)
+    public void Check(string statement, FencingToken token)
     {
         if (table.Dialect == SqlServer.Dialect) SqlClientOpen.TryAllowClose(connection);
-        using DbCommand command = Command(table.MarkSession!, transaction: null, token);
+        using DbCommand command = Command(statement, transaction: null, token);
         using DbDataReader row = command.ExecuteReader();
         if (!row.Read()) throw NotProvisioned();
         Has(token, Status(StoredFence.Of(row), token));

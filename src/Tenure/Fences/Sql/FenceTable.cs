@@ -88,6 +88,12 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     /// </summary>
     public virtual string? CommitIfIntact => null;
 
+    /// <summary><see cref="CommitIfIntact"/> without the commit; null if the driver can tell.</summary>
+    public virtual string? RequireIntact => null;
+
+    /// <summary>Fails outside a transaction, and can run at any point of one; null if the driver can tell.</summary>
+    public virtual string? RequireTransaction => null;
+
     /// <summary>Stores a higher token. Gives up if the row does not become free within <see cref="WaitTimeout"/>.</summary>
     public abstract string Raise { get; }
 

@@ -64,7 +64,11 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// </remarks>
     public override string LockOwned => $"{Lock}; {NoRelease}; SAVEPOINT tenure_fence";
 
-    public override string CommitIfIntact => $"RELEASE SAVEPOINT tenure_fence; {Commit}";
+    public override string RequireIntact => "RELEASE SAVEPOINT tenure_fence";
+
+    public override string RequireTransaction => "SAVEPOINT tenure_probe; RELEASE SAVEPOINT tenure_probe";
+
+    public override string CommitIfIntact => $"{RequireIntact}; {Commit}";
 
     /// <remarks>MariaDB and MySQL limit the time of a statement in different ways, and each ignores the other's.</remarks>
     public override string Raise => $"""

@@ -147,7 +147,7 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
         "42P01" => FenceError.NoTable,
         "55P03" => FenceError.Locked,
         "40001" or "40P01" => FenceError.Conflict,
-        "25P01" or "25P02" => FenceError.NotIntact,
+        "25P01" or "25P02" or "34000" => FenceError.NotIntact,
         "42501" => FenceError.Denied,
         "23505" or "42P07" or "42710" => FenceError.Duplicate,
         _ => FenceError.Other,

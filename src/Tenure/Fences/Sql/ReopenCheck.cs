@@ -9,7 +9,7 @@ namespace Tenure;
 /// <summary>
 /// Fences a connection that lost its session in a fenced transaction, and is reopened. EF Core and Dapper do that by
 /// themselves, and continue in autocommit mode. With an old token, the connection does not open. With the present one,
-/// the new session is marked, so that the next leader ends it too.
+/// the new session is marked, so that the next leader ends it too. Behind a pooler, it can only read.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -30,6 +30,7 @@ internal sealed class ReopenCheck
     private readonly DbConnection _connection;
     private readonly FenceRow _row;
     private readonly FencingToken _token;
+    private readonly Func<bool>? _isHeld;
     private readonly object? _flow = Flow.Value;
     private readonly Leadership? _leadership = Leadership.Current;
 
@@ -44,13 +45,27 @@ internal sealed class ReopenCheck
     /// </summary>
     private bool _isFlowKnown;
 
-    private ReopenCheck(DbConnection connection, DbTransaction transaction, FenceRow row, FencingToken token)
+    /// <summary>Whether the connection is in the transaction of <see cref="PostgresPooler.BeginReadOnly"/>.</summary>
+    private bool _isReadOnly;
+
+    /// <summary>Whether the fence itself opens the connection, for a transaction that checks the token.</summary>
+    private bool _isOpeningFenced;
+
+    /// <summary>Whether the caller's next transaction will not begin through the fence, which then could not end a read-only one.</summary>
+    private readonly bool _isBorrowed;
+
+    /// <summary>Whether the session ended in the middle of the transaction.</summary>
+    private bool _wasOpen;
+
+    private ReopenCheck(DbTransaction transaction, FenceRow row, FencingToken token, bool isBorrowed, Func<bool>? isHeld)
     {
-        (_connection, _transaction, _row, _token) = (connection, transaction, row, token);
+        (_connection, _transaction, _row, _token, _isHeld) = (row.Connection, transaction, row, token, isHeld);
+        _isBorrowed = isBorrowed && isHeld is null;
         _isFlowKnown = _leadership is not null;
     }
 
-    private bool IsOwnFlow => _leadership is not null ? Leadership.Current == _leadership : Flow.Value == _flow;
+    private bool IsOwnFlow =>
+        _isHeld?.Invoke() == true || (_leadership is not null ? Leadership.Current == _leadership : Flow.Value == _flow);
 
     /// <summary>Whether the connection has passed to other code, or to a later leadership in the same flow.</summary>
     private bool IsHandedOn => IsOwnFlow
@@ -61,27 +76,81 @@ internal sealed class ReopenCheck
     public static void MarkFlow() => Flow.Value ??= new object();
 
     /// <summary>Watches the connection of a fenced transaction, in place of its previous one.</summary>
-    /// <param name="connection">The transaction's connection.</param>
     /// <param name="transaction">The transaction.</param>
     /// <param name="row">The fence, outside the transaction.</param>
     /// <param name="token">The transaction's token.</param>
-    public static void Watch(DbConnection connection, DbTransaction transaction, FenceRow row, FencingToken token)
+    /// <param name="isBorrowed">Whether other code than the fence has begun the transaction.</param>
+    /// <param name="isHeld">For a fenced context, tells whether it still belongs to the leadership, whichever thread asks.</param>
+    public static void Watch(DbTransaction transaction, FenceRow row, FencingToken token, bool isBorrowed, Func<bool>? isHeld)
     {
         if (row.Table.MarkSession is null) return;
-        if (Checks.TryGetValue(connection, out ReopenCheck? previous)) previous.Stop();
-        ReopenCheck check = new(connection, transaction, row, token);
-        Checks.AddOrUpdate(connection, check);
-        connection.StateChange += check.OnStateChange;
+        Stop(row.Connection);
+        ReopenCheck check = new(transaction, row, token, isBorrowed, isHeld);
+        Checks.AddOrUpdate(row.Connection, check);
+        row.Connection.StateChange += check.OnStateChange;
     }
 
-    /// <summary>Lets a later leadership open a connection that an earlier one has lost.</summary>
-    public static void HandOver(DbConnection connection, FencingToken token)
+    public static void Stop(DbConnection connection)
     {
-        if (Checks.TryGetValue(connection, out ReopenCheck? check) && check._token.Scope == token.Scope && check._token < token)
-            check.Stop();
+        if (Checks.Remove(connection, out ReopenCheck? check)) connection.StateChange -= check.OnStateChange;
     }
 
-    private void Stop() => _connection.StateChange -= OnStateChange;
+    /// <summary>Opens a connection without a check. The caller begins a fenced transaction, or closes it again.</summary>
+    public static async Task OpenAsync(DbConnection connection, CancellationToken cancellationToken)
+    {
+        ReopenCheck? check = Find(connection);
+        check?._isOpeningFenced = true;
+        try
+        {
+            await connection.OpenAsync(cancellationToken);
+        }
+        finally
+        {
+            check?._isOpeningFenced = false;
+        }
+    }
+
+    /// <summary>Lets a later leadership use a connection that an earlier one has lost.</summary>
+    public static async Task HandOverAsync(DbConnection connection, FencingToken token)
+    {
+        if (Find(connection) is not { } check || check._token.Scope != token.Scope || check._token >= token) return;
+        await check.EndReadOnlyAsync();
+        Stop(connection);
+    }
+
+    /// <summary>Begins a fenced transaction in place of a read-only one. If that fails, the connection must not stay writable.</summary>
+    public static async Task<DbTransaction> WhileWritableAsync(DbConnection connection, Func<Task<DbTransaction>> begin)
+    {
+        if (Find(connection) is not { _isReadOnly: true } check) return await begin();
+        try
+        {
+            await check.EndReadOnlyAsync();
+            return await begin();
+        }
+        catch
+        {
+            await connection.CloseAsync();
+            throw;
+        }
+    }
+
+    private static ReopenCheck? Find(DbConnection connection) => Checks.TryGetValue(connection, out ReopenCheck? check) ? check : null;
+
+    /// <summary>Whether the driver knows that the transaction was neither committed nor rolled back by its user.</summary>
+    private static bool WasOpen(DbTransaction transaction)
+    {
+        try
+        {
+            return transaction.Connection is not null;
+        }
+        catch (ObjectDisposedException exception)
+        {
+            return exception.InnerException is not null;
+        }
+    }
+
+    private Task EndReadOnlyAsync() =>
+        Interlocked.Exchange(ref _isReadOnly, false) ? _row.ExecuteAsync(PostgresPooler.EndReadOnly, transaction: null) : Task.CompletedTask;
 
     private void OnStateChange(object sender, StateChangeEventArgs change)
     {
@@ -90,20 +159,44 @@ internal sealed class ReopenCheck
         if (Interlocked.Exchange(ref _transaction, null) is { } transaction)
         {
             _lostTransaction = new(transaction);
-            if (!isOpen && !WasInterrupted(transaction)) Stop();
+            if (!isOpen && !WasInterrupted(transaction)) _connection.StateChange -= OnStateChange;
+            else _wasOpen = WasOpen(transaction);
+            // The work uses the connection on a thread that it did not start, so the flow says nothing about who reopens it.
+            if (!IsOwnFlow && !_isBorrowed && _isHeld is null) _isFlowKnown = false;
         }
 
-        _isFlowKnown |= IsOwnFlow;
-        if (!isOpen || IsHandedOn) return;
+        if (_leadership is null) _isFlowKnown |= IsOwnFlow;
+        if (isOpen) _isReadOnly = false;
+        if (!isOpen || _isOpeningFenced || IsHandedOn) return;
         try
         {
-            _row.MarkSession(_token);
+            if (PostgresPooler.MayServe(_row)) MakeReadOnly();
+            else _row.Check(_row.Table.MarkSession!, _token);
         }
         catch
         {
             ReopenBlocker.UndoOpen(_connection, _row.Table.Dialect);
             throw;
         }
+    }
+
+    private void MakeReadOnly()
+    {
+        _row.Check(_row.Table.Read, _token);
+        if (!_wasOpen) return;
+        if (_isBorrowed)
+        {
+            // Work that catches this error could keep its connection for ever. The next leadership starts without the check.
+            _leadership?.HandOver();
+            throw new FenceException(
+                FenceProblem.TransactionAborted,
+                $"A transaction of {_row.Subject} lost its connection after CheckAsync. Behind a pooler such as PgBouncer, nothing "
+                + "could fence the reopened connection. Retry on a new one, or use ExecuteAsync or FenceDbContext.");
+        }
+
+        using DbCommand begin = _row.Command(PostgresPooler.BeginReadOnly);
+        begin.ExecuteNonQuery();
+        _isReadOnly = true;
     }
 
     /// <summary>Whether the session may have ended before the transaction did. A wrong yes costs one query for each reopening.</summary>
@@ -115,14 +208,6 @@ internal sealed class ReopenCheck
         if (_row.Table.Dialect == SqlServer.Dialect) return true;
         // Npgsql's transaction throws once it is disposed, which would cost an exception each time a connection is closed.
         PropertyInfo? fullState = _connection.GetType().GetProperty("FullState");
-        if (fullState?.GetValue(_connection) is ConnectionState state) return state != ConnectionState.Closed;
-        try
-        {
-            return transaction.Connection is not null;
-        }
-        catch (ObjectDisposedException exception)
-        {
-            return exception.InnerException is not null;
-        }
+        return fullState?.GetValue(_connection) is ConnectionState state ? state != ConnectionState.Closed : WasOpen(transaction);
     }
 }

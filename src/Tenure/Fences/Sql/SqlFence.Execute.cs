@@ -88,35 +88,7 @@ public sealed partial class SqlFence
         ArgumentNullException.ThrowIfNull(connection);
         ArgumentNullException.ThrowIfNull(token);
         ArgumentNullException.ThrowIfNull(work);
-        FenceRow row = Row(connection, token, ownsTransaction: true);
-        ReopenCheck.HandOver(connection, token);
-        if (connection.State == ConnectionState.Broken) await connection.CloseAsync();
-        bool wasClosed = connection.State == ConnectionState.Closed;
-        if (wasClosed) await connection.OpenAsync(cancellationToken);
-        DbTransaction? transaction = null;
-        try
-        {
-            transaction = tick is null
-                ? await BeginAsync(connection, row, token, isolationLevel, cancellationToken)
-                : await BeginTickAsync(connection, row, token, tick, isolationLevel, cancellationToken);
-            if (transaction is null) return default!;
-            using ReopenBlocker blocker = new(connection, row.Table.Dialect, ConnectionLost);
-            TResult result = await work(connection, transaction, cancellationToken);
-            cancellationToken.ThrowIfCancellationRequested();
-            if (connection.State is ConnectionState.Closed or ConnectionState.Broken) throw ConnectionLost();
-            await CommitAsync(row, transaction);
-            return result;
-        }
-        catch when (tick is not null && transaction is not null)
-        {
-            TickUses.Remove(tick, row);
-            throw;
-        }
-        finally
-        {
-            if (transaction is not null) await row.RollbackAsync(transaction);
-            if (wasClosed) await connection.CloseAsync();
-        }
+        return await new FencedTransaction(this, connection, token, tick, isolationLevel).RunAsync(work, cancellationToken);
     }
 
     private static Func<DbConnection, DbTransaction, CancellationToken, Task<bool>> WithResult(
@@ -129,29 +101,4 @@ public sealed partial class SqlFence
             return true;
         };
     }
-
-    private async Task CommitAsync(FenceRow row, DbTransaction transaction)
-    {
-        try
-        {
-            if (!await row.TryCommitAsync(transaction)) throw EndedEarly();
-        }
-        catch (InvalidOperationException exception)
-        {
-            // The driver knows that the transaction is over.
-            throw EndedEarly(exception);
-        }
-    }
-
-    private FenceException EndedEarly(Exception? inner = null) => new(
-        FenceProblem.TransactionAborted,
-        $"The fenced transaction of the election '{Scope}' ended before its work did, so {nameof(ExecuteAsync)} could not commit it. "
-        + "The work must not catch an error that aborts the transaction, and must not commit or roll back itself.",
-        inner);
-
-    private FenceException ConnectionLost() => new(
-        FenceProblem.TransactionAborted,
-        $"The fenced transaction of the election '{Scope}' lost its connection and was rolled back, possibly because "
-        + "another leader took over. "
-        + $"Retry the whole call of {nameof(ExecuteAsync)}, not a statement inside it.");
 }

@@ -6,12 +6,6 @@ namespace Tenure;
 // Fenced transactions that commit at most once for each tick of a job.
 public sealed partial class SqlFence
 {
-    /// <summary>How often a transaction begins again because another one has advanced the position meanwhile.</summary>
-    private const int MaxTickConflicts = 20;
-
-    /// <summary>How far the clock of a replica may be ahead of the database's, in seconds.</summary>
-    private const int MaxClockSkew = 60;
-
     /// <inheritdoc cref="ExecuteOnceAsync(DbDataSource, FencingToken, Tick, IsolationLevel, Func{DbConnection, DbTransaction, CancellationToken, Task}, CancellationToken)"/>
     public Task<bool> ExecuteOnceAsync(
         DbDataSource dataSource, FencingToken token, Tick tick,
@@ -93,89 +87,12 @@ public sealed partial class SqlFence
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(token);
         FenceRow row = Row(connection, token);
-        DbTransaction? transaction = await BeginTickAsync(connection, row, token, tick, isolationLevel, cancellationToken);
-        if (transaction is not null) ReopenCheck.Watch(connection, transaction, row, token);
+        DbTransaction? transaction = await new TickClaim(this, row, token, tick).BeginAsync(isolationLevel, cancellationToken);
+        if (transaction is not null) ReopenCheck.Watch(transaction, row, token, isBorrowed: false, isHeld: null);
         return transaction;
     }
 
-    /// <summary>Returns null if the tick is done. Nothing of the caller's is in the transaction yet, so it can begin again.</summary>
-    private async Task<DbTransaction?> BeginTickAsync(
-        DbConnection connection, FenceRow row, FencingToken token, Tick tick, IsolationLevel level, CancellationToken cancellationToken)
-    {
-        PositionRows positions = new(Scope, row);
-        long time = tick.Time.ToUnixTimeMilliseconds();
-        DbException? unusable = null;
-        for (int conflicts = 0; conflicts < MaxTickConflicts; conflicts++)
-        {
-            DbTransaction transaction = await BeginAsync(connection, row, token, level, cancellationToken);
-            bool isStored = false, hasTriedToCreate = unusable is not null;
-            unusable = null;
-            try
-            {
-                if (await positions.LockTickAsync(transaction, first: time - 1, cancellationToken) is not var (last, now)) continue;
-                if (last >= time) return Skip(row, token, tick, last, now);
-                if (!(isStored = await positions.TryStoreTickAsync(transaction, last, time, cancellationToken))) continue;
-                TickUses.TryAdd(tick, row);
-                return transaction;
-            }
-            catch (DbException exception) when (row.FailureIn(exception) == FenceError.Conflict)
-            {
-                continue;
-            }
-            catch (DbException exception) when (positions.IsUnusable(exception))
-            {
-                unusable = exception;
-            }
-            finally
-            {
-                if (!isStored) await row.RollbackAsync(transaction);
-            }
-
-            // The fence exists, so an earlier version has provisioned it without these tables.
-            if (hasTriedToCreate) throw positions.Unusable(await positions.ReadUserAsync(cancellationToken), unusable);
-            await positions.TryCreateAsync(cancellationToken);
-        }
-
-        throw new FenceException(
-            FenceProblem.Busy,
-            $"The tick {tick} could not be stored in {row.Table.Positions.PositionName} in {MaxTickConflicts} attempts: other "
-            + "transactions keep changing the job's row, or a trigger or a policy ignores the update. Nothing was written.");
-    }
-
-    /// <summary>Returns null if skipping the tick loses no effect.</summary>
-    /// <param name="row">The fence.</param>
-    /// <param name="token">The token, whose election logs the skip.</param>
-    /// <param name="tick">A tick that is not later than the position.</param>
-    /// <param name="last">The position, in milliseconds.</param>
-    /// <param name="now">The database's time, in seconds.</param>
-    private DbTransaction? Skip(FenceRow row, FencingToken token, Tick tick, long last, long now)
-    {
-        string stored = Tick.Format(
-            DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(last, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())));
-        // If the tick is in the future too, it comes from the same clock as the position, such as a test's.
-        long future = (now + MaxClockSkew) * 1000;
-        if (last > future && tick.Time.ToUnixTimeMilliseconds() <= future)
-        {
-            throw new FenceException(
-                FenceProblem.FutureTick,
-                $"The job '{Scope}' has committed the tick {stored}, which is in the future by the database's clock, so all ticks "
-                + $"until then would be skipped. Nothing was written for {tick}. Check the clocks, and then run: DELETE FROM "
-                + $"{row.Table.Positions.PositionName} "
-                + $"WHERE scope = '{Uri.EscapeDataString(Scope)}' AND kind = '{PositionTables.TickKind}';");
-        }
-
-        if (!TickUses.TryAdd(tick, row))
-        {
-            throw new InvalidOperationException(
-                $"This run has already used the tick {tick} in this database, so a second transaction for it would be skipped. "
-                + $"Put all of the tick's writes into one call of {nameof(ExecuteOnceAsync)} or {nameof(BeginOnceAsync)}.");
-        }
-
-        token.Writes?.TickSkipped(tick, stored);
-        return null;
-    }
-
-    private void ThrowIfForeign(Tick tick)
+    internal void ThrowIfForeign(Tick tick)
     {
         ArgumentNullException.ThrowIfNull(tick);
         if (IsGroup) throw new ArgumentException($"The group '{Scope}' is not a job, so its fence cannot store a tick.", nameof(tick));

@@ -35,7 +35,7 @@ public sealed partial class SqlFence
         DbConnection connection, FencingToken token, IsolationLevel isolationLevel, CancellationToken cancellationToken = default)
     {
         ReopenCheck.MarkFlow();
-        return BeginAndWatchAsync(connection, token, isolationLevel, cancellationToken);
+        return BeginAndWatchAsync(connection, token, isolationLevel, isHeld: null, cancellationToken);
     }
 
     /// <summary>
@@ -49,21 +49,22 @@ public sealed partial class SqlFence
     public Task CheckAsync(DbTransaction transaction, FencingToken token, CancellationToken cancellationToken = default)
     {
         ReopenCheck.MarkFlow();
-        return CheckAndWatchAsync(transaction, token, cancellationToken);
+        return CheckAndWatchAsync(transaction, token, isHeld: null, cancellationToken);
     }
 
-    private async Task<DbTransaction> BeginAndWatchAsync(
-        DbConnection connection, FencingToken token, IsolationLevel isolationLevel, CancellationToken cancellationToken)
+    internal async Task<DbTransaction> BeginAndWatchAsync(
+        DbConnection connection, FencingToken token, IsolationLevel isolationLevel, Func<bool>? isHeld, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(token);
         FenceRow row = Row(connection, token);
-        DbTransaction transaction = await BeginAsync(connection, row, token, isolationLevel, cancellationToken);
-        ReopenCheck.Watch(connection, transaction, row, token);
+        DbTransaction transaction = await BeginAsync(row, token, isolationLevel, cancellationToken);
+        ReopenCheck.Watch(transaction, row, token, isBorrowed: false, isHeld);
         return transaction;
     }
 
-    private async Task CheckAndWatchAsync(DbTransaction transaction, FencingToken token, CancellationToken cancellationToken)
+    internal async Task CheckAndWatchAsync(
+        DbTransaction transaction, FencingToken token, Func<bool>? isHeld, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(transaction);
@@ -71,21 +72,25 @@ public sealed partial class SqlFence
         DbConnection connection = transaction.Connection ?? throw new InvalidOperationException("The transaction has already ended.");
         FenceRow row = Row(connection, token, transaction);
         // This comes first, because the next leader may end the session while it is being checked.
-        ReopenCheck.Watch(connection, transaction, Row(connection, token), token);
+        if (FencedTransaction.On(connection) is { } owner) await owner.ThrowIfEndedAsync(transaction);
+        else ReopenCheck.Watch(transaction, Row(connection, token), token, isBorrowed: true, isHeld);
         if (!await row.LockAsync(transaction, token, cancellationToken)) throw NotRaised(token);
         await Raiser(token).EndStragglersAsync(row, token, began: null, cancellationToken);
         token.Writes?.Accepted("sql", token);
     }
 
-    private async Task<DbTransaction> BeginAsync(
-        DbConnection connection, FenceRow row, FencingToken token, IsolationLevel isolationLevel, CancellationToken cancellationToken)
+    internal Task<DbTransaction> BeginAsync(FenceRow row, FencingToken token, IsolationLevel level, CancellationToken cancellationToken) =>
+        ReopenCheck.WhileWritableAsync(row.Connection, () => RaiseAndBeginAsync(row, token, level, cancellationToken));
+
+    private async Task<DbTransaction> RaiseAndBeginAsync(
+        FenceRow row, FencingToken token, IsolationLevel isolationLevel, CancellationToken cancellationToken)
     {
         FenceRaiser raiser = Raiser(token);
         // This comes before the session's first mark. Until the row has our token, the former leader would end a marked session.
         if (!raiser.HasRaised(row, token)) await raiser.RaiseAsync(row, token, cancellationToken);
         while (true)
         {
-            if (await TryBeginAsync(connection, row, token, isolationLevel, cancellationToken) is { } transaction)
+            if (await TryBeginAsync(row, token, isolationLevel, cancellationToken) is { } transaction)
             {
                 token.Writes?.Accepted("sql", token);
                 return transaction;
@@ -99,13 +104,13 @@ public sealed partial class SqlFence
 
     /// <summary>Returns null if the fence has to be raised first. Nothing of the caller's is lost then.</summary>
     private static async Task<DbTransaction?> TryBeginAsync(
-        DbConnection connection, FenceRow row, FencingToken token, IsolationLevel isolationLevel, CancellationToken cancellationToken)
+        FenceRow row, FencingToken token, IsolationLevel isolationLevel, CancellationToken cancellationToken)
     {
         DbTransaction? transaction = null;
         bool isAccepted = false;
         try
         {
-            transaction = await connection.BeginTransactionAsync(isolationLevel, cancellationToken);
+            transaction = await row.Connection.BeginTransactionAsync(isolationLevel, cancellationToken);
             isAccepted = await row.LockAsync(transaction, token, cancellationToken);
             return isAccepted ? transaction : null;
         }

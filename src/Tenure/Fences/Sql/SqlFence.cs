@@ -168,7 +168,7 @@ public sealed partial class SqlFence
     }
 
     /// <summary>Returns the row that checks a token.</summary>
-    private FenceRow Row(DbConnection connection, FencingToken token, DbTransaction? open = null, bool ownsTransaction = false) =>
+    internal FenceRow Row(DbConnection connection, FencingToken token, DbTransaction? open = null, bool ownsTransaction = false) =>
         Row(connection, Raiser(token).Scope, open, ownsTransaction);
 
     private FenceRow Row(DbConnection connection, string scope, DbTransaction? open = null, bool ownsTransaction = false)

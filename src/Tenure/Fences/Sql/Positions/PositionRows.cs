@@ -27,20 +27,20 @@ internal sealed class PositionRows(string scope, FenceRow fence)
     /// row is newer than the transaction's snapshot.
     /// </summary>
     /// <param name="transaction">A fenced transaction.</param>
+    /// <param name="kind">Which position.</param>
     /// <param name="first">The position of a job that has none yet.</param>
     /// <param name="cancellationToken">Cancels the commands.</param>
-    public async Task<(long Number, long Now)?> LockTickAsync(DbTransaction transaction, long first, CancellationToken cancellationToken)
+    public async Task<(long Number, long Now)?> LockAsync(
+        DbTransaction transaction, string kind, long first, CancellationToken cancellationToken)
     {
-        await using DbCommand command = Command(
-            _tables.AdvanceAndRead, transaction, ("@kind", PositionTables.TickKind), ("@first", first), ("@step", 0L));
+        await using DbCommand command = Command(_tables.AdvanceAndRead, transaction, ("@kind", kind), ("@first", first), ("@step", 0L));
         return await ReadPairAsync(command, cancellationToken);
     }
 
     /// <summary>Returns false if the row is newer than the transaction's snapshot.</summary>
-    public async Task<bool> TryStoreTickAsync(DbTransaction transaction, long seen, long next, CancellationToken cancellationToken)
+    public async Task<bool> TryReplaceAsync(DbTransaction transaction, string kind, long seen, long next, CancellationToken cancellationToken)
     {
-        await using DbCommand command = Command(
-            _tables.Replace, transaction, ("@kind", PositionTables.TickKind), ("@seen", seen), ("@next", next));
+        await using DbCommand command = Command(_tables.Replace, transaction, ("@kind", kind), ("@seen", seen), ("@next", next));
         // SQL Server returns -1 under NOCOUNT, and reports an old snapshot with an error.
         return await command.ExecuteNonQueryAsync(cancellationToken) != 0;
     }

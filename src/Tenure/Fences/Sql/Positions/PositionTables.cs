@@ -15,6 +15,9 @@ internal abstract class PositionTables(string fences)
     /// <summary>The kind of the position whose number is a tick's time, in milliseconds since 1970 in UTC.</summary>
     public const string TickKind = "tick";
 
+    /// <summary>The kind of the position whose number identifies the last tick's transaction: see <see cref="TickClaim"/>.</summary>
+    public const string TransactionKind = "transaction";
+
     /// <summary>The kind of the position whose number is that of the log's last entry.</summary>
     public const string LogKind = "log";
 
@@ -38,6 +41,12 @@ internal abstract class PositionTables(string fences)
 
     /// <summary>Changes no row if the transaction's snapshot has an older position than the locked row.</summary>
     public virtual string Replace => $"UPDATE {PositionName} SET number = @next WHERE {IsPosition} AND number = @seen";
+
+    /// <summary>Precedes the work of a tick; null if the driver notices every end of a transaction.</summary>
+    public virtual string? BeginEffect => "SAVEPOINT tenure_tick";
+
+    /// <summary>Follows the work of a tick, and fails unless the transaction is still that of <see cref="BeginEffect"/>.</summary>
+    public virtual string? EndEffect => "RELEASE SAVEPOINT tenure_tick";
 
     /// <summary>Advances the log's position, inserts an entry there, and selects its number.</summary>
     public virtual string Append => $"{Advance};\n{InsertEntry};\n{Read}";

@@ -21,6 +21,17 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
         ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @seen
         """;
 
+    /// <remarks>
+    /// A commit evaluates each cursor WITH HOLD, and this one fails. So a commit by the work rolls the transaction back. The
+    /// volatile function keeps the planner from evaluating the cast at once.
+    /// </remarks>
+    public override string BeginEffect => """
+        DECLARE tenure_tick CURSOR WITH HOLD FOR
+        SELECT CAST('The work of ExecuteOnceAsync must not commit' || left(CAST(random() AS text), 0) AS integer)
+        """;
+
+    public override string EndEffect => "CLOSE tenure_tick";
+
     public override string Append => $"""
         WITH advanced AS ({Advance} RETURNING scope, number)
         INSERT INTO {LogName} (scope, number, content) SELECT scope, number, @content FROM advanced RETURNING number, {Now}

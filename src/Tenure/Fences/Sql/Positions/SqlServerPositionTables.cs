@@ -38,6 +38,10 @@ internal sealed class SqlServerPositionTables(string fences) : PositionTables(fe
     public override string ReadEntries =>
         $"SELECT TOP (@count) number, content FROM {LogName} WITH (READCOMMITTED) WHERE {IsElection} AND number > @after ORDER BY number";
 
+    public override string? BeginEffect => null;
+
+    public override string? EndEffect => null;
+
     public override string CurrentUser => "SELECT QUOTENAME(USER_NAME())";
 
     protected override string Now => "DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME())";

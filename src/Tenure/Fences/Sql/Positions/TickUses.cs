@@ -4,9 +4,9 @@ using System.Runtime.CompilerServices;
 namespace Tenure;
 
 /// <summary>
-/// Remembers in which databases a run has used its tick. A second transaction there would find the tick done, and its
-/// effect would be lost without an error. Only the scheduler's ticks are tracked: each of these objects is one run, whereas
-/// a test may pass its own tick to a job twice.
+/// Remembers which transactions of its tick a run has made or found. If it finds one a second time, it has two effects for
+/// one database, and the second would be lost without an error. Only the scheduler's ticks are tracked: each of these objects
+/// is one run, whereas a test may pass its own tick to a job twice.
 /// </summary>
 internal static class TickUses
 {
@@ -14,14 +14,11 @@ internal static class TickUses
 
     public static void Track(Tick tick) => Runs.TryAdd(tick, []);
 
-    /// <summary>Returns false if the run has used its tick with this fence before.</summary>
-    public static bool TryAdd(Tick tick, FenceRow fence) => !Runs.TryGetValue(tick, out var uses) || uses.TryAdd(Key(fence), true);
+    /// <summary>Returns false if the run has met this transaction before.</summary>
+    public static bool TryAdd(Tick tick, object transaction) => !Runs.TryGetValue(tick, out var uses) || uses.TryAdd(transaction, true);
 
-    /// <summary>Lets the run repeat a transaction whose outcome is unknown.</summary>
-    public static void Remove(Tick tick, FenceRow fence)
+    public static void Remove(Tick tick, object transaction)
     {
-        if (Runs.TryGetValue(tick, out var uses)) uses.TryRemove(Key(fence), out _);
+        if (Runs.TryGetValue(tick, out var uses)) uses.TryRemove(transaction, out _);
     }
-
-    private static object Key(FenceRow fence) => (fence.Place, fence.Table.Name);
 }

@@ -1,0 +1,29 @@
+using System.Data.Common;
+using System.Reflection;
+
+namespace Tenure;
+
+/// <summary>
+/// A pooler such as PgBouncer gives each transaction another session, so a mark of a session cannot tell the next leader which
+/// one to end. A read-only transaction is the only state that stays with the client.
+/// </summary>
+internal static class PostgresPooler
+{
+    public const string ReadSession = "SELECT pg_backend_pid()";
+
+    /// <summary>Npgsql rolls this back when the connection is closed.</summary>
+    public const string BeginReadOnly = "BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY";
+
+    public const string EndReadOnly = "ROLLBACK";
+
+    private static readonly PropertyInfo? ProcessId = Type.GetType("Npgsql.NpgsqlConnection, Npgsql")?.GetProperty("ProcessID");
+
+    /// <summary>A pooler greets its clients with a session number of its own. If a wrapper hides that number, there may be one.</summary>
+    public static bool MayServe(FenceRow row)
+    {
+        if (row.Table.Dialect != SqlDialect.PostgreSql) return false;
+        if (ProcessId?.DeclaringType != row.Connection.GetType()) return true;
+        using DbCommand command = row.Command(ReadSession);
+        return !Equals(command.ExecuteScalar(), ProcessId.GetValue(row.Connection));
+    }
+}
