@@ -1,25 +1,33 @@
 using System.Data.Common;
+using System.Net.Sockets;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>The fence in a context's database, which the host checks and raises. Each call uses a context of its own.</summary>
+/// <summary>
+/// The fence in a context's default database, which the host checks and raises. Each call uses a context of its own. A context
+/// that needs a tenant has no such database, and its fences are raised only by <see cref="ConnectionFence"/>.
+/// </summary>
 internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fence) : IFence
     where TContext : DbContext
 {
+    private bool _hasLoggedDeferral;
+
     protected SqlFence Fence => fence;
 
     /// <exception cref="InvalidOperationException">The context's writes would not be fenced.</exception>
-    public static IFence Create(IServiceProvider services, SqlFence fence, SqlDialect? dialect)
+    public static IFence Create(IServiceProvider services, SqlFence fence, SqlFenceOptions? options)
     {
         AsyncServiceScope scope = services.CreateAsyncScope();
         try
         {
-            TContext? context = scope.ServiceProvider.GetService<TContext>();
-            if (context is not null && Providers.IsInMemory(context.Database))
-                return fence.IsGroup ? MemoryFence.ForGroup(fence.Scope) : new MemoryFence(fence.Scope);
-            if (FindError(context, dialect) is { } error)
+            TContext? context = TryResolve(scope, out Exception? failure);
+            if (context is not null && Providers.IsInMemory(context.Database)) return fence.WithoutDatabase();
+            if (FindError(context, isRegistered: context is not null || failure is not null, options?.Dialect) is { } error)
                 throw new InvalidOperationException($"The election '{fence.Scope}' cannot fence {typeof(TContext).Name}: {error}");
         }
         finally
@@ -28,50 +36,92 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
             Synchronously.Run(() => scope.DisposeAsync().AsTask());
         }
 
+        if (options?.PerTenant == true) return fence.WithoutDatabase();
         return fence.IsGroup ? new DbContextGroupFence<TContext>(services, fence) : new DbContextFence<TContext>(services, fence);
     }
 
     public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => UseConnectionAsync(
-        async connection =>
+        connection => fence.EnsureRaisedAsync(connection, token, cancellationToken), withoutDatabase: false, cancellationToken);
+
+    public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) => UseConnectionAsync(
+        connection => fence.GetStatusAsync(connection, cancellationToken), new FenceStatus(fence.Scope, null), cancellationToken);
+
+    protected async Task<T> UseConnectionAsync<T>(Func<DbConnection, Task<T>> action, T withoutDatabase, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        using IDisposable outside = Leadership.Leave();
+        await using AsyncServiceScope scope = services.CreateAsyncScope();
+        if (TryResolve(scope, out Exception? failure) is not { } context) return Defer(failure!.Message, withoutDatabase);
+        bool isOpen = false;
+        try
         {
-            await fence.RaiseAsync(connection, token, cancellationToken);
-            return token;
-        },
-        cancellationToken);
+            return await context.Database.UseConnectionAsync(
+                connection =>
+                {
+                    isOpen = true;
+                    // SQLite opens a temporary database then.
+                    return connection.ConnectionString is null or ""
+                        ? Task.FromResult(Defer("it has no connection string", withoutDatabase))
+                        : action(connection);
+                },
+                cancellationToken);
+        }
+        catch (Exception exception) when (!isOpen && MayLackTenant(context, exception))
+        {
+            return Defer(exception.Message, withoutDatabase);
+        }
+        catch (FenceException exception) when (exception.Problem == FenceProblem.NotProvisioned)
+        {
+            throw MissingFence.Of(context, fence, exception, " If only the tenants' databases have one, set SqlFenceOptions.PerTenant.");
+        }
+    }
 
-    public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>
-        UseConnectionAsync(connection => fence.GetStatusAsync(connection, cancellationToken), cancellationToken);
+    /// <summary>Without a tenant, the application's code may throw anything, as late as in <c>OnConfiguring</c>.</summary>
+    private static TContext? TryResolve(AsyncServiceScope scope, out Exception? failure)
+    {
+        failure = null;
+        try
+        {
+            TContext? context = scope.ServiceProvider.GetService<TContext>();
+            context?.GetService<IDatabaseProvider>();
+            return context;
+        }
+        catch (Exception exception)
+        {
+            failure = exception;
+            return null;
+        }
+    }
 
-    private static string? FindError(TContext? context, SqlDialect? dialect)
+    /// <summary>Whether the connection did not open for another reason than a server that fails, or a malformed string.</summary>
+    private static bool MayLackTenant(TContext context, Exception exception) => exception switch
+    {
+        DbException => string.IsNullOrEmpty(context.Database.GetDbConnection().ConnectionString),
+        ArgumentNullException => true,
+        _ => exception is not (ArgumentException or OperationCanceledException or TimeoutException or IOException or SocketException),
+    };
+
+    private static string? FindError(TContext? context, bool isRegistered, SqlDialect? dialect)
     {
         string name = typeof(TContext).Name;
-        if (context is null) return $"it is not registered. Call services.AddDbContext<{name}>(...).";
-        if (ContextFences.Of(context) is null)
+        if (!isRegistered) return $"it is not registered. Call services.AddDbContext<{name}>(...).";
+        if (context is null ? !TakesOptions() : ContextFences.Of(context) is null)
             return "it does not use the options of AddDbContext. Give it a constructor that passes "
                 + $"DbContextOptions<{name}> to its base class.";
+        if (context is null) return null;
         return context.Database.IsRelational() && (dialect ?? Providers.DialectOf(context.Database.ProviderName)) is not null
             ? null
             : Providers.Unsupported(context.Database.ProviderName);
     }
 
-    protected async Task<T> UseConnectionAsync<T>(Func<DbConnection, Task<T>> action, CancellationToken cancellationToken)
+    private static bool TakesOptions() => typeof(TContext).GetConstructors().SelectMany(constructor => constructor.GetParameters())
+        .Any(parameter => parameter.ParameterType.IsAssignableTo(typeof(DbContextOptions)));
+
+    private T Defer<T>(string reason, T result)
     {
-        CallerContext.Leave();
-        await using AsyncServiceScope scope = services.CreateAsyncScope();
-        TContext context = scope.ServiceProvider.GetRequiredService<TContext>();
-        try
-        {
-            return await context.Database.UseConnectionAsync(action, cancellationToken);
-        }
-        catch (FenceException exception) when (exception.Problem == FenceProblem.NotProvisioned)
-        {
-            (string kind, string create) = fence.IsGroup ? ("group", "CreateGroupFence") : ("election", "CreateFence");
-            throw new FenceException(
-                exception.Problem,
-                $"The database of {typeof(TContext).Name} has no fence for the {kind} '{fence.Scope}'. Create it once: call "
-                + $"migrationBuilder.{create}(\"{fence.Scope}\") in a migration, or "
-                + $"Database.{create}Async(\"{fence.Scope}\") after EnsureCreated.",
-                exception);
-        }
+        if (Interlocked.Exchange(ref _hasLoggedDeferral, true)) return result;
+        services.GetRequiredService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category)
+            .FenceCheckDeferred(fence.Scope, typeof(TContext).Name, reason);
+        return result;
     }
 }

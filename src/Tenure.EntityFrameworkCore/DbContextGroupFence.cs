@@ -11,8 +11,11 @@ internal sealed class DbContextGroupFence<TContext>(IServiceProvider services, S
 
     public Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(
         IReadOnlyList<FencingToken> tokens, CancellationToken cancellationToken = default) =>
-        UseConnectionAsync(connection => Fence.RaiseAsync(connection, tokens, cancellationToken), cancellationToken);
+        UseConnectionAsync(connection => Fence.RaiseAsync(connection, tokens, cancellationToken), withoutDatabase: [], cancellationToken);
 
     public Task<FenceStatus> GetPartitionStatusAsync(string partition, CancellationToken cancellationToken = default) =>
-        UseConnectionAsync(connection => Fence.GetPartitionStatusAsync(connection, partition, cancellationToken), cancellationToken);
+        UseConnectionAsync(
+            connection => Fence.GetPartitionStatusAsync(connection, partition, cancellationToken),
+            new FenceStatus(GroupScope.Of(Group, partition), null),
+            cancellationToken);
 }

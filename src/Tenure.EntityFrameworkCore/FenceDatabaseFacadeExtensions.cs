@@ -147,6 +147,40 @@ public static class FenceDatabaseFacadeExtensions
         }
     }
 
+    /// <summary>
+    /// Runs what cannot be fenced in leader work, such as the migration of a new tenant's database or <c>VACUUM</c>. A former
+    /// leader may run it too, so it must be safe to repeat. Outside leader work, this only runs the work.
+    /// </summary>
+    /// <param name="database">The context's database.</param>
+    /// <param name="work">Uses this context, whose commands carry no token meanwhile.</param>
+    /// <param name="cancellationToken">Cancels the operation. The work receives it.</param>
+    /// <exception cref="FenceRefusedException">The leadership is known to have ended. The work did not run.</exception>
+    public static async Task ExecuteUnfencedAsync(
+        this DatabaseFacade database, Func<CancellationToken, Task> work, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        ArgumentNullException.ThrowIfNull(database);
+        ArgumentNullException.ThrowIfNull(work);
+        LeaderContext? leader = LeaderOf(database);
+        leader?.ThrowIfCannotWrite();
+        leader?.State.IsUnfenced = true;
+        try
+        {
+            await work(cancellationToken);
+        }
+        finally
+        {
+            leader?.State.IsUnfenced = false;
+            leader?.Visited.Clear();
+        }
+    }
+
+    private static LeaderContext? LeaderOf(DatabaseFacade database)
+    {
+        DbContext context = database.GetService<ICurrentDbContext>().Context;
+        return ContextFences.Of(context)?.Find(context);
+    }
+
     private static Task ProvisionAsync(DatabaseFacade database, SqlFence fence, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(database);
@@ -155,6 +189,7 @@ public static class FenceDatabaseFacadeExtensions
             async connection =>
             {
                 await fence.ProvisionAsync(connection, cancellationToken);
+                LeaderOf(database)?.Visited.Clear();
                 return fence;
             },
             cancellationToken);

@@ -1,12 +1,15 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.Logging;
 
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>Gives a work a factory and options whose contexts belong to its leadership, whichever thread creates them.</summary>
-internal sealed class ContextBinding<TContext> : IServiceBinding
+internal sealed class ContextBinding<TContext>(string election) : IServiceBinding
     where TContext : DbContext
 {
+    private bool _hasWarned;
+
     public string Name => typeof(TContext).Name;
 
     public bool Covers(Type type) =>
@@ -15,24 +18,39 @@ internal sealed class ContextBinding<TContext> : IServiceBinding
     public bool CanBind(Type type) =>
         type == typeof(IDbContextFactory<TContext>) || type == typeof(DbContextOptions<TContext>) || type == typeof(DbContextOptions);
 
-    public object Bind(object service, Leadership leadership) => service switch
+    public object Bind(Type type, object service, Leadership leadership, ILogger logger) => service switch
     {
-        IDbContextFactory<TContext> factory => new LeaderFactory(factory, leadership),
+        IDbContextFactory<TContext> factory when CanBind(type) =>
+            new LeaderFactory(factory, leadership, context => WarnIfUnfenced(context, logger)),
         DbContextOptions<TContext> options =>
             new DbContextOptionsBuilder<TContext>(options).AddInterceptors(new OptionsOwner(leadership)).Options,
+        TContext context => WarnIfUnfenced(context, logger),
         _ => service,
     };
 
-    private sealed class LeaderFactory(IDbContextFactory<TContext> factory, Leadership leadership) : IDbContextFactory<TContext>
+    /// <summary>The state answers without running <c>OnConfiguring</c>, which may need a tenant that the work has yet to set.</summary>
+    private static bool IsFenced(TContext context) =>
+        ContextState.Find(context) is not null || ContextFences.Of(context) is not null || Providers.IsInMemory(context.Database);
+
+    /// <summary>The startup cannot check a context that needs a tenant, nor the application's own factory.</summary>
+    private TContext WarnIfUnfenced(TContext context, ILogger logger)
+    {
+        if (!_hasWarned && !IsFenced(context) && !Interlocked.Exchange(ref _hasWarned, true)) logger.ContextNotFenced(election, Name);
+        return context;
+    }
+
+    private sealed class LeaderFactory(IDbContextFactory<TContext> factory, Leadership leadership, Func<TContext, TContext> check)
+        : IDbContextFactory<TContext>
     {
         public TContext CreateDbContext()
         {
-            using (leadership.Enter()) return factory.CreateDbContext();
+            using (leadership.Enter()) return check(factory.CreateDbContext());
         }
 
-        public Task<TContext> CreateDbContextAsync(CancellationToken cancellationToken = default)
+        public async Task<TContext> CreateDbContextAsync(CancellationToken cancellationToken = default)
         {
-            using (leadership.Enter()) return factory.CreateDbContextAsync(cancellationToken);
+            CallerContext.Leave();
+            using (leadership.Enter()) return check(await factory.CreateDbContextAsync(cancellationToken));
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -8,6 +9,7 @@ namespace Tenure.EntityFrameworkCore;
 internal sealed class ContextFences(IEnumerable<SqlFence> fences)
 {
     private readonly Dictionary<string, SqlFence> _byElection = fences.ToDictionary(fence => fence.Scope);
+    private readonly ConditionalWeakTable<Leadership, VisitedDatabases> _visited = [];
 
     /// <summary>Returns null if the context's options have no fence.</summary>
     public static ContextFences? Of(DbContext context) => FindInterceptor<CommandFence>(context)?.Fences;
@@ -17,13 +19,16 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
     {
         if (context is null) return null;
         ContextState? state = ContextState.Find(context);
+        if (state?.IsUnfenced == true) return null;
         Leadership? caller = IfFencing(Leadership.Current);
         Leadership? owner = FindInterceptor<OptionsOwner>(context)?.Leadership ?? IfFencing(state?.Owner);
         if ((owner ?? caller) is not { } leadership || Providers.IsInMemory(context.Database)) return null;
         state ??= ContextState.Create(context, context.ContextId, owner: null);
         state.Owner = owner;
-        return new LeaderContext(context, state, FenceOf(leadership)!, leadership, caller);
+        return new LeaderContext(context, state, this, FenceOf(leadership)!, leadership, caller);
     }
+
+    public VisitedDatabases VisitedBy(Leadership leadership) => _visited.GetOrCreateValue(leadership);
 
     public static IEnumerable<IInterceptor> InterceptorsOf(DbContext context) =>
         context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];

@@ -39,6 +39,15 @@ internal sealed class ContextState
     /// <summary>The transaction of <c>ExecuteFencedAsync</c> or <c>ExecuteOnceAsync</c>, while it begins.</summary>
     public ContextTransaction? StartingTransaction { get; set; }
 
+    /// <summary>Whether EF Core itself is opening the connection.</summary>
+    public bool IsOpening { get; set; }
+
+    /// <summary>Whether the session may now find another table of fences than its connection string suggests.</summary>
+    public bool MayHaveChangedSchema { get; set; }
+
+    /// <summary>Whether <c>ExecuteUnfencedAsync</c> is running.</summary>
+    public bool IsUnfenced { get; set; }
+
     public static ContextState? Find(DbContext? context) =>
         context is not null && States.TryGetValue(context, out ContextState? state) && state._lease == context.ContextId ? state : null;
 

@@ -9,7 +9,8 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>A context that writes for a leadership, during one operation.</summary>
 /// <param name="leadership">The leadership whose token the writes carry.</param>
 /// <param name="caller">The leadership of the calling code, if its election fences the context.</param>
-internal sealed class LeaderContext(DbContext context, ContextState state, SqlFence fence, Leadership leadership, Leadership? caller)
+internal sealed partial class LeaderContext(
+    DbContext context, ContextState state, ContextFences fences, SqlFence fence, Leadership leadership, Leadership? caller)
 {
     public ContextState State => state;
 
@@ -62,7 +63,14 @@ internal sealed class LeaderContext(DbContext context, ContextState state, SqlFe
     public async Task<DbTransaction> BeginAsync(DbConnection connection, IsolationLevel level, CancellationToken cancellationToken)
     {
         using IDisposable entry = leadership.Enter();
-        return await fence.BeginAndWatchAsync(connection, Token, level, IsHeld, cancellationToken);
+        try
+        {
+            return await fence.BeginAndWatchAsync(connection, Token, level, IsHeld, cancellationToken);
+        }
+        catch (FenceException exception) when (exception.Problem == FenceProblem.NotProvisioned)
+        {
+            throw MissingFence.Of(context, fence, exception);
+        }
     }
 
     public async Task CheckAsync(IDbContextTransaction transaction, CancellationToken cancellationToken)
@@ -83,7 +91,7 @@ internal sealed class LeaderContext(DbContext context, ContextState state, SqlFe
 
     public InvalidOperationException CannotMigrate() => new(
         $"{Name} cannot change the schema in the leader work of the election '{fence.Scope}', because migrations cannot be fenced. "
-        + "Migrate before the host starts, or in an election without FenceDbContext.");
+        + "Migrate before the host starts, or inside Database.ExecuteUnfencedAsync.");
 
     /// <summary>After a lost transaction, the fence checks each reopening. That must end when a pool hands the context on.</summary>
     private bool IsHeld() => ContextState.Find(context)?.Owner == leadership;

@@ -73,22 +73,25 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     private T Fence<T>(DbCommand command, CommandEventData eventData, T result)
     {
-        if (FindUnchecked(command, eventData) is { } leader)
-            Synchronously.Run(() => CheckAsync(leader, command, eventData, CancellationToken.None));
+        if (fences.Find(eventData.Context) is not { } leader) return result;
+        if (leader.NeedsRaise(command.Connection!)) Synchronously.Run(() => leader.RaiseAsync(command.Connection!, CancellationToken.None));
+        if (NeedsCheck(leader, command, eventData)) Synchronously.Run(() => CheckAsync(leader, command, eventData, CancellationToken.None));
         return result;
     }
 
     private async ValueTask<T> FenceAsync<T>(DbCommand command, CommandEventData eventData, T result, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        if (FindUnchecked(command, eventData) is { } leader) await CheckAsync(leader, command, eventData, cancellationToken);
+        if (fences.Find(eventData.Context) is not { } leader) return result;
+        if (leader.NeedsRaise(command.Connection!)) await leader.RaiseAsync(command.Connection!, cancellationToken);
+        if (NeedsCheck(leader, command, eventData)) await CheckAsync(leader, command, eventData, cancellationToken);
         return result;
     }
 
-    /// <summary>Returns null if the command can run as it is.</summary>
-    private LeaderContext? FindUnchecked(DbCommand command, CommandEventData eventData)
+    private static bool NeedsCheck(LeaderContext leader, DbCommand command, CommandEventData eventData)
     {
-        if (fences.Find(eventData.Context) is not { } leader || !Writes.MayWrite(command, eventData)) return null;
+        leader.State.MayHaveChangedSchema |= Writes.MayChangeSchema(command, eventData);
+        if (!Writes.MayWrite(command, eventData)) return false;
         // Some statements of a migration fail in a transaction, and SQLite ignores those that protect a rebuilt table's children.
         if (eventData is { CommandSource: CommandSource.Migrations, ExecuteMethod: DbCommandMethod.ExecuteNonQuery })
             throw leader.CannotMigrate();
@@ -97,9 +100,9 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         // Somebody else's transaction is checked before each write. Its owner may have rolled back to a savepoint, or begun another.
         if (eventData.Context!.Database.CurrentTransaction is not { } transaction
             || transaction.TransactionId != leader.State.FencedTransactionId)
-            return leader;
+            return true;
         if (Writes.MayEndTransaction(command, eventData)) leader.State.FencedTransactionId = null;
-        return null;
+        return false;
     }
 
     private static async Task CheckAsync(

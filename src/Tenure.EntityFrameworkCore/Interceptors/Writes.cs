@@ -28,6 +28,12 @@ internal static partial class Writes
         eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery
             && EndOfTransaction().IsMatch(command.CommandText);
 
+    public static bool MayChangeSchema(DbCommand command, CommandEventData eventData) =>
+        eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery && ChangeOfSchema().IsMatch(command.CommandText);
+
+    [GeneratedRegex(@"\b(search_path|SCHEMA|ROLE|USE)\b", RegexOptions.IgnoreCase)]
+    private static partial Regex ChangeOfSchema();
+
     [GeneratedRegex(@"\b(COMMIT|ABORT|ROLLBACK(?!\s+TO\b))\b|(^|;)\s*END\b", RegexOptions.IgnoreCase)]
     private static partial Regex EndOfTransaction();
 

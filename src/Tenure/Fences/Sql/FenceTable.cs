@@ -23,6 +23,9 @@ internal enum FenceError
     /// <summary>This user lacks a privilege.</summary>
     Denied,
 
+    /// <summary>The database or the session accepts no writes.</summary>
+    ReadOnly,
+
     /// <summary>Another session has created the same table at the same time.</summary>
     Duplicate,
 }
@@ -102,6 +105,12 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     /// separate commit would keep the row.
     /// </summary>
     public virtual bool RaiseCommits => true;
+
+    /// <summary>
+    /// Selects true where a raise must not be tried. A replica may accept it from a privileged user, which would stop its
+    /// replication. Null if an attempt is harmless.
+    /// </summary>
+    public virtual string? CannotRaise => null;
 
     /// <summary>Whether the driver begins a transaction for <see cref="Raise"/>.</summary>
     public virtual bool RaisesInTransaction => true;

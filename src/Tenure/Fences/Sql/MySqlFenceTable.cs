@@ -78,6 +78,9 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
         {Commit}
         """;
 
+    /// <remarks>MariaDB 12 has names for the values.</remarks>
+    public override string CannotRaise => "SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF')";
+
     /// <remarks>Without autocommit, an earlier read has begun a transaction.</remarks>
     public override string Refresh => Commit;
 
@@ -129,6 +132,7 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
             1146 => FenceError.NoTable,
             1205 or 1317 or 1969 or 3024 => FenceError.Locked,
             1020 or 1213 or 1412 => FenceError.Conflict,
+            1036 or 1290 or 1792 or 1836 or 1874 => FenceError.ReadOnly,
             1305 => FenceError.NotIntact,
             1044 or 1142 or 1143 => FenceError.Denied,
             _ => FenceError.Other,

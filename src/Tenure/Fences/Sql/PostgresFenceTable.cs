@@ -60,6 +60,11 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
         COMMIT
         """;
 
+    public override string CannotRaise => $"""
+        SELECT current_setting('transaction_read_only') = 'on' OR to_regclass('{Name}') IS NULL
+            OR EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = to_regclass('{Name}'))
+        """;
+
     /// <remarks>A row lock is logged, so its commit waits for the standbys, which then have all earlier commits too.</remarks>
     public override string ConfirmDurable =>
         $"SELECT {RaiseSettings} FROM {Name} WHERE scope = @scope AND current_setting('synchronous_standby_names') <> '' FOR SHARE";
@@ -148,6 +153,7 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
         "55P03" => FenceError.Locked,
         "40001" or "40P01" => FenceError.Conflict,
         "25P01" or "25P02" or "34000" => FenceError.NotIntact,
+        "25006" => FenceError.ReadOnly,
         "42501" => FenceError.Denied,
         "23505" or "42P07" or "42710" => FenceError.Duplicate,
         _ => FenceError.Other,

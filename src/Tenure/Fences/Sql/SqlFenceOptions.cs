@@ -20,4 +20,11 @@ public sealed class SqlFenceOptions
     /// also lasts as long as the connection's <c>Default Timeout</c>.
     /// </summary>
     public TimeSpan LockTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Whether only the work knows its databases, as with a database or a schema for each tenant. The host then neither checks
+    /// nor raises a fence in a default database. Each fenced transaction, and the first read of a fenced <c>DbContext</c>,
+    /// raises the fence of its own database in either case.
+    /// </summary>
+    public bool PerTenant { get; set; }
 }

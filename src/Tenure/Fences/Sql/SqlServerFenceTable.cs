@@ -95,6 +95,7 @@ internal sealed class SqlServerFenceTable(string name) : FenceTable(SqlServer.Di
     public override FenceError FailureIn(DbException exception) => SqlServer.ErrorNumber(exception) switch
     {
         SqlServer.NoTable => FenceError.NoTable,
+        3906 => FenceError.ReadOnly,
         1222 => FenceError.Locked,
         1205 or 3960 => FenceError.Conflict,
         229 or 262 or 2760 => FenceError.Denied,

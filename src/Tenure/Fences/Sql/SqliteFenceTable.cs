@@ -34,6 +34,7 @@ internal sealed class SqliteFenceTable(string name) : FenceTable(SqlDialect.Sqli
     {
         if (exception.Message.Contains("is locked", StringComparison.Ordinal)) return FenceError.Locked;
         if (exception.Message.Contains("locking protocol", StringComparison.Ordinal)) return FenceError.Locked;
+        if (exception.Message.Contains("readonly database", StringComparison.Ordinal)) return FenceError.ReadOnly;
         if (exception.Message.Contains("no such savepoint", StringComparison.Ordinal)) return FenceError.NotIntact;
         return exception.Message.Contains("no such table", StringComparison.Ordinal) ? FenceError.NoTable : FenceError.Other;
     }

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Tenure;
 
 /// <summary>
@@ -14,6 +16,6 @@ internal interface IServiceBinding
     /// <summary>Whether <see cref="Bind"/> can replace a service that was requested as this type.</summary>
     bool CanBind(Type type);
 
-    /// <summary>Returns a service like this one that keeps the leadership on every thread.</summary>
-    object Bind(object service, Leadership leadership);
+    /// <summary>Returns a service like this one that keeps the leadership on every thread, or else the same one.</summary>
+    object Bind(Type type, object service, Leadership leadership, ILogger logger);
 }

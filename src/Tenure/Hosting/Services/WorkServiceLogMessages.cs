@@ -27,4 +27,9 @@ internal static partial class WorkServiceLogMessages
         "Election '{Election}': {Context} has no database outside the work, so its fence is checked and raised only where the work uses "
         + "it. If it needs a tenant, set SqlFenceOptions.PerTenant. The reason: {Reason}")]
     public static partial void FenceCheckDeferred(this ILogger logger, string election, string context, string reason);
+
+    [LoggerMessage(299, LogLevel.Warning,
+        "Election '{Election}': the work got a {Context} that was created without the options of AddDbContext, so its writes are not "
+        + "fenced. Pass the container's DbContextOptions to the DbContextOptionsBuilder that builds its options")]
+    public static partial void ContextNotFenced(this ILogger logger, string election, string context);
 }

@@ -41,11 +41,7 @@ internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvi
     public object? Bind(Type type, object? service, Leadership leadership)
     {
         if (service is null) return null;
-        foreach (IServiceBinding binding in election.Bindings)
-        {
-            if (binding.CanBind(type)) service = binding.Bind(service, leadership);
-        }
-
+        foreach (IServiceBinding binding in election.Bindings) service = binding.Bind(type, service, leadership, _logger);
         return service;
     }
 

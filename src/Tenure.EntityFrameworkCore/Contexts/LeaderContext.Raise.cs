@@ -1,0 +1,38 @@
+using System.Data.Common;
+using System.Transactions;
+using Microsoft.EntityFrameworkCore;
+
+namespace Tenure.EntityFrameworkCore;
+
+// The raise before the work's first read in a database. Without it, a former leader could commit after that read.
+internal sealed partial class LeaderContext
+{
+    public VisitedDatabases Visited => fences.VisitedBy(leadership);
+
+    public bool NeedsRaise(DbConnection connection) =>
+        (state.MayHaveChangedSchema || !Visited.Contains(connection)) && !IsInFencedTransaction(connection) && leadership.Left > TimeSpan.Zero;
+
+    public async Task RaiseAsync(DbConnection connection, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        bool isInTransaction = context.Database.CurrentTransaction is not null || state.CommandTransaction is not null
+            || (connection is ICloneable && (Transaction.Current is not null || context.Database.GetEnlistedTransaction() is not null));
+        if (!isInTransaction)
+        {
+            Visited.Add(connection, await fence.TryRaiseAsync(connection, Token, cancellationToken));
+            state.MayHaveChangedSchema = false;
+        }
+        else if (connection is ICloneable original && !Visited.Contains(connection) && !fence.HasRaised(connection, Token))
+        {
+            // A raise would commit the application's transaction. SQLite has no clones, but a transaction there excludes other writers.
+            using TransactionScope none = new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
+            await using DbConnection other = (DbConnection)original.Clone();
+            await other.OpenAsync(cancellationToken);
+            Visited.Add(connection, await fence.TryRaiseAsync(other, Token, cancellationToken));
+        }
+    }
+
+    private bool IsInFencedTransaction(DbConnection connection) =>
+        FencedTransaction.On(connection) is not null
+        || (context.Database.CurrentTransaction is { } transaction && transaction.TransactionId == state.FencedTransactionId);
+}

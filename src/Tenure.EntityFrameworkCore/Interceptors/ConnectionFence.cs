@@ -1,0 +1,115 @@
+using System.Data;
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>Raises the fence when leader work first opens a connection to a database, such as a tenant's own.</summary>
+internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterceptor
+{
+    /// <summary>Dapper opens the context's connection without EF Core. SqlClient cannot run asynchronous commands in that event.</summary>
+    public override DbConnection ConnectionCreated(ConnectionCreatedEventData eventData, DbConnection result)
+    {
+        if (eventData.Context is not { } context || Providers.DialectOf(context.Database.ProviderName) is not { } dialect) return result;
+        result.StateChange += (_, change) =>
+        {
+            if (change.CurrentState == ConnectionState.Open) OnOpen(context, result, dialect);
+        };
+        return result;
+    }
+
+    public override InterceptionResult ConnectionOpening(DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
+    {
+        fences.Find(eventData.Context)?.State.IsOpening = true;
+        return result;
+    }
+
+    public override ValueTask<InterceptionResult> ConnectionOpeningAsync(
+        DbConnection connection, ConnectionEventData eventData, InterceptionResult result, CancellationToken cancellationToken = default) =>
+        new(ConnectionOpening(connection, eventData, result));
+
+    public override void ConnectionOpened(DbConnection connection, ConnectionEndEventData eventData)
+    {
+        if (OnOpened(eventData) is not { } leader) return;
+        if (leader.NeedsRaise(connection)) Synchronously.Run(() => RaiseOrCloseAsync(leader, connection, CancellationToken.None));
+        leader.State.MayHaveChangedSchema = HasSessionSetup(eventData.Context!);
+    }
+
+    public override async Task ConnectionOpenedAsync(
+        DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        if (OnOpened(eventData) is not { } leader) return;
+        if (leader.NeedsRaise(connection)) await RaiseOrCloseAsync(leader, connection, cancellationToken);
+        leader.State.MayHaveChangedSchema = HasSessionSetup(eventData.Context!);
+    }
+
+    public override void ConnectionFailed(DbConnection connection, ConnectionErrorEventData eventData) =>
+        ContextState.Find(eventData.Context)?.IsOpening = false;
+
+    public override Task ConnectionFailedAsync(
+        DbConnection connection, ConnectionErrorEventData eventData, CancellationToken cancellationToken = default)
+    {
+        ConnectionFailed(connection, eventData);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>EF Core would neither close the connection, nor open it again.</summary>
+    private static async Task RaiseOrCloseAsync(LeaderContext leader, DbConnection connection, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await leader.RaiseAsync(connection, cancellationToken);
+        }
+        catch
+        {
+            await connection.CloseAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Whether an interceptor of the application prepares each session, and so may choose a tenant's schema.</summary>
+    private static bool HasSessionSetup(DbContext context) => ContextFences.InterceptorsOf(context).Any(interceptor =>
+        interceptor is IDbConnectionInterceptor and not ConnectionFence
+        && (Overrides(interceptor, nameof(ConnectionOpened)) || Overrides(interceptor, nameof(ConnectionOpenedAsync))));
+
+    private static bool Overrides(IInterceptor interceptor, string method) =>
+        interceptor.GetType().GetMember(method) is not [var only] || only.DeclaringType != typeof(DbConnectionInterceptor);
+
+    private LeaderContext? OnOpened(ConnectionEndEventData eventData)
+    {
+        if (fences.Find(eventData.Context) is not { } leader) return null;
+        (leader.State.IsOpening, leader.State.MayHaveChangedSchema) = (false, false);
+        return leader;
+    }
+
+    private void OnOpen(DbContext context, DbConnection connection, SqlDialect dialect)
+    {
+        if (FindUnlessDisposed(context) is not { State.IsOpening: false } leader) return;
+        // This event has to block, so it does not repeat the host's raise.
+        if (leader.Fence.HasRaised(connection, leader.Token) || !leader.NeedsRaise(connection)) return;
+        try
+        {
+            Synchronously.Run(() => leader.RaiseAsync(connection, CancellationToken.None));
+        }
+        catch
+        {
+            ReopenBlocker.UndoOpen(connection, dialect);
+            throw;
+        }
+    }
+
+    /// <summary>A connection can outlive its context.</summary>
+    private LeaderContext? FindUnlessDisposed(DbContext context)
+    {
+        try
+        {
+            return fences.Find(context);
+        }
+        catch (ObjectDisposedException)
+        {
+            return null;
+        }
+    }
+}

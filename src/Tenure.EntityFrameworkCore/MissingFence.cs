@@ -1,0 +1,18 @@
+using Microsoft.EntityFrameworkCore;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>Restates the error about a missing fence with the methods of this package.</summary>
+internal static class MissingFence
+{
+    public static FenceException Of(DbContext context, SqlFence fence, FenceException cause, string advice = "")
+    {
+        (string kind, string create) = fence.IsGroup ? ("group", "CreateGroupFence") : ("election", "CreateFence");
+        return new FenceException(
+            cause.Problem,
+            $"The database '{context.Database.GetDbConnection().Database}' of {context.GetType().Name} has no fence for the {kind} "
+            + $"'{fence.Scope}'. Create it once: call migrationBuilder.{create}(\"{fence.Scope}\") in a migration, or "
+            + $"Database.{create}Async(\"{fence.Scope}\") after EnsureCreated.{advice}",
+            cause);
+    }
+}
