@@ -12,26 +12,29 @@ internal sealed class AttemptChanges : IDisposable
     private readonly ChangeTracker _tracker;
 
     /// <summary>The entities that the attempt has loaded or added.</summary>
-    private readonly List<EntityEntry> _new = [];
+    private readonly List<object> _new = [];
 
     /// <summary>The entities that were tracked and unchanged before the attempt, with their values.</summary>
-    private readonly (EntityEntry Entry, PropertyValues Values)[] _earlier;
+    private readonly (object Entity, PropertyValues Values)[] _earlier;
 
     public AttemptChanges(ChangeTracker tracker)
     {
         _tracker = tracker;
         _earlier = [.. tracker.Entries().Where(entry => entry.State == EntityState.Unchanged)
-            .Select(entry => (entry, entry.OriginalValues.Clone()))];
+            .Select(entry => (entry.Entity, entry.OriginalValues.Clone()))];
         tracker.Tracked += OnTracked;
     }
 
     /// <summary>Stops tracking the new entities, and gives the earlier ones their values back.</summary>
     public void Undo()
     {
-        foreach (EntityEntry entry in _new.ToArray()) entry.State = EntityState.Detached;
-        // An entity whose deletion was saved is detached. The next attempt loads it again.
-        foreach ((EntityEntry entry, PropertyValues values) in _earlier.Where(earlier => earlier.Entry.State != EntityState.Detached))
+        // An entry that ChangeTracker.Clear has dropped keeps its state, and changing it would corrupt EF Core's count of changes.
+        Dictionary<object, EntityEntry> tracked = FindTracked();
+        foreach (object entity in _new.ToArray()) tracked.GetValueOrDefault(entity)?.State = EntityState.Detached;
+        foreach ((object entity, PropertyValues values) in _earlier)
         {
+            // An entity whose deletion was saved is detached. The next attempt loads it again.
+            if (tracked.GetValueOrDefault(entity) is not { State: not EntityState.Detached } entry) continue;
             entry.CurrentValues.SetValues(values);
             entry.OriginalValues.SetValues(values);
             entry.State = EntityState.Unchanged;
@@ -40,5 +43,16 @@ internal sealed class AttemptChanges : IDisposable
 
     public void Dispose() => _tracker.Tracked -= OnTracked;
 
-    private void OnTracked(object? sender, EntityTrackedEventArgs arguments) => _new.Add(arguments.Entry);
+    /// <summary>Detecting changes could throw, and hide the attempt's own error.</summary>
+    private Dictionary<object, EntityEntry> FindTracked()
+    {
+        bool detects = _tracker.AutoDetectChangesEnabled;
+        _tracker.AutoDetectChangesEnabled = false;
+        Dictionary<object, EntityEntry> tracked = new(ReferenceEqualityComparer.Instance);
+        foreach (EntityEntry entry in _tracker.Entries()) tracked[entry.Entity] = entry;
+        _tracker.AutoDetectChangesEnabled = detects;
+        return tracked;
+    }
+
+    private void OnTracked(object? sender, EntityTrackedEventArgs arguments) => _new.Add(arguments.Entry.Entity);
 }
