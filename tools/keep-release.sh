@@ -1,7 +1,8 @@
 #!/bin/sh
 # keep-release.sh COMMIT: makes tests/Released/COMMIT, which holds what users of that commit have on their disks, what must be found in it by every later version, and
 # what the commit promised. Run it once for each release, and put its commit into tests/Released/upgrade-from.
-# It needs etcdctl (Debian's etcd-client) and pg_virtualenv (postgresql-common), and the ports 20941 to 20946 of 127.0.0.1.
+# Run ./test first, which builds the tests and installs their servers. It also needs pg_virtualenv (postgresql-common) and sqlite3, and the
+# ports 20941 to 20947 of 127.0.0.1.
 set -eu
 
 [ $# -eq 1 ] || { echo "Usage: keep-release.sh COMMIT" >&2 && exit 2; }
@@ -89,7 +90,7 @@ table() {
 }
 
 # A fence's row and a fenced object. Only the library writes them, so a small program uses that of the release.
-fences() (
+fences() {
     work=$(mktemp -d)
     trap 'rm -rf "$work"' EXIT
     cp "$root/tools/keep-release/Fences.cs" "$work"
@@ -99,9 +100,21 @@ fences() (
   <ItemGroup><Reference Include="$root/artifacts/releases/$release/*.dll" Exclude="$root/artifacts/releases/$release/tenure.dll" /></ItemGroup>
 </Project>
 END
-    dotnet run --project "$work" -- "$database" "$kept/object"
+    dotnet build "$work" --output "$work/out" --disable-build-servers
+    dotnet "$work/out/Fences.dll" object object
+    dotnet "$work/out/Fences.dll" postgres "$database"
     dump tenure_fence >postgres-fence.sql
-)
+}
+
+# An election with its beacon, a job and a group on each store, and that program's fences, ticks and logs. The tests that open
+# them know how to start each store, so they also export it: see StoredRecordSuite.
+stores() {
+    mkdir stores
+    for project in $(cd "$root/tests" && find . -name StoredRecordTests.cs | cut -d / -f 2); do
+        TENURE_KEEP=$release TENURE_KEEP_FENCES=$work/out/Fences.dll env -u ETCDCTL_ENDPOINTS \
+            dotnet test "$root/artifacts/bin/$project/release/$project.dll" --filter StoredRecordTests
+    done
+}
 
 # flags COMMAND...: all flags of a command and of those below it, as its help lists them.
 flags() {
@@ -123,3 +136,4 @@ flags | sed 's/^ //' | sort -u >flags.txt
 events >events.txt
 mkdir api
 git -C "$root" archive "$release" tests/Tenure.Architecture.Tests/Approved | tar -x --strip-components 3 -C api
+stores

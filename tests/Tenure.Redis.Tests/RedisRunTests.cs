@@ -1,6 +1,6 @@
 namespace Tenure.Redis.Tests;
 
-public sealed class RedisRunTests(SharedDeployment shared) : RunSuite, IClassFixture<SharedDeployment>
+public sealed class RedisRunTests(SharedDeployment shared) : MixedVersionSuite, IClassFixture<SharedDeployment>
 {
     protected override async Task<string[]> PlaceAsync() =>
         ["--backend", "redis", "--connection", (await shared.RedisAsync()).Address, "--wait-if-missing", "false"];

@@ -8,6 +8,9 @@ public sealed record Released(string Commit)
     public static Released Previous { get; } =
         new(File.ReadAllText(Path.Combine(SourceTree.Root, "tests", "Released", "upgrade-from")).Trim());
 
+    /// <summary>Version 0.1.467, whose members lack what some tests are about. Only the long run builds it.</summary>
+    public static Released Version467 { get; } = new("b00d4a8");
+
     /// <summary>All whose data is kept, for a theory.</summary>
     public static TheoryData<string> All => With(".");
 

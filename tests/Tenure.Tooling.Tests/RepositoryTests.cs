@@ -98,6 +98,6 @@ public sealed partial class RepositoryTests
     [GeneratedRegex(@"[<>:""|?*\\]|[. ](/|$)|(^|/)(con|prn|aux|nul|com\d|lpt\d)([./]|$)", RegexOptions.IgnoreCase)]
     private static partial Regex RefusedByWindows();
 
-    [GeneratedRegex(@"^(debian \S+ \S+|script \S+|release|packages|cpu-bound|seconds \d+)$")]
+    [GeneratedRegex(@"^(debian \S+ \S+|script \S+|release|old-release \w+|packages|cpu-bound|seconds \d+)$")]
     private static partial Regex Need();
 }

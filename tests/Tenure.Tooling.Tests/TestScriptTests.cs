@@ -7,7 +7,7 @@ public sealed class TestScriptTests : IDisposable
 
     public TestScriptTests()
     {
-        _tree.Write("tests/Cache.Tests/needs.txt", "debian cache-server cached\nscript get-cache.sh\nrelease\n");
+        _tree.Write("tests/Cache.Tests/needs.txt", "debian cache-server cached\nscript get-cache.sh\nrelease\nold-release 0ld\n");
         _tree.Write("tests/Store.Tests/needs.txt", "debian strace strace\ncpu-bound\nseconds 9\n");
         _tree.Write("tests/Wire.Tests/needs.txt", "cpu-bound\nseconds 10\n");
         _tree.Write("tests/Quick.slnf", """    "tests\\Cache.Tests\\Cache.Tests.csproj",""" + "\n");
@@ -88,6 +88,14 @@ public sealed class TestScriptTests : IDisposable
     public async Task The_long_run_has_all_projects_or_the_named_ones(string arguments, string projects) =>
         (await _tree.RunAsync("test", arguments.Split(' '))).Lines[^1]
             .ShouldStartWith($"runs tests/long.runsettings {projects} with");
+
+    [Fact]
+    public async Task The_long_run_also_builds_earlier_releases()
+    {
+        await _tree.RunAsync("test", "long", "Cache");
+
+        Installations.ShouldContain("get-release.sh 0ld artifacts/releases");
+    }
 
     private IEnumerable<string> CallsOf(string command) =>
         _tree.Calls.Where(call => call.StartsWith(command, StringComparison.Ordinal));

@@ -1,18 +1,49 @@
 // keep-release.sh compiles this program against a release. It writes the fences that the release's command cannot
-// write. The highest token of each is 34.
+// write, for an election and for a partition. The highest token of each is 34. Arguments: the kind of store, and where it is.
+using System.Data.Common;
+using Microsoft.Data.Sqlite;
+using MySqlConnector;
 using Npgsql;
+using SQLitePCL;
+using StackExchange.Redis;
 using Tenure;
 
-FencingToken token = FencingToken.Create("job", 34, "worker");
+FencingToken leader = FencingToken.Create("job", 34, "worker"), owner = FencingToken.Create("orders/acme", 34, "worker");
+if (args[0] == "sqlite") raw.SetProvider(new SQLite3Provider_sqlite3());
+await (args[0] switch
+{
+    "postgres" => WriteTablesAsync(new NpgsqlConnection(args[1])),
+    "mysql" => WriteTablesAsync(new MySqlConnection(args[1])),
+    "sqlite" => WriteTablesAsync(new SqliteConnection(args[1])),
+    "redis" => WriteKeysAsync((await ConnectionMultiplexer.ConnectAsync(args[1])).GetDatabase()),
+    _ => WriteObjectAsync(new FileObject(args[1])),
+});
 
-await using NpgsqlConnection connection = new(args[0]);
-await connection.OpenAsync();
-SqlFence row = new("job");
-await row.ProvisionAsync(connection);
-await row.RaiseAsync(connection, token);
+// Each fence also gets an entry of its log, and the job a tick.
+async Task WriteTablesAsync(DbConnection connection)
+{
+    await connection.OpenAsync();
+    SqlFence job = new("job"), orders = SqlFence.ForGroup("orders");
+    Tick tick = new("job", new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
+    byte[] entry = [0, 255];
+    await job.ProvisionAsync(connection);
+    await job.ExecuteOnceAsync(connection, leader, tick, (_, transaction, _) => job.AppendLogAsync(transaction, leader, entry));
+    await orders.ProvisionAsync(connection);
+    await orders.ExecuteAsync(connection, owner, (_, transaction, _) => orders.AppendLogAsync(transaction, owner, entry));
+}
 
-FencedObject fenced = await FencedObject.ProvisionAsync(new FileObject(args[1]), "job");
-await fenced.WriteAsync("second\n"u8.ToArray(), token);
+async Task WriteKeysAsync(IDatabase redis)
+{
+    RedisFence fence = new(redis, "job:fence");
+    await fence.ProvisionAsync("job");
+    await fence.RaiseAsync(leader);
+    GroupFence<RedisFence> group = RedisFence.ForGroup("orders", redis, "orders:fence");
+    await group.ProvisionAsync();
+    await group.RaiseAsync(owner);
+}
+
+async Task WriteObjectAsync(FileObject file) =>
+    await (await FencedObject.ProvisionAsync(file, "job")).WriteAsync("second\n"u8.ToArray(), leader);
 
 /// <summary>An object in a file, for a single writer. Its content is its version.</summary>
 internal sealed class FileObject(string path) : IVersionedObject

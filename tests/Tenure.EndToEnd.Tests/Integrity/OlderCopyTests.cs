@@ -3,7 +3,7 @@ using Tenure.EndToEnd.Tests.Doctor;
 namespace Tenure.EndToEnd.Tests.Integrity;
 
 /// <summary>
-/// A follower starts with an older copy of its directory, with this version or the last release on either side.
+/// A follower starts with an older copy of its directory, with this version or an earlier one on either side.
 /// </summary>
 [Trait("Category", "Liveness")]
 public sealed class OlderCopyTests
@@ -31,11 +31,12 @@ public sealed class OlderCopyTests
 
     [SkippableFact]
     [FollowsAdvice("a new leader sends it")]
-    public async Task With_a_leader_of_the_last_release_the_doctor_finds_an_old_follower_and_a_new_one_stops()
+    [Trait("Category", "Long")]
+    public async Task With_a_leader_of_version_467_the_doctor_finds_an_old_follower_and_a_new_one_stops()
     {
         Installed.Program("etcdctl", "etcd-client");
-        await using TenureCluster cluster = await TenureCluster.StartAsync(Three, Released.Previous.Command);
-        (ClusterMember leader, ClusterMember follower) = await GoBackAsync(cluster, Released.Previous.Command);
+        await using TenureCluster cluster = await TenureCluster.StartAsync(Three, Released.Version467.Command);
+        (ClusterMember leader, ClusterMember follower) = await GoBackAsync(cluster, Released.Version467.Command);
 
         Findings found = await Findings.UntilAsync(leader.ClientUrl, "lag", $"broken: {follower.Name} does not catch up");
         await found.AdviceOf("lag").RunAsync();

@@ -77,9 +77,10 @@ public sealed class MemoryTests
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task An_upgraded_cluster_above_the_default_works_and_is_warned_until_it_follows_the_advice()
     {
-        await using TenureCluster cluster = await StartAsync(members: 1, Released.Previous.Command);
+        await using TenureCluster cluster = await StartAsync(members: 1, Released.Version467.Command);
         ClusterMember first = cluster.Members[0];
         await PutAsync(first, "a", times: 60);
         cluster.File = TenureCommand.File;
@@ -103,9 +104,10 @@ public sealed class MemoryTests
     }
 
     [SkippableFact]
-    public async Task A_log_of_the_last_release_that_is_larger_than_the_memory_is_recovered()
+    [Trait("Category", "Long")]
+    public async Task A_log_of_version_467_that_is_larger_than_the_memory_is_recovered()
     {
-        await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(InMemory: true), Released.Previous.Command);
+        await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(InMemory: true), Released.Version467.Command);
         for (int round = 0; round < 10; round++)
         {
             await PutAsync(cluster.Members[0], "a", times: 20);

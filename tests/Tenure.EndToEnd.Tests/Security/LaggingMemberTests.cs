@@ -89,10 +89,11 @@ public sealed class LaggingMemberTests : IDisposable
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task In_a_mixed_cluster_with_users_the_members_are_changed_through_an_upgraded_one()
     {
         await using TenureCluster cluster = await TenureCluster.StartAsync(
-            new ClusterOptions(Members: 3, ElectionMs: 3000), new Released("b00d4a8").Command);
+            new ClusterOptions(Members: 3, ElectionMs: 3000), Released.Version467.Command);
         ClusterMember old = await cluster.LeaderAsync(), upgraded = cluster.Members.First(member => member != old);
         await EnableUsersAsync(old);
         await upgraded.StopAsync();

@@ -35,6 +35,9 @@ public sealed class ZooKeeperServer : IAsyncDisposable
     /// <summary>Where it listens for its followers, when it leads.</summary>
     public int PeerPort => _peerPort.Number;
 
+    /// <summary>Where it keeps its snapshots and its log.</summary>
+    public string DataFolder => _folder["data"];
+
     /// <summary>Skips the test where ZooKeeper is not installed.</summary>
     public static void Require()
     {
@@ -50,7 +53,7 @@ public sealed class ZooKeeperServer : IAsyncDisposable
     }
 
     /// <summary>Deletes all that it has stored; it must not run.</summary>
-    public void Forget() => Directory.Delete(_folder["data"], recursive: true);
+    public void Forget() => Directory.Delete(DataFolder, recursive: true);
 
     /// <summary>What it answers to one of the words that are for operators; null where it does not.</summary>
     public async Task<string?> AskAsync(string word, CancellationToken cancellationToken)
@@ -87,10 +90,10 @@ public sealed class ZooKeeperServer : IAsyncDisposable
     internal async Task StartAsync(IReadOnlyList<ZooKeeperServer> ensemble, Func<ZooKeeperServer, int> peerPort)
     {
         if (Process is not null) await Process.DisposeAsync();
-        Directory.CreateDirectory(_folder["data"]);
-        await File.WriteAllTextAsync(Path.Combine(_folder["data"], "myid"), $"{Id}");
+        Directory.CreateDirectory(DataFolder);
+        await File.WriteAllTextAsync(Path.Combine(DataFolder, "myid"), $"{Id}");
         await File.WriteAllLinesAsync(_folder["zoo.cfg"], [
-            $"dataDir={_folder["data"]}",
+            $"dataDir={DataFolder}",
             $"clientPort={Port}",
             "clientPortAddress=127.0.0.1",
             "tickTime=100", // A session cannot be shorter than two ticks, and the tests have no time to lose.

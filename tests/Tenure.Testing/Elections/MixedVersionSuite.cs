@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Tenure.Testing;
 
 /// <summary>
-/// The tests of <see cref="RunSuite"/> for a backend that the previous release has too. During a rolling upgrade or a
+/// The tests of <see cref="RunSuite"/> with the previous release in the usual run too. During a rolling upgrade or a
 /// rollback, candidates of both versions take part in one election.
 /// </summary>
 public abstract class MixedVersionSuite : RunSuite

@@ -147,6 +147,16 @@ public abstract class RunSuite
         (await run.Output.WaitForLinesAsync(1)).ShouldBe(["1"]);
     }
 
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task An_election_a_job_and_a_group_are_shared_with_the_previous_release()
+    {
+        string[] place = await PlaceAsync();
+        await RollingUpgrade.OfElectionAsync(place);
+        await RollingUpgrade.OfJobAsync(place);
+        await RollingUpgrade.OfGroupAsync(place);
+    }
+
     /// <summary>The options that say where, of a service that serves; skips the test where there is none.</summary>
     protected abstract Task<string[]> PlaceAsync();
 

@@ -1,0 +1,13 @@
+namespace Tenure.Postgres.Tests;
+
+/// <summary>Deployments beside the previous release. The long run repeats them on every backend.</summary>
+public sealed class DeploymentTests(SharedPostgres shared) : IClassFixture<SharedPostgres>
+{
+    [SkippableFact]
+    public async Task Each_tick_of_a_job_runs_once() => await RollingUpgrade.OfJobAsync(await PlaceAsync());
+
+    [SkippableFact]
+    public async Task Each_partition_has_one_owner() => await RollingUpgrade.OfGroupAsync(await PlaceAsync());
+
+    private async Task<string[]> PlaceAsync() => ["--connection", (await shared.Server).ConnectionString];
+}
