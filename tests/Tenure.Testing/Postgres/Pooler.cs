@@ -40,6 +40,7 @@ public sealed class Pooler : IAsyncDisposable
             [databases]
             postgres = host=127.0.0.1 port={_server.Port} dbname=postgres user=postgres
             refused = host=127.0.0.1 port={_server.Port} dbname=postgres user={PostgresServer.Guarded} password=wrong
+            * = host=127.0.0.1 port={_server.Port} user=postgres
             [pgbouncer]
             listen_addr = 127.0.0.1
             listen_port = {_port.Number}

@@ -1,0 +1,116 @@
+using System.Data;
+using System.Reflection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Tenure.EntityFrameworkCore.Tests.Generated;
+
+/// <summary>
+/// A host of the application. Each has its own election in memory, so it never learns of its successor, and only the
+/// database can refuse it.
+/// </summary>
+internal sealed class Replica(Trial trial, bool isSuccessor)
+{
+    /// <summary>Above the date in milliseconds, from which a group takes its tokens.</summary>
+    private const long FirstToken = 10_000_000_000_000;
+
+    private readonly Setup _setup = trial.Application.Setup;
+    private IHost? _host;
+
+    public Trial Trial => trial;
+
+    public IReadOnlyDictionary<Place, Endpoint> Endpoints => isSuccessor ? trial.Lane.Direct : trial.Lane.Relayed;
+
+    public async Task StartAsync()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Logging.AddProvider(new TrialLog(trial));
+        builder.Services.AddSingleton(this).AddSingleton<TimeProvider>(new StoppedCalendar(trial.Number)).UseInMemoryElections();
+        builder.Services.AddScoped<Tenant>().AddScoped(typeof(Scoped<>)).AddTransient(typeof(Transient<>));
+        if (_setup.HasAuditLog) builder.Services.AddSingleton<AuditLog>();
+        AddContext(builder.Services);
+        AddElection(builder.Services);
+        _host = builder.Build();
+        await _host.StartAsync();
+        if (_host.Services.GetService<ScheduledJob>() is not { } job) return;
+        await Eventually.IsTrueAsync("the job exists", async token => await job.GetStatusAsync(token) is not null);
+        await job.RunNowAsync();
+    }
+
+    public async Task StopAsync()
+    {
+        using IHost? host = _host;
+        if (host?.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested == true)
+            await host.StopAsync();
+    }
+
+    /// <summary>A context with an open connection is that of an enclosing step, which has chosen the same place.</summary>
+    public void ChooseTenant(Ledger context, Place place)
+    {
+        if (_setup.Tenancy == Tenancy.SetConnectionString && context.Database.GetDbConnection().State != ConnectionState.Open)
+            context.Database.SetConnectionString(Endpoints[place].ConnectionString);
+    }
+
+    public Task RequestAsync() =>
+        _host!.Services.GetService<AuditLog>()?.WriteAsync()
+        ?? WriteInScopeAsync(_host.Services.GetRequiredService<IServiceScopeFactory>());
+
+    public Task WriteInScopeAsync(IServiceScopeFactory scopes)
+    {
+        Place place = trial.Application.Places[0];
+        return new Route([typeof(IServiceScopeFactory), .. trial.Application.Route.Types]).UseAsync(scopes, place, async context =>
+        {
+            ChooseTenant(context, place);
+            Write write = trial.Judge.Add(Author.Request, place, Ledger.PlainTable, effect: null);
+            await context.SaveAsync(write);
+            write.IsAcknowledged = true;
+        });
+    }
+
+    private void AddContext(IServiceCollection services) => _ = _setup.Registration switch
+    {
+        Registration.Pool => services.AddDbContextPool<Ledger>(Configure),
+        Registration.PooledFactory => services.AddPooledDbContextFactory<Ledger>(Configure),
+        Registration.Factory =>
+            services.AddDbContextFactory<Ledger>(Configure, _setup.HasScopedTenant ? ServiceLifetime.Scoped : ServiceLifetime.Singleton),
+        _ => services.AddDbContext<Ledger>(Configure),
+    };
+
+    private void Configure(IServiceProvider services, DbContextOptionsBuilder options)
+    {
+        Place? place = _setup.HasScopedTenant ? services.GetRequiredService<Tenant>().Place : null;
+        if (place is null && _setup.Tenancy == Tenancy.RequiredTenant) throw new InvalidOperationException("No tenant is set.");
+        Endpoint endpoint = Endpoints[place ?? Place.Main];
+        object target = _setup.Registration == Registration.DataSource ? endpoint.Source : endpoint.ConnectionString;
+        trial.Lane.Server.Configure(options, target, _setup.HasRetryStrategy);
+    }
+
+    private void AddElection(IServiceCollection services)
+    {
+        LeaderElectionBuilder election = services.AddLeaderElection(_setup.Work == WorkKind.Group ? Lane.Group : Lane.Election, options =>
+        {
+            options.CandidateId = isSuccessor ? "b" : "a";
+            options.TokensAbove = FirstToken + (((2L * trial.Number) + (isSuccessor ? 1 : 0)) * 1_000_000);
+            (options.LeaseDuration, options.RetryDelay, options.WarmUp) = (TimeSpan.FromHours(1), TimeSpan.FromMilliseconds(20), false);
+        });
+        election.UseInMemory().FenceDbContext<Ledger>();
+        if (_setup.HasSqlFence) election.WithSqlFence(_ => Endpoints[Place.Main].Source);
+        typeof(Replica).GetMethod(nameof(AddWork), BindingFlags.NonPublic | BindingFlags.Instance)!
+            .MakeGenericMethod(trial.Application.Route.Types[0]).Invoke(this, [election]);
+    }
+
+    private LeaderElectionBuilder AddWork<T>(LeaderElectionBuilder election)
+        where T : class => _setup.Work switch
+        {
+            WorkKind.Leader => election.RunWhileLeader<Work<T>>(),
+            WorkKind.HostedService => HostedServiceLeaderElectionBuilderExtensions.RunWhileLeader<Work<T>>(election),
+            WorkKind.Job => election.RunOnSchedule<Work<T>>("@yearly", job => (job.Attempts, job.RetryDelay) = (2, TimeSpan.Zero)),
+            _ => election.RunForEachPartition<Work<T>>(1, group => group.SettleTime = TimeSpan.Zero),
+        };
+
+    /// <summary>Gives both replicas the same tick, which is later than those of the lane's earlier trials.</summary>
+    private sealed class StoppedCalendar(int trial) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(30).AddDays(1).AddSeconds(trial);
+    }
+}
