@@ -110,7 +110,8 @@ public sealed class PostgresWriteTests(PostgresDatabase database) : ServerWriteT
         await using Shop shop = Database.Open();
         await shop.Database.ExecuteSqlRawAsync("""
             CREATE OR REPLACE FUNCTION add_order() RETURNS int LANGUAGE sql AS $$ INSERT INTO orders (text) VALUES ('new') RETURNING id $$;
-            CREATE OR REPLACE FUNCTION unmapped() RETURNS int LANGUAGE sql AS $$ SELECT add_order() $$
+            CREATE OR REPLACE FUNCTION unmapped() RETURNS int LANGUAGE sql AS $$ SELECT add_order() $$;
+            CREATE OR REPLACE VIEW adding AS SELECT unmapped() AS "Value"
             """);
 
         await CheckAsync(WaysToWrite.OnPostgres, retry);

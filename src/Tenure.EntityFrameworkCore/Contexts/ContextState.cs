@@ -33,6 +33,9 @@ internal sealed class ContextState
     /// <summary>EF Core's id of the last transaction that began with the fence's check. Drivers reuse their transaction objects.</summary>
     public Guid? FencedTransactionId { get; set; }
 
+    /// <summary>The rows of the last query that had a transaction of its own.</summary>
+    public CommittingReader? LastReader { get; set; }
+
     /// <summary>The transaction of a command that would otherwise have run in autocommit mode.</summary>
     public DbTransaction? CommandTransaction { get; set; }
 

@@ -45,7 +45,9 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         Commit(eventData, result);
 
     public override DbDataReader ReaderExecuted(DbCommand command, CommandExecutedEventData eventData, DbDataReader result) =>
-        TakeTransaction(eventData) is { } transaction ? new CommittingReader(result, transaction) : result;
+        TakeTransaction(eventData) is { } transaction
+            ? ContextState.Find(eventData.Context)!.LastReader = new CommittingReader(result, transaction)
+            : result;
 
     public override ValueTask<int> NonQueryExecutedAsync(
         DbCommand command, CommandExecutedEventData eventData, int result, CancellationToken cancellationToken = default) =>
@@ -91,6 +93,8 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     private static bool NeedsCheck(LeaderContext leader, DbCommand command, CommandEventData eventData)
     {
         leader.State.MayHaveChangedSchema |= Writes.MayChangeSchema(command, eventData);
+        // With MARS, SqlClient refuses a nested query that does not name the transaction of the outer one.
+        if (leader.State.LastReader?.OpenTransaction is { } outer) command.Transaction ??= outer;
         if (!Writes.MayWrite(command, eventData)) return false;
         // Some statements of a migration fail in a transaction, and SQLite ignores those that protect a rebuilt table's children.
         if (eventData is { CommandSource: CommandSource.Migrations, ExecuteMethod: DbCommandMethod.ExecuteNonQuery })

@@ -15,6 +15,8 @@ internal sealed class CommittingReader(DbDataReader reader, DbTransaction transa
     private bool _hasFailed;
     private bool _isClosed;
 
+    public DbTransaction? OpenTransaction => _isClosed ? null : transaction;
+
     public override int Depth => reader.Depth;
 
     public override int FieldCount => reader.FieldCount;

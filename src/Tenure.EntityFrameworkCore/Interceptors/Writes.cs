@@ -9,17 +9,17 @@ namespace Tenure.EntityFrameworkCore;
 internal static partial class Writes
 {
     /// <remarks>
-    /// A LINQ query can write only by calling a stored function, which SQLite does not have. The call is either mapped in the
-    /// model, or part of raw SQL that the query composes on. EF Core does not report the second, but always makes it a
-    /// derived table.
+    /// A SELECT can write only by calling a stored function, and those of SQL Server and SQLite cannot write. In a LINQ query,
+    /// the call is either mapped in the model, or part of raw SQL that the query composes on. EF Core does not report the
+    /// second, but always makes it a derived table.
     /// </remarks>
     public static bool MayWrite(DbCommand command, CommandEventData eventData)
     {
+        (DbContext context, string text) = (eventData.Context!, command.CommandText);
+        if (eventData.CommandSource == CommandSource.FromSqlQuery) return FunctionsCanWrite(context) || !QueryText.OnlySelects(text);
         if (eventData.CommandSource != CommandSource.LinqQuery) return true;
-        DbContext context = eventData.Context!;
-        if (Providers.DialectOf(context.Database.ProviderName) == SqlDialect.Sqlite) return false;
-        string text = command.CommandText;
-        return DerivedTable().IsMatch(text)
+        if (!FunctionsCanWrite(context)) return false;
+        return (DerivedTable().IsMatch(text) && QueryText.MayCallFunction(text, context.Model))
             || context.Model.GetDbFunctions().Any(function => text.Contains(function.Name, StringComparison.Ordinal));
     }
 
@@ -33,6 +33,9 @@ internal static partial class Writes
 
     [GeneratedRegex(@"\b(search_path|SCHEMA|ROLE|USE)\b", RegexOptions.IgnoreCase)]
     private static partial Regex ChangeOfSchema();
+
+    private static bool FunctionsCanWrite(DbContext context) =>
+        !Providers.IsSqlServer(context.Database.ProviderName) && Providers.DialectOf(context.Database.ProviderName) != SqlDialect.Sqlite;
 
     [GeneratedRegex(@"\b(COMMIT|ABORT|ROLLBACK(?!\s+TO\b))\b|(^|;)\s*END\b", RegexOptions.IgnoreCase)]
     private static partial Regex EndOfTransaction();

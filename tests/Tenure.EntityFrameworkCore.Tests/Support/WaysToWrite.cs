@@ -57,6 +57,8 @@ internal static class WaysToWrite
     {
         ["UPDATE with RETURNING"] = shop => shop.Orders.FromSqlRaw("UPDATE orders SET text = 'changed' RETURNING *").ToListAsync(),
         ["a query that composes on a function"] = shop => shop.Database.SqlQueryRaw<int>("SELECT unmapped() AS \"Value\"").SingleAsync(),
+        ["a function before a comment"] = shop => shop.Database.SqlQueryRaw<int>("SELECT unmapped/**/() AS \"Value\"").SingleAsync(),
+        ["a view that calls a function"] = shop => shop.Database.SqlQueryRaw<int>("select * from adding").SingleAsync(),
         ["a mapped function"] = shop => shop.Orders.Select(order => Shop.AddOrder()).ToListAsync(),
     };
 
