@@ -37,15 +37,19 @@ public sealed class SqlServerTests
     [InlineData(true)]
     public Task The_leader_continues_after_a_failover_in_which_its_checks_fail(bool isAsync) => InWorkAsync(async (server, shop) =>
     {
-        server.LoseConnectionAt(Insert);
-        server.LoseConnectionAt(SqlServerStandIn.FenceCheck);
-        server.FailAt(SqlServerStandIn.FenceCheck);
-        shop.Add(new Order { Text = "new" });
-        while (server.HasPendingFaults) await ShouldLoseAsync(shop, () => SaveAsync(shop, isAsync));
+        // The driver closes the connection on another thread while EF Core disposes of the transaction, so the order varies.
+        for (int round = 1; round <= TestRun.Choose(20, 500); round++)
+        {
+            server.LoseConnectionAt(Insert);
+            server.LoseConnectionAt(SqlServerStandIn.FenceCheck);
+            server.FailAt(SqlServerStandIn.FenceCheck);
+            shop.Add(new Order { Text = "new" });
+            for (int fault = 0; fault < 3; fault++) await ShouldLoseAsync(shop, () => SaveAsync(shop, isAsync));
 
-        await SaveAsync(shop, isAsync);
+            await SaveAsync(shop, isAsync);
 
-        server.CommittedWrites.ShouldBe(1);
+            server.CommittedWrites.ShouldBe(round);
+        }
     });
 
     [Theory]

@@ -33,6 +33,9 @@ internal sealed class ContextState
     /// <summary>EF Core's id of the last transaction that began with the fence's check. Drivers reuse their transaction objects.</summary>
     public Guid? FencedTransactionId { get; set; }
 
+    /// <summary>Whether the last <c>SaveChanges</c> was called outside a transaction.</summary>
+    public bool SaveOwnsTransaction { get; set; }
+
     /// <summary>The rows of the last query that had a transaction of its own.</summary>
     public CommittingReader? LastReader { get; set; }
 

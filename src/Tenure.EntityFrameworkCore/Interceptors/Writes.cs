@@ -31,11 +31,11 @@ internal static partial class Writes
     public static bool MayChangeSchema(DbCommand command, CommandEventData eventData) =>
         eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery && ChangeOfSchema().IsMatch(command.CommandText);
 
-    [GeneratedRegex(@"\b(search_path|SCHEMA|ROLE|USE)\b", RegexOptions.IgnoreCase)]
-    private static partial Regex ChangeOfSchema();
-
     private static bool FunctionsCanWrite(DbContext context) =>
         !Providers.IsSqlServer(context.Database.ProviderName) && Providers.DialectOf(context.Database.ProviderName) != SqlDialect.Sqlite;
+
+    [GeneratedRegex(@"\b(search_path|SCHEMA|ROLE|USE)\b", RegexOptions.IgnoreCase)]
+    private static partial Regex ChangeOfSchema();
 
     [GeneratedRegex(@"\b(COMMIT|ABORT|ROLLBACK(?!\s+TO\b))\b|(^|;)\s*END\b", RegexOptions.IgnoreCase)]
     private static partial Regex EndOfTransaction();
