@@ -25,6 +25,19 @@ public abstract partial class SqlFenceTests<TDatabase>(TDatabase database) : ICl
         (await fence.GetStatusAsync(connection)).Highest.ShouldBe(Token(1));
     }
 
+    /// <summary>The former leader was paused between its read of the row and its update.</summary>
+    [SkippableFact]
+    public async Task A_late_raise_does_not_lower_the_fence()
+    {
+        SqlFence fence = await ProvisionAsync();
+        await using DbConnection connection = await Database.OpenAsync();
+        await fence.RaiseAsync(connection, Token(2));
+
+        await new FenceRow(Scope, FenceTable.Of(Database.Dialect, "tenure_fence"), connection).RaiseAsync(Token(1), CancellationToken.None);
+
+        (await fence.GetStatusAsync(connection)).Highest.ShouldBe(Token(2));
+    }
+
     [SkippableFact]
     public async Task A_transaction_that_somebody_else_began_is_checked()
     {
