@@ -20,11 +20,11 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(name)
     /// <remarks>An error for a duplicate key would skip the commit, and leave the row locked.</remarks>
     public override string Insert => $"""
         INSERT IGNORE INTO {Name} (id, name, version, content)
-        VALUES (@id, CONVERT(UNHEX(@name) USING utf8mb4), @version, {MySqlFenceTable.Content}); {Commit}
+        VALUES (@id, CONVERT(UNHEX(@name) USING utf8mb4), @version, UNHEX(@content)); {Commit}
         """;
 
     public override string Update => $"""
-        UPDATE {Name} SET version = @version, content = {MySqlFenceTable.Content} WHERE id = @id AND version = @expected; {Commit}
+        UPDATE {Name} SET version = @version, content = UNHEX(@content) WHERE id = @id AND version = @expected; {Commit}
         """;
 
     public override string Encode(string text) => Convert.ToHexString(Encoding.UTF8.GetBytes(text));

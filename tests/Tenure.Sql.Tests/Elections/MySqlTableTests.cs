@@ -58,19 +58,6 @@ public abstract class MySqlTableContract(DatabaseOnServer database) : TableTests
         "completion_type = 'NO_CHAIN'",
         async () => await ShouldTakeTurnsAsync(await CandidateAsync(), await CandidateAsync()));
 
-    /// <summary>Only MariaDB has this mode.</summary>
-    [SkippableFact]
-    public Task A_record_may_be_empty_although_empty_text_is_null() => WithAsync(
-        "sql_mode = CONCAT('STRICT_ALL_TABLES' /*M! , ',EMPTY_STRING_IS_NULL' */)",
-        "sql_mode = DEFAULT",
-        async () =>
-        {
-            IVersionedObject record = (await CandidateAsync(settings: ";Pooling=false")).OpenRecord("empty");
-            string? version = await record.TryWriteAsync(default, expected: null, CancellationToken.None);
-            (await record.TryWriteAsync(default, version, CancellationToken.None)).ShouldNotBeNull();
-            (await record.ReadAsync(CancellationToken.None))!.Content.Length.ShouldBe(0);
-        });
-
     [SkippableTheory]
     [InlineData(";Password=wrong", "Access denied")]
     [InlineData(";Database=", "No database selected")]

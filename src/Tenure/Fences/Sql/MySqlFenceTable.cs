@@ -30,9 +30,6 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// <summary>The server's default may be an older row format, in which a key has at most 767 bytes.</summary>
     public const string TableOptions = "ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET ascii COLLATE ascii_bin";
 
-    /// <summary>Decodes <c>@content</c>. In MariaDB's mode EMPTY_STRING_IS_NULL, an empty one arrives as null.</summary>
-    public const string Content = "COALESCE(UNHEX(@content), x'')";
-
     private const string NoRelease = "SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')";
 
     public override string KeepSession => $"DO 0; {NoRelease}";

@@ -37,9 +37,10 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
 
     protected override string Now => "UNIX_TIMESTAMP()";
 
+    /// <remarks>In MariaDB's mode EMPTY_STRING_IS_NULL, empty content arrives as null.</remarks>
     protected override string InsertEntry =>
         $"INSERT INTO {LogName} (scope, number, content) "
-        + $"SELECT scope, number, {MySqlFenceTable.Content} FROM {PositionName} WHERE {IsPosition}";
+        + $"SELECT scope, number, COALESCE(UNHEX(@content), x'') FROM {PositionName} WHERE {IsPosition}";
 
     /// <remarks>The drivers escape bytes with backslashes, which a server with NO_BACKSLASH_ESCAPES would store.</remarks>
     public override object Encode(ReadOnlyMemory<byte> content) => Convert.ToHexString(content.Span);
