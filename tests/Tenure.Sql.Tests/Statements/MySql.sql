@@ -1,3 +1,6 @@
+-- MySqlFenceTable CannotRaise
+SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF')
+
 -- MySqlFenceTable CommitIfIntact
 RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE
 
@@ -59,6 +62,12 @@ COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlFenceTable Refresh
 COMMIT AND NO CHAIN NO RELEASE
+
+-- MySqlFenceTable RequireIntact
+RELEASE SAVEPOINT tenure_fence
+
+-- MySqlFenceTable RequireTransaction
+SAVEPOINT tenure_probe; RELEASE SAVEPOINT tenure_probe
 
 -- MySqlFenceTable RightToEnd
 PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB
@@ -219,6 +228,9 @@ SET /*! @tenure_bypass */ = NULL;
 -- MySqlGuards Find
 SHOW CREATE TRIGGER tenure_the_table_the_change
 
+-- MySqlPartitionFenceTable CannotRaise
+SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF')
+
 -- MySqlPartitionFenceTable CommitIfIntact
 RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
 
@@ -291,6 +303,12 @@ COMMIT AND NO CHAIN NO RELEASE
 -- MySqlPartitionFenceTable Refresh
 COMMIT AND NO CHAIN NO RELEASE
 
+-- MySqlPartitionFenceTable RequireIntact
+RELEASE SAVEPOINT tenure_fence
+
+-- MySqlPartitionFenceTable RequireTransaction
+SAVEPOINT tenure_probe; RELEASE SAVEPOINT tenure_probe
+
 -- MySqlPartitionFenceTable RightToEnd
 PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB
 
@@ -341,6 +359,9 @@ INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, COALES
 RELEASE SAVEPOINT tenure_log;
 SELECT number, UNIX_TIMESTAMP() FROM the_fences_position WHERE scope = @scope AND kind = @kind
 
+-- MySqlPositionTables BeginEffect
+SAVEPOINT tenure_tick
+
 -- MySqlPositionTables Create
 CREATE TABLE IF NOT EXISTS the_fences_log (
     scope varchar(2048), number bigint, content mediumblob NOT NULL, PRIMARY KEY (scope, number)
@@ -351,6 +372,9 @@ CREATE TABLE IF NOT EXISTS the_fences_position (
 
 -- MySqlPositionTables CurrentUser
 SELECT CONCAT(QUOTE(LEFT(CURRENT_USER(), CHAR_LENGTH(CURRENT_USER()) - LOCATE('@', REVERSE(CURRENT_USER())))), '@', QUOTE(SUBSTRING_INDEX(CURRENT_USER(), '@', -1)))
+
+-- MySqlPositionTables EndEffect
+RELEASE SAVEPOINT tenure_tick
 
 -- MySqlPositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
@@ -398,7 +422,7 @@ CREATE TABLE IF NOT EXISTS the_name (
 
 -- MySqlRecordTable Insert
 INSERT IGNORE INTO the_name (id, name, version, content)
-VALUES (@id, CONVERT(UNHEX(@name) USING utf8mb4), @version, COALESCE(UNHEX(@content), x'')); COMMIT AND NO CHAIN NO RELEASE
+VALUES (@id, CONVERT(UNHEX(@name) USING utf8mb4), @version, UNHEX(@content)); COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlRecordTable Name
 the_name
@@ -407,4 +431,4 @@ the_name
 SELECT version, content FROM the_name WHERE id = @id; COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlRecordTable Update
-UPDATE the_name SET version = @version, content = COALESCE(UNHEX(@content), x'') WHERE id = @id AND version = @expected; COMMIT AND NO CHAIN NO RELEASE
+UPDATE the_name SET version = @version, content = UNHEX(@content) WHERE id = @id AND version = @expected; COMMIT AND NO CHAIN NO RELEASE

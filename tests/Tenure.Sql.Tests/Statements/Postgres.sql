@@ -132,6 +132,10 @@ UNLISTEN *
 -- OwnSession (literal)
 SELECT pg_backend_pid()
 
+-- PostgresFenceTable CannotRaise
+SELECT current_setting('transaction_read_only') = 'on' OR to_regclass('the_name') IS NULL
+    OR EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = to_regclass('the_name'))
+
 -- PostgresFenceTable CommitIfIntact
 SAVEPOINT tenure;COMMIT
 
@@ -340,6 +344,9 @@ SELECT fence.format, fence.number, fence.token, fence.scope FROM json_to_records
 -- PostgresPartitionStatements ReadHighest
 SELECT fence.format, fence.number, fence.token, fence.scope FROM the_table AS fence WHERE substr(scope, 1, length(@scope)) = @scope ORDER BY number DESC LIMIT 1
 
+-- PostgresPooler (literal)
+SELECT pg_backend_pid()
+
 -- PostgresPositionTables Advance
 INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @first)
 ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step
@@ -353,12 +360,19 @@ WITH advanced AS (INSERT INTO the_fences_position AS present (scope, kind, numbe
 ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step RETURNING scope, number)
 INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, @content FROM advanced RETURNING number, CAST(extract(epoch FROM clock_timestamp()) AS bigint)
 
+-- PostgresPositionTables BeginEffect
+DECLARE tenure_tick CURSOR WITH HOLD FOR
+SELECT CAST('The work of ExecuteOnceAsync must not commit' || left(CAST(random() AS text), 0) AS integer)
+
 -- PostgresPositionTables Create
 CREATE TABLE IF NOT EXISTS the_fences_position (scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind));
 CREATE TABLE IF NOT EXISTS the_fences_log (scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number))
 
 -- PostgresPositionTables CurrentUser
 SELECT quote_ident(current_user)
+
+-- PostgresPositionTables EndEffect
+CLOSE tenure_tick
 
 -- PostgresPositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user

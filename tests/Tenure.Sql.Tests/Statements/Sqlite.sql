@@ -106,9 +106,15 @@ INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, @conte
 RELEASE tenure_log;
 SELECT number, CAST(strftime('%s', 'now') AS INTEGER) FROM the_fences_position WHERE scope = @scope AND kind = @kind
 
+-- SqlitePositionTables BeginEffect
+SAVEPOINT tenure_tick
+
 -- SqlitePositionTables Create
 CREATE TABLE IF NOT EXISTS the_fences_position (scope TEXT, kind TEXT, number INTEGER NOT NULL, PRIMARY KEY (scope, kind));
 CREATE TABLE IF NOT EXISTS the_fences_log (scope TEXT, number INTEGER, content BLOB NOT NULL, PRIMARY KEY (scope, number))
+
+-- SqlitePositionTables EndEffect
+RELEASE SAVEPOINT tenure_tick
 
 -- SqlitePositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
