@@ -95,6 +95,27 @@ public sealed class DataSourceTests(SharedPostgres shared) : PostgresTestBase(sh
     }
 
     [SkippableFact]
+    public async Task The_first_password_may_take_longer_than_an_attempt_and_than_connecting()
+    {
+        TaskCompletionSource<string> password = new();
+        CancellationToken? first = null;
+        await using NpgsqlDataSource source = new NpgsqlDataSourceBuilder(await SetPasswordAsync("late") + ";Timeout=2")
+            .UsePasswordProvider(_ => throw new NotSupportedException(), (_, cancellationToken) =>
+            {
+                first ??= cancellationToken;
+                return new(password.Task);
+            })
+            .Build();
+        LeaderElection candidate = Candidate(source);
+        await Should.ThrowAsync<LeaderElectionException>(candidate.GetLeaderAsync().AsTask().WaitAsync(Deadline));
+
+        password.SetResult("late");
+
+        await using Leadership leadership = await CampaignAsync(candidate);
+        first.ShouldNotBeNull().IsCancellationRequested.ShouldBeFalse();
+    }
+
+    [SkippableFact]
     public async Task Of_several_hosts_the_primary_is_used_whatever_the_application_prefers()
     {
         using PortLease absent = PortLease.Take();

@@ -11,14 +11,16 @@ namespace Tenure.Records;
 internal sealed class RecordClient(
     IVersionedObject record, TimeSpan timeout, ElectionRuntime runtime, CancellationToken disposed) : IVersionedObject
 {
+    private readonly OverdueCall _overdue = new(timeout, runtime, disposed);
+
     public string Name => record.Name;
 
     public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) =>
-        CallAsync(record.ReadAsync, timeout, cancellationToken);
+        CallAsync(record.ReadAsync, timeout, reachesStore: true, cancellationToken);
 
     public Task<string?> TryWriteAsync(
         ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken) =>
-        CallAsync(ended => record.TryWriteAsync(content, expected, ended), timeout, cancellationToken);
+        CallAsync(ended => record.TryWriteAsync(content, expected, ended), timeout, reachesStore: true, cancellationToken);
 
     public Task WaitForChangeAsync(string? version, CancellationToken cancellationToken) => CallAsync(
         async ended =>
@@ -27,10 +29,11 @@ internal sealed class RecordClient(
             return true;
         },
         Timeout.InfiniteTimeSpan,
+        reachesStore: false,
         cancellationToken);
 
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
-        CallAsync(record.CheckStoreAsync, timeout, cancellationToken);
+        CallAsync(record.CheckStoreAsync, timeout, reachesStore: false, cancellationToken);
 
     public bool IsTransient(Exception exception) => exception is LeaderElectionException { IsTransient: true };
 
@@ -40,26 +43,37 @@ internal sealed class RecordClient(
     public UnfitStoreException Unfit(string problem, Exception? inner = null) =>
         new(OneLine.Of($"'{Name}': {problem}"), inner);
 
+    /// <param name="reachesStore">Whether a result proves that the store responds.</param>
     private async Task<T> CallAsync<T>(
-        Func<CancellationToken, Task<T>> call, TimeSpan limit, CancellationToken cancellationToken)
+        Func<CancellationToken, Task<T>> call, TimeSpan limit, bool reachesStore, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         using CancellationTokenSource abandoned = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, disposed);
         // The adapter's callbacks may block too, so its token is cancelled in the background.
         CancellationTokenSource ended = new();
+        Task<T>? running = null;
         try
         {
             abandoned.Token.ThrowIfCancellationRequested();
-            return await StartAsync().WaitAsync(limit, runtime.Time, abandoned.Token);
+            running = StartAsync();
+            T result = await running.WaitAsync(limit, runtime.Time, abandoned.Token);
+            if (reachesStore) _overdue.Responded();
+            return result;
+        }
+        catch (TimeoutException exception) when (!abandoned.IsCancellationRequested)
+        {
+            throw _overdue.TimedOut(running!, ended) ?? NoResponse(exception);
         }
         catch (Exception exception)
         {
             _ = runtime.CancelAsync(ended);
             cancellationToken.ThrowIfCancellationRequested();
             throw disposed.IsCancellationRequested ? Failure("the candidate was disposed of", isTransient: false)
-                : exception as LeaderElectionException
-                ?? Failure($"no response within {limit.TotalSeconds:0.###} s", isTransient: true, exception);
+                : exception as LeaderElectionException ?? NoResponse(exception);
         }
+
+        LeaderElectionException NoResponse(Exception cause) =>
+            Failure($"no response within {limit.TotalSeconds:0.###} s", isTransient: true, cause);
 
         async Task<T> StartAsync()
         {

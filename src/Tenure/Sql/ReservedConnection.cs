@@ -68,7 +68,8 @@ internal sealed class ReservedConnection
             cancellationToken.ThrowIfCancellationRequested();
             return Run(_connection = Open());
         }
-        catch
+        // A connection that was too slow for this call serves the next one.
+        catch (Exception exception) when (exception is not OperationCanceledException)
         {
             Close();
             throw;

@@ -28,6 +28,32 @@ public sealed class SqliteTableTests(SqliteDatabase database) : TableTests(datab
     }
 
     [Fact]
+    public async Task A_connection_that_opens_after_the_timeout_serves_the_next_request()
+    {
+        string text = await _database.ConnectionStringAsync() + ";Pooling=false";
+        TaskCompletionSource opened = new();
+        int opens = 0;
+        using LeaderElection candidate = SqlElection.Create(Election, Create, new() { AttemptTimeout = TimeSpan.FromSeconds(1) });
+        await Should.ThrowAsync<LeaderElectionException>(candidate.GetLeaderAsync().AsTask());
+
+        opened.SetResult();
+
+        await using Leadership leadership = await CampaignAsync(candidate);
+
+        DbConnection Create()
+        {
+            SqliteConnection connection = new(text);
+            connection.StateChange += (_, change) =>
+            {
+                if (change.CurrentState != System.Data.ConnectionState.Open) return;
+                if (Interlocked.Increment(ref opens) > 1) throw new TimeoutException("A further connection would be as slow.");
+                opened.Task.Wait(Deadline);
+            };
+            return connection;
+        }
+    }
+
+    [Fact]
     public async Task A_factory_may_return_an_open_connection_and_its_lack_of_durability_is_named()
     {
         string text = await _database.ConnectionStringAsync() + ";Pooling=false";
