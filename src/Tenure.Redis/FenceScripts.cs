@@ -7,7 +7,8 @@ namespace Tenure.Redis;
 /// </summary>
 internal static class FenceScripts
 {
-    public const string Status = Load + "return status";
+    /// <summary>Also returns what INFO says about other primaries.</summary>
+    public const string Status = Load + ServerSettings.InfoFunction + "status[5] = info({'replication', 'crdt'}) return status";
 
     public const string Provision = """
         if redis.call('EXISTS', KEYS[1]) == 0 then redis.call('HSET', KEYS[1], 'scope', ARGV[1]) end

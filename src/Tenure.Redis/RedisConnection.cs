@@ -5,10 +5,15 @@ namespace Tenure.Redis;
 /// <summary>The application's multiplexer, or one of our own that connects at its first use.</summary>
 internal sealed class RedisConnection : IDisposable
 {
+    /// <summary>All elections fail together, and each would otherwise close the connections that have just been opened.</summary>
+    private const int MinMillisecondsBetweenReconnects = 1000;
+
     private readonly Lock _gate = new();
     private readonly ConfigurationOptions? _own;
     private Task<IConnectionMultiplexer>? _connecting;
     private Task<IConnectionMultiplexer>? _ping, _failedPing;
+    private long _nextReconnect;
+    private volatile bool _wasConnected;
     private bool _isDisposed;
 
     /// <summary>Uses the application's multiplexer, and never disposes of it.</summary>
@@ -48,14 +53,23 @@ internal sealed class RedisConnection : IDisposable
     }
 
     /// <summary>
-    /// After a failover behind one address, the former primary keeps its connections, and the client would stay there
-    /// for ever. QUIT makes it connect again. With several servers, the client finds the new primary by itself.
+    /// After a failover behind a host name, the former primary keeps its connections, and the client would stay there for
+    /// ever. QUIT makes it connect again, to each name, because any of them may lead to the new primary. Sentinel and a
+    /// cluster name the new primary themselves.
     /// </summary>
-    public void LeaveReplica(IConnectionMultiplexer redis, Exception failure)
+    public void LeaveReplicas(IConnectionMultiplexer redis, Exception failure)
     {
-        if (_own is null || redis.GetServers() is not [{ IsConnected: true } server]) return;
-        if (server.IsReplica || failure.Message.Contains("READONLY", StringComparison.Ordinal))
-            _ = server.ExecuteAsync("QUIT", [], CommandFlags.FireAndForget);
+        if (_own is null) return;
+        IServer[] servers = redis.GetServers(), connected = [.. servers.Where(server => server.IsConnected)];
+        if (servers.Length > 1 && (_own.ServiceName is not null || servers.Any(server => server.ServerType == ServerType.Cluster))) return;
+        if (!connected.All(server => server.IsReplica) && !failure.Message.Contains("READONLY", StringComparison.Ordinal)) return;
+        lock (_gate)
+        {
+            if (Environment.TickCount64 < _nextReconnect) return;
+            _nextReconnect = Environment.TickCount64 + MinMillisecondsBetweenReconnects;
+        }
+
+        foreach (IServer server in connected) _ = server.ExecuteAsync("QUIT", [], CommandFlags.FireAndForget);
     }
 
     /// <summary>Closes in the background, because the client waits for a server that hangs.</summary>
@@ -99,21 +113,34 @@ internal sealed class RedisConnection : IDisposable
         if (redis.IsConnected)
         {
             _ping = _failedPing = null;
+            _wasConnected = true;
             return given;
         }
 
         if (_ping is null or { IsCompleted: true })
         {
             _failedPing = _ping is { IsFaulted: true } ? _ping : null;
-            _ping = PingAsync().OrCancelAsync(CancellationToken.None);
+            _ping = PingAsync(redis).OrCancelAsync(CancellationToken.None);
         }
 
         return _failedPing ?? _ping;
+    }
 
-        async Task<IConnectionMultiplexer> PingAsync()
+    private async Task<IConnectionMultiplexer> PingAsync(IConnectionMultiplexer redis)
+    {
+        try
         {
             await redis.GetDatabase().PingAsync().ConfigureAwait(false);
             return redis;
+        }
+        // A credential that has worked may only be waiting for its rotation, which must not end the campaign.
+        catch (Exception exception) when (!_wasConnected && !RedisErrors.IsPermanent(exception)
+            && MultiplexerOptions.CopyOf(redis) is { EndPoints.Count: 1 } options)
+        {
+            await Task.Factory.StartNew(
+                () => ThrowIfAuthenticationFails(options), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .ConfigureAwait(false);
+            throw;
         }
     }
 
@@ -127,7 +154,7 @@ internal sealed class RedisConnection : IDisposable
         try
         {
             // Of several servers, a replica may reject the password while the primary only restarts.
-            if (!redis.IsConnected && _own.EndPoints.Count == 1 && ReportsTransientFailure(redis)) ThrowIfAuthenticationFails();
+            if (!redis.IsConnected && _own.EndPoints.Count == 1 && ReportsTransientFailure(redis)) ThrowIfAuthenticationFails(_own);
             return redis;
         }
         catch
@@ -154,9 +181,9 @@ internal sealed class RedisConnection : IDisposable
     /// The client closes its sockets after a wrong password or certificate, and its commands may then report a closed
     /// socket instead of the cause. It stores the cause separately, and names it if it is set to abort on failure.
     /// </summary>
-    private void ThrowIfAuthenticationFails()
+    private static void ThrowIfAuthenticationFails(ConfigurationOptions options)
     {
-        ConfigurationOptions once = _own!.Clone();
+        ConfigurationOptions once = options.Clone();
         once.AbortOnConnectFail = true;
         once.ConnectRetry = 1;
         try

@@ -29,7 +29,7 @@ public static class RedisElection
         redis.Validate(name);
         RedisConnection connection = redis.Connection is { } given ? new(given) : new(redis.ConnectionString!);
         // The caller may change its options for another election, while this one still opens records.
-        RedisElectionOptions keys = new() { KeyPrefix = redis.KeyPrefix, Database = redis.Database };
+        RedisElectionOptions keys = new() { KeyPrefix = redis.KeyPrefix, Database = redis.Database, WaitIfMissing = redis.WaitIfMissing };
         return RecordElection.Create(
             name,
             record => keys.Open(connection, record, ownsConnection: record == name),

@@ -47,7 +47,7 @@ public sealed class RedisElectionOptions : RecordElectionOptions
 
     /// <summary>Opens the record with a given name. The options are valid.</summary>
     internal RedisRecord Open(RedisConnection connection, string name, bool ownsConnection = false) =>
-        new(connection, Database ?? -1, KeyPrefix + name, ownsConnection);
+        new(connection, Database ?? -1, KeyPrefix + name, WaitIfMissing, ownsConnection);
 
     private IEnumerable<string> Problems()
     {

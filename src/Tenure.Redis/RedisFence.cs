@@ -55,19 +55,19 @@ public sealed class RedisFence : IFence
     /// <param name="scope">The name of the election.</param>
     /// <param name="cancellationToken">Ends the wait for the response.</param>
     /// <exception cref="FenceException">The key has another value, or is the fence of another election.</exception>
+    /// <exception cref="NotSupportedException">The server's scripts are not atomic, or it is one of several primaries.</exception>
     public async Task ProvisionAsync(string scope, CancellationToken cancellationToken = default)
     {
         _ = FencingToken.Create(scope, 1, "any"); // Checks the name.
-        FenceStatus status = StatusOf(
-            await RunAsync(FenceScripts.Provision, [], [scope], cancellationToken).ConfigureAwait(false));
+        FenceStatus status = await InspectAsync(FenceScripts.Provision, [scope], cancellationToken).ConfigureAwait(false);
         if (status.Scope == scope) return;
         throw new FenceException(
             FenceProblem.WrongScope, $"The Redis key '{_key}' is the fence of '{status.Scope}', not of '{scope}'.");
     }
 
     /// <inheritdoc/>
-    public async Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>
-        StatusOf(await RunAsync(FenceScripts.Status, [], [], cancellationToken).ConfigureAwait(false));
+    public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>
+        InspectAsync(FenceScripts.Status, [], cancellationToken);
 
     /// <inheritdoc/>
     public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) =>
@@ -118,14 +118,22 @@ public sealed class RedisFence : IFence
     }
 
     /// <summary>Sends the whole script, because a restart or a failover empties the server's script cache.</summary>
-    private Task<RedisResult> RunAsync(
-        string script, RedisKey[] keys, RedisValue[] values, CancellationToken cancellationToken)
+    private Task<RedisResult> RunAsync(string script, RedisKey[] keys, RedisValue[] values, CancellationToken cancellationToken)
     {
-        cancellationToken.ThrowIfCancellationRequested();
-        return _database
-            .ScriptEvaluateAsync(
-                script, [_key, .. keys], values, CommandFlags.DemandMaster | CommandFlags.NoScriptCache)
-            .OrCancelAsync(cancellationToken);
+        RedisKey[] all = [_key, .. keys];
+        return ScriptGate.RunAsync(
+            _database,
+            script,
+            text => _database.ScriptEvaluateAsync(text, all, values, CommandFlags.DemandMaster | CommandFlags.NoScriptCache),
+            cancellationToken);
+    }
+
+    private async Task<FenceStatus> InspectAsync(string script, RedisValue[] values, CancellationToken cancellationToken)
+    {
+        RedisResult response = await RunAsync(script, [], values, cancellationToken).ConfigureAwait(false);
+        FenceStatus status = StatusOf(response);
+        new ServerSettings((string)response[4]!).ThrowIfSeveralPrimaries();
+        return status;
     }
 
     private FenceStatus StatusOf(RedisResult response)

@@ -79,7 +79,7 @@ public static class RedisLeaderElectionBuilderExtensions
         Action<RedisElectionOptions>? configure)
     {
         string name = builder.Name;
-        builder.Services.TryAddSingleton<OwnConnections>();
+        builder.Services.TryAddSingleton<HostConnections>();
         builder.Services.AddOptions<RedisElectionOptions>(name)
             .Configure<IServiceProvider>((redis, services) =>
             {
@@ -106,21 +106,21 @@ public static class RedisLeaderElectionBuilderExtensions
         return builder.UseRecords((services, record) =>
         {
             RedisElectionOptions redis = OptionsOf(services);
-            return redis.Open(services.GetRequiredService<OwnConnections>().For(redis), record);
+            return redis.Open(services.GetRequiredService<HostConnections>().For(redis), record);
         });
 
         RedisElectionOptions OptionsOf(IServiceProvider services) =>
             services.GetRequiredService<IOptionsMonitor<RedisElectionOptions>>().Get(name);
     }
 
-    /// <summary>The multiplexers that the host creates from connection strings.</summary>
-    private sealed class OwnConnections : IDisposable
+    /// <summary>The host's connections: one for each connection string, and for each multiplexer of the application.</summary>
+    private sealed class HostConnections : IDisposable
     {
-        private readonly ConcurrentDictionary<string, RedisConnection> _connections = [];
+        private readonly ConcurrentDictionary<object, RedisConnection> _connections = [];
 
         public RedisConnection For(RedisElectionOptions redis) => redis.Connection is { } given
-            ? new RedisConnection(given)
-            : _connections.GetOrAdd(redis.ConnectionString!, text => new RedisConnection(text));
+            ? _connections.GetOrAdd(given, _ => new RedisConnection(given))
+            : _connections.GetOrAdd(redis.ConnectionString!, _ => new RedisConnection(redis.ConnectionString!));
 
         public void Dispose()
         {

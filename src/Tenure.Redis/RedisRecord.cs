@@ -6,7 +6,7 @@ namespace Tenure.Redis;
 /// A versioned record in one Redis hash, with the fields <c>version</c> and <c>content</c> and without an expiry. Each
 /// write publishes its version on the channel that has the key's name.
 /// </summary>
-internal sealed class RedisRecord(RedisConnection connection, int database, string key, bool ownsConnection)
+internal sealed class RedisRecord(RedisConnection connection, int database, string key, bool waitsIfMissing, bool ownsConnection)
     : IVersionedObject, IDisposable
 {
     private const string Load = """
@@ -53,8 +53,8 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
         _changes.WaitAsync(version, ReadAsync, cancellationToken);
 
     public async Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
-        ServerSettings.Check((string)(await RunAsync(ServerSettings.Script, [], cancellationToken)
-            .ConfigureAwait(false))!);
+        new ServerSettings((string)(await RunAsync(ServerSettings.Script, [], cancellationToken).ConfigureAwait(false))!)
+            .Check(waitsIfMissing);
 
     public bool IsTransient(Exception exception) => !RedisErrors.IsPermanent(exception);
 
@@ -73,13 +73,16 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
         RedisResult result;
         try
         {
-            result = await redis.GetDatabase(database)
-                .ExecuteAsync("EVAL", [script, 1, (RedisKey)key, .. values], CommandFlags.DemandMaster)
-                .OrCancelAsync(cancellationToken).ConfigureAwait(false);
+            IDatabase keys = redis.GetDatabase(database);
+            result = await ScriptGate.RunAsync(
+                keys,
+                script,
+                text => keys.ExecuteAsync("EVAL", [text, 1, (RedisKey)key, .. values], CommandFlags.DemandMaster),
+                cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is RedisException or RedisCommandException)
         {
-            connection.LeaveReplica(redis, exception);
+            connection.LeaveReplicas(redis, exception);
             throw;
         }
 

@@ -1,56 +1,77 @@
 namespace Tenure.Redis;
 
-/// <summary>Finds the server's settings that can lose an election's record.</summary>
-internal static class ServerSettings
+/// <summary>Finds the server's settings that can lose a record, or allow two leaders.</summary>
+/// <param name="info">The output of INFO.</param>
+internal sealed class ServerSettings(string info)
 {
     /// <summary>
-    /// Managed services disable CONFIG, but not INFO. In a script, INFO needs no <c>allowAdmin</c> in the client, and
-    /// runs on the primary that has the key.
+    /// Defines a function that reads sections of INFO. Managed services disable CONFIG, but not INFO. In a script, INFO needs
+    /// no <c>allowAdmin</c> in the client, and runs on the primary that has the key.
     /// </summary>
-    public const string Script = """
-        local text = ''
-        for _, section in ipairs({'memory', 'persistence', 'replication'}) do
-          local lines = redis.pcall('INFO', section)
-          if type(lines) == 'string' then text = text .. lines end
+    public const string InfoFunction = """
+        local function info(sections)
+          local text = ''
+          for _, section in ipairs(sections) do
+            local lines = redis.pcall('INFO', section)
+            if type(lines) == 'string' then text = text .. lines end
+          end
+          return text
         end
-        return text
+
         """;
 
-    /// <summary>Returns a warning for each risk that the output of INFO shows.</summary>
-    /// <exception cref="NotSupportedException">The server may evict any key.</exception>
-    public static IReadOnlyList<string> Check(string info)
+    public const string Script = InfoFunction + "return info({'server', 'memory', 'persistence', 'replication', 'crdt'})";
+
+    private readonly string[] _lines = info.Split('\n', StringSplitOptions.TrimEntries);
+
+    /// <summary>Returns a warning for each risk to an election.</summary>
+    /// <param name="waitsIfMissing">Whether the election survives the loss of its key.</param>
+    /// <exception cref="NotSupportedException">The server would allow two leaders without any failure.</exception>
+    public IReadOnlyList<string> Check(bool waitsIfMissing)
     {
-        string[] lines = info.Split('\n', StringSplitOptions.TrimEntries);
-        string? policy = Field("maxmemory_policy");
-        if (policy?.StartsWith("allkeys-", StringComparison.Ordinal) == true)
-        {
-            throw new NotSupportedException(
-                $"Redis has maxmemory-policy {policy}, so it may evict the election's record. "
-                + "Use a server with noeviction or a volatile-* policy.");
-        }
-
-        List<string> warnings = [];
-        if (policy is null)
-        {
-            warnings.Add("Redis denies INFO or does not report its eviction policy. "
-                + "Make sure that maxmemory-policy is not allkeys-*, and that appendonly is yes.");
-        }
-
-        if (Field("aof_enabled") == "0")
-        {
-            warnings.Add("Redis has no append-only file, so a restart can restore an old record and allow two "
-                + "leaders for up to one lease. Set appendonly yes and appendfsync always, or fence the writes.");
-        }
-
-        if (Field("connected_slaves") is not (null or "0"))
-        {
-            warnings.Add("Redis replicates asynchronously, so a failover can allow two leaders for a time. "
-                + "Fence the leader's writes.");
-        }
-
-        return warnings;
-
-        string? Field(string name) =>
-            lines.FirstOrDefault(line => line.StartsWith($"{name}:", StringComparison.Ordinal))?[(name.Length + 1)..];
+        ThrowIfSeveralPrimaries();
+        return [.. new[] { EvictionRisk(waitsIfMissing), RestartRisk(), FailoverRisk() }.OfType<string>()];
     }
+
+    /// <summary>The section <c>crdt</c> is Redis Enterprise's, and the role is KeyDB's.</summary>
+    /// <exception cref="NotSupportedException">Other servers accept writes to the same keys.</exception>
+    public void ThrowIfSeveralPrimaries()
+    {
+        if (Field("crdt_config_version") is null && Field("role") != "active-replica") return;
+        throw new NotSupportedException(
+            "Redis has active geo-replication (Active-Active), so each region would have a leader and accept its writes. "
+            + "Use a database with one primary for all regions.");
+    }
+
+    private string? EvictionRisk(bool waitsIfMissing)
+    {
+        if (Field("garnet_version") is not null) return null; // It has no such policy.
+        if (Field("maxmemory_policy") is not { } policy)
+        {
+            return "Redis denies INFO or does not report its eviction policy. "
+                + "Make sure that maxmemory-policy is not allkeys-*, and that appendonly is yes.";
+        }
+
+        if (!policy.StartsWith("allkeys-", StringComparison.Ordinal) || Field("maxmemory") == "0") return null;
+        string evicts = $"Redis has maxmemory-policy {policy}, so it may evict any key.";
+        return waitsIfMissing
+            ? $"{evicts} That interrupts the leader, and loses the state of jobs and fences. Prefer noeviction or a volatile-* policy."
+            : throw new NotSupportedException(
+                $"{evicts} That allows two leaders while WaitIfMissing is false. Set it to true, or use noeviction or volatile-*.");
+    }
+
+    private string? RestartRisk()
+    {
+        const string Risk = "has no append-only file, so a restart can restore an old record and allow two leaders for up to one lease.";
+        return Field("aof_enabled") == "0" ? $"Redis {Risk} Set appendonly yes and appendfsync always, or fence the writes."
+            : Field("TailAddress") == "N/A" ? $"Garnet {Risk} Start it with --aof --aof-commit-wait --recover, or fence the writes."
+            : null;
+    }
+
+    private string? FailoverRisk() => Field("connected_slaves") is null or "0"
+        ? null
+        : "Redis replicates asynchronously, so a failover can allow two leaders for a time. Fence the leader's writes.";
+
+    private string? Field(string name) =>
+        _lines.FirstOrDefault(line => line.StartsWith($"{name}:", StringComparison.Ordinal))?[(name.Length + 1)..];
 }

@@ -20,6 +20,18 @@ public sealed class HandshakeTests : RedisTestBase
         failure.Message.ShouldNotContain("hunter2");
     }
 
+    [SkippableFact]
+    public async Task A_wrong_password_is_permanent_although_the_applications_multiplexer_has_kept_another_failure()
+    {
+        await using RedisServer server = await RedisServer.StartAsync("requirepass right");
+        await server.KillAsync();
+        await using ConnectionMultiplexer redis =
+            await ConnectionMultiplexer.ConnectAsync($"{server.Address},{Keywords},abortConnect=false,asyncTimeout=1000");
+        await server.RestartAsync();
+
+        (await RefusedAsync(Candidate(new() { Connection = redis }))).ShouldNotContain("hunter2");
+    }
+
     /// <summary>The command has a later major version of the client.</summary>
     [Fact]
     public async Task The_command_names_a_wrong_password_although_the_client_reports_a_closed_connection()

@@ -24,7 +24,7 @@ public sealed class KeyTests(SharedDeployment shared) : RedisTestBase, IClassFix
     public async Task A_write_does_not_replace_a_key_that_another_program_created_after_the_read()
     {
         RedisServer server = await shared.RedisAsync();
-        using RedisRecord record = new(new RedisConnection(server.Address), -1, Key, ownsConnection: true);
+        using RedisRecord record = new(new RedisConnection(server.Address), -1, Key, waitsIfMissing: true, ownsConnection: true);
         await server.CliAsync("HSET", Key, "name", "Ada");
 
         await Should.ThrowAsync<InvalidDataException>(
@@ -70,7 +70,7 @@ public sealed class KeyTests(SharedDeployment shared) : RedisTestBase, IClassFix
         RedisServer server = await shared.RedisAsync();
         await using ConnectionMultiplexer redis = await server.ConnectAsync(keywords);
         RedisConnection connection = new(redis);
-        using RedisRecord record = new(connection, -1, Key, ownsConnection: false);
+        using RedisRecord record = new(connection, -1, Key, waitsIfMissing: true, ownsConnection: false);
         RedisSubscription leaving = new(connection, RedisChannel.Literal(Key));
         using CancellationTokenSource left = new();
         Task changed = record.WaitForChangeAsync(null, CancellationToken.None);

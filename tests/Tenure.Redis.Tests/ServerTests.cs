@@ -28,18 +28,47 @@ public sealed class ServerTests : RedisTestBase
     [SkippableTheory]
     [InlineData(RedisServer.Redis)]
     [InlineData(RedisServer.Valkey)]
-    public async Task A_server_that_evicts_any_key_is_refused_even_without_CONFIG(string program)
+    public async Task A_server_that_evicts_any_key_is_refused_without_WaitIfMissing_even_without_CONFIG(string program)
     {
         await using RedisServer server = await RedisServer.StartAsync(
-            "maxmemory-policy allkeys-lfu\nrename-command CONFIG \"\"", program);
+            "maxmemory-policy allkeys-lfu\nmaxmemory 1gb\nrename-command CONFIG \"\"", program);
 
         (await RefusedAsync(Candidate(At(server.Address)))).ShouldContain("maxmemory-policy allkeys-lfu");
 
         (await server.CliAsync("DBSIZE")).ShouldBe("0");
     }
 
+    [SkippableFact]
+    public async Task A_server_that_evicts_any_key_gets_a_warning_with_the_default_options()
+    {
+        await using RedisServer server =
+            await RedisServer.StartAsync($"{RedisServer.Durable}\nmaxmemory-policy allkeys-lru\nmaxmemory 1gb");
+
+        await using Leadership leadership =
+            await CampaignAsync(Candidate(new() { ConnectionString = server.Address }, TimeSpan.FromSeconds(2)));
+
+        await UntilAsync("it is logged", () => Task.FromResult(StoreWarnings is [var one] && one.Contains("allkeys-lru")));
+    }
+
+    /// <summary>The stand-in for these servers is a Redis whose INFO returns the key that has the section's name.</summary>
+    [SkippableTheory]
+    [InlineData("crdt", "crdt_config_version:1")]
+    [InlineData("replication", "role:active-replica")]
+    public async Task One_of_several_primaries_is_refused(string section, string field)
+    {
+        await using RedisServer server = await RedisServer.StartAsync("rename-command INFO \"\"\nrename-command GET INFO");
+        await server.CliAsync("SET", section, $"# Section\r\n{field}\r\n");
+        await using ConnectionMultiplexer redis = await server.ConnectAsync();
+        RedisFence fence = new(redis.GetDatabase(), "fence");
+
+        (await RefusedAsync(Candidate(new() { Connection = redis, WaitIfMissing = false }))).ShouldContain("active geo-replication");
+        await Should.ThrowAsync<NotSupportedException>(fence.ProvisionAsync(Election));
+        await Should.ThrowAsync<NotSupportedException>(fence.GetStatusAsync());
+    }
+
     [SkippableTheory]
     [InlineData(RedisServer.Durable, null)]
+    [InlineData(RedisServer.Durable + "\nmaxmemory-policy allkeys-lru\nmaxmemory 0", null)]
     [InlineData("appendonly no", "no append-only file")]
     [InlineData("user default on nopass ~* &* +@all -info", "denies INFO")]
     [InlineData("rename-command INFO \"\"", "denies INFO")]
@@ -129,14 +158,17 @@ public sealed class ServerTests : RedisTestBase
     }
 
     [SkippableTheory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_candidate_follows_an_address_that_moves_from_a_replica_to_the_primary(bool startsOnReplica)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    public async Task A_candidate_follows_an_address_that_moves_from_a_replica_to_the_primary(bool startsOnReplica, bool namesReader)
     {
         using PortLease aside = PortLease.Take(), nobody = PortLease.Take();
         await using RedisServer former = await RedisServer.StartAsync();
         await using RedisServer next = await RedisServer.StartAsync();
-        LeaderElection candidate = Candidate(At(former.Address));
+        await using RedisServer reader = await RedisServer.StartAsync($"replicaof 127.0.0.1 {nobody.Number}");
+        LeaderElection candidate = Candidate(At(namesReader ? $"{former.Address},{reader.Address}" : former.Address));
         if (!startsOnReplica) await candidate.GetLeaderAsync();
         await former.CliAsync("REPLICAOF", "127.0.0.1", $"{nobody.Number}");
         if (startsOnReplica) await Should.ThrowAsync<LeaderElectionException>(candidate.GetLeaderAsync().AsTask());
