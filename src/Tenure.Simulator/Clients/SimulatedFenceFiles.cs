@@ -89,6 +89,8 @@ internal sealed class SimulatedFenceFiles(ObservationHub observations)
             files._files[path] = after;
         }
 
+        public void Truncate(string path, long length) => files._files[path] = files._files[path][..(int)length];
+
         public void Move(string from, string to)
         {
             byte[] content = Read(from);

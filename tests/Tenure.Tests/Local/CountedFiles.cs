@@ -11,6 +11,9 @@ internal sealed class CountedFiles : IFenceFiles
     /// <summary>Runs while the reader is paused.</summary>
     public Action? AfterRead { get; set; }
 
+    /// <summary>Stands in for a full disk: an append fails after this many bytes.</summary>
+    public int? FailsAppendAfter { get; set; }
+
     public int Count(string what) => Asked.Count(asked => asked.StartsWith(what, StringComparison.Ordinal));
 
     public IDisposable? TryLock(string path) => _files.TryLock(path);
@@ -44,7 +47,13 @@ internal sealed class CountedFiles : IFenceFiles
     public void Write(IReadOnlyList<(string Path, ReadOnlyMemory<byte> Content)> contents, IReadOnlyList<string> directories) =>
         _files.Write(contents, directories);
 
-    public void WriteAt(string path, long offset, ReadOnlySpan<byte> content) => _files.WriteAt(path, offset, content);
+    public void WriteAt(string path, long offset, ReadOnlySpan<byte> content)
+    {
+        _files.WriteAt(path, offset, content[..(FailsAppendAfter ?? content.Length)]);
+        if (FailsAppendAfter is not null) throw new IOException("No space left on device");
+    }
+
+    public void Truncate(string path, long length) => _files.Truncate(path, length);
 
     public void Move(string from, string to) => _files.Move(from, to);
 

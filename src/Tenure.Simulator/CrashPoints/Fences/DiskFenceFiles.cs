@@ -73,6 +73,8 @@ internal sealed class DiskFenceFiles(SimulatedDisk disk) : IFenceFiles
         file.Sync();
     }
 
+    public void Truncate(string path, long length) => WriteAt(path, length, []);
+
     public void Move(string from, string to) => Disk.Rename(from, to);
 
     public void Delete(string path)

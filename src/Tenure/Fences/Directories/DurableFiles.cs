@@ -58,7 +58,9 @@ internal sealed partial class DurableFiles : IFenceFiles
 
     public byte[] Read(string path) => FileInUse.Retry(path, () => File.ReadAllBytes(path));
 
-    public long Length(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
+    /// <summary>A symbolic link has a length of its own, but an append goes to its target.</summary>
+    public long Length(string path) => new FileInfo(path) is { Exists: true } named
+        && (named.ResolveLinkTarget(returnFinalTarget: true) ?? named) is FileInfo { Exists: true } file ? file.Length : 0;
 
     public void ThrowIfNotWritable(string path)
     {
@@ -95,6 +97,13 @@ internal sealed partial class DurableFiles : IFenceFiles
     {
         using SafeFileHandle file = OpenBesideReaders(path, FileMode.OpenOrCreate);
         RandomAccess.Write(file, content, offset);
+        Durable.Flush(file, path);
+    }
+
+    public void Truncate(string path, long length)
+    {
+        using SafeFileHandle file = OpenBesideReaders(path, FileMode.Open);
+        RandomAccess.SetLength(file, length);
         Durable.Flush(file, path);
     }
 

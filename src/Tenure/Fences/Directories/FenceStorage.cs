@@ -1,3 +1,5 @@
+using System.Runtime.ExceptionServices;
+
 namespace Tenure;
 
 /// <summary>The steps between which a crash may happen. Tests stop there.</summary>
@@ -25,11 +27,18 @@ internal enum FenceStep
 /// If the record already has the token, <see cref="Replace"/> needs no new one. So only the first write of a leadership
 /// and each appended text wait for a record.
 /// </para>
+/// <para>
+/// The file system can refuse an operation after its commit. It is then withdrawn, because its replay would fail for
+/// every later leader. Its token stays, as after a raise.
+/// </para>
 /// </remarks>
 internal sealed class FenceStorage(string directory, IFenceFiles files)
 {
     /// <summary>The fence's own folder inside the directory.</summary>
     public const string FolderName = ".fence";
+
+    /// <summary>Unix errors of the disk, which say nothing about one file.</summary>
+    private const int InputOutputError = 5, NoSpace = 28;
 
     private readonly string _folder = Path.Combine(directory, FolderName);
     private readonly string _record = Path.Combine(directory, FolderName, "record");
@@ -106,7 +115,7 @@ internal sealed class FenceStorage(string directory, IFenceFiles files)
         if (record == _known && files.FileExists(_next)) return record;
         files.FlushDirectory(_folder);
         files.FlushDirectory(directory);
-        if (record.Operation is not null) Apply(record);
+        if (record.Operation is not null) _ = Apply(record);
         files.CreateFile(_next);
         return Remember(record);
     }
@@ -120,7 +129,7 @@ internal sealed class FenceStorage(string directory, IFenceFiles files)
         Remember(next);
     }
 
-    /// <summary>Accepts a token and changes a file. Either both happen or neither.</summary>
+    /// <summary>Accepts a token and changes a file. After a crash, both have happened or neither.</summary>
     public void Change(FenceRecord record, FencingToken token, FencedOperation operation, ReadOnlyMemory<byte> content)
     {
         if (record.Status.Highest == token && operation.AppendAt is null)
@@ -131,7 +140,7 @@ internal sealed class FenceStorage(string directory, IFenceFiles files)
 
         FenceRecord next = record.Accept(token, operation);
         Commit(next, (StagedFile(next), content));
-        Apply(next);
+        Apply(next)?.Throw();
         Remember(next);
     }
 
@@ -219,22 +228,52 @@ internal sealed class FenceStorage(string directory, IFenceFiles files)
     /// Makes the accepted change; repeating it is safe. An appended text must be durable before its stored content is
     /// deleted.
     /// </summary>
-    private void Apply(FenceRecord record)
+    /// <returns>The file system's refusal, if the change was withdrawn.</returns>
+    private ExceptionDispatchInfo? Apply(FenceRecord record)
     {
         FencedOperation operation = record.Operation!;
         string staged = StagedFile(record);
-        if (!files.FileExists(staged)) return;
+        if (!files.FileExists(staged)) return null;
 
         string file = Path.Combine(directory, operation.File);
-        if (operation.AppendAt is not { } offset) files.Move(staged, file);
-        else
+        try
         {
-            files.WriteAt(file, offset, files.Read(staged));
+            if (operation.AppendAt is { } offset) files.WriteAt(file, offset, files.Read(staged));
+            else files.Move(staged, file);
+        }
+        // The framework reports a file that is too large as an argument out of range.
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
+        {
+            if (!TryWithdraw(operation, file, staged, exception)) throw;
+            return ExceptionDispatchInfo.Capture(exception);
+        }
+
+        if (operation.AppendAt is not null)
+        {
             files.FlushDirectory(directory);
             files.Delete(staged);
         }
 
         Reached?.Invoke(FenceStep.Applied);
+        return null;
+    }
+
+    /// <summary>
+    /// A power loss can bring back the stored content of a call that has returned. So a complete append is never cut off, a
+    /// failing disk withdraws no replacement, and the content is kept for the operator.
+    /// </summary>
+    private bool TryWithdraw(FencedOperation operation, string file, string staged, Exception failure)
+    {
+        if (operation.AppendAt is null && failure.HResult is InputOutputError or NoSpace) return false;
+        if (operation.AppendAt is { } offset && files.Length(file) - offset is > 0 and var written)
+        {
+            if (written >= files.Length(staged)) return false;
+            files.Truncate(file, offset);
+        }
+
+        files.Move(staged, Path.Combine(_folder, "refused"));
+        files.FlushDirectory(_folder);
+        return true;
     }
 
     private static string ShellWord(string text) =>

@@ -195,8 +195,7 @@ public sealed class FencedDirectory : IFence
 
     private void Change(FenceRecord record, FencingToken token, FencedOperation operation, ReadOnlyMemory<byte> content)
     {
-        // Check this before the commit. An accepted operation that can never be completed would block the fence
-        // forever.
+        // A refusal before the commit leaves the token unchanged, too.
         if (_files.DirectoryExists(FullName(operation.File))) throw new IOException($"'{operation.File}' is a directory.");
         // On Windows, a reader also keeps a file from being replaced. Only a token's first replacement has a commit.
         bool mayBeBlocked = operation.AppendAt is not null || (OperatingSystem.IsWindows() && record.Status.Highest != token);

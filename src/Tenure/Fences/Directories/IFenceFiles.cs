@@ -49,6 +49,9 @@ internal interface IFenceFiles
     /// <summary>Writes at an offset of a file, creates the file if necessary, and waits until the content is durable.</summary>
     void WriteAt(string path, long offset, ReadOnlySpan<byte> content);
 
+    /// <summary>Shortens a file, and waits until its length is durable.</summary>
+    void Truncate(string path, long length);
+
     /// <summary>Renames a file in one step, and replaces any file that has the new name.</summary>
     void Move(string from, string to);
 
