@@ -37,17 +37,23 @@ internal sealed class TcpBeaconNetwork : IBeaconNetwork
             TcpBeacon.KeepAlive(socket);
             await using CancellationTokenRegistration abort = cancellationToken.UnsafeRegister(_ => socket.Dispose(), null);
             SocketError error = await operation.RunAsync(socket.ConnectAsync);
-            bool isRefused = error == SocketError.ConnectionRefused;
-            if (error == SocketError.Success) error = await ReceiveAsync(socket, operation, greeted);
-            if (cancellationToken.IsCancellationRequested) return ConnectionEnd.Failed;
-            if (isRefused) return ConnectionEnd.Refused;
-            return error == SocketError.ConnectionReset ? ConnectionEnd.Closed : ConnectionEnd.Failed;
+            bool wasConnected = error == SocketError.Success;
+            if (wasConnected) error = await ReceiveAsync(socket, operation, greeted);
+            return cancellationToken.IsCancellationRequested ? ConnectionEnd.Failed : EndOf(error, wasConnected);
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
             return ConnectionEnd.Failed;
         }
     }
+
+    /// <summary>Only a response of the other side's kernel is evidence. Silence and unreachable hosts are none.</summary>
+    public static ConnectionEnd EndOf(SocketError error, bool wasConnected) => error switch
+    {
+        SocketError.ConnectionRefused when !wasConnected => ConnectionEnd.Refused,
+        SocketError.ConnectionReset => ConnectionEnd.Closed,
+        _ => ConnectionEnd.Failed,
+    };
 
     /// <summary>Returns the error that ends the connection. An orderly close counts as a reset.</summary>
     private static async Task<SocketError> ReceiveAsync(Socket socket, Operation operation, Action<Guid> greeted)

@@ -192,6 +192,27 @@ public sealed class MemberCoreTests
     }
 
     [Fact]
+    public void Followers_are_not_confirmed_while_a_write_that_adds_one_may_still_land()
+    {
+        SteppedGroup group = SteppedGroup.Of(members: 1, 1, GroupKind.Replicas);
+        (SteppedMember owner, SteppedMember follower) = (group.Members[0], group.Join());
+        owner.Core.RequestFollowers(0, []).ShouldBeTrue();
+        owner.Core.RequestFollowers(0, [follower.Replica]);
+        GroupState late = owner.Core.Propose(group.Now, date: 0, []).ShouldNotBeNull();
+
+        // The write has timed out, and a read shows the old set. The follower has fallen behind meanwhile.
+        owner.Core.Observe(group.State, group.Now);
+        owner.Core.Step(group.Now, []);
+        owner.Core.RequestFollowers(0, []).ShouldBeFalse();
+
+        group.Store(late);
+        owner.Followers = [];
+        group.Run();
+        owner.HasStoredFollowers.ShouldBeTrue();
+        group.State.InSync[0].ShouldHaveSingleItem().ShouldBe(owner.Replica);
+    }
+
+    [Fact]
     public void Only_a_follower_of_the_owner_succeeds_it()
     {
         SteppedGroup group = SteppedGroup.Of(members: 1, 1, GroupKind.Replicas);

@@ -143,6 +143,22 @@ public sealed class JobSchedulerTests
     }
 
     [Fact]
+    public void A_reset_during_a_run_drops_the_further_attempts_of_its_tick()
+    {
+        _plan = _plan with { Attempts = 3 };
+        JobScheduler leader = Leader();
+        Work(leader, 30 * Minute);
+        _record = leader.Decide(_record, 100 * Hour, Standing.Leading).ShouldBeOfType<ScheduleStep.Write>().State;
+
+        _record = _record.Reset(90 * Minute);
+        leader.Ended(_record.Last!, RunStatus.Failed, error: null, 91 * Minute);
+
+        Work(leader, 2 * Hour).ShouldBe(new ScheduleStep.Wait(3 * Hour));
+        _started.ShouldBe([(2 * Hour, 1)]);
+        _record.Runs.Select(run => run.Status).ShouldBe([RunStatus.Succeeded, RunStatus.Failed]);
+    }
+
+    [Fact]
     public void A_reset_by_a_clock_that_is_a_little_behind_repeats_no_tick()
     {
         JobScheduler leader = Leader();

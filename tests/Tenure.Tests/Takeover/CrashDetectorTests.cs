@@ -38,6 +38,14 @@ public sealed class CrashDetectorTests
             .ShouldBe(two.Endpoints[1]);
     }
 
+    [Theory]
+    [InlineData("none:Refused", true)]
+    [InlineData("none:Failed", false)]
+    [InlineData("own:Closed", false)]
+    public async Task Only_another_refusal_confirms_old_evidence(string connection, bool isConfirmed) =>
+        (await new CrashDetector(Beacon, new Runtime(new(connection))).IsStillRefusedAsync(Beacon.Endpoints[0], default))
+            .ShouldBe(isConfirmed);
+
     private sealed class Runtime(ScriptedNetwork network) : ElectionRuntime(TimeProvider.System, TaskScheduler.Default, Random.Shared)
     {
         public override IBeaconNetwork Beacons => network;

@@ -84,6 +84,23 @@ public sealed class FastTakeoverTests : IDisposable
     }
 
     [Fact]
+    public async Task An_eviction_is_given_up_if_the_port_accepts_again_before_the_store_is_back()
+    {
+        (Leadership first, Task<Leadership> campaign, Socket connection) = await WatchedLeaderAsync();
+        using TcpListener reopened = new((IPEndPoint)_port.LocalEndpoint);
+        _lease.BeforeRead = () => throw new IOException("the store is down");
+        _port.Stop();
+        connection.Dispose();
+        await LoggedAsync("a request for the fast takeover failed");
+
+        reopened.Start();
+        using (await reopened.AcceptSocketAsync().WaitAsync(Eventually.Deadline)) _lease.BeforeRead = () => Task.CompletedTask;
+
+        await Eventually.IsTrueAsync("the standby watches again, or leads", () => reopened.Pending() || campaign.IsCompleted);
+        (await Candidate("c", isFast: false).GetLeaderAsync()).ShouldBe(new LeaderInfo("a", first.Token.Number));
+    }
+
+    [Fact]
     public async Task A_beacon_that_refuses_from_the_start_is_reported_and_proves_nothing()
     {
         using Socket closed = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
