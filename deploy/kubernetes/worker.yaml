@@ -25,7 +25,7 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     # With `--schedule`, add report.tenure-record.schedule.
-    resourceNames: [report]
+    resourceNames: [report, report.tenure-record.tenure-deposed]
     verbs: [get, update, watch]
   # A rule that names objects cannot permit to create them.
   - apiGroups: [coordination.k8s.io]

@@ -81,6 +81,9 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
     /// <summary>Knows who leads, after somebody has started it.</summary>
     internal LeaderMonitor Monitor { get; }
 
+    /// <summary>Whether a victory for a seat of this group waits for a <see cref="DepositionNotice"/>.</summary>
+    internal bool SeatsAwaitDeposed { get; set; }
+
     /// <summary>Creates a candidate of an election on etcd, or on a server that speaks etcd's API.</summary>
     /// <exception cref="ArgumentException">The name is not valid.</exception>
     /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
@@ -274,7 +277,10 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
         string name = Seat.NameOf(Name, number);
         Instruments instruments = isOwn ? _journal.Instruments : Instruments.Unheard;
         DetailLog logger = new(_logger, keepsProblems: isOwn);
-        return new(name, _options.WithoutTokensAbove(), _connect!(name), _runtime, logger, instruments: instruments);
+        return new(name, _options.WithoutTokensAbove(), _connect!(name), _runtime, logger, instruments: instruments)
+        {
+            SeatsAwaitDeposed = SeatsAwaitDeposed,
+        };
     }
 
     /// <summary>Makes this candidate part of a host, which reports its health and outlasts credentials that stop working.</summary>

@@ -102,6 +102,9 @@ public sealed partial class Leadership : IAsyncDisposable
     /// <summary>Why a host resigns although it does not stop, as a value of <see cref="TenureDiagnostics.ReasonTag"/>.</summary>
     internal string? Failure { get; set; }
 
+    /// <summary>Tells a waiting successor that the work has ended: see <see cref="DepositionNotice"/>.</summary>
+    internal Func<Task>? ConfirmDeposition { get; set; }
+
     /// <summary>The time until the deadline, negative after it. Reading it has no side effect.</summary>
     internal TimeSpan Left => Deadline - _clock.Now;
 

@@ -7,11 +7,16 @@ using Tenure.Cli.Backends;
 namespace Tenure.Cli.Commands;
 
 /// <summary>
-/// Ends the present leadership from outside. The next candidate may lead before the former leader learns of it, so the
-/// resource needs a fence.
+/// Ends the present leadership from outside. The next candidate may lead before the former leader learns of it, so a
+/// <see cref="DepositionNotice"/> makes its work wait.
 /// </summary>
 internal static class ResignCommand
 {
+    private static readonly Option<bool> Force = new("--force")
+    {
+        Description = "Let the next leader start at once, without waiting for this one's work to end. Use it if the leader is dead.",
+    };
+
     public static Command Create()
     {
         Argument<string> election = CommonOptions.Election();
@@ -19,7 +24,7 @@ internal static class ResignCommand
         var command = new Command(
             "resign", $"Revoke the current leadership of an election. The exit code is 1 if nobody leads.\n\n{ElectionPlace.About}")
             {
-                election, json,
+                election, Force, json,
             };
         ElectionPlace.AddTo(command);
         command.SetAction((parsed, cancellationToken) =>
@@ -31,6 +36,7 @@ internal static class ResignCommand
         ElectionService service, ParseResult parsed, string name, bool json, CancellationToken cancellationToken)
     {
         using LeaderElection election = service.Open(parsed, name, options: null);
+        if (!parsed.GetValue(Force)) await NotifySuccessorAsync(election, cancellationToken);
         LeaderInfo former = await election.DeposeAsync(cancellationToken)
             ?? throw new CommandFailedException(LeaderCommand.Describe(name, leader: null, service.Place(parsed)));
         Report.Line(
@@ -38,5 +44,18 @@ internal static class ResignCommand
             $"'{former.CandidateId}' no longer leads '{election.Name}' (token {former.TokenNumber})",
             new JsonObject { ["election"] = election.Name, ["resigned"] = former.CandidateId, ["token"] = former.TokenNumber });
         return ExitCode.Done;
+    }
+
+    private static async Task NotifySuccessorAsync(LeaderElection election, CancellationToken cancellationToken)
+    {
+        if (await election.GetLeaderAsync(cancellationToken) is not { } leader) return;
+        try
+        {
+            await new DepositionNotice(election).WriteAsync(leader, cancellationToken);
+        }
+        catch (LeaderElectionException exception)
+        {
+            Warning.Say($"the next leader cannot be told to wait, so it may run beside '{leader.CandidateId}': {exception.Message}");
+        }
     }
 }

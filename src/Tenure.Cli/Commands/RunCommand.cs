@@ -199,6 +199,7 @@ internal static class RunCommand
                 ({ } won, _) => won,
                 (_, var rival) => throw new OpposedException(name, rival!),
             };
+        await new DepositionNotice(election).WaitForFormerAsync(leadership, cancellationToken);
         SignalRelay.Start(command, TimeProvider.System);
         cancellationToken.ThrowIfCancellationRequested(); // A signal came in between, and nobody has passed it on.
         return await new LeaderCommandRun(leadership, command, TimeProvider.System, loggers.CreateLogger<LeaderCommandRun>()).RunAsync();

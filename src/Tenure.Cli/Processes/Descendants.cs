@@ -12,13 +12,15 @@ namespace Tenure.Cli.Processes;
 internal static class Descendants
 {
     /// <summary>Kills all of them, and returns when the last one has ended.</summary>
-    public static void End()
+    /// <param name="refused">Called with each process that this one may not kill, and therefore waits for.</param>
+    public static void End(Action<int> refused)
     {
         // Each round kills all present children and waits for one of them. The children of that one become our own
         // children in the next round.
         do
         {
-            foreach (int child in Children()) Posix.Send(child, Signal.Kill);
+            int[] spared = [.. Children().Where(child => !TryKill(child))];
+            foreach (int child in spared) refused(child);
         }
         while (Posix.Reap(out _, out _));
     }
@@ -28,29 +30,44 @@ internal static class Descendants
     /// leaves them with <c>exec</c> or <c>&gt; &gt;(tee log)</c>, and a backend starts credential plugins.
     /// </summary>
     /// <param name="spared">The <see cref="Children"/> from before the guard's start, and the other guards.</param>
-    public static void EndThoseOfGuard(IReadOnlyCollection<int> spared)
+    /// <returns>The processes that still run, because this one may not kill them.</returns>
+    public static int[] EndThoseOfGuard(IReadOnlyCollection<int> spared)
     {
         // The guard has a session of its own, and no process can return to ours.
         int session = StatusOf(Environment.ProcessId).Session;
         while (Children().Except(spared).Where(IsInOtherSession).ToArray() is [_, ..] left)
         {
-            foreach (int child in left) Posix.Send(child, Signal.Kill);
-            foreach (int child in left) Posix.Reap(out _, out _, only: child);
+            int[] killed = [.. left.Where(TryKill)];
+            if (killed.Length == 0) return left;
+            foreach (int child in killed) Posix.Reap(out _, out _, only: child);
         }
+
+        return [];
 
         bool IsInOtherSession(int child) => StatusOf(child).Session is >= 0 and var its && its != session;
     }
 
     /// <summary>Only Linux lists them, and lets this process adopt orphans.</summary>
-    public static IEnumerable<int> Children() => OperatingSystem.IsLinux()
+    public static IEnumerable<int> Children() => All().Where(process => StatusOf(process).Parent == Environment.ProcessId);
+
+    /// <summary>The processes of a session that this process may not signal. Other systems than Linux check only its leader.</summary>
+    public static IEnumerable<int> UnstoppableIn(int session) =>
+        All().Where(process => StatusOf(process).Session == session).Union([session]).Where(IsUnstoppable);
+
+    private static bool TryKill(int process) => Posix.Send(process, Signal.Kill) || !IsUnstoppable(process);
+
+    /// <summary>A process that has exited refuses signals too, until its parent has waited for it.</summary>
+    private static bool IsUnstoppable(int process) => Posix.RefusesSignals(process) && !StatusOf(process).IsZombie;
+
+    private static IEnumerable<int> All() => OperatingSystem.IsLinux()
         ? Directory.EnumerateDirectories("/proc")
             .Select(path =>
                 int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out int process) ? process : 0)
-            .Where(process => process != 0 && StatusOf(process).Parent == Environment.ProcessId)
+            .Where(process => process != 0)
         : [];
 
-    /// <summary>Both are -1 if the process is gone.</summary>
-    private static (int Parent, int Session) StatusOf(int process)
+    /// <summary>Both numbers are -1 if the process is gone.</summary>
+    private static (int Parent, int Session, bool IsZombie) StatusOf(int process)
     {
         try
         {
@@ -58,11 +75,12 @@ internal static class Descendants
             // and the session follow after it.
             string status = File.ReadAllText($"/proc/{process}/stat");
             string[] fields = status[(status.LastIndexOf(')') + 2)..].Split(' ');
-            return (int.Parse(fields[1], CultureInfo.InvariantCulture), int.Parse(fields[3], CultureInfo.InvariantCulture));
+            return (
+                int.Parse(fields[1], CultureInfo.InvariantCulture), int.Parse(fields[3], CultureInfo.InvariantCulture), fields[0] == "Z");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return (-1, -1);
+            return (-1, -1, false);
         }
     }
 }

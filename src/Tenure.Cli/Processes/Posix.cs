@@ -33,6 +33,7 @@ internal static partial class Posix
     private const int SetChildSubreaper = 36;
     private const int SetStatusFlags = 4;
     private const int WriteOnly = 1;
+    private const int NotPermitted = 1;
     private const int Interrupted = 4;
     private const int LockExclusively = 2;
     private const int DoNotWait = 4;
@@ -43,6 +44,9 @@ internal static partial class Posix
 
     /// <summary>Sends a signal. Returns false if the process no longer exists.</summary>
     public static bool Send(int process, Signal signal) => Kill(process, Number(signal)) == 0;
+
+    /// <summary>Whether the process exists, and this one may not signal it. Signal 0 only checks the permission.</summary>
+    public static bool RefusesSignals(int process) => Kill(process, 0) != 0 && Marshal.GetLastPInvokeError() == NotPermitted;
 
     /// <summary>
     /// Ends this process with a signal, regardless of handlers in this process. It prevents the core dump that some

@@ -22,10 +22,14 @@ internal sealed class CommandGuard(Stream deadlines, Stream verdict, CommandLock
     private readonly Lock _gate = new();
     private readonly SignalSieve _sieve = new(time);
     private readonly TaskCompletionSource<int> _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly UnstoppableNotice _unstoppable = new(Scope);
+    private readonly HashSet<Signal> _sent = [];
     private ProcessGroup? _command;
     private long _deadline = long.MaxValue;
     private bool _isAskedToEnd;
     private volatile bool _isDue;
+
+    private static string Scope => Environment.GetEnvironmentVariable("TENURE_SCOPE") ?? "";
 
     /// <summary>Runs the command until it ends, and returns its exit code.</summary>
     public async Task<int> RunAsync(string program, IEnumerable<string> arguments)
@@ -55,6 +59,8 @@ internal sealed class CommandGuard(Stream deadlines, Stream verdict, CommandLock
         }
 
         if (!TryStart(path, arguments)) return await _over.Task;
+        // A wrapper such as sudo needs a moment to change its user.
+        using ITimer check = time.CreateTimer(_ => WarnOfUnstoppable(), null, GroupDeadline.SayAfter, Timeout.InfiniteTimeSpan);
         return await Task.Factory.StartNew(WaitForAll, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
@@ -66,11 +72,10 @@ internal sealed class CommandGuard(Stream deadlines, Stream verdict, CommandLock
     {
         Task free = machine.TakeAsync();
         if (await IsSettledAsync(free, GroupDeadline.SayAfter)) return;
-        string scope = Environment.GetEnvironmentVariable("TENURE_SCOPE") ?? "";
-        Console.Error.WriteLine($"tenure: '{scope}': waiting for {machine.Holder()}, which a former leader's command started, to exit");
+        Console.Error.WriteLine($"tenure: '{Scope}': waiting for {machine.Holder()}, which a former leader's command started, to exit");
         if (await IsSettledAsync(free, lease)) return;
         throw new CommandFailedException(
-            $"'{scope}': {machine.Holder()}, which a former leader's command started, has not exited within "
+            $"'{Scope}': {machine.Holder()}, which a former leader's command started, has not exited within "
             + $"{lease.TotalSeconds:0} s, so this candidate resigns");
     }
 
@@ -100,7 +105,7 @@ internal sealed class CommandGuard(Stream deadlines, Stream verdict, CommandLock
             _command = null; // When the group is empty, its number may belong to another one.
         }
 
-        Descendants.End();
+        Descendants.End(_unstoppable.Report);
         return exitCode;
     }
 
@@ -174,9 +179,29 @@ internal sealed class CommandGuard(Stream deadlines, Stream verdict, CommandLock
     {
         lock (_gate)
         {
-            if (_command is { } running) running.Send(signal);
+            if (_command is { } running) Send(running, signal);
             else if (signal != Signal.WindowChange) _over.TrySetResult(exitCode);
         }
+    }
+
+    /// <summary>
+    /// A signal to a group succeeds if any process gets it, so each one is checked. Another thread does that, because a full
+    /// standard error must not delay the next signal.
+    /// </summary>
+    private void Send(ProcessGroup command, Signal signal)
+    {
+        command.Send(signal);
+        if (signal is not (Signal.Interrupt or Signal.Terminate or Signal.Kill) || !_sent.Add(signal)) return;
+        _ = Task.Run(() =>
+        {
+            foreach (int process in Descendants.UnstoppableIn(command.Leader)) _unstoppable.Report(process);
+        });
+    }
+
+    private void WarnOfUnstoppable()
+    {
+        if (Volatile.Read(ref _command) is not { } command) return;
+        foreach (int process in Descendants.UnstoppableIn(command.Leader).Take(1)) _unstoppable.Warn(process);
     }
 
     private void TellVerdict(GuardVerdict reason)

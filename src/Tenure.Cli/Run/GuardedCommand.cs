@@ -152,10 +152,13 @@ internal sealed class GuardedCommand : IAsyncDisposable
         if (!_guard.WaitForExit(limit)) _guard.Kill();
     }
 
-    /// <summary>Kills everything that is left, and waits for its end.</summary>
+    /// <summary>The processes that the last <see cref="EndAsync"/> had no permission to kill.</summary>
+    public IReadOnlyList<int> Survivors { get; private set; } = [];
+
+    /// <summary>Kills everything that is left, and waits for the end of all but the <see cref="Survivors"/>.</summary>
     public async Task EndAsync()
     {
-        if (_isOver) return;
+        if (_isOver && Survivors.Count == 0) return;
         if (!_guard.HasExited) _guard.Kill();
         await _guard.WaitForExitAsync();
         _isOver = true;
@@ -163,7 +166,7 @@ internal sealed class GuardedCommand : IAsyncDisposable
         try
         {
             Guards.Remove(_guard.Id);
-            Descendants.EndThoseOfGuard([.. _olderChildren, .. Guards]);
+            Survivors = Descendants.EndThoseOfGuard([.. _olderChildren, .. Guards]);
         }
         finally
         {

@@ -6,6 +6,7 @@ using Tenure.Cli.Processes;
 namespace Tenure.Cli.Run;
 
 /// <summary>One run of the command during one leadership.</summary>
+/// <remarks>Only <see cref="GuardedCommand.Survivors"/> outlast a run, and only if the leadership is over.</remarks>
 [UnsupportedOSPlatform("windows")]
 internal sealed class LeaderCommandRun(Leadership leadership, GuardedCommand command, TimeProvider time, ILogger logger)
 {
@@ -48,8 +49,21 @@ internal sealed class LeaderCommandRun(Leadership leadership, GuardedCommand com
         }
         finally
         {
+            if (await TryEndAsync())
+                logger.CommandEnded(election, command.Name, token, command.ExitCode, ExitCode.SignalIn(command.ExitCode));
+            else leadership.ConfirmDeposition = null;
+        }
+    }
+
+    /// <summary>Keeps the leadership as long as possible while a process survives, so that no other command starts beside it.</summary>
+    private async Task<bool> TryEndAsync()
+    {
+        for (UnstoppableNotice notice = new(leadership.Token.Scope); ; await Task.Delay(GroupDeadline.ExtendEvery, time))
+        {
             await command.EndAsync();
-            logger.CommandEnded(election, command.Name, token, command.ExitCode, ExitCode.SignalIn(command.ExitCode));
+            if (command.Survivors.Count == 0) return true;
+            foreach (int process in command.Survivors) notice.Report(process);
+            if (leadership.Remaining == TimeSpan.Zero) return false;
         }
     }
 

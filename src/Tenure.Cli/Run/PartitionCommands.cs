@@ -22,18 +22,31 @@ internal sealed class PartitionCommands(LeaderElection election, IReadOnlyList<s
     private readonly Lock _gate = new();
     private readonly HashSet<GuardedCommand> _running = [];
 
+    /// <summary>Cancelled when a command has outlived its partition. The member must then take no further one.</summary>
+    private readonly CancellationTokenSource _failed = new();
+
     public bool IsRunning => ForEach(_ => { });
 
-    /// <summary>Ends only with an exception: the cancellation, after the member has left, or a refusal of its first join.</summary>
+    /// <summary>
+    /// Ends only with an exception: the cancellation, after the member has left; a refusal of its first join; or a command that
+    /// cannot be stopped.
+    /// </summary>
     public async Task RunAsync(GroupOptions options, CancellationToken stopping)
     {
         TimeSpan drain = election.Options.DrainTimeout;
         new StopSignals(this, _time).Start(
             $"the commands get SIGTERM, and have {drain.TotalSeconds:0} s to exit; a third Ctrl-C or SIGTERM kills them", stopping);
-        GroupWork work = new((partition, leadership) => RunInSlotAsync(partition, leadership, stopping));
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, _failed.Token);
+        CancellationToken leaving = either.Token;
+        GroupWork work = new((partition, leadership) => RunInSlotAsync(partition, leadership, leaving));
+        election.SeatsAwaitDeposed = true;
         try
         {
-            await new GroupRunner(election, options, work, new PartitionGroup(election)).RunAsync(stopping);
+            await new GroupRunner(election, options, work, new PartitionGroup(election)).RunAsync(leaving);
+        }
+        catch (OperationCanceledException) when (_failed.IsCancellationRequested)
+        {
+            throw new CommandFailedException(UnstoppableNotice.ExitReason(election.Name));
         }
         finally
         {
@@ -76,6 +89,7 @@ internal sealed class PartitionCommands(LeaderElection election, IReadOnlyList<s
         {
             GuardVerdict verdict = await new LeaderCommandRun(leadership, command, _time, logger)
                 .RunPartitionAsync(partition, election.Options.DrainTimeout, end.Token);
+            if (command.Survivors.Count > 0) await _failed.CancelAsync();
             if (!end.IsCancellationRequested && FailureOf(verdict, command.ExitCode) is { } failure) throw new RunFailedException(failure);
         }
         finally

@@ -42,6 +42,7 @@ internal sealed class ScheduledCommand(Func<GuardedCommand> prepare, TimeProvide
         lock (_gate) _running = null;
         int exitCode = command.ExitCode;
         if (verdict == GuardVerdict.NotLocked) Fail($"'{tick.Job}': this machine cannot run the job, so this candidate exits");
+        else if (command.Survivors.Count > 0) Fail(UnstoppableNotice.ExitReason(tick.Job));
         else if (!stopping.IsCancellationRequested) await ReplaceGuardAsync();
 
         // A command that was asked to end may exit with 0 before its work is done. And a service manager may send its

@@ -38,6 +38,7 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
 
         async Task LeadAsync(Leadership leadership)
         {
+            await new DepositionNotice(election).WaitForFormerAsync(leadership, stop.Token);
             await runner.RunAsync(
                 leadership, (tick, end) => Task.Run(() => command.RunAsync(tick, leadership, end, stopping), default), stop.Token);
             if (stop.IsCancellationRequested) return;

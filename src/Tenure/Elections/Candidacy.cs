@@ -136,6 +136,7 @@ internal sealed class Candidacy : ILeadershipOwner
         if (!isDrained) return;
 
         Step((_, effects) => _holder.Drained(campaign.Id, effects));
+        if (leadership.LossReason.IsTakenAway() && leadership.ConfirmDeposition is { } confirm) await confirm();
         await campaign.Released;
     }
 

@@ -38,6 +38,7 @@ internal sealed record HostedGroup(
                 Names = names is null ? null : cancellationToken => GetNamesAsync(services, cancellationToken),
             };
             GroupOptions options = services.GetRequiredService<IOptionsMonitor<GroupOptions>>().Get(name);
+            services.Election(name).SeatsAwaitDeposed = true;
             return new GroupRunner(services.Election(name), options, groupWork, services.GetRequiredKeyedService<PartitionGroup>(name))
                 .RunAsync(stopping);
         }

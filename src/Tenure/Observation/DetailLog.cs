@@ -20,7 +20,8 @@ internal sealed class DetailLog(ILogger logger, bool keepsProblems = false) : IL
             ? eventId.Name is not (nameof(LogMessages.Standing) or nameof(LogMessages.Elected) or nameof(LogMessages.Resigning)
                 or nameof(TakeoverLogMessages.BeaconReached))
             : eventId.Name is nameof(LogMessages.CampaignFailed) or nameof(LogMessages.CampaignGivenUp)
-                or nameof(TakeoverLogMessages.LeaderEvicted) or nameof(TakeoverLogMessages.BeaconUnreachable);
+                or nameof(TakeoverLogMessages.LeaderEvicted) or nameof(TakeoverLogMessages.BeaconUnreachable)
+                or nameof(DepositionNotice.DeposedLeaderAwaited);
         logger.Log(isFailure ? logLevel : LogLevel.Debug, eventId, state, exception, formatter);
     }
 

@@ -36,6 +36,7 @@ internal static class HostedJob
 
         async Task RunAsync(IServiceProvider provider, Leadership leadership, CancellationToken stopping)
         {
+            await new DepositionNotice(provider.Election(name)).WaitForFormerAsync(leadership, stopping);
             await provider.GetRequiredKeyedService<ScheduleRunner>(name).RunAsync(
                 leadership, (tick, lost) => Task.Run(() => RunInScopeAsync(provider, tick, leadership, lost), default), stopping);
             // The runner can notice a loss before the host does. The host should not report that the work has returned.

@@ -14,7 +14,9 @@ internal sealed record Seat(byte Number, LeaderElection Election, Leadership Lea
     {
         try
         {
-            return new(number, election, await election.CampaignAsync(cancellationToken));
+            Leadership leadership = await election.CampaignAsync(cancellationToken);
+            if (election.SeatsAwaitDeposed) await WaitForFormerAsync(election, leadership, cancellationToken);
+            return new(number, election, leadership);
         }
         catch
         {
@@ -26,5 +28,14 @@ internal sealed record Seat(byte Number, LeaderElection Election, Leadership Lea
     public async ValueTask DisposeAsync()
     {
         using (Election) await Leadership.ResignAsync(CancellationToken.None);
+    }
+
+    /// <summary>The victory must prove that the seat's former member has stopped, also if an operator has deposed it.</summary>
+    private static async Task WaitForFormerAsync(LeaderElection election, Leadership leadership, CancellationToken cancellationToken)
+    {
+        await new DepositionNotice(election).WaitForFormerAsync(leadership, cancellationToken);
+        if (!cancellationToken.IsCancellationRequested) return;
+        await leadership.ResignAsync(CancellationToken.None);
+        throw new OperationCanceledException(cancellationToken);
     }
 }
