@@ -5,6 +5,8 @@ namespace Tenure.Simulator.Tests;
 /// <summary>A scheduled job.</summary>
 public sealed class ScheduleSeedTests() : SeedSuite("simulator schedules", firstSeeds: 20)
 {
+    private protected override ulong[] KnownSeeds => [802];
+
     private protected override string[] Situations =>
     [
         "kill", "pause", "partition", "outage", "deposition", "stop", "handover", "clock jump", "late request",
@@ -12,7 +14,7 @@ public sealed class ScheduleSeedTests() : SeedSuite("simulator schedules", first
         "fence refuses a token", "foreign token outlasted", "missed tick runs with All", "missed tick runs with Latest",
         "retry", "retry at another leader", "run interrupted", "run on request", "run outlives its leadership",
         "start never ran", "stop between a start and its run", "stop during a run", "ticks fall into a pause",
-        "ticks skipped with Latest", "ticks skipped with None",
+        "ticks skipped with Latest", "ticks skipped with None", "deletion", "rollback", "attempt repeated after a data loss",
     ];
 
     private protected override SimulationResult Run(ulong seed) => ScheduleSimulation.Run(seed);

@@ -14,12 +14,12 @@ internal sealed class OnceResource
         _highest = token;
     }
 
-    /// <summary>Commits the effect of a tick, unless this tick or a later one has committed.</summary>
+    /// <summary>Commits the effect of a tick, unless the library's rule skips it. The model itself accepts any duplicate.</summary>
     /// <exception cref="FenceRefusedException">A later leader has raised the fence.</exception>
-    public void Commit(FencingToken token, long tick)
+    public void Commit(FencingToken token, Tick tick)
     {
         Raise(token);
-        if (_effects.Count == 0 || tick > _effects[^1]) _effects.Add(tick);
+        if (_effects.Count == 0 || !tick.IsCoveredBy(_effects[^1])) _effects.Add(tick.Time.ToUnixTimeMilliseconds());
     }
 
     public int EffectsOf(long tick) => _effects.Count(effect => effect == tick);

@@ -9,10 +9,13 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
     /// <summary>Several slow turns of a process, and the drift of its clock.</summary>
     private static readonly TimeSpan ReactionTime = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<(long Tick, int Attempt), JobRun> _runs = [];
+    private readonly Dictionary<(long Tick, int Attempt), List<JobRun>> _runs = [];
     private readonly HashSet<(long Tick, int Attempt)> _stored = [];
     private readonly List<JobRun> _active = [];
     private (long Tick, int Attempt) _latest;
+
+    /// <summary>The attempts whose start or result the store has lost. They may run again, and out of order.</summary>
+    private HashSet<(long Tick, int Attempt)> _forgotten = [];
 
     public OnceResource Database { get; } = new();
 
@@ -22,13 +25,16 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
     {
         world.Narrate($"{run} begins");
         (long Tick, int Attempt) id = (run.Tick, run.Attempt);
-        if (!_runs.TryAdd(id, run)) world.Report("tick-attempts", $"{run} repeats {_runs[id]}");
+        if (!_runs.TryAdd(id, [run])) Repeated(run);
         if (!_stored.Contains(id)) world.Report("tick-attempts", $"{run} runs, but its start was not stored");
         if (run.Leadership.Left <= TimeSpan.Zero) world.Report("run-overlap", $"{run} begins after the end of its leadership");
         // A deposed leader does not know it yet. Only the fence separates it from its successor.
         if (IsDeposed(run)) return;
-        if (id.CompareTo(_latest) < 0) world.Report("tick-order", $"{run} begins after {_runs[_latest]}");
-        _latest = id;
+        if (!_forgotten.Contains(id))
+        {
+            if (id.CompareTo(_latest) < 0) world.Report("tick-order", $"{run} begins after {_runs[_latest][0]}");
+            _latest = id;
+        }
 
         _active.RemoveAll(other => !other.IsActive || IsDeposed(other));
         foreach (JobRun other in _active)
@@ -39,6 +45,21 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
         }
 
         _active.Add(run);
+    }
+
+    /// <inheritdoc cref="OnceResource.Commit"/>
+    public void Commit(FencingToken token, Tick tick)
+    {
+        Database.Commit(token, tick);
+        long time = tick.Time.ToUnixTimeMilliseconds();
+        if (Database.EffectsOf(time) > 1) world.Report("one-effect", $"tick {ScheduleScenario.Format(time)} has a second effect");
+    }
+
+    /// <summary>The record has gone back to a state with this last run.</summary>
+    public void Restored(RunState? last)
+    {
+        (long, int) kept = last is null ? default : (last.Tick, last.Status == RunStatus.Running ? last.Attempt - 1 : last.Attempt);
+        (_forgotten, _latest) = ([.. _stored.Where(id => id.CompareTo(kept) > 0)], default);
     }
 
     /// <summary>Demands that the run has ended or is cancelled after the time, unless its process is paused meanwhile.</summary>
@@ -58,10 +79,12 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
         _stored.Add((stored.Tick, stored.Attempt));
         if (stored.Status is RunStatus.Running or RunStatus.Interrupted) return;
         string tick = ScheduleScenario.Format(stored.Tick);
-        if (_runs.GetValueOrDefault((stored.Tick, stored.Attempt))?.Status != stored.Status)
+        if (_runs.GetValueOrDefault((stored.Tick, stored.Attempt))?.Exists(run => run.Status == stored.Status) != true)
             world.Report("run-result", $"attempt {stored.Attempt} of tick {tick} is stored as {stored.Status}, which it is not");
-        if (stored.Status == RunStatus.Succeeded && Database.EffectsOf(stored.Tick) is not 1 and var effects)
-            world.Report("one-effect", $"tick {tick} has succeeded with {effects} effects");
+        // The database remembers a later tick that the record has lost, and skips all before it.
+        bool isOvertaken = _forgotten.Any(id => id.Tick > stored.Tick && Database.EffectsOf(id.Tick) > 0);
+        if (stored.Status == RunStatus.Succeeded && Database.EffectsOf(stored.Tick) == 0 && !isOvertaken)
+            world.Report("one-effect", $"tick {tick} has succeeded without an effect");
     }
 
     /// <summary>A later tick starts, so this run was the last attempt of its tick.</summary>
@@ -70,6 +93,14 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
         if (last.Status == RunStatus.Succeeded || last.Attempt == job.Attempts) return;
         world.Report(
             "one-effect", $"tick {ScheduleScenario.Format(last.Tick)} is given up after {last.Attempt} of {job.Attempts} attempts");
+    }
+
+    private void Repeated(JobRun run)
+    {
+        List<JobRun> earlier = _runs[(run.Tick, run.Attempt)];
+        if (_forgotten.Contains((run.Tick, run.Attempt))) world.Reach("attempt repeated after a data loss");
+        else world.Report("tick-attempts", $"{run} repeats {earlier[0]}");
+        earlier.Add(run);
     }
 
     private bool IsDeposed(JobRun run) => world.Store.Deposed.Contains(run.Leadership.Token.Number);

@@ -140,7 +140,7 @@ internal sealed class ScheduleCandidate : RecordProcess
             // Some works ignore their token. Some fail before their transaction, and some after it.
             CancellationToken watched = Random.Chance(200) ? CancellationToken.None : cancelled;
             await StepAsync(watched);
-            _checker.Runs.Database.Commit(leadership.Token, run.Tick);
+            _checker.Runs.Commit(leadership.Token, tick);
             await StepAsync(watched);
             run.Status = RunStatus.Succeeded;
         }

@@ -19,6 +19,9 @@ internal sealed class ScheduleChecker
     private readonly ScheduleScenario _job;
     private readonly Dictionary<string, ScheduleWrite> _sent = [];
 
+    /// <summary>Each content of the record, with what this checker knew then.</summary>
+    private readonly List<(VersionedContent? Content, ScheduleState? State, long Resumed, long SurelyResumed)> _history = [];
+
     /// <summary>The end of the last pause, by the operator's clock.</summary>
     private long _resumed;
 
@@ -36,7 +39,7 @@ internal sealed class ScheduleChecker
             world.Store.Data.TryWrite(RecordEnvelope.Wrap(ScheduleFormat.Write(State), Guid.Empty), expected: null);
         }
 
-        world.Store.Data.Changed = () => Landed(_sent[world.Store.Data.Content!.Version]);
+        world.Store.Data.Changed = OnWritten;
     }
 
     public RunChecker Runs { get; }
@@ -47,6 +50,9 @@ internal sealed class ScheduleChecker
     /// <summary>When the record last got a success, in true time.</summary>
     public TimeSpan LastSuccess { get; private set; }
 
+    /// <summary>When the record was deleted, in true time. An operator's command then rightly finds no job.</summary>
+    public TimeSpan? DeletedAt { get; private set; }
+
     /// <summary>Called with the runner when a start has been stored. The runner has not received the response yet.</summary>
     public Action<ScheduleCandidate>? Started { get; set; }
 
@@ -55,6 +61,27 @@ internal sealed class ScheduleChecker
     {
         string version = SimulatedObject.VersionOf(content);
         return _sent.ContainsKey(version) ? null : (_sent[version] = new(ScheduleWrite.Parse(content), sender, now)).State;
+    }
+
+    /// <summary>Deletes the job's record, or takes back some writes. All rules then apply from the state that is left.</summary>
+    public void LoseData(DataLoss loss, int writes)
+    {
+        if (_history.Count < 2) return;
+        _world.CountFault(loss == DataLoss.Deletion ? "deletion" : "rollback", "the job's record");
+        (VersionedContent? content, State, _resumed, _surelyResumed) =
+            loss == DataLoss.Deletion ? default : _history[Math.Max(0, _history.Count - 1 - writes)];
+        if (content is null) DeletedAt = _world.Scheduler.Now;
+        Runs.Restored(State?.Last);
+        _world.Store.Data.Changed = null;
+        _world.Store.Data.Replace(content);
+        _world.Store.Data.Changed = OnWritten;
+    }
+
+    private void OnWritten()
+    {
+        VersionedContent content = _world.Store.Data.Content!;
+        Landed(_sent[content.Version]);
+        _history.Add((content, State, _resumed, _surelyResumed));
     }
 
     private void Landed(ScheduleWrite write)

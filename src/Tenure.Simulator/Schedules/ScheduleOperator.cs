@@ -25,12 +25,13 @@ internal sealed class ScheduleOperator : RecordProcess
         {
             await Task.Delay(Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(8)), Time);
             if (_checker.State is null) continue;
+            TimeSpan began = World.Scheduler.Now;
             try
             {
                 // A request to pause can still arrive after the faults, so one resumption is not enough.
                 await (World.IsCalm ? job.ResumeAsync : Random.Pick(commands))(CancellationToken.None);
             }
-            catch (LeaderElectionException exception) when (exception.IsTransient)
+            catch (LeaderElectionException exception) when (exception.IsTransient || _checker.DeletedAt >= began)
             {
                 World.Narrate("the operator's command has failed");
             }

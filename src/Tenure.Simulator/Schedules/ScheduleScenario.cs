@@ -46,6 +46,14 @@ internal sealed record ScheduleScenario(
         Lease: null,
         Unrest: TimeSpan.FromSeconds(random.Pick([40, 40, 110])));
 
+    /// <summary>How the store loses writes of the job's record. Any seven consecutive seeds have both kinds.</summary>
+    public static DataLoss LossOf(ulong seed) => (seed % 7) switch
+    {
+        0 => DataLoss.Rollback,
+        4 => DataLoss.Deletion,
+        _ => DataLoss.None,
+    };
+
     /// <summary>Converts an instant of a job's record to the time since the start of the simulation.</summary>
     public static TimeSpan TimeOf(long instant) => DateTimeOffset.FromUnixTimeMilliseconds(instant) - SimulatedTime.Origin;
 

@@ -55,6 +55,8 @@ internal sealed class ScheduleSimulation
             _world.Scheduler.At(time, () => Inject(_random.Pick(AllFaults), _random.Pick(_fleet.Current)));
         }
 
+        if (ScheduleScenario.LossOf(_world.Seed) is not DataLoss.None and var loss)
+            _world.Scheduler.At(_random.Between(TimeSpan.Zero, Unrest), () => LoseData(loss));
         _world.Scheduler.At(Unrest, () => _clocks.ForEach(clock => Set(clock, TimeSpan.Zero)));
         _world.Scheduler.At(Unrest, CheckProgress);
         while (_world.Observations.Violation is null && !HasCaughtUp && _world.Scheduler.RunNext(TimeSpan.MaxValue))
@@ -62,6 +64,13 @@ internal sealed class ScheduleSimulation
         }
 
         return _world.Result();
+    }
+
+    /// <summary>If the lease is lost too, a second leader can begin beside the first, as after a deposition.</summary>
+    private void LoseData(DataLoss loss)
+    {
+        _checker.LoseData(loss, writes: 1 + _random.Below(8));
+        if (_random.Chance(500)) Inject("deposition", _random.Pick(_fleet.Current));
     }
 
     /// <summary>A clock that was ahead has moved the cursor into the future, and the job rightly waits until then.</summary>

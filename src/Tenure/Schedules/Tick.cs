@@ -37,6 +37,10 @@ public sealed record Tick
     /// <summary>Returns <see cref="Id"/>.</summary>
     public override string ToString() => Id;
 
+    /// <summary>Whether a database must skip this tick. Old ticks start again after the job's store has lost data.</summary>
+    /// <param name="lastCommitted">The last tick that has committed there, in milliseconds of Unix time.</param>
+    internal bool IsCoveredBy(long lastCommitted) => lastCommitted >= Time.ToUnixTimeMilliseconds();
+
     /// <summary>Formats an instant in ISO 8601, with milliseconds only if it has any.</summary>
     internal static string Format(DateTimeOffset time) => time.UtcDateTime.ToString(
         time.Millisecond == 0 ? "yyyy-MM-dd'T'HH:mm:ss'Z'" : "yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);

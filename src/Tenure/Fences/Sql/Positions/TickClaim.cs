@@ -33,7 +33,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             {
                 if (await LockAsync(PositionTables.TickKind, first: _time - 1) is not var (last, now)) continue;
                 if (await LockAsync(PositionTables.TransactionKind, first: 0) is not var (lastId, _)) continue;
-                if (last >= _time) return Skip(last, lastId, now);
+                if (tick.IsCoveredBy(last)) return Skip(last, lastId, now);
                 if (!(isStored = await TryStoreAsync(transaction, last, lastId, cancellationToken))) continue;
                 return transaction;
             }
