@@ -78,7 +78,12 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
     {
         // The work may have caught a refusal.
         leader.ThrowIfCannotWrite();
-        await RequireIntactAsync(() => Row.PrepareCommitAsync(transaction));
+        await RequireIntactAsync(async () =>
+        {
+            await CompleteAsync(transaction, Row.Table.RequireIntact);
+            // A savepoint fails in an aborted transaction, and Npgsql sends it in the commit's round trip.
+            if (Row.Table.Dialect == SqlDialect.PostgreSql) await transaction.SaveAsync("tenure");
+        });
         await _transaction!.CommitAsync();
         _isCommitted = true;
     }

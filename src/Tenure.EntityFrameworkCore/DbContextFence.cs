@@ -46,7 +46,8 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
     public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) => UseConnectionAsync(
         connection => fence.GetStatusAsync(connection, cancellationToken), new FenceStatus(fence.Scope, null), cancellationToken);
 
-    protected async Task<T> UseConnectionAsync<T>(Func<DbConnection, Task<T>> action, T withoutDatabase, CancellationToken cancellationToken)
+    protected async Task<T> UseConnectionAsync<T>(
+        Func<DbConnection, Task<T>> action, T withoutDatabase, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         using IDisposable outside = Leadership.Leave();

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Transactions;
-using Microsoft.EntityFrameworkCore;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -10,7 +9,9 @@ internal sealed partial class LeaderContext
     public VisitedDatabases Visited => fences.VisitedBy(leadership);
 
     public bool NeedsRaise(DbConnection connection) =>
-        (state.MayHaveChangedSchema || !Visited.Contains(connection)) && !IsInFencedTransaction(connection) && leadership.Left > TimeSpan.Zero;
+        (state.MayHaveChangedSchema || !Visited.Contains(connection))
+        && !IsInFencedTransaction(connection)
+        && leadership.Left > TimeSpan.Zero;
 
     public async Task RaiseAsync(DbConnection connection, CancellationToken cancellationToken)
     {

@@ -29,7 +29,8 @@ internal static partial class Writes
             && EndOfTransaction().IsMatch(command.CommandText);
 
     public static bool MayChangeSchema(DbCommand command, CommandEventData eventData) =>
-        eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery && ChangeOfSchema().IsMatch(command.CommandText);
+        eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery
+            && ChangeOfSchema().IsMatch(command.CommandText);
 
     private static bool FunctionsCanWrite(DbContext context) =>
         !Providers.IsSqlServer(context.Database.ProviderName) && Providers.DialectOf(context.Database.ProviderName) != SqlDialect.Sqlite;

@@ -8,15 +8,6 @@ internal sealed partial class FenceRow
     /// <summary>Whether the transaction is a <see cref="FencedTransaction"/>.</summary>
     public bool OwnsTransaction { get; init; }
 
-    /// <summary>Commits the transaction. Fails if it was aborted or has ended before.</summary>
-    public Task CommitIfIntactAsync(DbTransaction transaction) =>
-        table.CommitIfIntact is { } commit ? ExecuteAsync(commit, transaction) : transaction.CommitAsync();
-
-    /// <summary>Fails like <see cref="CommitIfIntactAsync"/>, or makes the driver's own commit fail.</summary>
-    /// <remarks>Npgsql sends a savepoint in the commit's round trip.</remarks>
-    public Task PrepareCommitAsync(DbTransaction transaction) =>
-        table.Dialect == SqlDialect.PostgreSql ? transaction.SaveAsync("tenure") : ExecuteAsync(table.RequireIntact, transaction);
-
     /// <summary>Runs a statement that controls the transaction, if the database has one.</summary>
     /// <remarks>It is not cancelled, because nobody would know its outcome.</remarks>
     public async Task ExecuteAsync(string? statement, DbTransaction? transaction)

@@ -29,7 +29,8 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     public static FencedTransaction? On(DbConnection connection) => Working.TryGetValue(connection, out var owner) ? owner : null;
 
     /// <summary>With a tick that is done, it returns the default value, and the work does not run.</summary>
-    public async Task<T> RunAsync<T>(Func<DbConnection, DbTransaction, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
+    public async Task<T> RunAsync<T>(
+        Func<DbConnection, DbTransaction, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
         try
         {
@@ -48,7 +49,6 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
             cancellationToken.ThrowIfCancellationRequested();
             if (connection.State is ConnectionState.Closed or ConnectionState.Broken) throw ConnectionLost();
-            if (_claim is not null) await RequireIntactAsync(() => _claim.CompleteAsync(transaction));
             await CommitAsync(transaction);
             return result;
         }
@@ -76,7 +76,11 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         return await BeginFencedAsync(cancellationToken);
     }
 
-    protected virtual Task CommitAsync(DbTransaction transaction) => RequireIntactAsync(() => Row.CommitIfIntactAsync(transaction));
+    protected virtual Task CommitAsync(DbTransaction transaction) => RequireIntactAsync(async () =>
+    {
+        await CompleteAsync(transaction, Row.Table.CommitIfIntact);
+        if (Row.Table.CommitIfIntact is null) await transaction.CommitAsync();
+    });
 
     /// <summary>Rolls back what is not committed, and leaves the connection as it was found.</summary>
     protected virtual async Task EndAsync()
@@ -94,6 +98,10 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         ReopenCheck.Stop(connection);
         return _transaction;
     }
+
+    /// <summary>Completes the tick, if there is one, and runs a last statement in the same round trip.</summary>
+    protected Task CompleteAsync(DbTransaction transaction, string? last) =>
+        _claim?.CompleteAsync(transaction, last) ?? Row.ExecuteAsync(last, transaction);
 
     /// <summary>Runs a step that fails if the transaction was aborted or has ended.</summary>
     protected async Task RequireIntactAsync(Func<Task> step)

@@ -149,8 +149,10 @@ internal sealed class ReopenCheck
         }
     }
 
-    private Task EndReadOnlyAsync() =>
-        Interlocked.Exchange(ref _isReadOnly, false) ? _row.ExecuteAsync(PostgresPooler.EndReadOnly, transaction: null) : Task.CompletedTask;
+    private async Task EndReadOnlyAsync()
+    {
+        if (Interlocked.Exchange(ref _isReadOnly, false)) await _row.ExecuteAsync(PostgresPooler.EndReadOnly, transaction: null);
+    }
 
     private void OnStateChange(object sender, StateChangeEventArgs change)
     {

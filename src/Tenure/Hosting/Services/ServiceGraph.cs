@@ -94,5 +94,6 @@ internal sealed class ServiceGraph(IEnumerable<ServiceDescriptor> descriptors, I
     }
 
     private bool IsKnownToContainer(ServiceNode service) =>
-        container is null || (service.Key is null ? container.IsService(service.Type) : container.IsKeyedService(service.Type, service.Key));
+        container is null
+        || (service.Key is null ? container.IsService(service.Type) : container.IsKeyedService(service.Type, service.Key));
 }

@@ -61,8 +61,9 @@ internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvi
     public string? CheckContainer()
     {
         if (!IsDefaultContainer && election.Bindings.Count > 0) _logger.ContainerNotFenced(election.Name, host.GetType().Name, FencedNames);
-        return election.PerLeadership.FirstOrDefault(type => Graph.Find(type, key: null) is { Factory: null, Construction: null }) is { } bad
-            ? $"{nameof(LeaderElectionBuilder.CreatePerLeadership)} cannot create a {bad.Name}. Register it and its dependencies, "
+        Type? unfit = election.PerLeadership.FirstOrDefault(type => Graph.Find(type, key: null) is { Factory: null, Construction: null });
+        return unfit is not null
+            ? $"{nameof(LeaderElectionBuilder.CreatePerLeadership)} cannot create a {unfit.Name}. Register it and its dependencies, "
                 + "by its class or with a factory, and not as an instance."
             : null;
     }

@@ -38,11 +38,21 @@ internal sealed class PositionRows(string scope, FenceRow fence)
     }
 
     /// <summary>Returns false if the row is newer than the transaction's snapshot.</summary>
-    public async Task<bool> TryReplaceAsync(DbTransaction transaction, string kind, long seen, long next, CancellationToken cancellationToken)
+    public async Task<bool> TryReplaceAsync(
+        DbTransaction transaction, string kind, long seen, long next, CancellationToken cancellationToken)
     {
         await using DbCommand command = Command(_tables.Replace, transaction, ("@kind", kind), ("@seen", seen), ("@next", next));
         // SQL Server returns -1 under NOCOUNT, and reports an old snapshot with an error.
         return await command.ExecuteNonQueryAsync(cancellationToken) != 0;
+    }
+
+    /// <summary>Replaces the id of the tick's transaction, and runs a last statement. It is not cancelled, because it may commit.</summary>
+    public async Task EndEffectAsync(DbTransaction transaction, long seen, long next, string? last)
+    {
+        string text = string.Join(";\n", new[] { _tables.EndEffect, _tables.Replace, last }.OfType<string>());
+        await using DbCommand command =
+            Command(text, transaction, ("@kind", PositionTables.TransactionKind), ("@seen", seen), ("@next", next));
+        await command.ExecuteNonQueryAsync();
     }
 
     public async Task<long> AppendAsync(DbTransaction transaction, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)

@@ -64,12 +64,11 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     }
 
     /// <summary>Records that the transaction has the tick's whole effect. Fails if the transaction has ended.</summary>
-    public async Task CompleteAsync(DbTransaction transaction)
+    public Task CompleteAsync(DbTransaction transaction, string? last)
     {
         // SqlClient would run the statements without a transaction that is over.
         if (transaction.Connection is null) throw new InvalidOperationException("The transaction has already ended.");
-        await row.ExecuteAsync(row.Table.Positions.EndEffect, transaction);
-        await _positions.TryReplaceAsync(transaction, PositionTables.TransactionKind, -_id, _id, CancellationToken.None);
+        return _positions.EndEffectAsync(transaction, -_id, _id, last);
     }
 
     /// <summary>Lets the run repeat a transaction whose outcome is unknown.</summary>
