@@ -40,6 +40,10 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
         _ports.ForEach(port => port.Dispose());
     }
 
+    [Fact]
+    public async Task A_singleton_that_a_leaders_endpoint_resolves_first_inherits_no_leadership() =>
+        (await PostAsync(await LeaderAsync("a"), "singleton")).ShouldBe((HttpStatusCode.OK, "none"));
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -302,6 +306,7 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
         address ??= FreeAddress();
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
+        builder.Services.AddSingleton(_ => new StrongBox<Leadership?>(Leadership.Current));
         builder.Services.UseInMemoryElections(_elections)
             .AddLeaderElection("work", options => (options.CandidateId, options.Address) = (name, address))
             .ServeLeaderEndpoints(options =>
@@ -328,6 +333,7 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
             $"{name} #{Leadership.Current!.Token.Number} {text} {request.QueryString} "
             + $"{await new StreamReader(request.Body).ReadToEndAsync()}")
                 .RequireLeader("work");
+        leader.MapPost("/singleton", (StrongBox<Leadership?> inherited) => inherited.Value?.Token.Scope ?? "none");
         leader.Map("/flush", () => name);
         leader.MapPost("/form", (HttpRequest request) => $"{name} {request.Form["text"]}");
         leader.MapPost("/upload", (HttpRequest request) => request.Body.CopyToAsync(Stream.Null))

@@ -48,13 +48,16 @@ public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase 
         (await database.ReadAsync()).ShouldBe(["seed", $"{year}"]);
     }
 
-    [Fact]
-    public async Task A_run_with_a_second_transaction_fails_in_each_attempt()
+    [Theory]
+    [InlineData("")]
+    [InlineData(";Default Timeout=31")]
+    public async Task A_run_with_a_second_transaction_fails_in_each_attempt(string setting)
     {
         await ProvisionAsync(sqlite, _job);
         IHost host = Build(options => sqlite.Configure(options), TimeProvider.System, attempts: 2, async (shop, tick) =>
         {
             await shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync("first"));
+            shop.Database.SetConnectionString(shop.Database.GetConnectionString() + setting);
             await shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync("second"));
         });
 

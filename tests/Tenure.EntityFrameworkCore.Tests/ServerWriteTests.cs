@@ -81,6 +81,7 @@ public abstract class MySqlFamilyWriteTests<TDatabase>(TDatabase database) : Ser
         {
             await ChangeAsync(shop, ids[0]);
             await Record.ExceptionAsync(() => Task.WhenAll(Task.Run(() => ChangeAsync(other, ids[0]), token), ChangeAsync(shop, ids[1])));
+            await Record.ExceptionAsync(() => shop.Database.ExecuteSqlRawAsync("INSERT INTO orders (text) VALUES ('alone')", token));
         })));
 
         await heavier.RollbackAsync();

@@ -64,6 +64,41 @@ public abstract partial class WriteTests<TDatabase>
     }
 
     [SkippableFact]
+    public async Task A_unit_of_work_cannot_commit_a_part_of_a_tick()
+    {
+        await using Leader leader = await Leader.StartAsync(database);
+
+        await leader.InWorkAsync(shop => shop.Database.ExecuteOnceAsync(TickOf(leader, 1), async token =>
+        {
+            await shop.AddOrderAsync("first");
+            (await Should.ThrowAsync<InvalidOperationException>(() => shop.Database.CommitTransactionAsync(token)))
+                .Message.ShouldStartWith("Shop cannot commit inside ExecuteOnceAsync");
+            await shop.AddOrderAsync("second");
+        }));
+
+        (await database.ReadAsync()).ShouldBe(["seed", "first", "second"]);
+    }
+
+    [SkippableFact]
+    public async Task A_failed_attempt_that_has_cleared_the_change_tracker_loses_no_later_write()
+    {
+        await using Leader leader = await Leader.StartAsync(database);
+
+        await leader.InWorkAsync(async shop =>
+        {
+            await Should.ThrowAsync<FormatException>(() => shop.Database.ExecuteOnceAsync(TickOf(leader, 1), _ =>
+            {
+                shop.Add(new Order { Text = "dropped" });
+                shop.ChangeTracker.Clear();
+                throw new FormatException();
+            }));
+            await shop.AddOrderAsync("later");
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "later"]);
+    }
+
+    [SkippableFact]
     public async Task ExecuteOnce_names_its_misuses()
     {
         await using Leader leader = await Leader.StartAsync(database);

@@ -12,7 +12,8 @@ public sealed class PgBouncerTests
     [SkippableTheory]
     [InlineData("execute")]
     [InlineData("reopen after")]
-    [InlineData("reopen before")] // Only a guard stops these writes.
+    [InlineData("reopen before")]
+    [InlineData("check")]
     public async Task No_write_of_a_former_leader_lands(string way)
     {
         Installed.Program("pgbouncer", "pgbouncer");
@@ -23,18 +24,31 @@ public sealed class PgBouncerTests
         SqlFence fence = new("report");
         await fence.ProvisionAsync(next);
         await next.ExecuteAsync("CREATE TABLE report (day int)");
-        if (way == "reopen before") await next.ExecuteAsync(fence.PostgresGuard("report"));
 
         if (way == "execute")
         {
             await Should.ThrowAsync<FenceException>(() => fence.ExecuteAsync(former, Former, (_, _, _) => TakeOverAndWriteAsync()));
+        }
+        else if (way == "check")
+        {
+            await fence.RaiseAsync(former, Former);
+            await using DbTransaction transaction = await former.BeginTransactionAsync();
+            await fence.CheckAsync(transaction, Former);
+            await LoseSessionAsync();
+            (await Should.ThrowAsync<FenceException>(former.OpenAsync)).Message.ShouldContain("Retry on a new one");
+            await TakeOverAndWriteAsync();
         }
         else
         {
             await using DbTransaction transaction = await fence.BeginTransactionAsync(former, Former);
             if (way == "reopen before")
             {
-                await Record.ExceptionAsync(() => former.ExecuteAsync("SELECT pg_terminate_backend(pg_backend_pid())"));
+                await LoseSessionAsync();
+                await former.OpenAsync();
+                // The present leader can begin again.
+                await fence.BeginTransactionAsync(former, Former);
+                await former.ExecuteAsync("INSERT INTO report VALUES (1)");
+                await LoseSessionAsync();
                 await former.OpenAsync();
             }
 
@@ -43,11 +57,16 @@ public sealed class PgBouncerTests
 
         (await next.ExecuteScalarAsync<int>("SELECT count(*) FROM report")).ShouldBe(0);
 
+        Task LoseSessionAsync() => Record.ExceptionAsync(() => former.ExecuteAsync("SELECT pg_terminate_backend(pg_backend_pid())"));
+
         async Task TakeOverAndWriteAsync()
         {
             await new SqlFence("report").RaiseAsync(next, Next);
             for (int attempt = 0; attempt < 3; attempt++)
+            {
                 await Record.ExceptionAsync(() => former.ExecuteAsync("INSERT INTO report VALUES (1)"));
+                if (attempt == 1) await Record.ExceptionAsync(() => fence.BeginTransactionAsync(former, Former));
+            }
         }
     }
 }

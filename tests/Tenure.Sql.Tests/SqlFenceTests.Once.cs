@@ -80,6 +80,28 @@ public abstract partial class SqlFenceTests<TDatabase>
         }
     }
 
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_tick_that_its_work_commits_early_never_counts_as_done(bool isRawSql)
+    {
+        SqlFence fence = await ProvisionAsync();
+        await using DbConnection first = await database.OpenAsync(), second = await database.OpenAsync();
+
+        Exception? early = await Record.ExceptionAsync(() => fence.ExecuteOnceAsync(first, Token(1), TickAt(1), async (_, open, token) =>
+        {
+            await CountOnceAsync(first, open, token);
+            await (isRawSql ? first.ExecuteAsync("COMMIT", transaction: open) : open.CommitAsync(token));
+        }));
+
+        early.ShouldNotBeNull().Message.ShouldContain("must not commit");
+        Task<bool> retry = fence.ExecuteOnceAsync(second, Token(1), TickAt(1), CountOnceAsync);
+        if (database.Dialect == SqlDialect.PostgreSql) (await retry).ShouldBeTrue();
+        else (await Should.ThrowAsync<FenceException>(retry)).Message.ShouldContain("only a part of its effect");
+        (await fence.ExecuteOnceAsync(second, Token(1), TickAt(2), CountOnceAsync)).ShouldBeTrue();
+        (await CountAsync(second)).ShouldBe(2);
+    }
+
     [SkippableFact]
     public async Task A_tick_from_a_clock_that_jumped_ahead_is_reported_with_the_way_out()
     {

@@ -1,11 +1,13 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
 /// <summary>A host that leads an election in memory, and lets a test run code as its leader work.</summary>
 internal sealed class Leader : IAsyncDisposable
 {
-    private readonly TaskCompletionSource<(Leadership Leadership, ExecutionContext Flow)> _work =
+    private readonly TaskCompletionSource<(Leadership Leadership, ExecutionContext Flow, IServiceProvider Services)> _work =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Database _database;
     private IHost? _host;
@@ -18,27 +20,37 @@ internal sealed class Leader : IAsyncDisposable
 
     public Leadership Leadership => _work.Task.Result.Leadership;
 
+    /// <summary>The provider that the host gave to the work.</summary>
+    public IServiceProvider WorkServices => _work.Task.Result.Services;
+
+    public ConcurrentQueue<string> Warnings { get; } = [];
+
     public static Task<Leader> StartAsync(Database database, bool retry = false) =>
         StartAsync(database, election =>
             election.FenceDbContext<Shop>().Services.AddDbContext<Shop>(options => database.Configure(options, retry)));
 
     /// <summary>Resets the orders, creates a new fence, and returns when the work runs.</summary>
-    public static async Task<Leader> StartAsync(Database database, Action<LeaderElectionBuilder> register)
+    public static async Task<Leader> StartAsync(
+        Database database, Action<LeaderElectionBuilder> register, Action<HostApplicationBuilder>? configure = null)
     {
         Leader leader = new(database);
         await database.ResetAsync();
         await using (Shop shop = database.Open()) await shop.Database.CreateFenceAsync(leader.Election);
-        leader._host = Build(leader.Election, election => register(election.RunWhileLeader(leader.WorkAsync)));
+        leader._host = Build(
+            leader.Election,
+            election => register(election.RunWhileLeader(leader.WorkAsync)),
+            configure + (host => host.Logging.AddProvider(new DependencyWarnings(leader.Warnings))));
         await leader._host.StartAsync();
         await leader._work.Task.WaitAsync(Eventually.Deadline);
         return leader;
     }
 
-    public static IHost Build(string election, Action<LeaderElectionBuilder> register)
+    public static IHost Build(string election, Action<LeaderElectionBuilder> register, Action<HostApplicationBuilder>? configure = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.ConfigureContainer(new DefaultServiceProviderFactory(new() { ValidateOnBuild = true, ValidateScopes = true }));
         register(builder.Services.AddLeaderElection(election, options => options.LeaseDuration = TimeSpan.FromMinutes(5)).UseInMemory());
+        configure?.Invoke(builder);
         return builder.Build();
     }
 
@@ -77,9 +89,9 @@ internal sealed class Leader : IAsyncDisposable
         _host.Dispose();
     }
 
-    private Task WorkAsync(Leadership leadership, CancellationToken cancellationToken)
+    private Task WorkAsync(IServiceProvider services, Leadership leadership, CancellationToken cancellationToken)
     {
-        _work.TrySetResult((leadership, ExecutionContext.Capture()!));
+        _work.TrySetResult((leadership, ExecutionContext.Capture()!, services));
         return Task.Delay(Timeout.Infinite, cancellationToken);
     }
 }

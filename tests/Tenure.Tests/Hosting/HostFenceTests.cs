@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Tenure.Tests.Hosting;
 
@@ -104,6 +105,19 @@ public sealed class HostFenceTests
         await runs.Task.WaitAsync(Eventually.Deadline);
     }
 
+    [Fact]
+    public async Task A_host_gives_up_a_leadership_whose_raise_hangs()
+    {
+        FakeTimeProvider time = new();
+        using IHost host = await TestHost.StartAsync(election => election
+            .Configure(options => options.LeaseDuration = TimeSpan.FromHours(1))
+            .WithFence(_ => new StandInFence { Hangs = true })
+            .RunWhileLeader(TestHost.IdleAsync)
+            .Services.AddSingleton<TimeProvider>(time));
+
+        await host.BecomesAsync(HealthStatus.Degraded, nameof(FenceException), () => time.Advance(TimeSpan.FromSeconds(5)));
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -147,7 +161,10 @@ public sealed class HostFenceTests
     {
         public Exception? Failure { get; set; }
 
-        public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => GetStatusAsync(cancellationToken);
+        public bool Hangs { get; init; }
+
+        public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) =>
+            Hangs ? new TaskCompletionSource().Task : GetStatusAsync(cancellationToken);
 
         public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>
             Failure is { } failure ? Task.FromException<FenceStatus>(failure) : Task.FromResult(new FenceStatus("work", null));
