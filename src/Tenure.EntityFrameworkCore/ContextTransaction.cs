@@ -92,6 +92,13 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
     {
         using AttemptChanges? changes = _changes;
         await (_transaction is null ? base.EndAsync() : Row.RollbackAsync(_transaction));
+        if (_transaction is not null && context.Database.CurrentTransaction == _transaction)
+        {
+            // If the rollback fails, EF Core keeps the transaction, and would refuse every later one.
+            await context.Database.UseTransactionAsync(null);
+            await context.Database.CloseConnectionAsync();
+        }
+
         if (!_isCommitted) changes?.Undo();
     }
 

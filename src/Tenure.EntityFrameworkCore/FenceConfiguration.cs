@@ -17,8 +17,7 @@ internal sealed class FenceConfiguration<TContext>(IEnumerable<FenceRegistration
     public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
     {
         if (_fences is null) return;
-        optionsBuilder.AddInterceptors(
-            new ConnectionFence(_fences), new SaveChangesFence(_fences), new TransactionFence(_fences), new CommandFence(_fences));
+        optionsBuilder.AddInterceptors(_fences.Interceptors);
         ContextOwnership.TrackConstruction(optionsBuilder);
     }
 }

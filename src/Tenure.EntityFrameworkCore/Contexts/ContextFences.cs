@@ -11,6 +11,9 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
     private readonly Dictionary<string, SqlFence> _byElection = fences.ToDictionary(fence => fence.Scope);
     private readonly ConditionalWeakTable<Leadership, VisitedDatabases> _visited = [];
 
+    public IInterceptor[] Interceptors =>
+        field ??= [new ConnectionFence(this), new SaveChangesFence(this), new TransactionFence(this), new CommandFence(this)];
+
     /// <summary>Returns null if the context's options have no fence.</summary>
     public static ContextFences? Of(DbContext context) => FindInterceptor<CommandFence>(context)?.Fences;
 

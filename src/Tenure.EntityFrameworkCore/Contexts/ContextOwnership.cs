@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Internal;
@@ -28,10 +29,24 @@ internal static class ContextOwnership
     /// <summary>The constructor of every context calls this service.</summary>
     private sealed class SetInitializer(IDbSetFinder finder, IDbSetSource source) : DbSetInitializer(finder, source)
     {
+        /// <summary>The public way to the options would run <c>OnConfiguring</c> before the context's own constructor.</summary>
+        private static readonly FieldInfo? Options = typeof(DbContext).GetField("_options", BindingFlags.Instance | BindingFlags.NonPublic);
+
         public override void InitializeSets(DbContext context)
         {
             base.InitializeSets(context);
-            if (Leadership.Current is { } leadership) ContextState.Create(context, context.ContextId, leadership);
+            if (Leadership.Current is not { } leadership) return;
+            ContextState.Create(context, context.ContextId, leadership);
+            WatchGivenConnection(context);
+        }
+
+        /// <summary>EF Core has no event for a connection that the application has put into the options.</summary>
+        private static void WatchGivenConnection(DbContext context)
+        {
+            if (Options?.GetValue(context) is not DbContextOptions options) return;
+            if (options.Extensions.OfType<RelationalOptionsExtension>().FirstOrDefault()?.Connection is not { } connection) return;
+            foreach (ConnectionFence fence in options.FindExtension<CoreOptionsExtension>()?.Interceptors?.OfType<ConnectionFence>() ?? [])
+                fence.Watch(context, connection);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
@@ -8,14 +9,20 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>Raises the fence when leader work first opens a connection to a database, such as a tenant's own.</summary>
 internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterceptor
 {
-    /// <summary>Dapper opens the context's connection without EF Core. SqlClient cannot run asynchronous commands in that event.</summary>
+    /// <summary>The latest context of each watched connection. The application may give one connection to many contexts.</summary>
+    private readonly ConditionalWeakTable<DbConnection, DbContext> _contexts = [];
+
+    /// <summary>Notices when Dapper opens the context's connection, without EF Core.</summary>
+    public void Watch(DbContext context, DbConnection connection)
+    {
+        if (_contexts.TryAdd(connection, context)) connection.StateChange += (_, change) => OnStateChange(connection, change);
+        else _contexts.AddOrUpdate(connection, context);
+    }
+
     public override DbConnection ConnectionCreated(ConnectionCreatedEventData eventData, DbConnection result)
     {
-        if (eventData.Context is not { } context || Providers.DialectOf(context.Database.ProviderName) is not { } dialect) return result;
-        result.StateChange += (_, change) =>
-        {
-            if (change.CurrentState == ConnectionState.Open) OnOpen(context, result, dialect);
-        };
+        // A pooled context keeps its connection, and may serve leader work later.
+        if (eventData.Context is { } context && (context.ContextId.Lease > 0 || fences.Find(context) is not null)) Watch(context, result);
         return result;
     }
 
@@ -84,9 +91,12 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         return leader;
     }
 
-    private void OnOpen(DbContext context, DbConnection connection, SqlDialect dialect)
+    private void OnStateChange(DbConnection connection, StateChangeEventArgs change)
     {
+        if (change.CurrentState != ConnectionState.Open || !_contexts.TryGetValue(connection, out DbContext? context)) return;
         if (FindUnlessDisposed(context) is not { State.IsOpening: false } leader) return;
+        // SqlClient cannot run asynchronous commands in this event.
+        if (Providers.DialectOf(context.Database.ProviderName) is not { } dialect) return;
         // This event has to block, so it does not repeat the host's raise.
         if (leader.Fence.HasRaised(connection, leader.Token) || !leader.NeedsRaise(connection)) return;
         try

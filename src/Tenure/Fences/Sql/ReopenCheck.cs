@@ -54,9 +54,6 @@ internal sealed class ReopenCheck
     /// <summary>Whether the caller's next transaction will not begin through the fence, which then could not end a read-only one.</summary>
     private readonly bool _isBorrowed;
 
-    /// <summary>Whether the session ended in the middle of the transaction.</summary>
-    private bool _wasOpen;
-
     private ReopenCheck(DbTransaction transaction, FenceRow row, FencingToken token, bool isBorrowed, Func<bool>? isHeld)
     {
         (_connection, _transaction, _row, _token, _isHeld) = (row.Connection, transaction, row, token, isHeld);
@@ -136,7 +133,7 @@ internal sealed class ReopenCheck
 
     private static ReopenCheck? Find(DbConnection connection) => Checks.TryGetValue(connection, out ReopenCheck? check) ? check : null;
 
-    /// <summary>Whether the driver knows that the transaction was neither committed nor rolled back by its user.</summary>
+    /// <summary>Whether the transaction may have been open, as far as the driver tells.</summary>
     private static bool WasOpen(DbTransaction transaction)
     {
         try
@@ -162,7 +159,6 @@ internal sealed class ReopenCheck
         {
             _lostTransaction = new(transaction);
             if (!isOpen && !WasInterrupted(transaction)) _connection.StateChange -= OnStateChange;
-            else _wasOpen = WasOpen(transaction);
             // The work uses the connection on a thread that it did not start, so the flow says nothing about who reopens it.
             if (!IsOwnFlow && !_isBorrowed && _isHeld is null) _isFlowKnown = false;
         }
@@ -185,14 +181,13 @@ internal sealed class ReopenCheck
     private void MakeReadOnly()
     {
         _row.Check(_row.Table.Read, _token);
-        if (!_wasOpen) return;
         if (_isBorrowed)
         {
             // Work that catches this error could keep its connection for ever. The next leadership starts without the check.
             _leadership?.HandOver();
             throw new FenceException(
                 FenceProblem.TransactionAborted,
-                $"A transaction of {_row.Subject} lost its connection after CheckAsync. Behind a pooler such as PgBouncer, nothing "
+                $"A connection was lost after CheckAsync for {_row.Subject}. Behind a pooler such as PgBouncer, nothing "
                 + "could fence the reopened connection. Retry on a new one, or use ExecuteAsync or FenceDbContext.");
         }
 
