@@ -59,7 +59,10 @@ public static class EmbeddedElection
         if (problems.Length > 0) throw new OptionsValidationException(name, typeof(EmbeddedOptions), problems);
         ILogger logger = (loggerFactory ?? NullLoggerFactory.Instance).CreateLogger<LeaderElection>();
         return LeaderElection.Connect(
-            name, options, election =>
-                node.Candidate(election, options, isOwned && election == name), ElectionRuntime.Of(timeProvider), logger);
+            name,
+            options,
+            (election, candidate) => node.Candidate(election, candidate, isOwned && election == name && candidate == options),
+            ElectionRuntime.Of(timeProvider),
+            logger);
     }
 }

@@ -8,8 +8,13 @@ namespace Tenure.Postgres;
 internal sealed class PostgresRecord(ElectionClient client, PostgresOptions options, string election, string key)
     : IPollingRecord
 {
+    private static readonly Statement FindTable = new("SELECT to_regclass($1) IS NOT NULL", StatementKind.Single);
+
     /// <summary>The election logs which table it uses.</summary>
     private readonly TableLocator _locator = new(election, options, client, NullLogger.Instance);
+
+    /// <summary>Each leader looks for a group's record. A missing table must not fill the server's log with errors.</summary>
+    private volatile bool _mayLackTable = options.CreateTable;
 
     public string Name => $"the PostgreSQL record {election}/{key}";
 
@@ -62,6 +67,13 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
     private async Task<VersionedContent?> ReadAsync(Func<RecordTable, Statement> read, CancellationToken cancellationToken)
     {
         RecordTable table = await LocateAsync(cancellationToken);
+        if (_mayLackTable)
+        {
+            Request find = client.NewRequest(FindTable, [table.QuotedName], row => row.GetBoolean(0), cancellationToken);
+            if (await client.ExecuteAsync(table, find) is false) return null;
+            _mayLackTable = false;
+        }
+
         Request request = client.NewRequest(read(table), [election, key], ContentOf, cancellationToken);
         try
         {

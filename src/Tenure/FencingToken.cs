@@ -50,6 +50,12 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
     /// </summary>
     internal WriteJournal? Writes { get; init; }
 
+    /// <summary>
+    /// For a leader, a number above all earlier tokens of a group of its name; for a partition, above those of such a leader.
+    /// It is 0 if there is none, and is set before the first raise.
+    /// </summary>
+    internal long OtherKindBelow { get; set; }
+
     /// <summary>Whether the left token is older. The scopes must be equal: see <see cref="CompareTo"/>.</summary>
     public static bool operator <(FencingToken? left, FencingToken? right) => Compare(left, right) < 0;
 

@@ -27,8 +27,9 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
     private readonly PreferenceElection? _preference;
     private readonly FastTakeover? _takeover;
     private readonly ILogger _logger;
-    private readonly Func<string, IElectionBackend>? _connect;
+    private readonly BackendFactory? _connect;
     private readonly CancellationTokenSource _disposed = new();
+    private LeaderElection? _claimant;
     private int _isDisposed;
 
     /// <param name="preferenceBackend">The backend of the preference election; null if the candidate has no preference.</param>
@@ -41,7 +42,7 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
         ILogger logger,
         IElectionBackend? preferenceBackend = null,
         Instruments? instruments = null,
-        Func<string, IElectionBackend>? connect = null)
+        BackendFactory? connect = null)
     {
         Name = name;
         _options = options;
@@ -83,6 +84,9 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
 
     /// <summary>Whether a victory for a seat of this group waits for a <see cref="DepositionNotice"/>.</summary>
     internal bool SeatsAwaitDeposed { get; set; }
+
+    /// <summary>A member's candidate for its <see cref="NameClaim"/>. It lasts as long as this one, and may share its client.</summary>
+    internal LeaderElection Claimant => _claimant ??= OpenClaimant(_options.ForNameClaim());
 
     /// <summary>Creates a candidate of an election on etcd, or on a server that speaks etcd's API.</summary>
     /// <exception cref="ArgumentException">The name is not valid.</exception>
@@ -138,7 +142,7 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
         return Connect(
             name,
             options,
-            election => new InMemoryElectionBackend(elections.Of(election), options),
+            (election, candidate) => new InMemoryElectionBackend(elections.Of(election), candidate),
             ElectionRuntime.Of(timeProvider),
             LoggerOf(loggerFactory));
     }
@@ -207,19 +211,19 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
 
         ElectionRuntime runtime = ElectionRuntime.Of(timeProvider);
         ILogger logger = LoggerOf(loggerFactory);
-        return Connect(name, options, election => service.Connect(election, options, runtime, logger), runtime, logger);
+        return Connect(name, options, (election, candidate) => service.Connect(election, candidate, runtime, logger), runtime, logger);
     }
 
     /// <summary>Connects to the election, and to its preference election if the candidate has a preference.</summary>
     internal static LeaderElection Connect(
-        string name, LeaderElectionOptions options, Func<string, IElectionBackend> connect, ElectionRuntime runtime, ILogger logger) =>
+        string name, LeaderElectionOptions options, BackendFactory connect, ElectionRuntime runtime, ILogger logger) =>
         new(
             name,
             options,
-            connect(name),
+            connect(name, options),
             runtime,
             logger,
-            options.Preference == Preference.None ? null : connect(PreferenceElection.NameOf(name)),
+            options.Preference == Preference.None ? null : connect(PreferenceElection.NameOf(name), options),
             connect: connect);
 
     /// <inheritdoc/>
@@ -277,7 +281,7 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
         string name = Seat.NameOf(Name, number);
         Instruments instruments = isOwn ? _journal.Instruments : Instruments.Unheard;
         DetailLog logger = new(_logger, keepsProblems: isOwn);
-        return new(name, _options.WithoutTokensAbove(), _connect!(name), _runtime, logger, instruments: instruments)
+        return new(name, _options.WithoutTokensAbove(), _connect!(name, _options), _runtime, logger, instruments: instruments)
         {
             SeatsAwaitDeposed = SeatsAwaitDeposed,
         };
@@ -297,9 +301,13 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
         _disposed.Cancel();
         _journal.LeaveHost();
         Monitor.Dispose();
+        _claimant?.Dispose();
         _backend.Dispose();
         _preference?.Dispose();
     }
+
+    private LeaderElection OpenClaimant(LeaderElectionOptions options) =>
+        new(Name, options, _connect!(Name, options), _runtime, NullLogger.Instance, instruments: Instruments.Unheard);
 
     private ValueTask<Leadership> StandAsync(CancellationToken cancellationToken) =>
         _takeover is null ? RunCandidacyAsync(cancellationToken) : _takeover.CampaignAsync(RunCandidacyAsync, cancellationToken);

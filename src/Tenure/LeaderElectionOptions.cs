@@ -132,6 +132,16 @@ public sealed class LeaderElectionOptions
         return copy;
     }
 
+    /// <summary>The claim has no address, to which requests would go, and needs no beacon, because no work waits for it.</summary>
+    internal LeaderElectionOptions ForNameClaim()
+    {
+        LeaderElectionOptions copy = WithoutTokensAbove();
+        string name = $"{Groups.NameClaim.Mark} {_name}";
+        (copy.CandidateId, copy.Address) = (FencingToken.IsName(name) ? name : Groups.NameClaim.Mark, null);
+        (copy.FastTakeover, copy.WarmUp) = (false, false);
+        return copy;
+    }
+
     /// <summary>One sentence for each broken rule. It begins with the option's name.</summary>
     internal IEnumerable<string> Problems()
     {

@@ -41,7 +41,8 @@ public sealed class GroupTests(Browser browser)
         (await open.Page.EvaluateAsync<string[]>(AccessTests.FindFaults)).ShouldBeEmpty();
 
         await open.ShowsAsync("#election-rows tr", "bus.seat-1");
-        (await open.Page.Locator("#election-rows tr").CountAsync()).ShouldBe(1);
+        await open.ShowsAsync("#election-rows tr", $"(group) {Markup}");
+        (await open.Page.Locator("#election-rows tr").CountAsync()).ShouldBe(2);
         await open.Page.GetByLabel("Search").FillAsync("ORDERS");
         await open.ShowsAsync("#election-rows tr", "orders.seat-");
         (await open.Page.Locator(".group").CountAsync()).ShouldBe(1);

@@ -29,10 +29,10 @@ internal sealed class StoreCoordinator : ICoordinator
         ElectionRuntime runtime = ElectionRuntime.Of(time);
         return LeaderElection.Connect(election, options, Connect, runtime, NullLogger.Instance);
 
-        IElectionBackend Connect(string name)
+        IElectionBackend Connect(string name, LeaderElectionOptions candidate)
         {
-            EtcdCluster connections = _nodes[options.CandidateId.Split('@')[0]].ConnectToStore(runtime);
-            return connections.Candidate(name, options, owned: connections);
+            EtcdCluster connections = _nodes[options.CandidateId.Split('@')[0].Split(' ')[^1]].ConnectToStore(runtime);
+            return connections.Candidate(name, candidate, owned: connections);
         }
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
 using Tenure.Cli.Backends;
+using Tenure.Groups;
 
 namespace Tenure.Cli.Commands;
 
@@ -43,6 +44,17 @@ internal static class LeaderCommand
     {
         using LeaderElection election = service.Open(parsed, name, options: null);
         LeaderInfo? leader = await AskAsync(election, service, parsed, cancellationToken);
+        int members = await new GroupExclusion(election)
+            .CountMembersAsync(seat => seat.GetLeaderAsync(cancellationToken).AsTask(), cancellationToken);
+        if (members > 0)
+        {
+            JsonObject values = Values(name, leader: null);
+            values["members"] = members;
+            string count = members == 1 ? "1 member" : $"{members} members";
+            Report.Line(json, $"'{name}' runs as a group of {count}; `tenure partitions {name}` shows the owners", values);
+            return ExitCode.Failed;
+        }
+
         Report.Line(json, Describe(name, leader, service.Place(parsed)), Values(name, leader));
         return leader is null ? ExitCode.Failed : ExitCode.Done;
     }

@@ -189,16 +189,10 @@ internal static class RunCommand
             throw new UnreachableException();
         }
 
-        var unopposed = new UnopposedCampaign(election, options, TimeProvider.System, retryFor: options.LeaseDuration);
-        if (!waits && await unopposed.FindLeaderAsync(cancellationToken) is { } leader) throw new OpposedException(name, leader);
+        CommandCampaign campaign = new(election, waits);
+        await campaign.ThrowIfOpposedAsync(cancellationToken);
         await using GuardedCommand command = GuardedCommand.Prepare(words, service.MachineLock(parsed, name), name, election);
-        await using Leadership leadership = waits
-            ? await StandbyNotice.CampaignAsync(election, options.CandidateId, cancellationToken)
-            : await unopposed.RunAsync(cancellationToken) switch
-            {
-                ({ } won, _) => won,
-                (_, var rival) => throw new OpposedException(name, rival!),
-            };
+        await using Leadership leadership = await campaign.WinAsync(cancellationToken);
         await new DepositionNotice(election).WaitForFormerAsync(leadership, cancellationToken);
         SignalRelay.Start(command, TimeProvider.System);
         cancellationToken.ThrowIfCancellationRequested(); // A signal came in between, and nobody has passed it on.

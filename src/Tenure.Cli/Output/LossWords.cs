@@ -3,6 +3,9 @@ namespace Tenure.Cli.Output;
 /// <summary>Describes why a leadership ended, as a part of a sentence.</summary>
 internal static class LossWords
 {
+    public static string InWords(this LossReason reason, Leadership leadership) =>
+        leadership.Failure == ElectionProblem.OtherKind ? "it handed over to a group of the same name" : reason.InWords();
+
     public static string InWords(this LossReason reason) => reason switch
     {
         LossReason.Resigned => "it resigned",

@@ -132,5 +132,5 @@ internal sealed class LeaderCommandRun(Leadership leadership, GuardedCommand com
     /// may not be lost yet.
     /// </summary>
     private string Fate() =>
-        leadership.LossReason is { } reason ? $"was lost: {reason.InWords()}" : "was about to expire: it was not renewed in time";
+        leadership.LossReason is { } reason ? $"was lost: {reason.InWords(leadership)}" : "was about to expire: it was not renewed in time";
 }

@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging;
 using Tenure.Cli.Output;
+using Tenure.Groups;
 using Tenure.Schedules;
 
 namespace Tenure.Cli.Run;
@@ -14,6 +15,7 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
     {
         TimeProvider time = TimeProvider.System;
         ScheduleRunner runner = new(election, schedule, time, new ScheduleJournal(election, loggers.CreateLogger<LeaderElection>()));
+        GroupExclusion exclusion = new(election);
         await using ScheduledCommand command = new(
             () => GuardedCommand.Prepare(words, machineLock, election.Name, election),
             time,
@@ -38,12 +40,13 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
 
         async Task LeadAsync(Leadership leadership)
         {
+            if (!await exclusion.AdmitAsync(leadership, stop.Token)) return;
             await new DepositionNotice(election).WaitForFormerAsync(leadership, stop.Token);
             await runner.RunAsync(
                 leadership, (tick, end) => Task.Run(() => command.RunAsync(tick, leadership, end, stopping), default), stop.Token);
             if (stop.IsCancellationRequested) return;
             // The runner can notice that the deadline has passed before the leadership has its reason.
-            string reason = (leadership.LossReason ?? LossReason.DeadlinePassed).InWords();
+            string reason = (leadership.LossReason ?? LossReason.DeadlinePassed).InWords(leadership);
             Console.Error.WriteLine($"tenure: the leadership of '{election.Name}' was lost: {reason}; campaigning again");
         }
     }

@@ -15,22 +15,24 @@ internal sealed class MemberProcess : IDisposable
     private bool _isKilled;
 
     /// <param name="group">The group's name.</param>
-    /// <param name="createCandidate">Creates this member's candidate for an election.</param>
+    /// <param name="id">The member's name.</param>
+    /// <param name="createCandidate">Creates a candidate of this member, given the election and the candidate's name.</param>
     /// <param name="options">The group's options, with its layout.</param>
     /// <param name="work">What the member runs.</param>
-    public MemberProcess(string group, Func<string, LeaderElection> createCandidate, GroupOptions options, GroupWork work)
+    public MemberProcess(
+        string group, string id, Func<string, string, LeaderElection> createCandidate, GroupOptions options, GroupWork work)
     {
-        LeaderElection own = createCandidate(group);
+        LeaderElection own = createCandidate(group, id);
         _election = new LeaderElection(group, own.Options, own.Backend, own.Runtime, NullLogger.Instance, connect: Connect);
         Group = new PartitionGroup(_election);
         Running = new GroupRunner(_election, options, work, Group).RunAsync(_stopping.Token);
 
-        IElectionBackend Connect(string seat)
+        IElectionBackend Connect(string election, LeaderElectionOptions candidate)
         {
             lock (_candidates)
             {
                 if (_isKilled) throw new LeaderElectionException("the member was killed", isTransient: true);
-                _candidates.Add(createCandidate(seat));
+                _candidates.Add(createCandidate(election, candidate.CandidateId));
                 return _candidates[^1].Backend;
             }
         }

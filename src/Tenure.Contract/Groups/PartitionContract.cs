@@ -177,10 +177,10 @@ public abstract class PartitionContract : ElectionTestBase
             SettleTime = TimeSpan.FromMilliseconds(100),
         };
         GroupWork work = new(RunAsync) { Names = names is null ? null : _ => Task.FromResult(names()) };
-        return _members[id] = new MemberProcess(Election, CreateCandidate, options, work);
+        return _members[id] = new MemberProcess(Election, id, CreateCandidate, options, work);
 
-        LeaderElection CreateCandidate(string election) => _coordinator.CreateCandidate(
-            election, new() { CandidateId = id, LeaseDuration = lease ?? Lease, DrainTimeout = Deadline }, TimeProvider.System);
+        LeaderElection CreateCandidate(string election, string name) => _coordinator.CreateCandidate(
+            election, new() { CandidateId = name, LeaseDuration = lease ?? Lease, DrainTimeout = Deadline }, TimeProvider.System);
 
         async Task RunAsync(Partition partition, Leadership leadership)
         {

@@ -21,6 +21,8 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
 
     bool IElectionBackend.NeedsBeacon => false;
 
+    bool IElectionBackend.HasGroups => false;
+
     public IElectionSession OpenSession() =>
         new ClusterLeaderSession(new CampaignId(Interlocked.Increment(ref _campaigns)), election, candidateId, this, runtime);
 

@@ -40,8 +40,8 @@ internal abstract class RecordProcess
         Election = LeaderElection.Connect(ElectionName, options, Connect, runtime, NullLogger.Instance);
         Tasks.Start(ReportFailureAsync);
 
-        IElectionBackend Connect(string election) =>
-            RecordLeaseStore.Connect(election, Open, settings, options, runtime, NullLogger.Instance);
+        IElectionBackend Connect(string election, LeaderElectionOptions candidate) =>
+            RecordLeaseStore.Connect(election, Open, settings, candidate, runtime, NullLogger.Instance);
 
         SimulatedRecord Open(string record) => new(world, world.Store.Open(record), this);
     }

@@ -14,6 +14,12 @@ public interface IElectionBackend : IDisposable
     /// <summary>False if the backend itself notices at once that the leader's process has ended.</summary>
     internal bool NeedsBeacon => true;
 
+    /// <summary>Whether waiting candidates win in the order of their arrival.</summary>
+    internal bool HasQueue => false;
+
+    /// <summary>False if the service has records, but cannot hold the seats of a group.</summary>
+    internal bool HasGroups => true;
+
     /// <summary>Creates a new campaign with its own lease. It sends nothing yet.</summary>
     IElectionSession OpenSession();
 

@@ -17,6 +17,8 @@ internal sealed class EtcdElectionBackend(
 {
     private readonly CandidateLife _life = new(runtime);
 
+    bool IElectionBackend.HasQueue => true;
+
     public IElectionSession OpenSession()
     {
         Backoff backoff = new(runtime);

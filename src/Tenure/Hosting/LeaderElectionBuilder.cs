@@ -71,7 +71,8 @@ public sealed class LeaderElectionBuilder
     /// <param name="connect">Connects this candidate to the service. The function gets the host's services, the
     /// election's name and the candidate's options, which are valid. The host calls it once for the election, and
     /// disposes of the result. A candidate with a <see cref="LeaderElectionOptions.Preference"/> also takes part in a
-    /// second election, so the host calls the function again with the name of that election.</param>
+    /// second election, so the host calls the function again with the name of that election. A member of a group
+    /// calls it for each seat, and once more with the group's name and another <c>CandidateId</c>.</param>
     /// <example>
     /// <code>
     /// services.AddLeaderElection("nightly-report")
@@ -94,9 +95,9 @@ public sealed class LeaderElectionBuilder
     internal LeaderElectionBuilder UseBuiltInBackend(Func<IServiceProvider, string, LeaderElectionOptions, IElectionBackend> connect)
     {
         string name = Name;
-        Services.AddKeyedSingleton<Func<string, IElectionBackend>>(name, (provider, _) => election =>
-            connect(provider, election, provider.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>().Get(name)));
-        Services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredKeyedService<Func<string, IElectionBackend>>(name)(name));
+        Services.AddKeyedSingleton<BackendFactory>(name, (provider, _) => (election, options) => connect(provider, election, options));
+        Services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredKeyedService<BackendFactory>(name)(
+            name, provider.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>().Get(name)));
         return this;
     }
 

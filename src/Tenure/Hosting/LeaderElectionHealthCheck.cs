@@ -26,8 +26,9 @@ internal sealed class LeaderElectionHealthCheck(LeaderElection election) : IHeal
 
         GroupMonitor? group = election.Health.Group;
         if (group is not null) (data["members"], data["partitions"]) = (group.Members, group.Running);
+        bool waits = election.Health.IsCampaigning || election.Health.OtherKind is not null;
         string role = group?.Role
-            ?? (token is not null ? $"leads with token {token}" : election.Health.IsCampaigning ? "stands by" : "is not campaigning");
+            ?? (token is not null ? $"leads with token {token}" : waits ? "stands by" : "is not campaigning");
         string description = string.Join(
             "; ", [$"'{election.Name}': {role}", .. problems.Select(problem => problem.Message), .. job?.Describe() ?? []]);
         HealthStatus status = problems.Any(problem => problem.IsFatal) ? context.Registration.FailureStatus

@@ -129,11 +129,12 @@ public static class LeaderElectionServiceCollectionExtensions
         }
 
         if (backend is InMemoryElectionBackend) runtime = ElectionRuntime.Of(provider.GetService<TimeProvider>());
-        IElectionBackend? preference = options.Preference == Preference.None ? null : Connect(PreferenceElection.NameOf(name));
+        IElectionBackend? preference = options.Preference == Preference.None ? null : Connect(PreferenceElection.NameOf(name), options);
         return new LeaderElection(
             name, options, backend, runtime, provider.GetRequiredService<ILogger<LeaderElection>>(), preference, connect: Connect);
 
-        IElectionBackend Connect(string election) => provider.GetRequiredKeyedService<Func<string, IElectionBackend>>(name)(election);
+        IElectionBackend Connect(string election, LeaderElectionOptions candidate) =>
+            provider.GetRequiredKeyedService<BackendFactory>(name)(election, candidate);
     }
 
     private static TService Single<TService>(IServiceProvider provider, IServiceCollection services)

@@ -31,6 +31,7 @@ internal sealed class LeaderService : BackgroundService, IHostedLifecycleService
     private readonly LeaderWork[] _works;
     private readonly HostedGroup? _group;
     private readonly IFence[] _fences;
+    private readonly GroupExclusion _exclusion;
 
     /// <summary>Null if the caller knows only <see cref="IHostedService"/>, and so will never report the end of the startup.</summary>
     private TaskCompletionSource? _started;
@@ -46,6 +47,7 @@ internal sealed class LeaderService : BackgroundService, IHostedLifecycleService
         _works = [.. services.GetKeyedServices<LeaderWork>(election)];
         _group = services.GetKeyedService<HostedGroup>(election);
         _fences = [.. services.AllFencesOf(election)];
+        _exclusion = new GroupExclusion(_election);
     }
 
     public Task StartingAsync(CancellationToken cancellationToken)
@@ -106,7 +108,11 @@ internal sealed class LeaderService : BackgroundService, IHostedLifecycleService
     private Task LeadAsync(CancellationToken stoppingToken) => CampaignLoop.RunAsync(
         _election,
         () => CampaignAsync(stoppingToken),
-        leadership => new LeadershipRun(_election, leadership, _services, _logger).RunAsync(_fences, _works, stoppingToken),
+        async leadership =>
+        {
+            if (await _exclusion.AdmitAsync(leadership, stoppingToken))
+                await new LeadershipRun(_election, leadership, _services, _logger).RunAsync(_fences, _works, stoppingToken);
+        },
         stoppingToken);
 
     /// <summary>Logs once in a wait who leads, so that nobody thinks that this process does nothing.</summary>
@@ -126,6 +132,7 @@ internal sealed class LeaderService : BackgroundService, IHostedLifecycleService
         {
             _election.Monitor.LeaderPolled -= LogOnce;
             _election.Journal.Waiting(leader);
+            _exclusion.WarmUp();
         }
     }
 }

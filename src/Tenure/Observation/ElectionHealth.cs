@@ -16,14 +16,16 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     private volatile ElectionError? _refusal;
     private volatile string? _hungWork;
     private volatile bool _hasReachedService;
+    private volatile bool _isBehindGroup;
     private long? _vacantSince;
     private int _campaigns;
 
     /// <summary>Whether a campaign of this candidate waits.</summary>
     public bool IsCampaigning => Volatile.Read(ref _campaigns) > 0;
 
-    /// <summary>The present leadership; null if the candidate does not lead.</summary>
-    public Leadership? Leadership => _leadership is { LossReason: null } leadership && leadership.Left > TimeSpan.Zero ? leadership : null;
+    /// <summary>The present leadership; null if the candidate does not lead, or waits for a group.</summary>
+    public Leadership? Leadership =>
+        OtherKind is null && _leadership is { LossReason: null } leadership && leadership.Left > TimeSpan.Zero ? leadership : null;
 
     /// <summary>The token number of the candidate's last leadership, which may still last.</summary>
     public long? LastToken => _leadership?.Token.Number;
@@ -40,6 +42,9 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     /// <summary>Reports the group with the election's name; null if the candidate belongs to none.</summary>
     public GroupMonitor? Group { get; set; }
 
+    /// <summary>Says that the work waits for replicas that use its name for another kind; null if it does not.</summary>
+    public string? OtherKind { get; set; }
+
     /// <summary>The problems that the candidate has now, without those of its job.</summary>
     public IEnumerable<ElectionProblem> Problems()
     {
@@ -48,6 +53,8 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
             yield return new(ElectionProblem.NoLeader, $"nobody has led for {vacancy.TotalSeconds:0} s");
         if ((_hungWork ?? Recent(_work)) is { } work) yield return new(ElectionProblem.WorkFailing, work);
         if (Recent(_refusal) is { } refusal) yield return new(ElectionProblem.TokenRefused, refusal);
+        if ((_isBehindGroup && IsCampaigning ? ElectionProblem.WaitsForGroup : OtherKind) is { } wait)
+            yield return new(ElectionProblem.OtherKind, wait);
         foreach (ElectionProblem problem in Group?.Problems() ?? []) yield return problem;
     }
 
@@ -61,7 +68,7 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
 
     public void Leads(Leadership leadership)
     {
-        _leadership = leadership;
+        (_leadership, _isBehindGroup) = (leadership, false);
         lock (_gate) _vacantSince = null;
         RequestSucceeded();
     }
@@ -89,6 +96,7 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     public void PollSucceeded(LeaderInfo? leader)
     {
         _hasReachedService = true;
+        _isBehindGroup = leader is not null && NameClaim.IsGroup(leader);
         if (Recent(_service) is null && _service is not { IsFatal: true }) _service = null;
         lock (_gate) _vacantSince = leader is null && IsCampaigning && Leadership is null ? _vacantSince ?? time.GetTimestamp() : null;
     }

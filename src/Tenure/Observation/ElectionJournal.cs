@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using Tenure.Groups;
 
 namespace Tenure;
 
@@ -118,6 +119,7 @@ internal sealed class ElectionJournal(
     public void LeadershipEnded(long token, LossReason reason, string? failure)
     {
         if (reason == LossReason.Resigned) _log.Write(log => log.Resigning(election, token));
+        else if (failure == ElectionProblem.OtherKind) _log.Write(log => log.YieldsToGroup(election, token));
         else if (reason == LossReason.HandedOver) _log.Write(log => log.HandingOver(election, token));
         else _log.Write(log => log.Lost(election, token, reason));
         if (reason == LossReason.DeadlinePassed) Starvation.Check();

@@ -16,9 +16,13 @@ internal sealed record ElectionProblem(string Kind, string Message, bool IsFatal
     public const string JobUnreadable = "job_unreadable";
     public const string GroupRefused = "group_refused";
     public const string NamesFailing = "names_failing";
+    public const string OtherKind = "other_kind";
+
+    /// <summary>The message of <see cref="OtherKind"/> for a leader or a job.</summary>
+    public const string WaitsForGroup = "waits until no replica runs this name as a group";
 
     /// <summary>The values of the tag <see cref="TenureDiagnostics.ProblemTag"/>.</summary>
-    public static readonly string[] Kinds = [ServiceUnreachable, NoLeader, WorkFailing, TokenRefused];
+    public static readonly string[] Kinds = [ServiceUnreachable, NoLeader, WorkFailing, TokenRefused, OtherKind];
 
     /// <summary>The values of that tag for an election with a job.</summary>
     public static readonly string[] KindsWithJob = [.. Kinds, JobOverdue, JobFailing, JobInFuture, JobUnreadable];

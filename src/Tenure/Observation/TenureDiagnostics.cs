@@ -63,8 +63,8 @@ public static class TenureDiagnostics
     public const string Problems = "tenure.election.problems";
 
     /// <summary>
-    /// A problem: <c>service_unreachable</c>, <c>no_leader</c>, <c>work_failing</c> or <c>token_refused</c>. An election with
-    /// a job also has <c>job_overdue</c>, <c>job_failing</c>, <c>job_in_future</c> and <c>job_unreadable</c>.
+    /// A problem: <c>service_unreachable</c>, <c>no_leader</c>, <c>work_failing</c>, <c>token_refused</c> or <c>other_kind</c>.
+    /// An election with a job also has <c>job_overdue</c>, <c>job_failing</c>, <c>job_in_future</c> and <c>job_unreadable</c>.
     /// </summary>
     public const string ProblemTag = "tenure.problem";
 

@@ -52,6 +52,8 @@ internal sealed class ZooKeeperElectionBackend : IDeposingBackend, IWarmUpBacken
         }
     }
 
+    bool IElectionBackend.HasQueue => true;
+
     public IElectionSession OpenSession() => new ZooKeeperElectionSession(
         _election, _options.CandidateId, _options.LeaseDuration, _paths, _access, _ensemble, NewBackoff());
 

@@ -8,6 +8,20 @@ public abstract class ServerGroupFenceTests<TDatabase>(TDatabase database) : Sql
     where TDatabase : Database
 {
     [SkippableFact]
+    public async Task Each_kind_ends_the_open_transactions_of_the_other()
+    {
+        await using DbConnection first = await Database.OpenAsync(), owner = await Database.OpenAsync(), last = await Database.OpenAsync();
+        SqlFence group = await ProvisionAsync(last), election = await ProvisionElectionAsync(last, Group);
+        DbTransaction ofLeader = await election.BeginTransactionAsync(first, Leader(1, afterVersion: 0));
+
+        DbTransaction ofOwner = await group.BeginTransactionAsync(owner, Owner("a", version: 1, claim: 2));
+        await Should.ThrowAsync<Exception>(() => ofLeader.CommitAsync());
+
+        await election.RaiseAsync(last, Leader(3, afterVersion: 2));
+        await Should.ThrowAsync<Exception>(() => ofOwner.CommitAsync());
+    }
+
+    [SkippableFact]
     public async Task A_batch_ends_the_open_transactions_of_its_partitions_and_no_others()
     {
         await using DbConnection next = await Database.OpenAsync(), staying = await Database.OpenAsync();

@@ -6,7 +6,8 @@ using Tenure.Contract;
 namespace Tenure.Sql.Tests;
 
 /// <summary>The contract, and what the fence of a group does beyond it, on every database.</summary>
-public abstract class SqlGroupFenceTests<TDatabase>(TDatabase database) : GroupFenceContract<IGroupFence>, IClassFixture<TDatabase>
+public abstract partial class SqlGroupFenceTests<TDatabase>(TDatabase database)
+    : GroupFenceContract<IGroupFence>, IClassFixture<TDatabase>
     where TDatabase : Database
 {
     private readonly Dictionary<IGroupFence, SqlFence> _opened = [];

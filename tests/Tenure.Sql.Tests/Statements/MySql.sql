@@ -322,6 +322,9 @@ INSERT IGNORE INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM JSO
     scope varchar(2048) CHARACTER SET ascii COLLATE ascii_bin PATH '$.scope',
     number bigint PATH '$.number', token text CHARACTER SET ascii COLLATE ascii_bin PATH '$.token')) AS wanted; COMMIT AND NO CHAIN NO RELEASE
 
+-- MySqlPartitionStatements List
+SELECT fence.format, fence.number, fence.token, fence.scope FROM the_table AS fence WHERE substr(scope, 1, length(@scope)) = @scope
+
 -- MySqlPartitionStatements Marked
 (SELECT DISTINCT marks.scope
 FROM (SELECT scope, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_table'))), '.', scope), 256), 40), '.', SPACE(0)) AS mark FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (

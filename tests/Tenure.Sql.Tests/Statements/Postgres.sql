@@ -324,6 +324,9 @@ SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', 
 INSERT INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) ON CONFLICT DO NOTHING;
 COMMIT
 
+-- PostgresPartitionStatements List
+SELECT fence.format, fence.number, fence.token, fence.scope FROM the_table AS fence WHERE substr(scope, 1, length(@scope)) = @scope
+
 -- PostgresPartitionStatements Marked
 SELECT fence.scope FROM (SELECT scope, CAST(CAST('the_table' AS regclass) AS oid) AS tableoid FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text)) AS fence
 WHERE hashtext(fence.tableoid || '.' || fence.scope)::oid IN (SELECT classid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2)
@@ -395,6 +398,9 @@ ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @s
 
 -- PostgresPositionTables Trim
 DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @last
+
+-- PostgresRecord (literal)
+SELECT to_regclass($1) IS NOT NULL
 
 -- RecordTable Channel
 tenure_3b7681f00ab4e51dfadef96a27cd801a

@@ -140,6 +140,10 @@ SELECT HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))), wanted.scope,
     item.value('@token', 'varchar(max)') AS token FROM @batch.nodes('/batch/row') AS items (item)) AS wanted
 WHERE NOT EXISTS (SELECT 1 FROM dbo.the_name AS fence WITH (UPDLOCK, HOLDLOCK) WHERE fence.id = HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))))
 
+-- SqlServerPartitionStatements List
+SET IMPLICIT_TRANSACTIONS OFF;
+SELECT fence.format, fence.number, fence.token, fence.scope FROM dbo.the_name AS fence WITH (READCOMMITTEDLOCK) WHERE LEFT(scope, LEN(@scope)) = @scope
+
 -- SqlServerPartitionStatements Marked
 SET IMPLICIT_TRANSACTIONS OFF;
 IF @@TRANCOUNT = 0 BEGIN TRY SELECT DISTINCT wanted.scope COLLATE Latin1_General_BIN2 FROM (SELECT item.value('@scope', 'nvarchar(2048)') AS scope, item.value('@number', 'bigint') AS number,

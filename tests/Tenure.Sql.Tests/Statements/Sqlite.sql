@@ -75,6 +75,9 @@ SELECT 1 FROM sqlite_master WHERE name = 'tenure_the_table_the_change' COLLATE N
 INSERT OR IGNORE INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM (SELECT json_extract(value, '$.scope') AS scope, json_extract(value, '$.number') AS number, json_extract(value, '$.token') AS token
 FROM json_each(@batch)) AS wanted
 
+-- SqlitePartitionStatements List
+SELECT fence.format, fence.number, fence.token, fence.scope FROM the_table AS fence WHERE substr(scope, 1, length(@scope)) = @scope
+
 -- SqlitePartitionStatements Raise
 INSERT INTO the_table AS fence (scope, format, number, token) SELECT scope, 1, number, token FROM (SELECT json_extract(value, '$.scope') AS scope, json_extract(value, '$.number') AS number, json_extract(value, '$.token') AS token
 FROM json_each(@batch)) AS wanted

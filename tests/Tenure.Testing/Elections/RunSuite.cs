@@ -157,6 +157,14 @@ public abstract class RunSuite
         await RollingUpgrade.OfGroupAsync(place);
     }
 
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task A_name_of_the_previous_release_changes_its_kind()
+    {
+        string[] place = await PlaceAsync();
+        await Task.WhenAll(KindChanges.FromLeaderToGroupAndBackAsync(place), KindChanges.FromGroupToJobAndBackAsync(place));
+    }
+
     /// <summary>The options that say where, of a service that serves; skips the test where there is none.</summary>
     protected abstract Task<string[]> PlaceAsync();
 

@@ -19,19 +19,22 @@ internal sealed class FaultyLink(InMemoryElections elections)
     /// <summary>A campaign that has not won is released only after this task.</summary>
     public Task Withdrawals { get; set; } = Task.CompletedTask;
 
-    public IElectionBackend Connect(string election, LeaderElectionOptions options) =>
-        new Backend(new InMemoryElectionBackend(elections.Of(election), options), this);
+    public IElectionBackend Connect(string election, LeaderElectionOptions options) => new Backend(
+        new InMemoryElectionBackend(elections.Of(election), options), this, Fault == LinkFault.NameForbidden && election == "orders");
 
     private Task<T> SendAsync<T>(LinkFault failsWith, Func<Task<T>> send) =>
         Fault == failsWith || Fault == LinkFault.CutOff ? Task.FromException<T>(new LeaderElectionException("no route", true)) : send();
 
-    private sealed class Backend(InMemoryElectionBackend inner, FaultyLink link) : IElectionBackend
+    private sealed class Backend(InMemoryElectionBackend inner, FaultyLink link, bool isForbidden) : IElectionBackend
     {
+        private InMemoryElectionBackend Permitted => isForbidden ? throw new LeaderElectionException("permission denied", false) : inner;
+
         public IElectionSession OpenSession() => new Session(inner.OpenSession(), link);
 
-        public Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) => inner.GetLeaderAsync(cancellationToken);
+        public Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) => Permitted.GetLeaderAsync(cancellationToken);
 
-        public IAsyncEnumerable<LeaderInfo?> ObserveAsync(CancellationToken cancellationToken) => inner.ObserveAsync(cancellationToken);
+        public IAsyncEnumerable<LeaderInfo?> ObserveAsync(CancellationToken cancellationToken) =>
+            Permitted.ObserveAsync(cancellationToken).Where(_ => link.Fault != LinkFault.LeadersUnseen);
 
         public IVersionedObject OpenRecord(string key) => new Record(inner.OpenRecord(key), link);
 
@@ -92,4 +95,6 @@ internal enum LinkFault
     RecordFails,
     WatchesHang,
     WritesConflict,
+    LeadersUnseen,
+    NameForbidden,
 }

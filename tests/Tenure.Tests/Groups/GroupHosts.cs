@@ -22,6 +22,8 @@ internal sealed class GroupHosts : IAsyncDisposable
 
     public TimeSpan DrainTimeout { get; init; } = Eventually.Deadline;
 
+    public LinkFault FirstFault { get; init; }
+
     /// <summary>What each work does after its start was noted.</summary>
     public Func<StartedWork, Task> Work { get; set; } = work => work.Lost;
 
@@ -42,7 +44,7 @@ internal sealed class GroupHosts : IAsyncDisposable
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(Log);
         builder.Services.AddHealthChecks().AddLeaderElection("orders");
-        FaultyLink link = new(Elections);
+        FaultyLink link = new(Elections) { Fault = FirstFault };
         string name = $"m{_hosts.Count}";
         configure(builder.Services
             .AddLeaderElection("orders", options =>

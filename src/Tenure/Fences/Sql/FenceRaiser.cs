@@ -85,6 +85,7 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
         }
 
         await EndStragglersAsync(row, token, began: null, cancellationToken);
+        if (token.OtherKindBelow > 0 && !HasRaised(row, token)) await FenceOtherKindAsync(row, token, cancellationToken);
         OnRaised(row.Place, token);
         return wasBehind;
     }
@@ -124,6 +125,13 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
         + "Roll back that transaction, or resume or terminate its process. Nothing was written."
         + (row.Table.RightToEnd is { } right ? $" To terminate the sessions of other database users itself, this user needs {right}." : ""),
         exception);
+
+    private async Task FenceOtherKindAsync(FenceRow row, FencingToken token, CancellationToken cancellationToken)
+    {
+        OtherKindRows other = row.OtherKindOf(group ?? scope, options);
+        if (group is null) await other.FenceOwnersAsync(token.OtherKindBelow, cancellationToken);
+        else if (await other.FenceLeadersAsync([token], cancellationToken) is [var refusal]) throw refusal;
+    }
 
     private Progress In((string Server, string Database) place)
     {

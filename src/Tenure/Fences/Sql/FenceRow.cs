@@ -36,6 +36,8 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
 
     public GroupRows RowsOf(string group) => new(group, table, connection);
 
+    public OtherKindRows OtherKindOf(string name, SqlFenceOptions options) => new(name, table, connection, options);
+
     public Task ProvisionAsync(CancellationToken cancellationToken) =>
         CreateAsync(table.Provision(KeyOf(scope, Kind == FenceRowKind.Group)), cancellationToken);
 

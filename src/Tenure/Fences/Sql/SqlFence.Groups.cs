@@ -9,8 +9,6 @@ public sealed partial class SqlFence
     /// <summary>What a percent-encoded name of a group may have, so that any name of 128 characters fits behind it.</summary>
     internal const int MaxGroupLength = FenceTable.MaxScopeLength - 3 - (128 * 9);
 
-    private const int MaxBatchSize = 1000;
-
     /// <summary>
     /// For a group, what is known about each token. An entry lives as long as its token object, so nothing is left of a
     /// partition that has moved away.
@@ -54,8 +52,8 @@ public sealed partial class SqlFence
         GroupRows rows = Rows(connection);
         List<FenceRefusedException> refused =
             [.. tokens.Where(token => !IsPartition(token.Scope)).Select(token => GroupTokens.Foreign("sql", Scope, token))];
-        foreach (FencingToken[] batch in tokens.Where(token => IsPartition(token.Scope)).Chunk(MaxBatchSize))
-            refused.AddRange(await new BatchRaise(rows, Raiser, _options.LockTimeout).RunAsync([.. batch], cancellationToken));
+        foreach (FencingToken[] batch in tokens.Where(token => IsPartition(token.Scope)).Chunk(BatchRaise.MaxSize))
+            refused.AddRange(await new BatchRaise(rows, Raiser, _options).RunAsync([.. batch], cancellationToken));
         return refused;
     }
 

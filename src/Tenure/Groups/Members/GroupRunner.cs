@@ -80,11 +80,21 @@ internal sealed class GroupRunner
 
     private async Task RunOneMembershipAsync(Backoff backoff, CancellationToken stopping)
     {
-        await using Seat seat = await new SeatFinder(Election, Settings.Layout, Journal).TakeAsync(stopping);
-        backoff.Begin();
+        SeatFinder seats = new(Election, Settings.Layout, Journal);
+        await using NameClaim claim = new(Election, Journal);
+        // The read comes first, so that a wrong layout stops a deployment while its old replicas still run.
+        await claim.BeginAsync(hasRecord: (await seats.ReadAsync(stopping)).Version is not null, stopping);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, claim.Lost);
         try
         {
-            await (_membership = new Membership(this, seat)).RunAsync(stopping);
+            await using Seat seat = await seats.TakeAsync(either.Token);
+            await claim.WaitAsync(either.Token);
+            backoff.Begin();
+            await (_membership = new Membership(this, seat, claim)).RunAsync(either.Token);
+        }
+        catch (OperationCanceledException) when (claim.Lost.IsCancellationRequested)
+        {
+            // The next attempt waits for the leader that has won the name.
         }
         finally
         {

@@ -14,6 +14,7 @@ internal sealed class Membership
 
     private readonly GroupRunner _runner;
     private readonly Leadership _seat;
+    private readonly NameClaim _claim;
     private readonly ElectionRuntime _runtime;
     private readonly GroupJournal _journal;
     private readonly MemberCore _core;
@@ -24,12 +25,12 @@ internal sealed class Membership
     /// <summary>When a leaving member stops trying to remove itself. Its neighbours then do so, as soon as its seat is free.</summary>
     private MonotonicTime _giveUpAt = MonotonicTime.Never;
 
-    public Membership(GroupRunner runner, Seat seat)
+    public Membership(GroupRunner runner, Seat seat, NameClaim claim)
     {
         (_runner, _seat, _runtime, _journal) = (runner, seat.Leadership, runner.Election.Runtime, runner.Journal);
         _core = new(runner.Settings, new MemberState(seat.Number, _seat.Token.Number, _seat.Token.Holder, runner.Replica));
         Self = new GroupMember(_core.Self);
-        Runs = new PartitionRuns(runner, _seat, Wake);
+        Runs = new PartitionRuns(runner, _seat, _claim = claim, Wake);
     }
 
     public GroupMember Self { get; }
@@ -46,12 +47,14 @@ internal sealed class Membership
     {
         // Rule 2: the partitions' deadline is the seat's. Their work is cancelled without waiting for this loop.
         await using CancellationTokenRegistration lost = _seat.Lost.UnsafeRegister(_ => Runs.EndAll(_seat.LossReason!.Value), null);
+        // A leader of an earlier version does not wait for this member to leave.
+        await using CancellationTokenRegistration taken = _claim.Lost.UnsafeRegister(_ => Runs.EndAll(LossReason.HandedOver), null);
         await using CancellationTokenRegistration stop = stopping.UnsafeRegister(_ => Wake(), null);
         SeatWatchers watchers = new(_runner.Election, Wake);
         try
         {
             using RecordChannel record = new(_runner.Election, _journal, Wake);
-            while (Step(record, watchers, stopping.IsCancellationRequested) is { } next)
+            while (Step(record, watchers, stopping.IsCancellationRequested || _claim.Lost.IsCancellationRequested) is { } next)
             {
                 TimeSpan wait = next - _runtime.Clock.Now;
                 await _wakeups.ReceiveAsync(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, _runtime.Time, CancellationToken.None);

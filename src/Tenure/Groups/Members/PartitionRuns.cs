@@ -5,8 +5,9 @@ namespace Tenure.Groups;
 /// <summary>The partitions whose work runs in one membership. It raises their fences in batches.</summary>
 /// <param name="runner">The member.</param>
 /// <param name="seat">The leadership of the member's seat.</param>
+/// <param name="claim">The group's claim to its name.</param>
 /// <param name="wake">Called when the member's loop has something to do.</param>
-internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, Action wake)
+internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameClaim claim, Action wake)
 {
     private const int MaxBatch = 1000;
 
@@ -107,6 +108,8 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, Action 
     {
         try
         {
+            long leadersBelow = await claim.ConfirmAsync(seat.Lost);
+            foreach (PartitionRun run in batch) run.Leadership.Token.OtherKindBelow = leadersBelow;
             foreach (IGroupFence fence in runner.Work.Fences)
             {
                 IReadOnlyList<FenceRefusedException> refusals = await RaiseAsync(fence, batch);

@@ -14,13 +14,20 @@ internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, Gr
     private readonly GroupRecord _record = new(election);
 
     /// <exception cref="LeaderElectionException">A request failed, or the group has another layout.</exception>
+    public async Task<StoredGroup> ReadAsync(CancellationToken stopping)
+    {
+        StoredGroup seen = await _record.ReadAsync(stopping);
+        journal.Observed(seen.State);
+        if (!seen.State.Admits(layout)) throw GroupRefusedException.Mismatch(election.Name, seen.State.Layout, layout);
+        return seen;
+    }
+
+    /// <inheritdoc cref="ReadAsync"/>
     public async Task<Seat> TakeAsync(CancellationToken stopping)
     {
         for (int attempt = 0; ; attempt = Math.Min(attempt + 1, 10))
         {
-            StoredGroup seen = await _record.ReadAsync(stopping);
-            journal.Observed(seen.State);
-            if (!seen.State.Admits(layout)) throw GroupRefusedException.Mismatch(election.Name, seen.State.Layout, layout);
+            StoredGroup seen = await ReadAsync(stopping);
             int[] free = [.. Enumerable.Range(0, GroupLayout.MaxMembers).Except(seen.State.Members.Select(member => (int)member.Seat))];
             if (free.Length == 0) journal.Full();
 

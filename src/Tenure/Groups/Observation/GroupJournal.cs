@@ -14,6 +14,7 @@ internal sealed class GroupJournal
 
     private readonly GroupMonitor _monitor;
     private volatile string? _lastFailure;
+    private int _hasLoggedClaim;
     private int _hasLoggedReturn;
     private int _ignoredNames;
     private int _overdue;
@@ -75,6 +76,18 @@ internal sealed class GroupJournal
     public void MembershipEnded(GroupMember self, string reason, bool isPlanned) => _log.Write(isPlanned
         ? log => log.GroupLeft(Name, self.CandidateId)
         : log => log.MembershipLost(Name, self.CandidateId, self.Seat, reason));
+
+    /// <param name="leader">Null when the wait is over.</param>
+    public void WaitsForLeader(LeaderInfo? leader)
+    {
+        _election.Health.OtherKind = leader is null ? null : "waits until no replica runs this name as a leader or a job";
+        if (leader is not null) _log.Write(log => log.WaitsForLeader(Name, leader.CandidateId));
+    }
+
+    public void ClaimRefused(Exception exception)
+    {
+        if (Interlocked.Exchange(ref _hasLoggedClaim, 1) == 0) _log.Write(log => log.ClaimRefused(Name, exception.Message));
+    }
 
     public void Full() => RequestFailed(new GroupRefusedException(
         Name, $"it has {GroupLayout.MaxMembers} members, which is the limit; this process waits for a free seat"));

@@ -52,6 +52,7 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
             yield return new(failure.IsRefusal ? ElectionProblem.GroupRefused : ElectionProblem.ServiceUnreachable, failure.Message);
         else if (_seat?.ServiceError is { } error) yield return new(ElectionProblem.ServiceUnreachable, error.Message);
         if (_namesProblem is { } names) yield return new(ElectionProblem.NamesFailing, names);
+        if (election.Health.OtherKind is not null) yield break;
         if (Volatile.Read(ref _unownedSince) is var since and not 0 && Time.GetElapsedTime(since) > recurrence)
             yield return new(
                 ElectionProblem.NoLeader, $"{Unowned} partitions have had no owner for {Time.GetElapsedTime(since).TotalSeconds:0} s");

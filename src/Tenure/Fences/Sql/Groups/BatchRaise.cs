@@ -9,9 +9,11 @@ namespace Tenure;
 /// </summary>
 /// <param name="rows">The group's rows.</param>
 /// <param name="raiserOf">Returns what the fence remembers about a token.</param>
-/// <param name="timeout">How long to wait for transactions that cannot be ended.</param>
-internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser> raiserOf, TimeSpan timeout)
+/// <param name="options">The fence's options.</param>
+internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser> raiserOf, SqlFenceOptions options)
 {
+    public const int MaxSize = 1000;
+
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(FenceTable.WaitTimeout);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
@@ -34,7 +36,7 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
         await CompareAsync(tokens, cancellationToken);
         for (int attempt = 0; _behind.Count > 0; attempt++)
         {
-            bool isLast = attempt > 0 && Waited >= timeout;
+            bool isLast = attempt > 0 && Waited >= options.LockTimeout;
             if (attempt > 0) await WaitAsync(attempt, cancellationToken);
             await TryStoreAsync(cancellationToken);
             if (isLast) break;
@@ -42,6 +44,7 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
 
         foreach ((FencingToken token, FenceStatus status) in _behind)
             Refuse(token, status, FenceRaiser.Busy(rows.RowOf(token.Scope), exception: null));
+        if (_stored.Exists(token => token.OtherKindBelow > 0)) await FenceLeadersAsync(cancellationToken);
         if (_stored.Count > 0) await FinishAsync(cancellationToken);
         return _refused;
     }
@@ -115,6 +118,16 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
         catch (DbException exception) when (rows.Own.FailureIn(exception) is FenceError.Locked or FenceError.Conflict)
         {
             // The next attempt ends the sessions again.
+        }
+    }
+
+    private async Task FenceLeadersAsync(CancellationToken cancellationToken)
+    {
+        OtherKindRows other = rows.Own.OtherKindOf(rows.Own.Scope, options);
+        foreach (FenceRefusedException refusal in await other.FenceLeadersAsync(_stored, cancellationToken))
+        {
+            _stored.Remove(refusal.Presented);
+            _refused.Add(refusal);
         }
     }
 

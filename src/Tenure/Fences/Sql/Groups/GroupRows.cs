@@ -4,8 +4,8 @@ namespace Tenure;
 
 /// <summary>The rows of a group's fence, as one connection reaches them.</summary>
 /// <remarks>
-/// The group's own row never has a token. It shows that the table was provisioned for the group, so that a partition
-/// without a row has had no owner. The row of a partition is like that of an election, and is never deleted.
+/// The group's own row shows that the table was provisioned for the group, so that a partition without a row has had no
+/// owner. Only <see cref="OtherKindRows"/> gives it a token. The row of a partition is like that of an election, and is never deleted.
 /// </remarks>
 internal sealed class GroupRows(string group, FenceTable table, DbConnection connection)
 {
@@ -44,6 +44,22 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
         }
         while (await rows.NextResultAsync(cancellationToken));
         return found;
+    }
+
+    /// <summary>Returns the rows of all partitions, without those of groups whose names only begin like a partition's scope.</summary>
+    public async Task<List<(string Scope, long Number)>> ListAsync(CancellationToken cancellationToken)
+    {
+        List<(string Key, long Number)> found = [];
+        await using DbCommand command = Own.Command(_statements.List);
+        command.Parameters[0].Value = PrefixOf(group);
+        await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
+        while (await rows.ReadAsync(cancellationToken)) found.Add((rows.GetString(3), rows.GetInt64(1)));
+        string[] others = [.. found.Where(row => row.Key.EndsWith('/')).Select(row => Uri.UnescapeDataString(row.Key))];
+        return
+        [
+            .. found.Select(row => (Scope: Uri.UnescapeDataString(row.Key), row.Number))
+                .Where(row => !others.Any(other => row.Scope.StartsWith(other, StringComparison.Ordinal))),
+        ];
     }
 
     /// <summary>Creates the rows of partitions that have none. The caller has found the group's own row.</summary>

@@ -19,9 +19,11 @@ internal abstract class PartitionStatements(string table)
     /// <summary>Selects those rows of the batch that exist. Empty results may come first.</summary>
     public abstract string Read { get; }
 
-    /// <summary>Selects the row with the highest number among those whose scope begins with <c>@scope</c>.</summary>
-    public virtual string ReadHighest =>
-        $"SELECT {Columns} FROM {table} AS fence WHERE substr(scope, 1, length(@scope)) = @scope ORDER BY number DESC LIMIT 1";
+    /// <summary>Selects the rows whose scope begins with <c>@scope</c>.</summary>
+    public virtual string List => $"SELECT {Columns} FROM {table} AS fence WHERE substr(scope, 1, length(@scope)) = @scope";
+
+    /// <summary>Selects the one of them with the highest number.</summary>
+    public virtual string ReadHighest => $"{List} ORDER BY number DESC LIMIT 1";
 
     /// <summary>Creates the rows that do not exist, without a token. It ends like <see cref="FenceTable.Raise"/>.</summary>
     public abstract string Create { get; }

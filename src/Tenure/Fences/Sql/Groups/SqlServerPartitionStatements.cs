@@ -14,6 +14,11 @@ internal sealed class SqlServerPartitionStatements(SqlServerFenceTable table) : 
         SELECT {Columns} FROM {Wanted} INNER LOOP JOIN {Table} AS fence WITH (READCOMMITTEDLOCK) ON {IsWanted}
         """;
 
+    public override string List => $"""
+        SET IMPLICIT_TRANSACTIONS OFF;
+        SELECT {Columns} FROM {Table} AS fence WITH (READCOMMITTEDLOCK) WHERE LEFT(scope, LEN(@scope)) = @scope
+        """;
+
     public override string ReadHighest => $"""
         SET IMPLICIT_TRANSACTIONS OFF;
         SELECT TOP (1) {Columns} FROM {Table} AS fence WITH (READCOMMITTEDLOCK) WHERE LEFT(scope, LEN(@scope)) = @scope ORDER BY number DESC

@@ -1,0 +1,81 @@
+using System.Data.Common;
+
+namespace Tenure;
+
+/// <summary>
+/// An election and a group of one name have different rows, and their tokens cannot be compared. So each raises the other's rows
+/// too, to <see cref="FencingToken.OtherKindBelow"/>. That number is below the other kind's later tokens, so a late raise locks
+/// nobody out. See docs/adr/0045.
+/// </summary>
+internal sealed class OtherKindRows(string name, FenceTable table, DbConnection connection, SqlFenceOptions options)
+{
+    /// <summary>The holders in these tokens. All processes use the same, so that they accept each other's raises.</summary>
+    private const string Group = "(group)", Leader = "(leader)";
+
+    /// <summary>A partition's token is at least a date in Unix milliseconds. Lower ones belong to elections with a slash.</summary>
+    private const long MinPartitionToken = 900_000_000_000;
+
+    private readonly GroupRows _rows = new(name, FenceTable.Of(table.Dialect, table.Name, isForGroup: true), connection);
+
+    /// <summary>
+    /// Refuses former leaders, after the tokens of partitions were stored. A leader raises the group's own row before it lists
+    /// the partitions. So either it has found their rows, or this method finds its number.
+    /// </summary>
+    /// <returns>The refusals of those tokens that a leader has followed.</returns>
+    public async Task<List<FenceRefusedException>> FenceLeadersAsync(List<FencingToken> tokens, CancellationToken cancellationToken)
+    {
+        FencingToken claim = FencingToken.Create(name, tokens.Max(token => token.OtherKindBelow), Group);
+        if ((await _rows.ReadAsync([claim], cancellationToken)).TryGetValue(name, out StoredFence stored))
+        {
+            // Another member may still be ending the sessions for a later claim.
+            if (FencingToken.TryParse(stored.Token, out FencingToken? later) && later.Holder == Group && later.Number > claim.Number)
+                claim = later;
+            await TryRaiseAsync(new FenceRow(name, FenceTable.Of(table.Dialect, table.Name), connection), claim, cancellationToken);
+        }
+
+        FenceStatus own = await _rows.Own.ReadAsync(cancellationToken);
+        return
+        [
+            .. tokens.Where(token => token.Number <= own.Highest?.Number).Select(token => FenceRefusedException.By(
+                "sql", FenceProblem.StaleToken, token, new(token.Scope, FencingToken.Create(token.Scope, own.Highest!.Number, Leader)))),
+        ];
+    }
+
+    /// <summary>Refuses the former owners of all partitions. The group's own row gets the full number last, to show that.</summary>
+    public async Task FenceOwnersAsync(long below, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if ((await _rows.Own.ReadAsync(cancellationToken)).Highest?.Number >= below) return;
+        }
+        catch (FenceException exception) when (exception.Problem == FenceProblem.NotProvisioned)
+        {
+            return;
+        }
+
+        await TryRaiseAsync(_rows.Own, FencingToken.Create(name, below - 1, Leader), cancellationToken);
+        IEnumerable<FencingToken> tokens = (await _rows.ListAsync(cancellationToken))
+            .Where(row => row.Number >= MinPartitionToken && row.Number <= below)
+            .Select(row => FencingToken.Create(row.Scope, below, Leader));
+        foreach (FencingToken[] batch in tokens.Chunk(BatchRaise.MaxSize))
+        {
+            BatchRaise raise = new(_rows, token => new FenceRaiser(token.Scope, options, name), options);
+            if ((await raise.RunAsync([.. batch], cancellationToken)).Find(refusal => refusal.Problem == FenceProblem.Busy) is { } busy)
+                throw new FenceException(FenceProblem.Busy, busy.Message);
+        }
+
+        await TryRaiseAsync(_rows.Own, FencingToken.Create(name, below, Leader), cancellationToken);
+    }
+
+    private async Task TryRaiseAsync(FenceRow row, FencingToken token, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await new FenceRaiser(name, options).RaiseAsync(row, token, cancellationToken);
+        }
+        catch (FenceException exception) when (exception is FenceRefusedException or { Problem: FenceProblem.Damaged })
+        {
+            // The row refuses the lower tokens already.
+        }
+    }
+}

@@ -1,0 +1,156 @@
+using Tenure.Protocols.Groups;
+
+namespace Tenure.Groups;
+
+/// <summary>
+/// Keeps the work of a leader or a job from running beside a group of its name. Winning the election is not enough: members of
+/// earlier versions make no <see cref="NameClaim"/>, and the others work on while it changes hands. See docs/adr/0045.
+/// </summary>
+internal sealed class GroupExclusion(LeaderElection election)
+{
+    /// <summary>Each campaign for a seat may take a connection.</summary>
+    private const int MaxSeats = 32;
+
+    /// <summary>Most names never have a group. Their leaders keep no watch, but read the record once in this many leases.</summary>
+    private const int LeasesBetweenReads = 3;
+
+    private static readonly StoredGroup None = new(GroupState.Empty, Version: null);
+
+    private readonly ElectionRuntime _runtime = election.Runtime;
+    private volatile string? _lastFailure;
+
+    private GroupRecord Record => field ??= new(election);
+
+    /// <summary>Reads as a standby, so that a takeover does not wait for a connection or the compiler.</summary>
+    public void WarmUp() => _ = _runtime.Run(() => ReadAsync(retryFor: TimeSpan.Zero, CancellationToken.None));
+
+    /// <summary>Returns how many members the group lists, or 0 if none of them has its seat.</summary>
+    /// <param name="leaderOf">Reads who leads a seat.</param>
+    /// <param name="cancellationToken">Ends the requests.</param>
+    public async Task<int> CountMembersAsync(Func<LeaderElection, Task<LeaderInfo?>> leaderOf, CancellationToken cancellationToken)
+    {
+        GroupState state = (await ReadAsync(retryFor: TimeSpan.Zero, cancellationToken) ?? None).State;
+        foreach (MemberState member in state.Members)
+        {
+            using LeaderElection seat = election.OpenSeat(member.Seat, isOwn: false);
+            if ((await leaderOf(seat))?.TokenNumber == member.Token) return state.Members.Length;
+        }
+
+        return 0;
+    }
+
+    /// <summary>Waits until the group has no member. If one joins later, the leadership is handed over.</summary>
+    /// <returns>False if the leadership has ended first.</returns>
+    public async Task<bool> AdmitAsync(Leadership leadership, CancellationToken stopping)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(leadership.Lost, stopping);
+        try
+        {
+            if (await ReadAsync(retryFor: election.Options.LeaseDuration, either.Token) is not { } seen) return true;
+            if (!seen.State.Members.IsEmpty) seen = await OutlastAsync(seen, either.Token);
+            leadership.Token.OtherKindBelow = seen.State.Version;
+            _ = _runtime.Run(() => WatchAsync(seen, leadership));
+            return true;
+        }
+        catch (OperationCanceledException) when (leadership.Lost.IsCancellationRequested && !stopping.IsCancellationRequested)
+        {
+            return false;
+        }
+        finally
+        {
+            election.Health.OtherKind = null;
+        }
+    }
+
+    /// <summary>
+    /// Returns null if the record can never be read. An election needs neither records nor a permission for them, so that is no
+    /// reason to stop it. Nor is a failure that lasts while the lease is renewed: a store's adapter may call every error transient.
+    /// </summary>
+    private async Task<StoredGroup?> ReadAsync(TimeSpan retryFor, CancellationToken cancellationToken)
+    {
+        if (!election.Backend.HasGroups) return null;
+        long began = _runtime.Time.GetTimestamp();
+        for (Backoff backoff = new(_runtime); ; await backoff.PauseAsync(cancellationToken))
+        {
+            try
+            {
+                return await Record.ReadAsync(cancellationToken);
+            }
+            catch (NotSupportedException)
+            {
+                return null;
+            }
+            catch (LeaderElectionException exception) when (exception.IsTransient)
+            {
+                if (_runtime.Time.GetElapsedTime(began) < retryFor) continue;
+                Report(exception);
+                return None;
+            }
+            catch (Exception exception)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                Report(exception);
+                return null;
+            }
+        }
+    }
+
+    private void Report(Exception exception)
+    {
+        if (_lastFailure != exception.Message) election.Logger.GroupUnseen(election.Name, OneLine.Of(exception.Message));
+        _lastFailure = exception.Message;
+    }
+
+    /// <summary>Once members were seen, no failure lets the work start.</summary>
+    private async Task<StoredGroup> OutlastAsync(StoredGroup seen, CancellationToken cancellationToken)
+    {
+        election.Health.OtherKind = ElectionProblem.WaitsForGroup;
+        election.Logger.WaitsForGroup(election.Name, seen.State.Members.Length);
+        for (Backoff backoff = new(election.Options.RetryDelay, _runtime); ; await backoff.PauseAsync(cancellationToken))
+        {
+            try
+            {
+                while (!(seen = await Record.ReadAsync(cancellationToken)).State.Members.IsEmpty)
+                    await Task.WhenAll(seen.State.Members.Take(MaxSeats).Select(member => VacateAsync(member.Seat, cancellationToken)));
+                return seen;
+            }
+            catch (LeaderElectionException exception)
+            {
+                election.Logger.GroupRequestFailed(election.Name, exception.Message);
+            }
+        }
+    }
+
+    /// <summary>After the last member has crashed, nobody else would remove it. Rule 4 applies: only who leads its seat may.</summary>
+    private async Task VacateAsync(byte number, CancellationToken cancellationToken)
+    {
+        await using Seat seat = await Seat.WinAsync(election.OpenSeat(number, isOwn: false), number, cancellationToken);
+        for (TimeSpan pause = KindChange.PauseAfterCrash(election); ; pause = TimeSpan.Zero)
+        {
+            StoredGroup seen = await Record.ReadAsync(cancellationToken);
+            if (seen.State.MemberAt(number) is not { } member || seat.Leadership.Remaining <= TimeSpan.Zero) return;
+            await Task.Delay(pause, _runtime.Time, cancellationToken);
+            GroupDraft draft = new(seen.State, _runtime.Time.GetUtcNow().ToUnixTimeMilliseconds());
+            draft.Remove(member, GroupEventKind.Expired);
+            if (await Record.TryWriteAsync(draft.Build(), seen.Version, cancellationToken) is not null) return;
+        }
+    }
+
+    /// <summary>Members of earlier versions join whoever leads. They wait a moment before they start work in an empty group.</summary>
+    private async Task WatchAsync(StoredGroup seen, Leadership leadership)
+    {
+        CancellationToken lost = leadership.Lost;
+        while (seen.State.Members.IsEmpty)
+        {
+            Task change = seen.Version is null
+                ? Task.Delay(LeasesBetweenReads * election.Options.LeaseDuration, _runtime.Time, lost)
+                : Record.Stored.WaitForChangeAsync(seen.Version, lost);
+            await change.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+            if (lost.IsCancellationRequested) return;
+            seen = (change.IsCompletedSuccessfully ? await ReadAsync(retryFor: TimeSpan.Zero, lost) : null) ?? None;
+        }
+
+        leadership.Failure = ElectionProblem.OtherKind;
+        leadership.HandOver();
+    }
+}
