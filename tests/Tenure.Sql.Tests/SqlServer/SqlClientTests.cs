@@ -20,7 +20,7 @@ public sealed class SqlClientTests
 
     private readonly SqlFence _fence = new("report", Options);
 
-    public enum Client { Synchronous, Asynchronous, Unpooled, Mars, Wrapped, Opaque }
+    public enum Client { Synchronous, Asynchronous, OpenedByDapper, Unpooled, Mars, Wrapped, Opaque }
 
     public static TheoryData<Client> Clients => [.. Enum.GetValues<Client>().Except([Client.Opaque])];
 
@@ -120,8 +120,18 @@ public sealed class SqlClientTests
     private static Task ClosedAsync(DbConnection connection) =>
         Eventually.IsTrueAsync("the driver closes the connection", () => connection.State == ConnectionState.Closed);
 
-    private static async Task<int> WriteAsync(Client client, DbConnection connection, DbTransaction? transaction = null) =>
-        client == Client.Synchronous
-            ? connection.Execute(Insert, transaction: transaction)
-            : await connection.ExecuteAsync(Insert, transaction: transaction);
+    /// <summary>Dapper closes a connection that it has failed to open, which hides whether the fence did. Other code does not.</summary>
+    private static async Task WriteAsync(Client client, DbConnection connection, DbTransaction? transaction = null)
+    {
+        bool opens = connection.State == ConnectionState.Closed && client != Client.OpenedByDapper;
+        if (client == Client.Synchronous)
+        {
+            if (opens) connection.Open();
+            connection.Execute(Insert, transaction: transaction);
+            return;
+        }
+
+        if (opens) await connection.OpenAsync();
+        await connection.ExecuteAsync(Insert, transaction: transaction);
+    }
 }
