@@ -1,5 +1,5 @@
 -- MySqlFenceTable CannotRaise
-SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF')
+(SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))
 
 -- MySqlFenceTable CommitIfIntact
 RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE
@@ -229,7 +229,7 @@ SET /*! @tenure_bypass */ = NULL;
 SHOW CREATE TRIGGER tenure_the_table_the_change
 
 -- MySqlPartitionFenceTable CannotRaise
-SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF')
+(SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))
 
 -- MySqlPartitionFenceTable CommitIfIntact
 RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL

@@ -76,7 +76,7 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
         """;
 
     /// <remarks>MariaDB 12 has names for the values.</remarks>
-    public override string CannotRaise => "SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF')";
+    public override string CannotRaise => "(SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))";
 
     /// <remarks>Without autocommit, an earlier read has begun a transaction.</remarks>
     public override string Refresh => Commit;
