@@ -7,6 +7,13 @@ sealed class ShopContext(DbContextOptions<ShopContext> options) : DbContext(opti
     public DbSet<OutboxMessage> Outbox => Set<OutboxMessage>();
 
     public DbSet<Shipment> Shipments => Set<Shipment>();
+
+    // The database refuses all other changes of these tables, from any thread or program.
+    protected override void OnModelCreating(ModelBuilder modelBuilder)
+    {
+        modelBuilder.Entity<Shipment>().WrittenOnlyByLeader("outbox");
+        modelBuilder.Entity<OutboxMessage>().WrittenOnlyByLeader("outbox", allowInserts: true);
+    }
 }
 
 sealed class Order

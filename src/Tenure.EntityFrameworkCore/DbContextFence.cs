@@ -29,6 +29,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
             if (context is not null && Providers.IsInMemory(context.Database)) return fence.WithoutDatabase();
             if (FindError(context, isRegistered: context is not null || failure is not null, options?.Dialect) is { } error)
                 throw new InvalidOperationException($"The election '{fence.Scope}' cannot fence {typeof(TContext).Name}: {error}");
+            if (context is not null && options?.PerTenant != true) DatabaseGuards.CheckModel(context, fence);
         }
         finally
         {
@@ -44,10 +45,13 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         connection => fence.EnsureRaisedAsync(connection, token, cancellationToken), withoutDatabase: false, cancellationToken);
 
     public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) => UseConnectionAsync(
-        connection => fence.GetStatusAsync(connection, cancellationToken), new FenceStatus(fence.Scope, null), cancellationToken);
+        connection => fence.GetStatusAsync(connection, cancellationToken),
+        new FenceStatus(fence.Scope, null),
+        cancellationToken,
+        checksGuards: true);
 
     protected async Task<T> UseConnectionAsync<T>(
-        Func<DbConnection, Task<T>> action, T withoutDatabase, CancellationToken cancellationToken)
+        Func<DbConnection, Task<T>> action, T withoutDatabase, CancellationToken cancellationToken, bool checksGuards = false)
     {
         CallerContext.Leave();
         using IDisposable outside = Leadership.Leave();
@@ -57,13 +61,13 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         try
         {
             return await context.Database.UseConnectionAsync(
-                connection =>
+                async connection =>
                 {
                     isOpen = true;
                     // SQLite opens a temporary database then.
-                    return connection.ConnectionString is null or ""
-                        ? Task.FromResult(Defer("it has no connection string", withoutDatabase))
-                        : action(connection);
+                    if (connection.ConnectionString is null or "") return Defer("it has no connection string", withoutDatabase);
+                    if (checksGuards) await DatabaseGuards.CheckAsync(context, connection, cancellationToken);
+                    return await action(connection);
                 },
                 cancellationToken);
         }
@@ -71,7 +75,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         {
             return Defer(exception.Message, withoutDatabase);
         }
-        catch (FenceException exception) when (exception.Problem == FenceProblem.NotProvisioned)
+        catch (FenceException exception) when (exception is { Problem: FenceProblem.NotProvisioned } and not UnfitFenceException)
         {
             throw MissingFence.Of(context, fence, exception, " If only the tenants' databases have one, set SqlFenceOptions.PerTenant.");
         }

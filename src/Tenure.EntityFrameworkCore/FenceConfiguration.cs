@@ -17,6 +17,7 @@ internal sealed class FenceConfiguration<TContext>(IEnumerable<FenceRegistration
     public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
     {
         if (_fences is null) return;
+        optionsBuilder.UseTableGuards();
         optionsBuilder.AddInterceptors(_fences.Interceptors);
         ContextOwnership.TrackConstruction(optionsBuilder);
     }

@@ -1,22 +1,28 @@
 // Start this program as often as you like. Each night at 02:30 UTC, one of the processes writes the report.
 //
-//     dotnet run -- provision      once: sets up the folder `reports`
+//     dotnet run -- provision      once: creates the database, with the fence and the guard
 //     dotnet run                   a worker
 //     dotnet run -- now            asks the running workers for a report now
 
+using Microsoft.EntityFrameworkCore;
 using Tenure;
 using TenureWorker;
 
+var builder = Host.CreateApplicationBuilder(args);
+builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
+builder.Services.AddDbContext<ReportContext>(options => options.UseSqlite("Data Source=reports.db"));
+builder.Services.AddLeaderElection("report")
+    .UseLocal()
+    .FenceDbContext<ReportContext>()
+    .RunOnSchedule<Work>("30 2 * * *", job => job.Attempts = 3);
+
+using IHost host = builder.Build();
 if (args is ["provision"])
 {
-    await FencedDirectory.ProvisionAsync("reports", scope: "report");
+    using IServiceScope scope = host.Services.CreateScope();
+    await scope.ServiceProvider.GetRequiredService<ReportContext>().Database.EnsureCreatedAsync();
     return;
 }
 
-var builder = Host.CreateApplicationBuilder(args);
-builder.Services.AddFencedDirectory("reports");
-builder.Services.AddLeaderElection("report").UseLocal().RunOnSchedule<Work>("30 2 * * *", job => job.Attempts = 3);
-
-using IHost host = builder.Build();
 if (args is ["now"]) await host.Services.GetRequiredService<ScheduledJob>().RunNowAsync();
 else await host.RunAsync();

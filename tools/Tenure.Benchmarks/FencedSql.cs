@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Diagnostics;
 using Npgsql;
 
 namespace Tenure.Benchmarks;
@@ -13,7 +12,6 @@ internal static class FencedSql
 {
     private const int Rows = 1000;
     private const string Update = "UPDATE tenure_benchmark SET value = value + 1 WHERE id = @id";
-    private const int WritesInTurn = 20;
 
     public static async Task<int> RunAsync(string connectionString, int rounds)
     {
@@ -30,38 +28,21 @@ internal static class FencedSql
 
         await using NpgsqlCommand plain = await PrepareAsync(connection, Update);
         await using NpgsqlCommand fenced = await PrepareAsync(connection, $"{Update} AND {fence.Condition(connection, token)}");
-        (string Name, List<double> Times, Func<Task> Write)[] kinds =
+        (string Name, Func<Task> Write)[] kinds =
         [
-            ("plain, prepared", [], () => ExecuteAsync(plain)),
-            ("condition, prepared", [], () => ExecuteAsync(fenced)),
-            ("plain statement", [], () => ExecuteAsync(connection, Update)),
-            ("with the condition", [], () => ExecuteAsync(connection, $"{Update} AND {fence.Condition(connection, token)}")),
-            ("plain transaction", [], async () => await CommitAsync(connection, await connection.BeginTransactionAsync())),
-            ("fenced transaction", [], async () => await CommitAsync(connection, await fence.BeginTransactionAsync(connection, token))),
-            ("plain transaction", [], async () => await CommitAsync(connection, await connection.BeginTransactionAsync())),
-            ("fence.ExecuteAsync", [], () =>
+            ("plain, prepared", () => ExecuteAsync(plain)),
+            ("condition, prepared", () => ExecuteAsync(fenced)),
+            ("plain statement", () => ExecuteAsync(connection, Update)),
+            ("with the condition", () => ExecuteAsync(connection, $"{Update} AND {fence.Condition(connection, token)}")),
+            ("plain transaction", async () => await CommitAsync(connection, await connection.BeginTransactionAsync())),
+            ("fenced transaction", async () => await CommitAsync(connection, await fence.BeginTransactionAsync(connection, token))),
+            ("plain transaction", async () => await CommitAsync(connection, await connection.BeginTransactionAsync())),
+            ("fence.ExecuteAsync", () =>
                 fence.ExecuteAsync(connection, token, (_, transaction, _) => ExecuteAsync(connection, Update, transaction))),
-            ("plain transaction", [], async () => await CommitAsync(connection, await connection.BeginTransactionAsync())),
-            ("with SELECT 1", [], async () => await CommitAsync(connection, await BeginWithRoundTripAsync(connection))),
+            ("plain transaction", async () => await CommitAsync(connection, await connection.BeginTransactionAsync())),
+            ("with SELECT 1", async () => await CommitAsync(connection, await BeginWithRoundTripAsync(connection))),
         ];
-        for (int round = -rounds / 10; round < rounds; round++)
-        {
-            foreach ((_, List<double> times, Func<Task> write) in kinds)
-            {
-                for (int i = 0; i < WritesInTurn; i++)
-                {
-                    long began = Stopwatch.GetTimestamp();
-                    await write();
-                    if (round >= 0) times.Add(Stopwatch.GetElapsedTime(began).TotalMicroseconds);
-                }
-            }
-        }
-
-        Console.WriteLine($"{rounds * WritesInTurn} writes of each kind; microseconds, min / median / max");
-        foreach ((string name, List<double> times, _) in kinds)
-            Console.WriteLine($"{name,-22}{Takeovers.Summary(times)}; mean {times.Average():0}");
-        for (int i = 0; i < kinds.Length; i += 2)
-            Console.WriteLine($"{kinds[i + 1].Name} / {kinds[i].Name}: {Ratio(kinds[i + 1].Times, kinds[i].Times)}");
+        await WritePairs.CompareAsync(rounds, kinds);
         await ExecuteAsync(connection, "DROP TABLE tenure_benchmark");
         return 0;
     }
@@ -106,8 +87,4 @@ internal static class FencedSql
         command.Parameters.Add(id);
         await command.ExecuteNonQueryAsync();
     }
-
-    private static string Ratio(List<double> fenced, List<double> plain) => $"{Median(fenced) / Median(plain):0.00} of the medians";
-
-    private static double Median(List<double> times) => times.Order().ElementAt(times.Count / 2);
 }

@@ -30,6 +30,9 @@ if (args is ["warm-up-worker", ..])
 
 if (args is ["sql", var database, var rounds]) return await FencedSql.RunAsync(database, int.Parse(rounds, CultureInfo.InvariantCulture));
 
+if (args is ["guards", "postgres" or "mysql" or "sqlite", _, _])
+    return await GuardedWrites.RunAsync(args[1], args[2], int.Parse(args[3], CultureInfo.InvariantCulture));
+
 if (args is ["fence-batches", var kind and ("postgres" or "mysql"), var server, var batches])
     return await FenceBatches.RunAsync(kind, server, int.Parse(batches, CultureInfo.InvariantCulture));
 

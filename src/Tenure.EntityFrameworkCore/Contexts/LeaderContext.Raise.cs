@@ -20,7 +20,7 @@ internal sealed partial class LeaderContext
             || (connection is ICloneable && (Transaction.Current is not null || context.Database.GetEnlistedTransaction() is not null));
         if (!isInTransaction)
         {
-            Visited.Add(connection, await fence.TryRaiseAsync(connection, Token, cancellationToken));
+            await VisitAsync(connection);
             state.MayHaveChangedSchema = false;
         }
         else if (connection is ICloneable original && !Visited.Contains(connection) && !fence.HasRaised(connection, Token))
@@ -29,7 +29,14 @@ internal sealed partial class LeaderContext
             using TransactionScope none = new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
             await using DbConnection other = (DbConnection)original.Clone();
             await other.OpenAsync(cancellationToken);
-            Visited.Add(connection, await fence.TryRaiseAsync(other, Token, cancellationToken));
+            await VisitAsync(other);
+        }
+
+        async Task VisitAsync(DbConnection through)
+        {
+            bool hasFence = await fence.TryRaiseAsync(through, Token, cancellationToken);
+            if (hasFence && !Visited.Contains(connection)) await DatabaseGuards.WarnAsync(context, through, fence, cancellationToken);
+            Visited.Add(connection, hasFence);
         }
     }
 

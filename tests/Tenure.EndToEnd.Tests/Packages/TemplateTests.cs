@@ -22,8 +22,7 @@ public sealed class TemplateTests
             "dotnet", ["bin/Debug/net10.0/worker.dll"], user.Environment, user["work/worker"]);
         await worker.Output.WaitForAsync(line => line.Contains("T02:30:00Z", StringComparison.Ordinal), "the next tick");
         await user.TypeAsync("work/worker", "dotnet bin/Debug/net10.0/worker.dll now");
-        await Eventually.IsTrueAsync(
-            "the report is written", () => !worker.HasExited && File.Exists(user["work/worker/reports/report.txt"]));
+        await worker.Output.WaitForAsync(line => line.Contains("Reports so far: 1", StringComparison.Ordinal), "the report");
     }
 
     [Fact]

@@ -49,6 +49,7 @@ public sealed class OutboxServiceTests(ITestOutputHelper output) : IAsyncLifetim
         (await ReadAsync("""SELECT "OrderId" FROM "Shipments" ORDER BY 1"""))
             .ShouldBe(await ReadAsync("""SELECT "Id" FROM "Orders" ORDER BY 1"""));
         long[] tokens = await ReadAsync("""SELECT "Token" FROM "Shipments" ORDER BY "Id" """);
+        (await Should.ThrowAsync<PostgresException>(Server.AskAsync("""DELETE FROM "Outbox" """))).Message.ShouldContain("'outbox'");
         tokens.ShouldBeInOrder();
         tokens.Distinct().Count().ShouldBeGreaterThanOrEqualTo(4);
     }

@@ -36,7 +36,7 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
         string scope = isGroup ? $"{Scope}/1" : Scope;
         await using DbConnection request = await GuardAsync(fence), leader = await Database.OpenAsync();
         await fence.RaiseAsync(leader, FencingToken.Create(scope, 2, "a"));
-        await ShouldRefuseAsync(request.ExecuteAsync($"BEGIN; {Update}"));
+        await ShouldRefuseAsync(request.ExecuteAsync($"SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; BEGIN; {Update}"));
 
         await fence.RaiseAsync(leader, FencingToken.Create(scope, 3, "a"));
     }

@@ -76,6 +76,52 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
     }
 
     [SkippableFact]
+    public async Task An_outbox_refuses_an_upsert_and_a_disabled_guard_counts_as_missing()
+    {
+        await using DbConnection connection = await GuardAsync(options: new() { AllowInserts = true });
+        await ShouldRefuseAsync(connection.ExecuteAsync($"{Insert} ON CONFLICT (id) DO UPDATE SET n = 1"));
+
+        await connection.ExecuteAsync($"{Fence.PostgresGuard(Table)} ALTER TABLE {Table} DISABLE TRIGGER USER");
+
+        (await ExistsAsync(connection)).ShouldBeFalse();
+    }
+
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_check_that_waited_for_a_takeover_permits_no_write(bool isCondition)
+    {
+        await using DbConnection former = await GuardAsync(), next = await Database.OpenAsync();
+        await next.ExecuteAsync($"BEGIN; UPDATE tenure_fence SET number = 2, token = '{Token(2)}' WHERE scope = '{Scope}'");
+        await using DbTransaction transaction = await former.BeginTransactionAsync();
+        Task check = isCondition
+            ? former.ExecuteAsync($"SELECT {Fence.Condition(former, Token(1))}")
+            : Should.ThrowAsync<FenceRefusedException>(Fence.CheckAsync(transaction, Token(1)));
+        await Eventually.IsTrueAsync("the check waits", _ => next.ExecuteScalarAsync<bool>("SELECT bool_or(NOT granted) FROM pg_locks"));
+
+        await next.ExecuteAsync("COMMIT");
+        await check;
+
+        await ShouldRefuseAsync(former.ExecuteAsync(Update));
+    }
+
+    [SkippableFact]
+    public async Task A_fenced_write_spares_the_guard_its_query_but_not_with_the_fence_of_another_schema()
+    {
+        await using DbConnection connection = await GuardAsync();
+        await connection.ExecuteAsync("SET track_functions = 'pl'");
+        const string Calls = "SELECT count(*) FROM pg_stat_xact_user_functions";
+
+        (await connection.ExecuteScalarAsync<int>($"{Update} AND {Fence.Condition(connection, Token(1))}; {Calls}")).ShouldBe(0);
+        (await Fence.ExecuteAsync(connection, Token(1), (_, _, _) => connection.ExecuteScalarAsync<int>($"{Update}; {Calls}"))).ShouldBe(0);
+
+        await Fence.RaiseAsync(connection, Token(2));
+        await connection.ExecuteAsync($"CREATE SCHEMA {Table}; SET search_path = {Table}, public");
+        await Fence.ProvisionAsync(connection);
+        await ShouldRefuseAsync(WriteAsync(connection, new SqlFence(Scope), Token(1), Update));
+    }
+
+    [SkippableFact]
     public async Task Writers_need_no_rights_on_the_table_of_fences()
     {
         (SqlFence fence, DbConnection connection, string table) = await GuardOneColumnAsync();

@@ -140,7 +140,7 @@ SELECT current_setting('transaction_read_only') = 'on' OR to_regclass('the_name'
 SAVEPOINT tenure;COMMIT
 
 -- PostgresFenceTable Condition
-EXISTS(SELECT num_nulls(set_config('tenure.token',E'the_scope#7\x40the\x2520holder',true),pg_advisory_xact_lock_shared(hashtextextended(E'the_scope',0)#(hashtextextended(E'the_scope#7\x40the\x2520holder',CAST(CAST('the_name' AS regclass) AS int8))>>40)))FROM the_name WHERE scope=E'the_scope' AND token=E'the_scope#7\x40the\x2520holder' AND number=7 AND format=1 FOR SHARE)
+EXISTS(SELECT set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',E'the_scope#7\x40the\x2520holder'),true)FROM(SELECT num_nulls(set_config('tenure.token',E'the_scope#7\x40the\x2520holder',true),pg_advisory_xact_lock_shared(hashtextextended(E'the_scope',0)#(hashtextextended(E'the_scope#7\x40the\x2520holder',CAST(CAST('the_name' AS regclass) AS int8))>>40)))FROM the_name WHERE scope=E'the_scope' AND token=E'the_scope#7\x40the\x2520holder' AND number=7 AND format=1 FOR SHARE)AS locked OFFSET 0)
 
 -- PostgresFenceTable ConfirmDurable
 SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
@@ -192,10 +192,10 @@ WHERE fence.scope = @scope AND fence.number <= @number AND holder.pid <> pg_back
 GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::integer::oid)
 
 -- PostgresFenceTable Lock
-SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)))FROM the_name WHERE scope=@scope FOR SHARE
+SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true))FROM the_name WHERE scope=@scope FOR SHARE
 
 -- PostgresFenceTable LockOwned
-SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)))FROM the_name WHERE scope=@scope FOR SHARE
+SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true))FROM the_name WHERE scope=@scope FOR SHARE
 
 -- PostgresFenceTable MarkSession
 SELECT format, number, token, num_nulls(CASE WHEN number <= @number THEN pg_advisory_lock_shared(hashtext(fence.tableoid || '.' || fence.scope), (@number % 2147483647)::integer) END)
@@ -239,7 +239,8 @@ GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::inte
 SET LOCAL tenure.bypass = on;
 
 -- PostgresGuards Create
-DO $migration$ BEGIN EXECUTE replace($statements$
+DO $migration$ DECLARE fences text := coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('the_name')), quote_ident(current_schema())) || '.the_name';
+BEGIN EXECUTE replace(replace($statements$
 DROP TRIGGER IF EXISTS tenure_fence ON the_table;
 DROP TRIGGER IF EXISTS tenure_fence_foreign_key ON the_table;
 DROP TRIGGER IF EXISTS tenure_fence_new_row ON the_table;
@@ -254,10 +255,10 @@ DECLARE
 BEGIN
     IF TG_WHEN = 'BEFORE' THEN
         GET DIAGNOSTICS stack = PG_CONTEXT;
-        PERFORM set_config(note, (split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]')::text, true);
+        PERFORM set_config(note, concat(split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]', current_setting('tenure.checked', true)), true);
         RETURN NULL;
-    ELSIF current_setting(note, true) = 'true' THEN
-        PERFORM set_config(note, 'false', true);
+    ELSIF current_setting(note, true) = concat(true, current_setting('tenure.checked', true)) THEN
+        PERFORM set_config(note, '', true);
         RETURN NULL;
     END IF;
     PERFORM pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(shown,CAST(tableoid AS int8))>>40)) FROM <tenure fences>
@@ -275,7 +276,8 @@ BEGIN
         HINT = 'A script shows its token with SET LOCAL tenure.token. An operator writes after SET LOCAL tenure.bypass = on.';
 END $guard$;
 CREATE TRIGGER tenure_fence AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON the_table
-    FOR EACH STATEMENT EXECUTE FUNCTION <tenure fences>_check('the election ''the_election'' or a partition of ''the_group'' or a partition of ''the_tenants''', 'the_election#', 'the_group%2F', 'the_tenants%2F');
+    FOR EACH STATEMENT WHEN ((starts_with(current_setting('tenure.checked', true), '<quoted tenure fences> the_election#') OR starts_with(current_setting('tenure.checked', true), '<quoted tenure fences> the_group%2F') OR starts_with(current_setting('tenure.checked', true), '<quoted tenure fences> the_tenants%2F')) IS NOT TRUE)
+    EXECUTE FUNCTION <tenure fences>_check('the election ''the_election'' or a partition of ''the_group'' or a partition of ''the_tenants''', 'the_election#', 'the_group%2F', 'the_tenants%2F');
 ALTER TABLE the_table ENABLE ALWAYS TRIGGER tenure_fence;
 CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON the_table
     FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION <tenure fences>_check();
@@ -302,7 +304,7 @@ CREATE TRIGGER tenure_fence_new_row AFTER INSERT OR UPDATE ON the_table FOR EACH
 CREATE TRIGGER tenure_fence_old_row AFTER UPDATE OR DELETE ON the_table FOR EACH ROW
     WHEN (<tenure fences>_shown_partition('the_tenants%2F') <> coalesce(CAST(old.the_column AS text), '') COLLATE "C") EXECUTE FUNCTION <tenure fences>_row_guard();
 CREATE TRIGGER tenure_fence_truncate BEFORE TRUNCATE ON the_table FOR EACH STATEMENT EXECUTE FUNCTION <tenure fences>_row_guard();
-$statements$, '<tenure fences>', coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('the_name')), quote_ident(current_schema())) || '.the_name'); END $migration$;
+$statements$, '<tenure fences>', fences), '<quoted tenure fences>', replace(fences, '''', '''''')); END $migration$;
 
 -- PostgresGuards Drop
 DROP TRIGGER IF EXISTS tenure_fence ON the_table;

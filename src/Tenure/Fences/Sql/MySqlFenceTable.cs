@@ -98,6 +98,9 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// <summary>Names the election of a row in the mark that a condition takes.</summary>
     protected virtual string ConditionScope => Election(Name);
 
+    /// <summary>The marks that a condition takes only for the guards.</summary>
+    protected virtual string AndConditionMarks => AndUnreset;
+
     private string AndUnreset => PoolKeepsMarks ? $" AND GET_LOCK({MySqlPool.UnresetMark}, 0) = 1" : "";
 
     /// <remarks>
@@ -117,7 +120,8 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
     /// </remarks>
     public override string Condition(string scope, FencingToken token) =>
         $"EXISTS (SELECT 1 FROM (SELECT 1 FROM {Name} WHERE {Has(scope, token)} AND GET_LOCK({Mark("token", "CONNECTION_ID()")}, 0) = 1 "
-        + $"AND GET_LOCK({Mark(ConditionScope, "CONNECTION_ID()")}, 0) = 1{AndUnreset} LIMIT 1 LOCK IN SHARE MODE) AS once)";
+        + $"AND GET_LOCK({Mark(ConditionScope, "CONNECTION_ID()")}, 0) = 1{AndConditionMarks} "
+        + "LIMIT 1 LOCK IN SHARE MODE) AS once)";
 
     /// <summary>The drivers for MySQL agree only on this way to tell the server's error number.</summary>
     public static int ErrorNumber(DbException exception) =>

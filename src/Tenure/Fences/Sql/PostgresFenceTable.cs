@@ -14,6 +14,9 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
     /// <summary>The setting in which a transaction shows its token. Guarded tables check it: see <see cref="PostgresGuards"/>.</summary>
     public const string Shown = "tenure.token";
 
+    /// <summary>The setting that says which row the transaction has locked with the present token. It spares a guard its query.</summary>
+    public const string Checked = "tenure.checked";
+
     /// <summary>How many bits of a mark belong to the election: see <see cref="Key"/>.</summary>
     private const int ElectionBits = 40;
 
@@ -44,10 +47,11 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
 
     /// <remarks>
     /// PostgreSQL calls the functions before it locks the row, so nobody who has the row waits for the mark. Their column
-    /// is always 0: a transaction that sees an older row cannot lock it.
+    /// is always 0: a transaction that sees an older row cannot lock it. If the row changes meanwhile, they are called again.
     /// </remarks>
     public override string Lock { get; } =
-        $"SELECT format,number,token,num_nulls(set_config('{Shown}',@token,true),{Mark(Key("@token"))})"
+        $"SELECT format,number,token,num_nulls(set_config('{Shown}',@token,true),{Mark(Key("@token"))},"
+        + $"{SetChecked(name, "CASE token WHEN @token THEN token END")})"
         + $"FROM {name} WHERE scope=@scope FOR SHARE";
 
     /// <remarks>Only a transaction that can commit can set a savepoint. Both statements share one round trip.</remarks>
@@ -140,12 +144,14 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
 
     /// <remarks>
     /// One column costs less than two, and the constants let a prepared statement compute the key of the mark only once.
-    /// The functions are not in the WHERE clause, because PostgreSQL may call them there for other rows, too.
+    /// The functions are not in the WHERE clause, because PostgreSQL may call them there for other rows, too. The inner ones
+    /// run before the row is locked, when it may still get another token. The offset keeps the planner from dropping the outer one.
     /// </remarks>
     public override string Condition(string scope, FencingToken token) =>
-        $"EXISTS(SELECT num_nulls(set_config('{Shown}',{Literal(token.ToString())},true),"
+        $"EXISTS(SELECT {SetChecked(Name, Literal(token.ToString()))}"
+        + $"FROM(SELECT num_nulls(set_config('{Shown}',{Literal(token.ToString())},true),"
         + $"{Mark(Key(Literal(token.ToString()), Literal(scope), $"CAST('{Name}' AS regclass)"))})"
-        + $"FROM {Name} WHERE {Has(scope, token)} FOR SHARE)";
+        + $"FROM {Name} WHERE {Has(scope, token)} FOR SHARE)AS locked OFFSET 0)";
 
     public override FenceError FailureIn(DbException exception) => exception.SqlState switch
     {
@@ -171,6 +177,13 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
             WHERE session.pid = holder.pid AND actor.rolname = {user} AND (NOT owner.rolsuper OR actor.rolsuper)
                 AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE')))
         """;
+
+    /// <remarks>If the table is not in the current schema, the value names none, so each guard makes its query.</remarks>
+    private static string SetChecked(string table, string token)
+    {
+        string name = table.Contains('.', StringComparison.Ordinal) ? $"'{table} '" : $"quote_ident(current_schema),'.{table} '";
+        return $"set_config('{Checked}',concat({name},{token}),true)";
+    }
 
     private static string Mark(string key) => $"pg_advisory_xact_lock_shared({key})";
 

@@ -8,6 +8,9 @@ internal static partial class WorkServiceLogMessages
     /// <summary>A category of its own, so that an application that has read these warnings can filter them.</summary>
     public const string Category = "Tenure.Dependencies";
 
+    [LoggerMessage(290, LogLevel.Warning, "Election '{Election}': {Problem}")]
+    public static partial void TableNotGuarded(this ILogger logger, string election, string problem);
+
     [LoggerMessage(295, LogLevel.Warning,
         "Election '{Election}': the work {Service} is a singleton that requests may use too, so its writes with {Context} are not fenced "
         + "in callbacks, nor on threads that its constructor starts. Remove its AddSingleton, or call leadership.Enter() there")]

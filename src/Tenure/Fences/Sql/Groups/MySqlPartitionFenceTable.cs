@@ -34,6 +34,8 @@ internal sealed class MySqlPartitionFenceTable(string name) : MySqlFenceTable(na
 
     protected override string ConditionScope => ConditionMark(Name, "scope");
 
+    protected override string AndConditionMarks => $"{base.AndConditionMarks} AND GET_LOCK({MySqlGuards.PartitionConditionMark}, 0) = 1";
+
     public static string ConditionMark(string table, string scope) => $"CONCAT({Election(table, scope)}, '#condition')";
 
     protected override string MarkOwners(long session) =>

@@ -13,6 +13,9 @@ internal sealed class MySqlGuards : SqlGuards
     /// <summary>The partition that the session has shown last. It only saves a search among all partitions.</summary>
     public const string Hint = "/*! @tenure_partition */";
 
+    /// <summary>Says that the session has used a partition's condition, which cannot set <see cref="Hint"/>.</summary>
+    public const string PartitionConditionMark = "CONCAT('tenure.condition.', CONNECTION_ID())";
+
     private const string Bypass = "/*! @tenure_bypass */";
     private const int MaxMessageLength = 128;
     private const int NoRightToTriggers = 1227;
@@ -77,6 +80,7 @@ internal sealed class MySqlGuards : SqlGuards
         """;
 
     /// <summary>Leaves the trigger if the session has shown a present token of the writer.</summary>
+    /// <remarks>The search may lock the rows that it reads, so it runs only in a session that has shown some partition's token.</remarks>
     private static string Accept(string fences, GuardWriter writer, string change) => writer switch
     {
         { IsGroup: false } => $"SET wanted = '{writer.Key}';\n{AcceptWanted(fences)}",
@@ -84,10 +88,12 @@ internal sealed class MySqlGuards : SqlGuards
         _ => $"""
             SET wanted = IF(LEFT({Hint}, {writer.Key.Length}) = CAST('{writer.Key}' AS binary), {Hint}, '#');
             {AcceptWanted(fences)}
+            IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK({PartitionConditionMark}) THEN
             SELECT COALESCE(MAX(scope), '#') INTO wanted FROM {fences}
-            WHERE LEFT(scope, {writer.Key.Length}) = '{writer.Key}' AND {HasMark("COALESCE(token, '#')")};
+            WHERE scope BETWEEN '{writer.Key}' AND CONCAT(_ascii '{writer.Key}', _ascii x'7F') AND {HasMark("COALESCE(token, '#')")};
             SET {Hint} = wanted;
             {AcceptWanted(fences)}
+            END IF;
             """,
     };
 

@@ -5,10 +5,14 @@ namespace Tenure;
 internal sealed class PostgresGuards : SqlGuards
 {
     private const string Shown = PostgresFenceTable.Shown;
+    private const string Checked = $"current_setting('{PostgresFenceTable.Checked}', true)";
     private const string IsBypassed = "current_setting('tenure.bypass', true) = 'on'";
 
     /// <summary>The table of fences with its schema, in the text that <see cref="Create"/> executes.</summary>
     private const string Fences = "<tenure fences>";
+
+    /// <summary>The same name inside a string constant.</summary>
+    private const string QuotedFences = "<quoted tenure fences>";
 
     private static readonly string[] Triggers =
         ["tenure_fence", "tenure_fence_foreign_key", "tenure_fence_new_row", "tenure_fence_old_row", "tenure_fence_truncate"];
@@ -27,7 +31,8 @@ internal sealed class PostgresGuards : SqlGuards
     /// <para>
     /// The action of a foreign key, such as ON DELETE CASCADE, is part of a change of the parent table, so the parent's
     /// guard decides. PostgreSQL fires the AFTER trigger of such an action as if a client had sent the statement. Only a
-    /// BEFORE trigger sees the query that PostgreSQL has generated, so it leaves a note for the other one.
+    /// BEFORE trigger sees the query that PostgreSQL has generated, so it leaves a note for the other one. That one may be
+    /// skipped, so the note is valid only while the transaction has checked the same token.
     /// </para>
     /// </remarks>
     private static string Check => $"""
@@ -40,10 +45,10 @@ internal sealed class PostgresGuards : SqlGuards
         BEGIN
             IF TG_WHEN = 'BEFORE' THEN
                 GET DIAGNOSTICS stack = PG_CONTEXT;
-                PERFORM set_config(note, (split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]')::text, true);
+                PERFORM set_config(note, concat(split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]', {Checked}), true);
                 RETURN NULL;
-            ELSIF current_setting(note, true) = 'true' THEN
-                PERFORM set_config(note, 'false', true);
+            ELSIF current_setting(note, true) = concat(true, {Checked}) THEN
+                PERFORM set_config(note, '', true);
                 RETURN NULL;
             END IF;
             PERFORM {PostgresFenceTable.MarkOf("shown")} FROM {Fences}
@@ -89,16 +94,18 @@ internal sealed class PostgresGuards : SqlGuards
 
     /// <remarks>The functions must not trust a writer's search path, so the migration writes the schema of the fences into them.</remarks>
     public override string Create(TableGuard guard) => $"""
-        DO $migration$ BEGIN EXECUTE replace($statements$
+        DO $migration$ DECLARE fences text := {Qualified(guard.Fences)};
+        BEGIN EXECUTE replace(replace($statements$
         {Drop(guard.Table)}
         {Check}
         CREATE TRIGGER tenure_fence AFTER {string.Join(" OR ", guard.Events)} OR TRUNCATE ON {guard.Table}
-            FOR EACH STATEMENT EXECUTE FUNCTION {Fences}_check({Arguments(guard)});
+            FOR EACH STATEMENT WHEN (({IsChecked(guard)}) IS NOT TRUE)
+            EXECUTE FUNCTION {Fences}_check({Arguments(guard)});
         ALTER TABLE {guard.Table} ENABLE ALWAYS TRIGGER tenure_fence;
         CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON {guard.Table}
             FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION {Fences}_check();
         {(guard.Writers.Any(writer => writer.Column is not null) ? RowTriggers(guard) : "")}
-        $statements$, '{Fences}', {Qualified(guard.Fences)}); END $migration$;
+        $statements$, '{Fences}', fences), '{QuotedFences}', replace(fences, '''', '''''')); END $migration$;
         """;
 
     public override string Drop(string table) => Lines(Triggers.Select(trigger => $"DROP TRIGGER IF EXISTS {trigger} ON {table};"));
@@ -108,12 +115,18 @@ internal sealed class PostgresGuards : SqlGuards
             AND pg_get_triggerdef(oid) LIKE '% {change} OR %'
         """;
 
+    /// <remarks>PostgreSQL compiles a trigger's condition for each statement, so it compares only with constants.</remarks>
+    private static string IsChecked(TableGuard guard) =>
+        string.Join(" OR ", TokenStarts(guard).Select(start => $"starts_with({Checked}, '{QuotedFences} {start}')"));
+
+    private static IEnumerable<string> TokenStarts(TableGuard guard) =>
+        guard.Writers.Select(writer => writer.IsGroup ? writer.Key : $"{writer.Key}#");
+
     private static string Arguments(TableGuard guard)
     {
         IEnumerable<string> names = guard.Writers.Select(writer =>
             $"{(writer.IsGroup ? "a partition of" : "the election")} '{Uri.EscapeDataString(writer.Name)}'");
-        IEnumerable<string> starts = guard.Writers.Select(writer => writer.IsGroup ? writer.Key : $"{writer.Key}#");
-        return string.Join(", ", starts.Prepend(string.Join(" or ", names)).Select(Quote));
+        return string.Join(", ", TokenStarts(guard).Prepend(string.Join(" or ", names)).Select(Quote));
     }
 
     /// <remarks>The comparisons are in the triggers, where they follow a renamed column.</remarks>

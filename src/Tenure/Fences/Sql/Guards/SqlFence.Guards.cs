@@ -3,6 +3,8 @@ namespace Tenure;
 // Tables that only the leader writes.
 public sealed partial class SqlFence
 {
+    internal string TableName => _options.Table;
+
     /// <inheritdoc cref="GuardScript(SqlDialect, string, SqlGuardOptions)"/>
     public string GuardScript(SqlDialect dialect, string table) => GuardScript(dialect, table, new SqlGuardOptions());
 
@@ -49,7 +51,7 @@ public sealed partial class SqlFence
         ArgumentException.ThrowIfNullOrWhiteSpace(table);
         ArgumentNullException.ThrowIfNull(options);
         SqlFence[] fences = [this, .. options.OtherWriters];
-        if (fences.FirstOrDefault(fence => fence._options.Table != _options.Table) is { } other)
+        if (fences.FirstOrDefault(fence => fence.TableName != TableName) is { } other)
             throw new ArgumentException(
                 $"The fences of '{Scope}' and '{other.Scope}' cannot share a guard: give them the same SqlFenceOptions.Table.",
                 nameof(options));
@@ -58,7 +60,7 @@ public sealed partial class SqlFence
                 $"The election '{Scope}' has no partitions: remove PartitionColumn, or use SqlFence.ForGroup.", nameof(options));
         return new TableGuard(
             table,
-            _options.Table,
+            TableName,
             [.. fences.Select(fence => new GuardWriter(fence.Scope, fence.IsGroup, fence.IsGroup ? options.PartitionColumn : null))],
             options.AllowInserts);
     }

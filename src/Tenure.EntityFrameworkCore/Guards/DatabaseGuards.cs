@@ -1,0 +1,87 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Migrations;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>The guards of a context's model, in its database.</summary>
+internal static class DatabaseGuards
+{
+    public static async Task CreateAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        if (Providers.IsInMemory(context.Database)) return;
+        IReadOnlyList<MigrationCommand> commands = context.GetService<IMigrationsSqlGenerator>()
+            .Generate([.. ModelGuards.Of(context.Model).Select(guarded => GuardModelDiffer.Operation(guarded, isRemoved: false))]);
+        await context.GetService<IMigrationCommandExecutor>()
+            .ExecuteNonQueryAsync(commands, context.GetService<IRelationalConnection>(), cancellationToken);
+    }
+
+    /// <summary>Builds the model, which can take longer than the host waits for <see cref="CheckAsync"/>.</summary>
+    /// <exception cref="NotSupportedException">The model declares a guard that cannot be enforced.</exception>
+    /// <exception cref="UnfitFenceException">The model and the fence disagree about the kind or the table of fences.</exception>
+    public static void CheckModel(DbContext context, SqlFence fence) =>
+        Declared(context).ForEach(guarded => ThrowIfMistaken(guarded, fence));
+
+    /// <summary>Checks at startup that the guards exist, but not whom they accept: a migration may be ahead of this replica.</summary>
+    /// <exception cref="UnfitFenceException">A guard is missing, or would refuse the fence's writes.</exception>
+    public static async Task CheckAsync(DbContext context, DbConnection connection, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        if (Declared(context) is [var first, ..] && GuardsOf(context) is MySqlGuards && MySqlPool.KeepsMarks(connection))
+            throw new UnfitFenceException(FenceProblem.NotProvisioned, $"{first.Table.DisplayName()} is guarded: {MySqlPool.Fix}");
+        if (await DescribeMissingAsync(context, connection, cancellationToken) is { } problem)
+            throw new UnfitFenceException(FenceProblem.NotProvisioned, problem);
+    }
+
+    /// <summary>Covers what the start did not see: a tenant's database, or one that was down. The work's own writes are fenced.</summary>
+    public static async Task WarnAsync(DbContext context, DbConnection connection, SqlFence fence, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        if (await DescribeMissingAsync(context, connection, cancellationToken) is { } problem)
+            context.GetService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category).TableNotGuarded(fence.Scope, problem);
+    }
+
+    private static async Task<string?> DescribeMissingAsync(DbContext context, DbConnection connection, CancellationToken cancellationToken)
+    {
+        List<string> missing = [];
+        foreach (GuardedTable guarded in Declared(context))
+        {
+            TableGuard guard = guarded.InSql(context.GetService<ISqlGenerationHelper>());
+            if (!await GuardsOf(context).ExistsAsync(connection, guard, cancellationToken)) missing.Add(guarded.Table.DisplayName());
+        }
+
+        if (missing.Count == 0) return null;
+        string database = GuardsOf(context) is SqliteGuards ? connection.DataSource : connection.Database;
+        return $"The model of {context.GetType().Name} declares a guard for {string.Join(", ", missing)}, but the database '{database}' "
+            + "lacks it. Add a migration and apply it, or call Database.CreateGuardsAsync() once.";
+    }
+
+    private static SqlGuards GuardsOf(DbContext context) => SqlGuards.Of(GuardedTable.DialectOf(context.Database.ProviderName));
+
+    private static List<GuardedTable> Declared(DbContext context)
+    {
+        try
+        {
+            return ModelGuards.Of(context.Model);
+        }
+        catch (Exception exception) when (exception is not NotSupportedException)
+        {
+            // The model may need a tenant. Any other failure repeats in each use of the context.
+            return [];
+        }
+    }
+
+    private static void ThrowIfMistaken(GuardedTable guarded, SqlFence fence)
+    {
+        List<GuardWriter> named = [.. guarded.Rule.Writers.Where(writer => writer.Name == fence.Scope)];
+        if (named.Count == 0 || (named.Any(writer => writer.IsGroup == fence.IsGroup) && guarded.Rule.Fences == fence.TableName)) return;
+        throw new UnfitFenceException(
+            FenceProblem.WrongScope,
+            $"The guard of {guarded.Table.DisplayName()} would refuse every token of '{fence.Scope}'. Declare it with "
+            + $"{(fence.IsGroup ? "WrittenOnlyByGroup" : "WrittenOnlyByLeader")}, and with the same options as FenceDbContext.");
+    }
+}

@@ -1,0 +1,51 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Metadata.Builders;
+using Microsoft.EntityFrameworkCore.Metadata.Conventions;
+using Microsoft.EntityFrameworkCore.Metadata.Conventions.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>Refuses a model whose guards no migration would create.</summary>
+internal sealed class GuardConvention(IDbContextOptions options, IDatabaseProvider provider)
+    : IConventionSetPlugin, IModelInitializedConvention, IModelFinalizingConvention
+{
+    /// <summary>Tells a declaration, which sees only the model, that the options have this convention.</summary>
+    private const string Present = "Tenure:UsesTableGuards";
+
+    /// <summary>SQL Server refuses an OUTPUT clause without INTO on a table with a trigger.</summary>
+    private const string UseOutputClause = "SqlServer:UseSqlOutputClause";
+
+    public static void ThrowIfAbsent(IReadOnlyEntityType type, string writer)
+    {
+        if (type.Model[Present] is not null) return;
+        throw new InvalidOperationException(
+            $"Only '{writer}' may write {type.DisplayName()}, but this context could not create the guard. Call FenceDbContext on that "
+            + "election, or UseTableGuards() on options without it, as in a design-time factory or a test.");
+    }
+
+    public ConventionSet ModifyConventions(ConventionSet conventionSet)
+    {
+        conventionSet.Add(this);
+        return conventionSet;
+    }
+
+    public void ProcessModelInitialized(IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context) =>
+        modelBuilder.HasAnnotation(Present, true);
+
+    public void ProcessModelFinalizing(IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context)
+    {
+        IConventionModel model = modelBuilder.Metadata;
+        model.RemoveAnnotation(Present);
+        if (!options.Extensions.OfType<RelationalOptionsExtension>().Any() || ModelGuards.Of(model).Count == 0) return;
+        GuardOptionsExtension.ThrowIfReplaced(options);
+        if (GuardedTable.DialectOf(provider.Name) != SqlServer.Dialect) return;
+        foreach (IConventionEntityType type in model.GetEntityTypes().Where(type => ModelGuards.DeclarerOf(type) is not null))
+        {
+            type.SetAnnotation(UseOutputClause, false);
+            foreach (var fragment in type.GetMappingFragments(StoreObjectType.Table)) fragment.SetAnnotation(UseOutputClause, false);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Migrations;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+/// <summary>Each migration of <see cref="Archive"/> also changes the seeded row, so it must pass the guard.</summary>
+public abstract class GuardMigrationTests<TDatabase>(TDatabase database, SqlDialect dialect) : IClassFixture<TDatabase>
+    where TDatabase : Database
+{
+    [SkippableFact]
+    public async Task The_guard_follows_the_model_up_and_down()
+    {
+        await using Archive archive = await OpenAsync();
+
+        foreach (int version in (int[])[1, 2, 3, 4, 5, 6, 5, 4, 3, 2, 1])
+        {
+            await archive.Database.MigrateAsync(Archive.Id(version));
+            await ShouldBeAtAsync(archive, version);
+        }
+    }
+
+    [SkippableTheory]
+    [InlineData(MigrationsSqlGenerationOptions.Default)]
+    [InlineData(MigrationsSqlGenerationOptions.Idempotent)]
+    public async Task A_script_creates_the_guard_in_the_databases_own_client(MigrationsSqlGenerationOptions options)
+    {
+        await using Archive archive = await OpenAsync();
+        bool isIdempotent = options == MigrationsSqlGenerationOptions.Idempotent;
+        if (isIdempotent && database is SqliteDatabase or MySqlDatabase)
+        {
+            Should.Throw<NotSupportedException>(Script).Message.ShouldContain("idempotent");
+            return;
+        }
+
+        for (int run = 0; run < (isIdempotent ? 2 : 1); run++) (await RunInClientAsync(Script())).ShouldSucceed();
+
+        await ShouldBeAtAsync(archive, Archive.Extended);
+        (await RunInClientAsync("DELETE FROM summary;")).ErrorText.ShouldContain("'archive'");
+
+        string Script() => archive.GetService<IMigrator>().GenerateScript(null, Archive.Id(Archive.Extended), options);
+    }
+
+    [SkippableFact]
+    public async Task An_operator_writes_as_the_manual_says()
+    {
+        await using Archive archive = await OpenAsync();
+        await archive.Database.MigrateAsync(Archive.Id(Archive.Guarded));
+        string script = new ManualPage("docs/fences/guards.md").Blocks("sql")[database switch
+        {
+            PostgresDatabase => 0,
+            SqliteDatabase => 2,
+            _ => 1,
+        }];
+
+        (await RunInClientAsync(script)).ShouldSucceed();
+
+        (await archive.Database.SqlQueryRaw<string>("SELECT tenant FROM report").ToListAsync()).ShouldBeEmpty();
+        (await RunInClientAsync($"{script} INSERT INTO report VALUES (2, '');")).ErrorText.ShouldContain("'archive'");
+    }
+
+    [SkippableFact]
+    public async Task Each_way_to_write_passes_in_the_work_and_is_refused_in_a_request()
+    {
+        await using Leader leader = await Leader.StartAsync(
+            database,
+            election => election.FenceDbContext<Shop>().Services.AddDbContext<Shop>(options => Configure(options, "ConnectionReset=true")));
+        await using Shop admin = database.Open();
+
+        foreach ((string way, Func<Shop, Task> write) in WaysToWrite.Everywhere)
+        {
+            await admin.Database.ExecuteSqlRawAsync(new SqlFence(leader.Election).GuardScript(dialect, "orders"));
+            (await Should.ThrowAsync<Exception>(leader.InRequestAsync(write), way)).ToString().ShouldContain(leader.Election);
+            await leader.InWorkAsync(write);
+            await admin.Database.ExecuteSqlRawAsync(SqlFence.DropGuardScript(dialect, "orders"));
+            await database.ResetAsync();
+        }
+    }
+
+    private static async Task ShouldBeAtAsync(Archive archive, int version)
+    {
+        string table = Archive.TableIn(version), read = $"SELECT tenant FROM {table}", write = $"UPDATE {table} SET tenant = tenant";
+        (await archive.Database.SqlQueryRaw<string>(read).ToListAsync()).ShouldBe([$"v{version}"]);
+        if (version is Archive.Plain or Archive.Unguarded)
+        {
+            await archive.Database.ExecuteSqlRawAsync(write);
+            return;
+        }
+
+        (await Should.ThrowAsync<DbException>(archive.Database.ExecuteSqlRawAsync(write), $"v{version}")).Message.ShouldContain(table);
+        await SqlFence.ForGroup("tenants").ExecuteAsync(
+            archive.Database.GetDbConnection(),
+            FencingToken.Create($"tenants/v{version}", 1, "a"),
+            async (connection, transaction, cancellationToken) =>
+            {
+                await using DbCommand command = connection.CreateCommand();
+                (command.CommandText, command.Transaction) = (write, transaction);
+                await command.ExecuteNonQueryAsync(cancellationToken);
+            });
+    }
+
+    /// <summary>Oracle's driver for MySQL resets its sessions only on request, and its provider then fails the first migration.</summary>
+    private void Configure(DbContextOptionsBuilder options, string forOracle)
+    {
+        database.Configure(options);
+        if (database is MySqlDatabase)
+            options.UseMySQL($"{RelationalOptionsExtension.Extract(options.Options).ConnectionString};{forOracle}");
+    }
+
+    private async Task<Archive> OpenAsync()
+    {
+        await database.ResetAsync();
+        Archive archive = new(options => Configure(options, "Pooling=false"), Archive.Plain);
+        await archive.Database.MigrateAsync(Migration.InitialDatabase);
+        return archive;
+    }
+
+    private async Task<CommandOutput> RunInClientAsync(string script)
+    {
+        using TempFolder folder = new();
+        await File.WriteAllTextAsync(folder["script.sql"], script);
+        await using Shop shop = database.Open();
+        DbConnectionStringBuilder settings = new() { ConnectionString = shop.Database.GetConnectionString() };
+        string client = dialect switch
+        {
+            SqlDialect.PostgreSql => $"psql -v ON_ERROR_STOP=1 -h 127.0.0.1 -p {settings["Port"]} -U postgres",
+            SqlDialect.MySql => $"mariadb --no-defaults -h 127.0.0.1 -P {settings["Port"]} -u app -papp app",
+            _ => $"{Installed.Program("sqlite3", "sqlite3")} -bail '{settings["Data Source"]}'",
+        };
+        return await Command.RunAsync("sh", ["-c", $"{client} < script.sql"], workingDirectory: folder.FullName);
+    }
+}
+
+public sealed class PostgresGuardMigrationTests(PostgresDatabase database)
+    : GuardMigrationTests<PostgresDatabase>(database, SqlDialect.PostgreSql);
+
+public sealed class SqliteGuardMigrationTests(SqliteDatabase database)
+    : GuardMigrationTests<SqliteDatabase>(database, SqlDialect.Sqlite);
+
+public sealed class MariaDbGuardMigrationTests(MariaDatabase database)
+    : GuardMigrationTests<MariaDatabase>(database, SqlDialect.MySql);
+
+[Trait("Category", "Long")]
+public sealed class MySqlGuardMigrationTests(MySqlDatabase database)
+    : GuardMigrationTests<MySqlDatabase>(database, SqlDialect.MySql);
