@@ -10,7 +10,8 @@ public sealed class ManualTests
     [InlineData("docs/fences/entity-framework.md")]
     [InlineData("src/Tenure.EntityFrameworkCore/README.md")]
     public void Every_example_is_code_that_a_test_runs(string page) => new ManualPage(page).ShouldHaveItsCodeIn(
-        "samples/OutboxService/Program.cs", "samples/OutboxService/Relay.cs", "tests/Tenure.EntityFrameworkCore.Tests/ManualTests.cs");
+        "samples/OutboxService/Program.cs", "samples/OutboxService/Relay.cs", "samples/OutboxService/ShopContext.cs",
+        "tests/Tenure.EntityFrameworkCore.Tests/ManualTests.cs");
 
     [Fact]
     public async Task The_migration_creates_the_fence()
@@ -19,6 +20,18 @@ public sealed class ManualTests
         await context.Database.OpenConnectionAsync();
 
         await context.Database.MigrateAsync();
+
+        (await new SqlFence("outbox").GetStatusAsync(context.Database.GetDbConnection())).Highest.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task An_application_without_migrations_creates_the_fence()
+    {
+        await using MigratedContext context = new();
+        await context.Database.OpenConnectionAsync();
+
+        await context.Database.EnsureCreatedAsync();
+        await context.Database.CreateFenceAsync("outbox");
 
         (await new SqlFence("outbox").GetStatusAsync(context.Database.GetDbConnection())).Highest.ShouldBeNull();
     }

@@ -33,8 +33,11 @@ public sealed class LibraryPageTests : IAsyncLifetime
     public void The_examples_are_the_code_of_these_tests() => Page.ShouldHaveItsCodeInThisFile();
 
     [Fact]
-    public void The_readme_begins_with_lines_of_the_first_example() =>
+    public void The_readme_begins_with_lines_of_the_first_example()
+    {
         Page.Blocks("csharp")[0].ShouldContain(new ManualPage("README.md").Blocks("csharp")[0], Case.Sensitive);
+        Page.Blocks("csharp").ShouldContain(new ManualPage("README.md").Blocks("csharp")[1]);
+    }
 
     [Fact]
     public void The_page_lists_every_option()
@@ -61,11 +64,8 @@ public sealed class LibraryPageTests : IAsyncLifetime
         await using AsyncServiceScope scope = app.Services.CreateAsyncScope();
         ShopContext shop = scope.ServiceProvider.GetRequiredService<ShopContext>();
         await shop.Database.EnsureCreatedAsync();
-        await shop.Database.CreateFenceAsync("outbox");
         shop.Add(new OutboxRow());
         await shop.SaveChangesAsync();
-        // The guard refuses every write that does not show the leader's token.
-        await shop.Database.ExecuteSqlRawAsync(new SqlFence("outbox").PostgresGuard("\"Outbox\""));
 
         await app.StartAsync();
 
@@ -265,6 +265,11 @@ public sealed class LibraryPageTests : IAsyncLifetime
     internal sealed class ShopContext(DbContextOptions<ShopContext> options) : DbContext(options)
     {
         public DbSet<OutboxRow> Outbox => Set<OutboxRow>();
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder)
+        {
+            modelBuilder.Entity<OutboxRow>().WrittenOnlyByLeader("outbox", allowInserts: true);
+        }
     }
 
     internal sealed class OutboxRow

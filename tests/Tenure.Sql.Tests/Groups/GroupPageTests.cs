@@ -29,7 +29,7 @@ public sealed class GroupPageTests(PostgresDatabase database) : IClassFixture<Po
         await using DbConnection connection = await source.OpenConnectionAsync();
         await connection.ExecuteAsync("CREATE TABLE invoice (tenant text)");
         await RunShellAsync(0, source);
-        await RunShellAsync(1, source);
+        await connection.ExecuteAsync(SqlFence.ForGroup("billing").PostgresGuard("invoice", "tenant"));
         HostApplicationBuilder builder = Builder(source);
 
         builder.Services.AddLeaderElection("billing")
@@ -39,7 +39,7 @@ public sealed class GroupPageTests(PostgresDatabase database) : IClassFixture<Po
 
         await RunUntilAsync(builder, () => connection.ExecuteScalarAsync<bool>("SELECT count(DISTINCT tenant) = 2 FROM invoice"));
         FenceStatus status = await SqlFence.ForGroup("billing").GetStatusAsync(connection);
-        (await RunShellAsync(3, source)).Text.ShouldContain($"#{status.Highest!.Number}@");
+        (await RunShellAsync(2, source)).Text.ShouldContain($"#{status.Highest!.Number}@");
     }
 
     [SkippableFact]
@@ -63,7 +63,7 @@ public sealed class GroupPageTests(PostgresDatabase database) : IClassFixture<Po
     [Fact]
     public async Task The_commands_write_to_a_subdirectory()
     {
-        CommandOutput run = await Page.RunShellAsync(2, _folder.FullName);
+        CommandOutput run = await Page.RunShellAsync(1, _folder.FullName);
 
         run.Text.ShouldContain("highest token 42 of 'exports/7'", customMessage: run.ErrorText);
     }

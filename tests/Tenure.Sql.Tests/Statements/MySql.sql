@@ -104,14 +104,16 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
 SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
-WHERE LEFT(scope, 12) = 'the_group%2F' AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
 SET /*! @tenure_partition */ = wanted;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
 END IF;
 SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary) = CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), NULL);
 WHILE LENGTH(rest) > 0 DO
@@ -148,14 +150,16 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
 SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
-WHERE LEFT(scope, 12) = 'the_group%2F' AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
 SET /*! @tenure_partition */ = wanted;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
 END IF;
 SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary) = CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), NULL);
 WHILE LENGTH(rest) > 0 DO
@@ -192,14 +196,16 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
 SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
-WHERE LEFT(scope, 12) = 'the_group%2F' AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
 SET /*! @tenure_partition */ = wanted;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
 END IF;
 SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary) = CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary), CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary), NULL);
 WHILE LENGTH(rest) > 0 DO
@@ -235,7 +241,7 @@ SHOW CREATE TRIGGER tenure_the_table_the_change
 RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
 
 -- MySqlPartitionFenceTable Condition
-EXISTS (SELECT 1 FROM (SELECT 1 FROM the_name WHERE scope=_ascii x'7468655F73636F7065' AND token=_ascii x'7468655F73636F7065233740746865253230686F6C646572' AND number=7 AND format=1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(token, 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', CONNECTION_ID()), 0) = 1 LIMIT 1 LOCK IN SHARE MODE) AS once)
+EXISTS (SELECT 1 FROM (SELECT 1 FROM the_name WHERE scope=_ascii x'7468655F73636F7065' AND token=_ascii x'7468655F73636F7065233740746865253230686F6C646572' AND number=7 AND format=1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(token, 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.condition.', CONNECTION_ID()), 0) = 1 LIMIT 1 LOCK IN SHARE MODE) AS once)
 
 -- MySqlPartitionFenceTable End
 DO 0; SELECT COUNT(*) INTO /*! @tenure_listed */ FROM ((SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
