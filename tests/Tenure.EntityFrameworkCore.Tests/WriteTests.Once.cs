@@ -27,6 +27,28 @@ public abstract partial class WriteTests<TDatabase>
         (await database.ReadAsync()).ShouldBe(["seed++", "day 1+", "day 2"]);
     }
 
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Nothing_is_written_after_the_work_has_rolled_back_on_an_open_connection(bool isSynchronous)
+    {
+        await using Leader leader = await Leader.StartAsync(database);
+
+        await leader.InWorkAsync(async shop =>
+        {
+            await shop.Database.OpenConnectionAsync();
+            await Should.ThrowAsync<Exception>(() => shop.Database.ExecuteOnceAsync(TickOf(leader, 1), async token =>
+            {
+                if (isSynchronous) shop.Database.RollbackTransaction();
+                else await shop.Database.RollbackTransactionAsync(token);
+                await Dapper.SqlMapper.ExecuteAsync(shop.Database.GetDbConnection(), "INSERT INTO orders (text) VALUES ('bare')");
+            }));
+            await shop.Database.ExecuteOnceAsync(TickOf(leader, 1), _ => shop.AddOrderAsync("once"));
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "once"]);
+    }
+
     [SkippableFact]
     public async Task ExecuteOnce_leaves_a_failed_tick_open_and_refuses_a_former_leader()
     {

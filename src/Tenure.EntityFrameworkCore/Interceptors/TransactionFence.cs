@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Tenure.EntityFrameworkCore;
@@ -34,6 +35,23 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
         InterceptionResult result,
         CancellationToken cancellationToken = default) =>
         new(TransactionCommitting(transaction, eventData, result));
+
+    public override void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData) =>
+        ConnectionToClose(eventData.Context)?.Close();
+
+    public override Task TransactionRolledBackAsync(
+        DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default) =>
+        ConnectionToClose(eventData.Context)?.CloseAsync() ?? Task.CompletedTask;
+
+    /// <summary>
+    /// After the work of a fenced transaction has rolled it back, Dapper would continue in autocommit mode. A closed
+    /// connection cannot be reopened until the work returns. But closing would delete a SQLite database in memory.
+    /// </summary>
+    private static DbConnection? ConnectionToClose(DbContext? context)
+    {
+        if (context?.Database.GetDbConnection() is not { } connection || FencedTransaction.On(connection) is null) return null;
+        return Providers.DialectOf(context.Database.ProviderName) == SqlDialect.Sqlite && connection.DataSource is "" ? null : connection;
+    }
 
     private static async Task<InterceptionResult<DbTransaction>> BeginAsync(
         LeaderContext leader, DbConnection connection, TransactionStartingEventData eventData, CancellationToken cancellationToken)

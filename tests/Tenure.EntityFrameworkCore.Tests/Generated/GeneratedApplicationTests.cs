@@ -10,6 +10,9 @@ public sealed class GeneratedApplicationTests(ITestOutputHelper output)
     private const int UsualCount = 240;
     private const int MaxPrinted = 10;
 
+    /// <summary>Seeds that have shown a bug. A change of the grammar gives them other programs.</summary>
+    private static readonly int[] Regressions = [330, 478, 727, 1045, 1641];
+
     [SkippableTheory]
     [Trait("Category", "Liveness")]
     [InlineData(Engine.Postgres)]
@@ -53,9 +56,10 @@ public sealed class GeneratedApplicationTests(ITestOutputHelper output)
 
     private static IEnumerable<int> Seeds()
     {
-        string range = Environment.GetEnvironmentVariable(SeedsVariable) ?? $"1..{TestRun.Choose(UsualCount, 4000)}";
+        if (Environment.GetEnvironmentVariable(SeedsVariable) is not { } range)
+            return Enumerable.Range(1, TestRun.Choose(UsualCount, 4000)).Union(Regressions);
         int[] ends = [.. range.Split("..").Select(end => int.TryParse(end, out int seed) ? seed : 0)];
-        (ends.Length <= 2 && ends[0] > 0 && ends[0] <= ends[^1]).ShouldBeTrue($"Set {SeedsVariable} to a seed or a range, such as 1..500.");
+        (ends.Length <= 2 && ends[0] > 0 && ends[0] <= ends[^1]).ShouldBeTrue($"Set {SeedsVariable} to a seed, or a range like 1..9.");
         return Enumerable.Range(ends[0], ends[^1] - ends[0] + 1);
     }
 

@@ -1,8 +1,7 @@
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
 /// <summary>
-/// All code that is left out because the manual admits that it is not protected. Never add a limit here that the manual
-/// does not have.
+/// All concessions to limits that the manual states. Never add one that the manual does not have.
 /// </summary>
 internal static class Limits
 {
