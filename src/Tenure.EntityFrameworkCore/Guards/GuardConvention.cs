@@ -26,16 +26,18 @@ internal sealed class GuardConvention(IDbContextOptions options, IDatabaseProvid
             + "election, or UseTableGuards() on options without it, as in a design-time factory or a test.");
     }
 
-    public ConventionSet ModifyConventions(ConventionSet conventionSet)
+    ConventionSet IConventionSetPlugin.ModifyConventions(ConventionSet conventionSet)
     {
         conventionSet.Add(this);
         return conventionSet;
     }
 
-    public void ProcessModelInitialized(IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context) =>
+    void IModelInitializedConvention.ProcessModelInitialized(
+        IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context) =>
         modelBuilder.HasAnnotation(Present, true);
 
-    public void ProcessModelFinalizing(IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context)
+    void IModelFinalizingConvention.ProcessModelFinalizing(
+        IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context)
     {
         IConventionModel model = modelBuilder.Metadata;
         model.RemoveAnnotation(Present);

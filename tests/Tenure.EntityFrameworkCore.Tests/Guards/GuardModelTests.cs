@@ -145,7 +145,8 @@ public sealed class GuardModelTests
             using IHost host = Leader.Build("billing", election =>
             {
                 election.FenceDbContext<Billing>().Services.AddDbContextPool<Billing>(options => options.UseSqlite(file));
-                _ = isGroup ? election.RunForEachPartition<Reader>(count: 1) : election.RunWhileLeader((_, lost) => Task.Delay(-1, lost));
+                if (isGroup) election.RunForEachPartition<Reader>(count: 1);
+                else election.RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
             });
             await host.StartAsync();
             await host.StopAsync();
