@@ -23,7 +23,7 @@ public sealed partial class Leadership
     }
 
     /// <summary>The leadership that was current before <see cref="Enter"/> or <see cref="Leave"/>, if one of them is in effect.</summary>
-    internal static Leadership? Replaced => (Ambient.Value as Entry)?.Previous?.Value;
+    internal static Leadership? Replaced => (Ambient.Value as Entry)?.Outermost.Previous?.Value;
 
     /// <summary>
     /// Makes this leadership <see cref="Current"/> for the calling method and the tasks that it starts, so that their writes
@@ -47,6 +47,9 @@ public sealed partial class Leadership
             : base(leadership) => Ambient.Value = this;
 
         public StrongBox<Leadership?>? Previous { get; } = Ambient.Value;
+
+        /// <summary>A work's scope enters the leadership, and a factory that it calls enters it again.</summary>
+        public Entry Outermost => Previous is Entry outer && outer.Value == Value ? outer.Outermost : this;
 
         public void Dispose()
         {

@@ -13,7 +13,8 @@ internal sealed class ContextBinding<TContext>(string election) : IServiceBindin
     public string Name => typeof(TContext).Name;
 
     public bool Covers(Type type) =>
-        type.IsAssignableTo(typeof(TContext)) || type.IsAssignableTo(typeof(IDbContextFactory<TContext>)) || CanBind(type);
+        type.IsAssignableTo(typeof(TContext)) || type.IsAssignableTo(typeof(IDbContextFactory<TContext>)) || CanBind(type)
+        || ContextOwnership.IsLease<TContext>(type);
 
     public bool CanBind(Type type) =>
         type == typeof(IDbContextFactory<TContext>) || type == typeof(DbContextOptions<TContext>) || type == typeof(DbContextOptions);

@@ -26,6 +26,10 @@ internal static class ContextOwnership
         services.AddSingleton<IDbContextPool<TContext>>(
             provider => new Pool<TContext>(provider.GetRequiredService<DbContextOptions<TContext>>(), provider));
 
+    /// <summary>Whether this is the service that rents a scope's context from its pool.</summary>
+    public static bool IsLease<TContext>(Type type)
+        where TContext : DbContext => type == typeof(IScopedDbContextLease<TContext>);
+
     /// <summary>The constructor of every context calls this service.</summary>
     private sealed class SetInitializer(IDbSetFinder finder, IDbSetSource source) : DbSetInitializer(finder, source)
     {

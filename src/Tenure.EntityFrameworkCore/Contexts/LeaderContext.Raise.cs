@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using System.Transactions;
 
@@ -20,10 +21,19 @@ internal sealed partial class LeaderContext
             || (connection is ICloneable && (Transaction.Current is not null || context.Database.GetEnlistedTransaction() is not null));
         if (!isInTransaction)
         {
-            await VisitAsync(connection);
-            state.MayHaveChangedSchema = false;
+            try
+            {
+                await VisitAsync(connection);
+                state.MayHaveChangedSchema = false;
+                return;
+            }
+            catch (InvalidOperationException) when (connection.State == ConnectionState.Open)
+            {
+                // The driver's objection is the only sign of a transaction that began without EF Core.
+            }
         }
-        else if (connection is ICloneable original && !Visited.Contains(connection) && !fence.HasRaised(connection, Token))
+
+        if (connection is ICloneable original && !Visited.Contains(connection) && !fence.HasRaised(connection, Token))
         {
             // A raise would commit the application's transaction. SQLite has no clones, but a transaction there excludes other writers.
             using TransactionScope none = new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);

@@ -90,7 +90,8 @@ public sealed class WorkScopeTests
         {
             Type[] types = [typeof(IBranch<string>), typeof(IEnumerable<IBranch<string>>), typeof(ILeaf<string>)];
             return string.Join('\n', types.Concat(types).SelectMany(type =>
-                ((string?[])[null, "key", "other"]).Select(key => Text(scope.ServiceProvider.GetKeyedService(type, key)))));
+                ((string?[])[null, "key", "other"]).Select(key => Text(scope.ServiceProvider.GetKeyedService(type, key)))))
+                + Text(scope.ServiceProvider.GetKeyedServices<IBranch<string>>(KeyedService.AnyKey));
         }
 
         string Text(object? value)

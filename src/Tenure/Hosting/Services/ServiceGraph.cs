@@ -17,6 +17,9 @@ internal sealed class ServiceGraph(IEnumerable<ServiceDescriptor> descriptors, I
     private readonly ILookup<(Type, object?), ServiceDescriptor> _descriptors =
         descriptors.ToLookup(descriptor => (Definition(descriptor.ServiceType), descriptor.ServiceKey));
 
+    private readonly ServiceDescriptor[] _keyed =
+        [.. descriptors.Where(descriptor => descriptor.IsKeyedService && descriptor.ServiceKey != KeyedService.AnyKey)];
+
     private readonly ConcurrentDictionary<(Type Type, object? Key), ServiceNode> _nodes = [];
 
     public ServiceNode Find(Type type, object? key) =>
@@ -24,6 +27,16 @@ internal sealed class ServiceGraph(IEnumerable<ServiceDescriptor> descriptors, I
 
     /// <summary>Describes a class that need not be registered.</summary>
     public ServiceNode Describe(Type type) => new(type, key: null, Plan) { Implementation = type };
+
+    /// <summary>Returns the service that a parameter asks for, whether or not it is registered.</summary>
+    public ServiceNode Find(ParameterInfo parameter, object? ownerKey)
+    {
+        FromKeyedServicesAttribute? keyed = parameter.GetCustomAttribute<FromKeyedServicesAttribute>();
+        return Find(parameter.ParameterType, keyed?.LookupMode == ServiceKeyLookupMode.InheritKey ? ownerKey : keyed?.Key);
+    }
+
+    /// <summary>Returns the singletons for which the container has given this object to a work.</summary>
+    public IEnumerable<ServiceNode> FindSingletons(object instance) => _nodes.Values.Where(node => node.Instance == instance);
 
     private static Type Definition(Type type) => type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
 
@@ -44,9 +57,11 @@ internal sealed class ServiceGraph(IEnumerable<ServiceDescriptor> descriptors, I
     private ServiceNode Create(Type type, object? key)
     {
         ServiceNode unknown = new(type, key);
-        if (unknown.IsProvider || key == KeyedService.AnyKey) return unknown;
+        bool isList = type.IsConstructedGenericType && Definition(type) == typeof(IEnumerable<>);
+        if (unknown.IsProvider) return unknown;
+        if (key == KeyedService.AnyKey) return isList ? CreateListOfAllKeys(type) : unknown;
         if ((FindLast(type, key) ?? FindLast(Definition(type), key)) is { } descriptor) return Create(descriptor, type, key, hidden: null);
-        if (!type.IsConstructedGenericType || Definition(type) != typeof(IEnumerable<>)) return unknown;
+        if (!isList) return unknown;
 
         Type item = type.GenericTypeArguments[0];
         ServiceNode visible = Find(item, key);
@@ -58,6 +73,13 @@ internal sealed class ServiceGraph(IEnumerable<ServiceDescriptor> descriptors, I
             Items = [.. all.Select((each, index) => index == visibleIndex ? visible : Create(each, item, key, (type, index)))],
         };
     }
+
+    /// <summary>This list has the same objects as the list of each key, in the order of registration, but no open generic class.</summary>
+    private ServiceNode CreateListOfAllKeys(Type type) => new(type, KeyedService.AnyKey)
+    {
+        Items = [.. _keyed.Where(each => each.ServiceType == type.GenericTypeArguments[0])
+            .SelectMany(each => Find(type, each.ServiceKey).Items?.Where(item => item.Descriptor == each) ?? []).Distinct()],
+    };
 
     private ServiceNode Create(ServiceDescriptor descriptor, Type type, object? key, (Type, int)? hidden) => new(type, key, Plan)
     {
@@ -86,9 +108,7 @@ internal sealed class ServiceGraph(IEnumerable<ServiceDescriptor> descriptors, I
     private object? ValueOf(ParameterInfo parameter, ServiceNode owner)
     {
         if (owner.Key is not null && parameter.IsDefined(typeof(ServiceKeyAttribute))) return owner.Key;
-        FromKeyedServicesAttribute? keyed = parameter.GetCustomAttribute<FromKeyedServicesAttribute>();
-        object? key = keyed?.LookupMode == ServiceKeyLookupMode.InheritKey ? owner.Key : keyed?.Key;
-        ServiceNode service = Find(parameter.ParameterType, key);
+        ServiceNode service = Find(parameter, owner.Key);
         if (service.Descriptor is not null || IsKnownToContainer(service)) return service;
         return parameter.HasDefaultValue ? Type.Missing : null;
     }

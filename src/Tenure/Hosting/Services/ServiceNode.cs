@@ -40,16 +40,13 @@ internal sealed class ServiceNode(Type type, object? key, Func<ServiceNode, Serv
         LazyInitializer.EnsureInitialized(ref _construction, ref _isPlanned, ref _planning, () => plan?.Invoke(this));
 
     /// <summary>All dependencies at any depth. It has singletons, but not what they depend on.</summary>
-    public HashSet<ServiceNode> Dependencies => field ??= Collect([], entersSingletons: false);
+    public HashSet<ServiceNode> Dependencies => field ??= Collect([]);
 
-    /// <summary>Returns all dependencies, also those of singletons.</summary>
-    public HashSet<ServiceNode> FindAllDependencies() => Collect([], entersSingletons: true);
-
-    private HashSet<ServiceNode> Collect(HashSet<ServiceNode> found, bool entersSingletons)
+    private HashSet<ServiceNode> Collect(HashSet<ServiceNode> found)
     {
         foreach (ServiceNode dependency in Items ?? Construction?.Arguments.OfType<ServiceNode>() ?? [])
         {
-            if (found.Add(dependency) && (entersSingletons || !dependency.IsSingleton)) dependency.Collect(found, entersSingletons);
+            if (found.Add(dependency) && !dependency.IsSingleton) dependency.Collect(found);
         }
 
         return found;

@@ -81,6 +81,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     private object? Create(ServiceNode node)
     {
         object? service = node.Factory is { } factory ? factory(this) : Construct(node.Construction!);
+        if (node is { IsSingleton: true, Factory: not null } && service is not null) services.ThrowIfShared(node, service);
         if (service is IDisposable or IAsyncDisposable && service != this) Track(service);
         return services.Bind(node.Type, service, leadership);
     }

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Tenure;
@@ -57,10 +58,25 @@ internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvi
         return Get(scope, node.Type, node.Key);
     }
 
+    /// <summary>A factory may only forward to another singleton. That one is not fenced, and must outlive the leadership.</summary>
+    public void ThrowIfShared(ServiceNode perLeadership, object service)
+    {
+        if (Graph.FindSingletons(service).FirstOrDefault(node => !IsPerLeadership(node)) is not { } shared) return;
+        throw new InvalidOperationException(
+            $"Election '{election.Name}': the factory of {perLeadership.Type.Name} returns the singleton {shared.Type.Name}, which "
+            + $"requests use too. Add {nameof(LeaderElectionBuilder.CreatePerLeadership)}<{shared.Type.Name}>() to the election.");
+    }
+
     /// <summary>Logs what the container keeps from being fenced. Returns why the works could never run, or null.</summary>
     public string? CheckContainer()
     {
         if (!IsDefaultContainer && election.Bindings.Count > 0) _logger.ContainerNotFenced(election.Name, host.GetType().Name, FencedNames);
+        if (election.PerLeadership.FirstOrDefault(type => host.GetServices<IHostedService>().Any(type.IsInstanceOfType)) is { } hosted)
+        {
+            return $"{hosted.Name} is a hosted service, and nothing would start the instance that "
+                + $"{nameof(LeaderElectionBuilder.CreatePerLeadership)} creates. Replace its AddHostedService with RunWhileLeader.";
+        }
+
         Type? unfit = election.PerLeadership.FirstOrDefault(type => Graph.Find(type, key: null) is { Factory: null, Construction: null });
         return unfit is not null
             ? $"{nameof(LeaderElectionBuilder.CreatePerLeadership)} cannot create a {unfit.Name}. Register it and its dependencies, "
@@ -96,9 +112,9 @@ internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvi
     {
         if (node.IsSingleton || !IsDefaultContainer || (!IsFenced && election.PerLeadership.Count == 0)) return false;
         if (node is { Factory: null, Items: null, Construction: null } || node.Dependencies.Contains(node)) return false;
-        // Nothing shows what a factory will ask for.
-        return node.Hidden is not null || node.Dependencies.Append(node).Any(each =>
-            each.IsProvider || IsPerLeadership(each) || IsCovered(each.Type) || each is { IsSingleton: false, Factory: not null });
+        // Nothing shows what a factory will ask for, and the container cannot create one entry of a list.
+        return node.Dependencies.Append(node).Any(each => each.IsProvider || IsPerLeadership(each) || IsCovered(each.Type)
+            || (!each.IsSingleton && (each.Factory is not null || each.Hidden is not null)));
     }
 
     private object? ResolveSingleton(ServiceNode node, IServiceProvider scope)
@@ -106,6 +122,7 @@ internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvi
         object? instance = IsDefaultContainer ? node.Instance : null;
         if (instance is null)
         {
+            if (node.Hidden is { } hidden) ResolveScopedServices(Graph.Find(hidden.List, node.Key), scope);
             using IDisposable outside = Leadership.Leave();
             node.Instance = instance = node.Hidden is var (list, index)
                 ? ((IEnumerable)Get(scope, list, node.Key)!).Cast<object>().ElementAtOrDefault(index)
@@ -116,22 +133,33 @@ internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvi
         return instance;
     }
 
+    /// <summary>The list is about to be created outside the leadership, and the scope would keep these services from then.</summary>
+    private void ResolveScopedServices(ServiceNode list, IServiceProvider scope)
+    {
+        foreach (ServiceNode node in list.Dependencies.Where(node => node is { Descriptor.Lifetime: ServiceLifetime.Scoped, Hidden: null }))
+        {
+            if (!IsConstructed(node) && !node.Dependencies.Contains(node)) Resolve(node, scope);
+        }
+    }
+
     private void Examine(ServiceNode singleton, Type implementation)
     {
         if (_examined.ContainsKey(singleton) || !_examined.TryAdd(singleton, true)) return;
         if (election.Bindings.Any(binding => binding.CanBind(singleton.Type))) return;
-        bool canWrite = CanWrite(implementation) || (!IsInfrastructure(implementation)
-            && Graph.Describe(implementation).FindAllDependencies().Any(each => CanWrite(each.Implementation ?? each.Type)));
-        if (canWrite) _logger.SingletonNotFenced(election.Name, singleton.Type.Name, FencedNames);
+        if (GivesContext(implementation) || CanWrite(implementation, singleton.Key, seen: []))
+            _logger.SingletonNotFenced(election.Name, singleton.Type.Name, FencedNames);
     }
 
+    /// <summary>Looks at every constructor, because a factory can call one that the container could not.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = ServiceGraph.AsTheContainer)]
-    private bool CanWrite(Type type)
-    {
-        if (IsCovered(type) || (type.IsSubclassOf(typeof(Delegate)) && type.GenericTypeArguments.Any(IsCovered))) return true;
-        return !IsInfrastructure(type) && type.GetConstructors().SelectMany(constructor => constructor.GetParameters())
-            .Any(parameter => IsCovered(parameter.ParameterType) || Graph.Find(parameter.ParameterType, key: null).IsProvider);
-    }
+    private bool CanWrite(Type type, object? key, HashSet<ServiceNode> seen) => !IsInfrastructure(type)
+        && type.GetConstructors().SelectMany(constructor => constructor.GetParameters())
+            .Select(parameter => Graph.Find(parameter, key)).SelectMany(node => node.Items ?? [node]).Where(seen.Add)
+            .Any(node => node.IsProvider || GivesContext(node.Implementation ?? node.Type)
+                || (node.Descriptor is not null && CanWrite(node.Implementation ?? node.Type, node.Key, seen)));
+
+    private bool GivesContext(Type type) =>
+        IsCovered(type) || (type.IsSubclassOf(typeof(Delegate)) && type.GenericTypeArguments.Any(IsCovered));
 
     private bool IsCovered(Type type) => election.Bindings.Any(binding => binding.Covers(type));
 }
