@@ -265,6 +265,7 @@ BEGIN
     WHERE scope = split_part(shown, '#', 1) AND token = shown AND shown ^@ ANY (TG_ARGV[1:])
         AND format = 1 AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
     IF FOUND OR current_setting('tenure.bypass', true) = 'on' THEN RETURN NULL; END IF;
+    IF EXISTS (SELECT FROM pg_stat_subscription WHERE pid = pg_backend_pid()) THEN RETURN NULL; END IF;
     RAISE insufficient_privilege USING
         MESSAGE = format(
             '%I accepts only changes with the present token of %s, and this transaction showed ''%s''. Write in its work, with FenceDbContext or SqlFence.',

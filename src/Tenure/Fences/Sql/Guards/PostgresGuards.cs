@@ -34,6 +34,9 @@ internal sealed class PostgresGuards : SqlGuards
     /// BEFORE trigger sees the query that PostgreSQL has generated, so it leaves a note for the other one. That one may be
     /// skipped, so the note is valid only while the transaction has checked the same token.
     /// </para>
+    /// <para>
+    /// A subscription's worker fires the trigger for its first copy and for TRUNCATE. A refusal would stop the replication.
+    /// </para>
     /// </remarks>
     private static string Check => $"""
         CREATE OR REPLACE FUNCTION {Fences}_check() RETURNS trigger
@@ -55,6 +58,7 @@ internal sealed class PostgresGuards : SqlGuards
             WHERE scope = split_part(shown, '#', 1) AND token = shown AND shown ^@ ANY (TG_ARGV[1:])
                 AND format = {FenceRow.CurrentFormat} AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
             IF FOUND OR {IsBypassed} THEN RETURN NULL; END IF;
+            IF EXISTS (SELECT FROM pg_stat_subscription WHERE pid = pg_backend_pid()) THEN RETURN NULL; END IF;
             RAISE insufficient_privilege USING
                 MESSAGE = format(
                     '%I accepts only changes with the present token of %s, and this transaction showed ''%s''. {TableGuard.Fix}',
