@@ -402,6 +402,9 @@ ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @s
 -- PostgresPositionTables Trim
 DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @last
 
+-- PostgresRecord (literal)
+SELECT to_regclass($1) IS NOT NULL
+
 -- RecordTable Channel
 tenure_3b7681f00ab4e51dfadef96a27cd801a
 
