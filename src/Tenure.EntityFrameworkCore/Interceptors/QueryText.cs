@@ -28,6 +28,7 @@ internal static partial class QueryText
     {
         text = WithoutTags(text);
         return Doubtful().IsMatch(text)
+            || OtherSource().IsMatch(text)
             || Call().Matches(text).Any(call => !Harmless.Contains(call.Value))
             || Source().Matches(text).Any(source => !IsMapped(source.Groups["name"].Value));
 
@@ -63,4 +64,16 @@ internal static partial class QueryText
         """\b(?<!EXTRACT\(\w+ )(FROM|JOIN)\s+(?!LATERAL\b|ROWS FROM)(?>([\w"`]+\.)?["`]?(?<name>\w+))(?!\s*\()""",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Source();
+
+    /// <summary>The ways to name a view that <see cref="Source"/> misses. EF Core writes none of them itself.</summary>
+    [GeneratedRegex(
+        """
+        \s(FROM|JOIN)["`] | \b(TABLE|STRAIGHT_JOIN)\s
+        # A join in parentheses.
+        | \b(?<!EXTRACT\(\w+\s|ROWS\s)(FROM|JOIN) \s*\( (?![\s(]*(SELECT|VALUES|WITH)\b)
+        # A comma in a FROM clause, outside parentheses.
+        | \sFROM\b (?> \((?<depth>) | \)(?<-depth>) | (?(depth)[^()]|(?!\b(BY|LIMIT|SELECT)\s)[^(),]) )* (?(depth)(?!)) ,
+        """,
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex OtherSource();
 }

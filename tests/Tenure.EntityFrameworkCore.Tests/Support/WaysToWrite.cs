@@ -59,6 +59,10 @@ internal static class WaysToWrite
         ["a query that composes on a function"] = shop => shop.Database.SqlQueryRaw<int>("SELECT unmapped() AS \"Value\"").SingleAsync(),
         ["a function before a comment"] = shop => shop.Database.SqlQueryRaw<int>("SELECT unmapped/**/() AS \"Value\"").SingleAsync(),
         ["a view that calls a function"] = shop => shop.Database.SqlQueryRaw<int>("select * from adding").SingleAsync(),
+        ["a view after a comma"] = shop => shop.Database.SqlQueryRaw<int>("select * from (select 1) one, adding").SingleAsync(),
+        ["a view in parentheses"] = shop =>
+            shop.Database.SqlQueryRaw<int>("select * from (adding cross join (select 1) one)").SingleAsync(),
+        ["a view after TABLE"] = shop => shop.Database.SqlQueryRaw<int>("select 1 as \"Value\" union table adding").CountAsync(),
         ["a mapped function"] = shop => shop.Orders.Select(order => Shop.AddOrder()).ToListAsync(),
     };
 
