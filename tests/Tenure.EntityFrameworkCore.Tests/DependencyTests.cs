@@ -34,6 +34,21 @@ public sealed partial class DependencyTests(SqliteDatabase database) : IClassFix
     }
 
     [Fact]
+    public async Task Options_that_the_work_has_derived_are_fenced_but_do_not_affect_requests_from_a_cache()
+    {
+        await using Leader leader = await StartAsync(_ => { });
+        DbContextOptions<Shop> cached = new DbContextOptionsBuilder<Shop>(leader.WorkServices.GetRequiredService<DbContextOptions<Shop>>())
+            .UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking).Options;
+        await using Shop ofWork = new(cached), ofRequest = new(cached);
+        await leader.SupersedeAsync();
+
+        await Should.ThrowAsync<FenceRefusedException>(() => ofWork.AddOrderAsync("stale"));
+        await ofRequest.AddOrderAsync("request");
+
+        (await database.ReadAsync()).ShouldBe(["seed", "request"]);
+    }
+
+    [Fact]
     public async Task A_message_handler_writes_only_while_its_leadership_is_the_present_one()
     {
         await using Leader leader = await StartAsync(election => election.RunWhileLeader<Consumer>());

@@ -1,5 +1,4 @@
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Tenure.EntityFrameworkCore;
@@ -23,8 +22,7 @@ internal sealed class ContextBinding<TContext>(string election) : IServiceBindin
     {
         IDbContextFactory<TContext> factory when CanBind(type) =>
             new LeaderFactory(factory, leadership, context => WarnIfUnfenced(context, logger)),
-        DbContextOptions<TContext> options =>
-            new DbContextOptionsBuilder<TContext>(options).AddInterceptors(new OptionsOwner(leadership)).Options,
+        DbContextOptions<TContext> options => OptionsOwner.Bind(options, leadership),
         TContext context => WarnIfUnfenced(context, logger),
         _ => service,
     };
@@ -55,6 +53,3 @@ internal sealed class ContextBinding<TContext>(string election) : IServiceBindin
         }
     }
 }
-
-/// <summary>Marks the options that a work was given. It intercepts nothing, but options keep their interceptors when copied.</summary>
-internal sealed record OptionsOwner(Leadership Leadership) : IInterceptor;

@@ -15,7 +15,7 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
         field ??= [new ConnectionFence(this), new SaveChangesFence(this), new TransactionFence(this), new CommandFence(this)];
 
     /// <summary>Returns null if the context's options have no fence.</summary>
-    public static ContextFences? Of(DbContext context) => FindInterceptor<CommandFence>(context)?.Fences;
+    public static ContextFences? Of(DbContext context) => InterceptorsOf(context).OfType<CommandFence>().FirstOrDefault()?.Fences;
 
     /// <summary>Returns null if the context is neither resolved nor used in the work of an election that fences it.</summary>
     public LeaderContext? Find(DbContext? context)
@@ -24,10 +24,9 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
         ContextState? state = ContextState.Find(context);
         if (state?.IsUnfenced == true) return null;
         Leadership? caller = IfFencing(Leadership.Current);
-        Leadership? owner = FindInterceptor<OptionsOwner>(context)?.Leadership ?? IfFencing(state?.Owner);
+        Leadership? owner = IfFencing(state?.Owner);
         if ((owner ?? caller) is not { } leadership || Providers.IsInMemory(context.Database)) return null;
         state ??= ContextState.Create(context, context.ContextId, owner: null);
-        state.Owner = owner;
         return new LeaderContext(context, state, this, FenceOf(leadership)!, leadership, caller);
     }
 
@@ -35,8 +34,6 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
 
     public static IEnumerable<IInterceptor> InterceptorsOf(DbContext context) =>
         context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
-
-    private static T? FindInterceptor<T>(DbContext context) => InterceptorsOf(context).OfType<T>().FirstOrDefault();
 
     private Leadership? IfFencing(Leadership? leadership) => leadership is not null && FenceOf(leadership) is not null ? leadership : null;
 

@@ -1,5 +1,6 @@
-using System.Reflection;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Internal;
 using Microsoft.Extensions.DependencyInjection;
@@ -34,23 +35,21 @@ internal static class ContextOwnership
     private sealed class SetInitializer(IDbSetFinder finder, IDbSetSource source) : DbSetInitializer(finder, source)
     {
         /// <summary>The public way to the options would run <c>OnConfiguring</c> before the context's own constructor.</summary>
-        private static readonly FieldInfo? Options = typeof(DbContext).GetField("_options", BindingFlags.Instance | BindingFlags.NonPublic);
+        [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_options")]
+        private static extern ref DbContextOptions OptionsOf(DbContext context);
 
         public override void InitializeSets(DbContext context)
         {
             base.InitializeSets(context);
+            DbContextOptions options = OptionsOf(context);
+            IEnumerable<IInterceptor> interceptors = options.FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
+            using IDisposable? entry = interceptors.OfType<OptionsOwner>().LastOrDefault()?.Claim(options)?.Enter();
             if (Leadership.Current is not { } leadership) return;
             ContextState.Create(context, context.ContextId, leadership);
-            WatchGivenConnection(context);
-        }
 
-        /// <summary>EF Core has no event for a connection that the application has put into the options.</summary>
-        private static void WatchGivenConnection(DbContext context)
-        {
-            if (Options?.GetValue(context) is not DbContextOptions options) return;
-            if (options.Extensions.OfType<RelationalOptionsExtension>().FirstOrDefault()?.Connection is not { } connection) return;
-            foreach (ConnectionFence fence in options.FindExtension<CoreOptionsExtension>()?.Interceptors?.OfType<ConnectionFence>() ?? [])
-                fence.Watch(context, connection);
+            // EF Core has no event for a connection that the application has put into the options.
+            if (options.Extensions.OfType<RelationalOptionsExtension>().FirstOrDefault()?.Connection is { } connection)
+                interceptors.OfType<ConnectionFence>().FirstOrDefault()?.Watch(context, connection);
         }
     }
 

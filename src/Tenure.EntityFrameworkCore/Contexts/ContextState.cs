@@ -22,7 +22,7 @@ internal sealed class ContextState
     }
 
     /// <summary>The leadership in whose work the context was resolved, or null if that was elsewhere.</summary>
-    public Leadership? Owner { get; set; }
+    public Leadership? Owner { get; }
 
     /// <summary>
     /// The leadership of the thread that created the context. It is not the owner in a callback of a shared client that
