@@ -29,7 +29,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
             if (context is not null && Providers.IsInMemory(context.Database)) return fence.WithoutDatabase();
             if (FindError(context, isRegistered: context is not null || failure is not null, options?.Dialect) is { } error)
                 throw new InvalidOperationException($"The election '{fence.Scope}' cannot fence {typeof(TContext).Name}: {error}");
-            if (context is not null && options?.PerTenant != true) DatabaseGuards.CheckModel(context, fence);
+            if (context is not null) DatabaseGuards.CheckModel(context, fence, services);
         }
         finally
         {
@@ -91,12 +91,16 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
             context?.GetService<IDatabaseProvider>();
             return context;
         }
-        catch (Exception exception)
+        catch (Exception exception) when (!IsInvalidDeclaration(exception))
         {
             failure = exception;
             return null;
         }
     }
+
+    /// <summary>Creating a context may build its model, and no tenant would make such a model valid.</summary>
+    private static bool IsInvalidDeclaration(Exception exception) =>
+        exception is NotSupportedException && exception.Source == typeof(DatabaseGuards).Assembly.GetName().Name;
 
     /// <summary>Whether the connection did not open for another reason than a server that fails, or a malformed string.</summary>
     private static bool MayLackTenant(TContext context, Exception exception) => exception switch

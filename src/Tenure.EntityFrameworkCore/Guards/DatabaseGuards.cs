@@ -3,7 +3,9 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Migrations;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Tenure.Groups;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -23,8 +25,20 @@ internal static class DatabaseGuards
     /// <summary>Builds the model, which can take longer than the host waits for <see cref="CheckAsync"/>.</summary>
     /// <exception cref="NotSupportedException">The model declares a guard that cannot be enforced.</exception>
     /// <exception cref="UnfitFenceException">The model and the fence disagree about the kind or the table of fences.</exception>
-    public static void CheckModel(DbContext context, SqlFence fence) =>
-        Declared(context).ForEach(guarded => ThrowIfMistaken(guarded, fence));
+    public static void CheckModel(DbContext context, SqlFence fence, IServiceProvider host)
+    {
+        foreach (GuardedTable guarded in Declared(context))
+        {
+            ThrowIfMistaken(guarded, fence);
+            foreach (GuardWriter writer in guarded.Rule.Writers)
+            {
+                if (FindFix(writer.Name, fence, host) is not { } fix) continue;
+                throw new UnfitFenceException(
+                    FenceProblem.WrongScope,
+                    $"The guard of {guarded.Table.DisplayName()} accepts the tokens of '{writer.Name}', but {fix}");
+            }
+        }
+    }
 
     /// <summary>Checks at startup that the guards exist, but not whom they accept: a migration may be ahead of this replica.</summary>
     /// <exception cref="UnfitFenceException">A guard is missing, or would refuse the fence's writes.</exception>
@@ -57,7 +71,7 @@ internal static class DatabaseGuards
         if (missing.Count == 0) return null;
         string database = GuardsOf(context) is SqliteGuards ? connection.DataSource : connection.Database;
         return $"The model of {context.GetType().Name} declares a guard for {string.Join(", ", missing)}, but the database '{database}' "
-            + "lacks it. Add a migration and apply it, or call Database.CreateGuardsAsync() once.";
+            + "lacks it. Apply a migration that adds it. If it was dropped or disabled, call Database.CreateGuardsAsync() once.";
     }
 
     private static SqlGuards GuardsOf(DbContext context) => SqlGuards.Of(GuardedTable.DialectOf(context.Database.ProviderName));
@@ -73,6 +87,17 @@ internal static class DatabaseGuards
             // The model may need a tenant. Any other failure repeats in each use of the context.
             return [];
         }
+    }
+
+    /// <summary>A writer that this host does not run may belong to another service.</summary>
+    private static string? FindFix(string writer, SqlFence fence, IServiceProvider host)
+    {
+        WorkServices? election = host.GetKeyedService<WorkServices>(writer);
+        if (election is null && string.Equals(writer, fence.Scope, StringComparison.OrdinalIgnoreCase))
+            return $"the election's name is '{fence.Scope}'. Names are case-sensitive: correct one of them.";
+        bool hasWork = host.GetKeyedService<LeaderWork>(writer) is not null
+            || host.GetKeyedService<HostedGroup>(writer)?.IsObserver == false;
+        return hasWork && !election!.IsFenced ? "that election has no fence. Add FenceDbContext or WithSqlFence to it." : null;
     }
 
     private static void ThrowIfMistaken(GuardedTable guarded, SqlFence fence)

@@ -50,9 +50,10 @@ internal sealed partial class DepositionNotice(LeaderElection election)
             if (!expired.IsCancellationRequested) return;
             if (notice is not null) await ClearAsync(notice.Content);
         }
-        catch (LeaderElectionException)
+        catch (LeaderElectionException exception)
         {
             // Elections must work without a permission for this record, and some services report its lack as transient.
+            DepositionUnseen(election.Logger, election.Name, OneLine.Of(exception.Message));
             return;
         }
 
@@ -63,6 +64,10 @@ internal sealed partial class DepositionNotice(LeaderElection election)
     [LoggerMessage(280, LogLevel.Warning,
         "Election '{Election}': an operator has made the former leader resign; waiting up to {Limit} for its work to end")]
     internal static partial void DeposedLeaderAwaited(ILogger logger, string election, TimeSpan limit);
+
+    [LoggerMessage(281, LogLevel.Information,
+        "Election '{Election}': cannot read the record " + Key + ", so the work does not wait for a deposed leader: {Trouble}")]
+    internal static partial void DepositionUnseen(ILogger logger, string election, string trouble);
 
     private static byte[] ContentOf(long token) => Encoding.ASCII.GetBytes(token.ToString(CultureInfo.InvariantCulture));
 

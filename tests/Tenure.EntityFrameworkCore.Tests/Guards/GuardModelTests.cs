@@ -172,6 +172,30 @@ public sealed class GuardModelTests
         await host.StopAsync();
     }
 
+    [Theory]
+    [InlineData("Billing", "Names are case-sensitive")]
+    [InlineData("neighbour", "that election has no fence")]
+    [InlineData("misspelled", "Invoice has no property 'Tennant'")]
+    public async Task A_host_does_not_start_with_a_declaration_that_would_refuse_its_work(string name, string message)
+    {
+        using IHost host = Leader.Build(name, election =>
+        {
+            election.Services.AddDbContextPool<Billing>(options => options.UseSqlite())
+                .AddDbContextPool<Misspelled>(options => options.UseSqlite());
+            if (name == "misspelled") election.FenceDbContext<Misspelled>();
+            else election.FenceDbContext<Billing>();
+            if (name == "neighbour") election.Services.AddLeaderElection("billing").UseInMemory().RunForEachPartition<Reader>(count: 1);
+        });
+
+        (await Should.ThrowAsync<Exception>(() => host.StartAsync())).Message.ShouldContain(message);
+    }
+
+    private sealed class Misspelled(DbContextOptions<Misspelled> options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+            modelBuilder.Entity<Invoice>().WrittenOnlyByGroup("misspelled", "Tennant");
+    }
+
     private sealed class Reader(Billing billing) : IPartitionWork
     {
         public async Task RunAsync(Partition partition, Leadership leadership, CancellationToken lost)

@@ -268,8 +268,10 @@ BEGIN
     IF EXISTS (SELECT FROM pg_stat_subscription WHERE pid = pg_backend_pid()) THEN RETURN NULL; END IF;
     RAISE insufficient_privilege USING
         MESSAGE = format(
-            '%I accepts only changes with the present token of %s, and this transaction showed ''%s''. Write in its work, with FenceDbContext or SqlFence.',
-            TG_TABLE_NAME, TG_ARGV[0], shown),
+            '%I accepts only changes with the present token of %s, and this transaction showed %s. %s',
+            TG_TABLE_NAME, TG_ARGV[0], coalesce(quote_literal(nullif(shown, '')), 'no token'),
+            CASE WHEN shown = '' OR shown ^@ ANY (TG_ARGV[1:]) THEN 'Write in its work, with FenceDbContext or SqlFence.'
+                ELSE 'The guard does not list that writer: declare it, and migrate.' END),
         DETAIL = coalesce(
             (SELECT CASE number WHEN 0 THEN 'Nobody has raised the fence yet.' ELSE 'The fence was raised to the number ' || number || '.' END
                 FROM <tenure fences> WHERE scope = split_part(shown, '#', 1)),
@@ -297,8 +299,8 @@ CREATE OR REPLACE FUNCTION <tenure fences>_row_guard() RETURNS trigger LANGUAGE 
 BEGIN
     IF current_setting('tenure.bypass', true) = 'on' THEN RETURN NULL; END IF;
     RAISE insufficient_privilege USING MESSAGE = format(
-        '%I accepts only changes of the rows of the partition whose token was shown, and this transaction showed ''%s''',
-        TG_TABLE_NAME, current_setting('tenure.token', true));
+        '%I accepts only changes of the rows of the partition whose token was shown, and this transaction showed ''%s''. %s',
+        TG_TABLE_NAME, current_setting('tenure.token', true), 'Check the value of the partition column.');
 END $guard$;
 CREATE TRIGGER tenure_fence_new_row AFTER INSERT OR UPDATE ON the_table FOR EACH ROW
     WHEN (<tenure fences>_shown_partition('the_tenants%2F') <> coalesce(CAST(new.the_column AS text), '') COLLATE "C") EXECUTE FUNCTION <tenure fences>_row_guard();

@@ -61,8 +61,10 @@ internal sealed class PostgresGuards : SqlGuards
             IF EXISTS (SELECT FROM pg_stat_subscription WHERE pid = pg_backend_pid()) THEN RETURN NULL; END IF;
             RAISE insufficient_privilege USING
                 MESSAGE = format(
-                    '%I accepts only changes with the present token of %s, and this transaction showed ''%s''. {TableGuard.Fix}',
-                    TG_TABLE_NAME, TG_ARGV[0], shown),
+                    '%I accepts only changes with the present token of %s, and this transaction showed %s. %s',
+                    TG_TABLE_NAME, TG_ARGV[0], coalesce(quote_literal(nullif(shown, '')), 'no token'),
+                    CASE WHEN shown = '' OR shown ^@ ANY (TG_ARGV[1:]) THEN '{TableGuard.Fix}'
+                        ELSE 'The guard does not list that writer: declare it, and migrate.' END),
                 DETAIL = coalesce(
                     (SELECT CASE number WHEN 0 THEN 'Nobody has raised the fence yet.' ELSE 'The fence was raised to the number ' || number || '.' END
                         FROM {Fences} WHERE scope = split_part(shown, '#', 1)),
@@ -91,8 +93,8 @@ internal sealed class PostgresGuards : SqlGuards
         BEGIN
             IF {IsBypassed} THEN RETURN NULL; END IF;
             RAISE insufficient_privilege USING MESSAGE = format(
-                '%I accepts only changes of the rows of the partition whose token was shown, and this transaction showed ''%s''',
-                TG_TABLE_NAME, current_setting('{Shown}', true));
+                '%I accepts only changes of the rows of the partition whose token was shown, and this transaction showed ''%s''. %s',
+                TG_TABLE_NAME, current_setting('{Shown}', true), 'Check the value of the partition column.');
         END $guard$;
         """;
 
