@@ -181,7 +181,7 @@ public sealed class GuardModelTests
         using IHost host = Leader.Build(name, election =>
         {
             election.Services.AddDbContextPool<Billing>(options => options.UseSqlite())
-                .AddDbContextPool<Misspelled>(options => options.UseSqlite());
+                .AddDbContext<Misspelled>(options => options.UseNpgsql());
             if (name == "misspelled") election.FenceDbContext<Misspelled>();
             else election.FenceDbContext<Billing>();
             if (name == "neighbour") election.Services.AddLeaderElection("billing").UseInMemory().RunForEachPartition<Reader>(count: 1);
