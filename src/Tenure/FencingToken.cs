@@ -56,6 +56,9 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
     /// </summary>
     internal long OtherKindBelow { get; set; }
 
+    /// <summary>The leadership of this token, if a host runs its work. A fence may keep the token for much longer.</summary>
+    internal WeakReference<Leadership>? Hosted { get; set; }
+
     /// <summary>Whether the left token is older. The scopes must be equal: see <see cref="CompareTo"/>.</summary>
     public static bool operator <(FencingToken? left, FencingToken? right) => Compare(left, right) < 0;
 

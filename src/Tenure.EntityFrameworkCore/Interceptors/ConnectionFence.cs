@@ -12,6 +12,9 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     /// <summary>The latest context of each watched connection. The application may give one connection to many contexts.</summary>
     private readonly ConditionalWeakTable<DbConnection, DbContext> _contexts = [];
 
+    /// <summary>For each pooled context, the lease in which its connection was last opened.</summary>
+    private readonly ConditionalWeakTable<DbContext, StrongBox<int>> _leases = [];
+
     /// <summary>Notices when Dapper opens the context's connection, without EF Core.</summary>
     public void Watch(DbContext context, DbConnection connection)
     {
@@ -94,6 +97,7 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     private void OnStateChange(DbConnection connection, StateChangeEventArgs change)
     {
         if (change.CurrentState != ConnectionState.Open || !_contexts.TryGetValue(connection, out DbContext? context)) return;
+        if (HasNewUser(context)) ReopenCheck.Stop(connection);
         if (FindUnlessDisposed(context) is not { State.IsOpening: false } leader) return;
         // SqlClient cannot run asynchronous commands in this event.
         if (Providers.DialectOf(context.Database.ProviderName) is not { } dialect) return;
@@ -108,6 +112,13 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
             ReopenBlocker.UndoOpen(connection, dialect);
             throw;
         }
+    }
+
+    /// <summary>A transaction that the previous user of a pooled context has lost does not concern the next one.</summary>
+    private bool HasNewUser(DbContext context)
+    {
+        int lease = context.ContextId.Lease;
+        return lease > 0 && Interlocked.Exchange(ref _leases.GetOrCreateValue(context).Value, lease) != lease;
     }
 
     /// <summary>A connection can outlive its context.</summary>

@@ -81,6 +81,9 @@ internal sealed class ReopenCheck
     public static void Watch(DbTransaction transaction, FenceRow row, FencingToken token, bool isBorrowed, Func<bool>? isHeld)
     {
         if (row.Table.MarkSession is null) return;
+        // A fenced context knows better who uses its connection than an application's additional CheckAsync.
+        if (isHeld is null && Find(row.Connection) is { } known && known._transaction == transaction && known._isHeld?.Invoke() == true)
+            return;
         Stop(row.Connection);
         ReopenCheck check = new(transaction, row, token, isBorrowed, isHeld);
         Checks.AddOrUpdate(row.Connection, check);
@@ -153,6 +156,8 @@ internal sealed class ReopenCheck
 
     private void OnStateChange(object sender, StateChangeEventArgs change)
     {
+        // An earlier handler of this event may have stopped the check.
+        if (Find(_connection) != this) return;
         bool isOpen = change.CurrentState == ConnectionState.Open;
         // A keepalive reports a lost session from a timer, so the connection may be open again before that event arrives.
         if (Interlocked.Exchange(ref _transaction, null) is { } transaction)
@@ -169,7 +174,7 @@ internal sealed class ReopenCheck
         try
         {
             if (PostgresPooler.MayServe(_row)) MakeReadOnly();
-            else _row.Check(_row.Table.MarkSession!, _token);
+            else MarkSession();
         }
         catch
         {
@@ -178,13 +183,19 @@ internal sealed class ReopenCheck
         }
     }
 
+    private void MarkSession()
+    {
+        NpgsqlPool.Exclude(_connection);
+        _row.Check(_row.Table.MarkSession!, _token);
+    }
+
     private void MakeReadOnly()
     {
         _row.Check(_row.Table.Read, _token);
         if (_isBorrowed)
         {
             // Work that catches this error could keep its connection for ever. The next leadership starts without the check.
-            _leadership?.HandOver();
+            if (_token.Hosted is { } hosted && hosted.TryGetTarget(out Leadership? leadership)) leadership.HandOver();
             throw new FenceException(
                 FenceProblem.TransactionAborted,
                 $"A connection was lost after CheckAsync for {_row.Subject}. Behind a pooler such as PgBouncer, nothing "

@@ -28,7 +28,11 @@ internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvi
 
     /// <param name="leadership">The leadership that the scope's services carry.</param>
     /// <param name="root">The first scope of that leadership; null to create it.</param>
-    public WorkScope CreateScope(Leadership leadership, WorkScope? root = null) => new(this, host.CreateAsyncScope(), leadership, root);
+    public WorkScope CreateScope(Leadership leadership, WorkScope? root = null)
+    {
+        leadership.Token.Hosted ??= new(leadership);
+        return new(this, host.CreateAsyncScope(), leadership, root);
+    }
 
     public bool IsPerLeadership(ServiceNode node) => node.IsSingleton && election.PerLeadership.Contains(node.Type);
 
