@@ -141,7 +141,7 @@ public sealed class GroupTests(PostgresDatabase postgres, MySqlDatabase mysql, S
         public Task<IEnumerable<string>> GetNamesAsync(CancellationToken cancellationToken) => Task.FromResult<IEnumerable<string>>(Names);
     }
 
-    private sealed class OutboxContext(DbContextOptions<OutboxContext> options) : DbContext(options)
+    private sealed class OutboxContext(DbContextOptions<OutboxContext> options) : TestContext(options)
     {
         public DbSet<Message> Outbox => Set<Message>();
 
@@ -164,7 +164,7 @@ public sealed class GroupTests(PostgresDatabase postgres, MySqlDatabase mysql, S
         public int MessageId { get; set; }
     }
 
-    private sealed class MigratedContext() : DbContext(new DbContextOptionsBuilder().UseSqlite("Data Source=:memory:").Options);
+    private sealed class MigratedContext() : TestContext(new DbContextOptionsBuilder().UseSqlite("Data Source=:memory:").Options);
 
     [DbContext(typeof(MigratedContext))]
     [Migration("20260101000000_AddGroupFence")]

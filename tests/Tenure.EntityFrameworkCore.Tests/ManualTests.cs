@@ -36,7 +36,7 @@ public sealed class ManualTests
         (await new SqlFence("outbox").GetStatusAsync(context.Database.GetDbConnection())).Highest.ShouldBeNull();
     }
 
-    private sealed class MigratedContext() : DbContext(new DbContextOptionsBuilder().UseSqlite("Data Source=:memory:").Options);
+    private sealed class MigratedContext() : TestContext(new DbContextOptionsBuilder().UseSqlite("Data Source=:memory:").Options);
 
     [DbContext(typeof(MigratedContext))]
     [Migration("20260101000000_AddFence")]

@@ -58,6 +58,16 @@ public sealed class RegistrationTests(SqliteDatabase database) : IClassFixture<S
     }
 
     [Fact]
+    public async Task All_hosts_leaderships_and_requests_share_one_internal_provider_of_EF_Core()
+    {
+        await using Leader first = await Leader.StartAsync(database), second = await Leader.StartAsync(database);
+        await using AsyncServiceScope request = first.Services.CreateAsyncScope();
+        IServiceProvider[] users = [first.WorkServices, second.WorkServices, request.ServiceProvider];
+
+        users.Select(services => services.GetRequiredService<Shop>().GetService<IModelSource>()).Distinct().ShouldHaveSingleItem();
+    }
+
+    [Fact]
     public async Task A_context_from_elsewhere_is_fenced_only_while_leader_work_uses_it()
     {
         await using Leader leader = await Leader.StartAsync(database);
@@ -257,12 +267,12 @@ public sealed class RegistrationTests(SqliteDatabase database) : IClassFixture<S
             .AddDbContext<Shop>(options => database.Configure(options)),
     };
 
-    private sealed class SelfConfigured(DbContextOptions<SelfConfigured> options, Database database) : DbContext(options)
+    private sealed class SelfConfigured(DbContextOptions<SelfConfigured> options, Database database) : TestContext(options)
     {
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => database.Configure(optionsBuilder);
     }
 
-    private sealed class WithoutOptions : DbContext
+    private sealed class WithoutOptions : TestContext
     {
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => optionsBuilder.UseSqlite("Data Source=:memory:");
     }

@@ -7,7 +7,7 @@ using Microsoft.EntityFrameworkCore.Migrations.Operations;
 namespace Tenure.EntityFrameworkCore.Tests;
 
 /// <summary>An application in six versions. Its migrations are the differences of their models, as <c>dotnet ef</c> finds them.</summary>
-internal sealed class Archive(Action<DbContextOptionsBuilder> configure, int version) : DbContext
+internal sealed class Archive(Action<DbContextOptionsBuilder> configure, int version) : TestContext
 {
     public const int Plain = 1, Guarded = 2, Rebuilt = 3, Renamed = 4, Extended = 5, Unguarded = 6;
 

@@ -144,7 +144,8 @@ public sealed class GuardModelTests
         {
             using IHost host = Leader.Build("billing", election =>
             {
-                election.FenceDbContext<Billing>().Services.AddDbContextPool<Billing>(options => options.UseSqlite(file));
+                election.FenceDbContext<Billing>().Services
+                    .AddDbContextPool<Billing>(options => TestContext.AllowMany(options).UseSqlite(file));
                 if (isGroup) election.RunForEachPartition<Reader>(count: 1);
                 else election.RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
             });
@@ -180,7 +181,7 @@ public sealed class GuardModelTests
     {
         using IHost host = Leader.Build(name, election =>
         {
-            election.Services.AddDbContextPool<Billing>(options => options.UseSqlite())
+            election.Services.AddDbContextPool<Billing>(options => TestContext.AllowMany(options).UseSqlite())
                 .AddDbContext<Misspelled>(options => options.UseNpgsql());
             if (name == "misspelled") election.FenceDbContext<Misspelled>();
             else election.FenceDbContext<Billing>();
@@ -190,7 +191,7 @@ public sealed class GuardModelTests
         (await Should.ThrowAsync<Exception>(() => host.StartAsync())).Message.ShouldContain(message);
     }
 
-    private sealed class Misspelled(DbContextOptions<Misspelled> options) : DbContext(options)
+    private sealed class Misspelled(DbContextOptions<Misspelled> options) : TestContext(options)
     {
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
             modelBuilder.Entity<Invoice>().WrittenOnlyByGroup("misspelled", "Tennant");
@@ -205,7 +206,7 @@ public sealed class GuardModelTests
         }
     }
 
-    private sealed class Billing(DbContextOptions<Billing> options) : DbContext(options)
+    private sealed class Billing(DbContextOptions<Billing> options) : TestContext(options)
     {
         protected override void OnModelCreating(ModelBuilder modelBuilder)
         {
@@ -213,7 +214,7 @@ public sealed class GuardModelTests
         }
     }
 
-    private sealed class Variant(string model, Func<DbContextOptionsBuilder, DbContextOptionsBuilder> configure) : DbContext
+    private sealed class Variant(string model, Func<DbContextOptionsBuilder, DbContextOptionsBuilder> configure) : TestContext
     {
         protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
             configure(optionsBuilder.UseTableGuards().EnableServiceProviderCaching(false));

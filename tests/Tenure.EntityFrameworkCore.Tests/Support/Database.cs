@@ -15,7 +15,7 @@ public abstract class Database : IAsyncLifetime
 
     protected string ConnectionString => _server!.ConnectionString;
 
-    public abstract void Configure(DbContextOptionsBuilder options, bool retry = false);
+    public void Configure(DbContextOptionsBuilder options, bool retry = false) => UseProvider(TestContext.AllowMany(options), retry);
 
     /// <summary>Returns a context that has no fence.</summary>
     public Shop Open()
@@ -48,12 +48,14 @@ public abstract class Database : IAsyncLifetime
         if (_server is not null) await _server.DisposeAsync();
     }
 
+    protected abstract void UseProvider(DbContextOptionsBuilder options, bool retry);
+
     protected abstract Task<IDatabaseServer?> StartServerAsync();
 }
 
 public sealed class PostgresDatabase : Database
 {
-    public override void Configure(DbContextOptionsBuilder options, bool retry = false) =>
+    protected override void UseProvider(DbContextOptionsBuilder options, bool retry) =>
         options.UseNpgsql(ConnectionString, provider => _ = retry ? provider.EnableRetryOnFailure() : provider);
 
     protected override async Task<IDatabaseServer?> StartServerAsync() => await PostgresServer.StartAsync();
@@ -64,7 +66,7 @@ public sealed class PgBouncerDatabase : Database
 {
     private Pooler? _pooler;
 
-    public override void Configure(DbContextOptionsBuilder options, bool retry = false) =>
+    protected override void UseProvider(DbContextOptionsBuilder options, bool retry) =>
         options.UseNpgsql(
             _pooler!.ConnectionString + ";No Reset On Close=true",
             provider => _ = retry ? provider.EnableRetryOnFailure() : provider);
@@ -87,7 +89,7 @@ public sealed class PgBouncerDatabase : Database
 /// <summary>MariaDB with MySqlConnector, through the build of Pomelo's provider for EF Core 10.</summary>
 public sealed class MariaDatabase : Database
 {
-    public override void Configure(DbContextOptionsBuilder options, bool retry = false) =>
+    protected override void UseProvider(DbContextOptionsBuilder options, bool retry) =>
         options.UseMySql(
             ConnectionString,
             new MariaDbServerVersion("10.11"),
@@ -99,7 +101,7 @@ public sealed class MariaDatabase : Database
 /// <summary>MySQL with Oracle's provider and driver.</summary>
 public sealed class MySqlDatabase : Database
 {
-    public override void Configure(DbContextOptionsBuilder options, bool retry = false) => options.UseMySQL(
+    protected override void UseProvider(DbContextOptionsBuilder options, bool retry) => options.UseMySQL(
         ConnectionString.Replace(
             "SSL Mode=None;Allow Public Key Retrieval",
             "SslMode=Disabled;AllowPublicKeyRetrieval",
@@ -114,7 +116,7 @@ public sealed class SqliteDatabase : Database
     private readonly TempFolder _folder = new(inMemory: true);
 
     /// <summary>The provider has no retrying strategy of its own.</summary>
-    public override void Configure(DbContextOptionsBuilder options, bool retry = false) => options.UseSqlite(
+    protected override void UseProvider(DbContextOptionsBuilder options, bool retry) => options.UseSqlite(
         $"Data Source={_folder["shop.db"]}", provider =>
             _ = retry ? provider.ExecutionStrategy(dependencies => new RetryIOErrors(dependencies)) : provider);
 

@@ -2,7 +2,7 @@ using System.ComponentModel.DataAnnotations.Schema;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-public sealed class Shop(DbContextOptions<Shop> options) : DbContext(options)
+public sealed class Shop(DbContextOptions<Shop> options) : TestContext(options)
 {
     public DbSet<Order> Orders => Set<Order>();
 

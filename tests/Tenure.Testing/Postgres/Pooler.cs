@@ -19,11 +19,13 @@ public sealed class Pooler : IAsyncDisposable
     /// <param name="server">Where it leads.</param>
     /// <param name="mode">For how long somebody has a session.</param>
     /// <param name="sessions">For everybody; so few that each has had many owners.</param>
-    public static async Task<Pooler> StartAsync(PostgresServer server, string mode = "transaction", int sessions = 2)
+    /// <param name="servesAll">Whether it leads to every database of the server.</param>
+    public static async Task<Pooler> StartAsync(
+        PostgresServer server, string mode = "transaction", int sessions = 2, bool servesAll = false)
     {
         string program = Installed.Program("pgbouncer", "pgbouncer");
         Pooler pooler = new(server);
-        await pooler.ServeAsync(program, mode, sessions);
+        await pooler.ServeAsync(program, mode, sessions, servesAll);
         return pooler;
     }
 
@@ -34,13 +36,13 @@ public sealed class Pooler : IAsyncDisposable
         _port.Dispose();
     }
 
-    private async Task ServeAsync(string program, string mode, int sessions)
+    private async Task ServeAsync(string program, string mode, int sessions, bool servesAll)
     {
         await File.WriteAllTextAsync(_folder["pooler.ini"], $"""
             [databases]
             postgres = host=127.0.0.1 port={_server.Port} dbname=postgres user=postgres
             refused = host=127.0.0.1 port={_server.Port} dbname=postgres user={PostgresServer.Guarded} password=wrong
-            * = host=127.0.0.1 port={_server.Port} user=postgres
+            {(servesAll ? $"* = host=127.0.0.1 port={_server.Port} user=postgres" : "")}
             [pgbouncer]
             listen_addr = 127.0.0.1
             listen_port = {_port.Number}

@@ -9,7 +9,7 @@ public sealed class EtcdAccessTests : Contract.ElectionTestBase
     [SkippableFact]
     public async Task Whoever_may_not_is_told_so_at_once_behind_the_proxy_too()
     {
-        await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync();
+        await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync(new(InMemory: true), "--bcrypt-cost", "4");
         await EtcdUserSuite.AddUsersAsync(cluster, "another-election");
         await using GrpcProxy proxy = new(cluster);
         EtcdOptions options = proxy.Options;

@@ -3,7 +3,7 @@ using System.ComponentModel.DataAnnotations.Schema;
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
 /// <summary>The context of all generated applications. Its tables differ only in their guards.</summary>
-internal sealed class Ledger(DbContextOptions<Ledger> options) : DbContext(options)
+internal sealed class Ledger(DbContextOptions<Ledger> options) : TestContext(options)
 {
     public const string PlainTable = "entries";
     public const string ElectionTable = "entries_of_election";

@@ -24,7 +24,7 @@ internal abstract class Server : IAsyncDisposable
         if (engine == Engine.MariaDb) return new MariaDb(await MySqlServer.StartMariaDbAsync());
         if (engine == Engine.PgBouncer) Installed.Program("pgbouncer", "pgbouncer");
         PostgresServer server = await PostgresServer.StartAsync(new() { ["max_connections"] = "300" });
-        return new Postgres(server, engine == Engine.PgBouncer ? await Pooler.StartAsync(server, sessions: 5) : null);
+        return new Postgres(server, engine == Engine.PgBouncer ? await Pooler.StartAsync(server, sessions: 5, servesAll: true) : null);
     }
 
     public abstract Relay? StartRelay();

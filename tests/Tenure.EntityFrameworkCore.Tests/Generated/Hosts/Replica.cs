@@ -82,7 +82,7 @@ internal sealed class Replica(Trial trial, bool isSuccessor)
         if (place is null && _setup.Tenancy == Tenancy.RequiredTenant) throw new InvalidOperationException("No tenant is set.");
         Endpoint endpoint = Endpoints[place ?? Place.Main];
         object target = _setup.Registration == Registration.DataSource ? endpoint.Source : endpoint.ConnectionString;
-        trial.Lane.Server.Configure(options, target, _setup.HasRetryStrategy);
+        trial.Lane.Server.Configure(TestContext.AllowMany(options), target, _setup.HasRetryStrategy);
     }
 
     private void AddElection(IServiceCollection services)
