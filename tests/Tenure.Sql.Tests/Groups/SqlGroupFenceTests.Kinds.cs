@@ -35,6 +35,41 @@ public abstract partial class SqlGroupFenceTests<TDatabase>
         }
     }
 
+    [SkippableTheory]
+    [InlineData(false, 3)]
+    [InlineData(true, 3)]
+    [InlineData(false, 0)] // A token that another service has received as text.
+    [InlineData(true, 0)]
+    public async Task A_former_owner_cannot_create_its_row_after_a_leader(bool isBatch, long claim)
+    {
+        await using DbConnection connection = await Database.OpenAsync();
+        SqlFence group = await ProvisionAsync(connection), election = await ProvisionElectionAsync(connection, Group);
+        await election.RaiseAsync(connection, Leader(4, afterVersion: 11));
+        FencingToken former = Owner("a", version: 10, claim);
+
+        if (isBatch) (await group.RaiseAsync(connection, [former])).ShouldHaveSingleItem();
+        await Should.ThrowAsync<FenceRefusedException>(group.RaiseAsync(connection, former));
+
+        await using DbTransaction transaction = await connection.BeginTransactionAsync();
+        await Should.ThrowAsync<FenceRefusedException>(group.CheckAsync(transaction, former));
+    }
+
+    [SkippableFact]
+    public async Task A_former_owner_whose_row_the_leader_has_missed_cannot_write_after_its_refusal()
+    {
+        await using DbConnection connection = await Database.OpenAsync();
+        SqlFence group = await ProvisionAsync(connection), election = await ProvisionElectionAsync(connection, Group);
+        // The leader skips so low a token, just as it misses a row that is stored during its raise.
+        FencingToken former = Token("a", 7);
+        await group.RaiseAsync(connection, former);
+        await election.RaiseAsync(connection, Leader(4, afterVersion: 11));
+
+        await Should.ThrowAsync<FenceRefusedException>(group.RaiseAsync(connection, former with { OtherKindBelow = 3 }));
+
+        await using DbTransaction transaction = await connection.BeginTransactionAsync();
+        await Should.ThrowAsync<FenceRefusedException>(group.CheckAsync(transaction, former));
+    }
+
     [SkippableFact]
     public async Task A_leader_leaves_the_fences_of_longer_names_alone()
     {

@@ -32,13 +32,13 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
     /// <summary>Returns the refusals.</summary>
     public async Task<List<FenceRefusedException>> RunAsync(List<FencingToken> tokens, CancellationToken cancellationToken)
     {
-        await rows.Own.ReadAsync(cancellationToken);
-        await CompareAsync(tokens, cancellationToken);
+        FenceStatus own = await rows.Own.ReadAsync(cancellationToken);
+        await CompareAsync(tokens, own, cancellationToken);
         for (int attempt = 0; _behind.Count > 0; attempt++)
         {
             bool isLast = attempt > 0 && Waited >= options.LockTimeout;
             if (attempt > 0) await WaitAsync(attempt, cancellationToken);
-            await TryStoreAsync(cancellationToken);
+            await TryStoreAsync(own, cancellationToken);
             if (isLast) break;
         }
 
@@ -49,7 +49,7 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
         return _refused;
     }
 
-    private async Task TryStoreAsync(CancellationToken cancellationToken)
+    private async Task TryStoreAsync(FenceStatus own, CancellationToken cancellationToken)
     {
         List<FencingToken> tokens = [.. _behind.Select(row => row.Token)];
         try
@@ -62,10 +62,10 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
             // The rows show what is left to do.
         }
 
-        await CompareAsync(tokens, cancellationToken);
+        await CompareAsync(tokens, own, cancellationToken);
     }
 
-    private async Task CompareAsync(List<FencingToken> tokens, CancellationToken cancellationToken)
+    private async Task CompareAsync(List<FencingToken> tokens, FenceStatus own, CancellationToken cancellationToken)
     {
         Dictionary<string, StoredFence> found = await rows.ReadAsync(tokens, cancellationToken);
         (_behind, _missing) = ([], []);
@@ -85,6 +85,7 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
 
             if (status.Refusal(token) is { } problem) _refused.Add(FenceRefusedException.By("sql", problem, token, status));
             else if (status.Highest == token) _stored.Add(token);
+            else if (OtherKindRows.RefusalOf(token, own) is { } refusal) _refused.Add(refusal);
             else
             {
                 raiserOf(token).Forget(_place, token);

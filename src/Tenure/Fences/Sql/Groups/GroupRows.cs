@@ -66,12 +66,13 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
     public Task CreateAsync(IEnumerable<FencingToken> tokens, CancellationToken cancellationToken) =>
         CommitAsync(_statements.Create, tokens, cancellationToken);
 
-    /// <summary>Creates the row of one partition, unless it exists.</summary>
+    /// <summary>Creates the row of one partition, unless it exists. If a leader has followed the token, the row refuses it.</summary>
     /// <exception cref="FenceException">The group has no fence.</exception>
     public async Task EnsureRowAsync(FencingToken token, CancellationToken cancellationToken)
     {
-        await Own.ReadAsync(cancellationToken);
+        FenceStatus own = await Own.ReadAsync(cancellationToken);
         if ((await ReadAsync([token], cancellationToken)).Count == 0) await CreateAsync([token], cancellationToken);
+        if (OtherKindRows.LeaderAfter(token, own) is { } leader) await RowOf(token.Scope).RaiseAsync(leader, cancellationToken);
     }
 
     /// <summary>Stores the tokens in the rows that are not locked.</summary>

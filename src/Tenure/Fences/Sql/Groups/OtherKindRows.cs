@@ -17,6 +17,16 @@ internal sealed class OtherKindRows(string name, FenceTable table, DbConnection 
 
     private readonly GroupRows _rows = new(name, FenceTable.Of(table.Dialect, table.Name, isForGroup: true), connection);
 
+    /// <summary>If the group's own row shows that a leader has followed this owner, returns a token that refuses the owner.</summary>
+    public static FencingToken? LeaderAfter(FencingToken token, FenceStatus own) =>
+        token.Number <= own.Highest?.Number
+            ? FencingToken.Create(token.Scope, Math.Max(own.Highest.Number, token.Number + 1), Leader)
+            : null;
+
+    public static FenceRefusedException? RefusalOf(FencingToken token, FenceStatus own) => LeaderAfter(token, own) is { } leader
+        ? FenceRefusedException.By("sql", FenceProblem.StaleToken, token, new(token.Scope, leader))
+        : null;
+
     /// <summary>
     /// Refuses former leaders, after the tokens of partitions were stored. A leader raises the group's own row before it lists
     /// the partitions. So either it has found their rows, or this method finds its number.
@@ -34,11 +44,11 @@ internal sealed class OtherKindRows(string name, FenceTable table, DbConnection 
         }
 
         FenceStatus own = await _rows.Own.ReadAsync(cancellationToken);
-        return
-        [
-            .. tokens.Where(token => token.Number <= own.Highest?.Number).Select(token => FenceRefusedException.By(
-                "sql", FenceProblem.StaleToken, token, new(token.Scope, FencingToken.Create(token.Scope, own.Highest!.Number, Leader)))),
-        ];
+        List<FenceRefusedException> refusals = [.. tokens.Select(token => RefusalOf(token, own)).OfType<FenceRefusedException>()];
+        // A write checks only its partition's row, so a refused token must not stay there.
+        foreach (FenceRefusedException refusal in refusals)
+            await TryRaiseAsync(_rows.RowOf(refusal.Presented.Scope), refusal.Highest!, cancellationToken);
+        return refusals;
     }
 
     /// <summary>Refuses the former owners of all partitions. The group's own row gets the full number last, to show that.</summary>
