@@ -19,22 +19,23 @@ internal sealed class FaultyLink(InMemoryElections elections)
     /// <summary>A campaign that has not won is released only after this task.</summary>
     public Task Withdrawals { get; set; } = Task.CompletedTask;
 
-    public IElectionBackend Connect(string election, LeaderElectionOptions options) => new Backend(
-        new InMemoryElectionBackend(elections.Of(election), options), this, Fault == LinkFault.NameForbidden && election == "orders");
+    public IElectionBackend Connect(string election, LeaderElectionOptions options) =>
+        new Backend(new InMemoryElectionBackend(elections.Of(election), options), this, isName: election == "orders");
 
     private Task<T> SendAsync<T>(LinkFault failsWith, Func<Task<T>> send) =>
         Fault == failsWith || Fault == LinkFault.CutOff ? Task.FromException<T>(new LeaderElectionException("no route", true)) : send();
 
-    private sealed class Backend(InMemoryElectionBackend inner, FaultyLink link, bool isForbidden) : IElectionBackend
+    private sealed class Backend(InMemoryElectionBackend inner, FaultyLink link, bool isName) : IElectionBackend
     {
-        private InMemoryElectionBackend Permitted => isForbidden ? throw new LeaderElectionException("permission denied", false) : inner;
+        private InMemoryElectionBackend Permitted =>
+            isName && link.Fault == LinkFault.NameForbidden ? throw new LeaderElectionException("permission denied", false) : inner;
 
         public IElectionSession OpenSession() => new Session(inner.OpenSession(), link);
 
         public Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) => Permitted.GetLeaderAsync(cancellationToken);
 
         public IAsyncEnumerable<LeaderInfo?> ObserveAsync(CancellationToken cancellationToken) =>
-            Permitted.ObserveAsync(cancellationToken).Where(_ => link.Fault != LinkFault.LeadersUnseen);
+            Permitted.ObserveAsync(cancellationToken).Where(_ => Permitted is not null && link.Fault != LinkFault.LeadersUnseen);
 
         public IVersionedObject OpenRecord(string key) => new Record(inner.OpenRecord(key), link);
 

@@ -114,6 +114,21 @@ public sealed class KindTests
     }
 
     [Fact]
+    public async Task A_group_notices_a_leader_after_its_credentials_were_refused_for_a_moment()
+    {
+        await using GroupHosts hosts = new();
+        GroupHost member = await hosts.StartAsync(count: 1);
+        await hosts.RunsAsync((member, 1));
+        member.Link.Fault = LinkFault.NameForbidden;
+        await using Leadership leader = await hosts.Elections.TakeOverAsync("orders");
+        await hosts.LogsAsync("permission denied");
+
+        member.Link.Fault = LinkFault.None;
+
+        await hosts.RunsAsync((member, 0));
+    }
+
+    [Fact]
     public async Task A_leader_that_can_never_read_records_still_works()
     {
         await using GroupHosts hosts = new() { Lease = TimeSpan.FromSeconds(4), FirstFault = LinkFault.RecordFails };

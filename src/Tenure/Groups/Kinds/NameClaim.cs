@@ -183,7 +183,8 @@ internal sealed class NameClaim : IAsyncDisposable
             catch (Exception exception)
             {
                 Refused(exception);
-                await Task.Delay(RetryAfterRefusal, _runtime.Time, over).ConfigureAwait(HoweverItEnds);
+                // A member that has seen a claim had the permission. Its refusal may pass soon, as when a password is rotated.
+                if (Volatile.Read(ref _token) == 0) await Task.Delay(RetryAfterRefusal, _runtime.Time, over).ConfigureAwait(HoweverItEnds);
             }
 
             await backoff.PauseAsync(over).ConfigureAwait(HoweverItEnds);
