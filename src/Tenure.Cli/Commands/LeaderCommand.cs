@@ -55,6 +55,8 @@ internal static class LeaderCommand
             return ExitCode.Failed;
         }
 
+        // The claim of a group can outlast its last member.
+        if (leader is not null && NameClaim.IsGroup(leader)) leader = null;
         Report.Line(json, Describe(name, leader, service.Place(parsed)), Values(name, leader));
         return leader is null ? ExitCode.Failed : ExitCode.Done;
     }

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
 using Tenure.Cli.Backends;
+using Tenure.Groups;
 
 namespace Tenure.Cli.Commands;
 
@@ -36,7 +37,11 @@ internal static class ResignCommand
         ElectionService service, ParseResult parsed, string name, bool json, CancellationToken cancellationToken)
     {
         using LeaderElection election = service.Open(parsed, name, options: null);
-        if (!parsed.GetValue(Force)) await NotifySuccessorAsync(election, cancellationToken);
+        LeaderInfo? leader = await election.GetLeaderAsync(cancellationToken);
+        // The end of a claim would move no partition, but could admit a leader of an earlier version beside the group.
+        if (leader is not null && NameClaim.IsGroup(leader))
+            throw new CommandFailedException($"'{name}' is a group and has no leader; use `tenure partitions {name} --drain MEMBER`");
+        if (leader is not null && !parsed.GetValue(Force)) await NotifySuccessorAsync(election, leader, cancellationToken);
         LeaderInfo former = await election.DeposeAsync(cancellationToken)
             ?? throw new CommandFailedException(LeaderCommand.Describe(name, leader: null, service.Place(parsed)));
         Report.Line(
@@ -46,9 +51,8 @@ internal static class ResignCommand
         return ExitCode.Done;
     }
 
-    private static async Task NotifySuccessorAsync(LeaderElection election, CancellationToken cancellationToken)
+    private static async Task NotifySuccessorAsync(LeaderElection election, LeaderInfo leader, CancellationToken cancellationToken)
     {
-        if (await election.GetLeaderAsync(cancellationToken) is not { } leader) return;
         try
         {
             await new DepositionNotice(election).WriteAsync(leader, cancellationToken);

@@ -32,9 +32,17 @@ internal sealed partial class DepositionNotice(LeaderElection election)
     /// <summary>Returns when no deposed leader's work can run, when the leadership is lost, or at the cancellation.</summary>
     public async Task WaitForFormerAsync(Leadership leadership, CancellationToken cancellationToken)
     {
-        if (election.Backend is not IDeposingBackend) return;
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(leadership.Lost, cancellationToken);
+        // A leader that is deposed while it waits must leave its notice, which then also stands for its predecessor.
+        if (await TryWaitAsync(either.Token)) leadership.ConfirmDeposition = () => ClearAsync(ContentOf(leadership.Token.Number));
+    }
+
+    /// <summary>Returns true when no deposed leader's work can run; false at the cancellation, or if notices cannot be read.</summary>
+    public async Task<bool> TryWaitAsync(CancellationToken cancellationToken)
+    {
+        if (election.Backend is not IDeposingBackend) return false;
         using CancellationTokenSource expired = new(election.Options.LeaseDuration, election.Runtime.Time);
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(expired.Token, leadership.Lost, cancellationToken);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(expired.Token, cancellationToken);
         VersionedContent? notice = null;
         try
         {
@@ -47,18 +55,17 @@ internal sealed partial class DepositionNotice(LeaderElection election)
         }
         catch (OperationCanceledException) when (over.IsCancellationRequested)
         {
-            if (!expired.IsCancellationRequested) return;
+            if (!expired.IsCancellationRequested) return false;
             if (notice is not null) await ClearAsync(notice.Content);
         }
         catch (LeaderElectionException exception)
         {
             // Elections must work without a permission for this record, and some services report its lack as transient.
             DepositionUnseen(election.Logger, election.Name, OneLine.Of(exception.Message));
-            return;
+            return false;
         }
 
-        // A leader that is deposed while it waits must leave its notice, which then also stands for its predecessor.
-        leadership.ConfirmDeposition = () => ClearAsync(ContentOf(leadership.Token.Number));
+        return true;
     }
 
     [LoggerMessage(280, LogLevel.Warning,

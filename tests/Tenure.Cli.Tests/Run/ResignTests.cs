@@ -13,8 +13,13 @@ public sealed class ResignTests : IDisposable
     private const string Waits = "an operator has made the former leader resign; waiting up to";
 
     private readonly GroupProcesses _orders = new();
+    private LeaderElection? _claimant;
 
-    public void Dispose() => _orders.Dispose();
+    public void Dispose()
+    {
+        _claimant?.Dispose();
+        _orders.Dispose();
+    }
 
     [Theory]
     [InlineData("--lease 600")]
@@ -75,6 +80,53 @@ public sealed class ResignTests : IDisposable
         await host.StopAsync();
     }
 
-    private async Task ResignAsync(params string[] arguments) =>
-        (await TenureCommand.RunAsync(["resign", .. arguments, "--directory", _orders.Folder["elections"]])).ShouldSucceed();
+    [Fact]
+    public async Task A_group_waits_for_a_deposed_leader()
+    {
+        await using Leadership silent = await _orders.Election.CampaignAsync();
+        await ResignAsync("orders");
+
+        await using ChildProcess member = _orders.Start("b", "--partitions 1 --settle-time 0", "echo beside former leader >&2");
+
+        (await SaysAsync(member, "former leader")).ShouldContain(Waits);
+    }
+
+    [Fact]
+    public async Task A_leader_waits_for_a_deposed_member()
+    {
+        await using Leadership claim = await ClaimAsync();
+        await using ChildProcess member = _orders.Start("a", "--partitions 1 --settle-time 0", "echo runs; exec sleep 600");
+        await member.Output.WaitForLinesAsync(1);
+        member.Send(Signal.Stop);
+        await claim.ResignAsync();
+        await ResignAsync($"orders.seat-{(await _orders.Group.GetAsync()).Members[0].Seat}");
+
+        await using ChildProcess leader = _orders.Start("b", "--lease 6", "echo beside former leader >&2");
+
+        (await SaysAsync(leader, "former leader")).ShouldContain(Waits);
+    }
+
+    [Fact]
+    public async Task The_claim_of_a_group_is_no_leader()
+    {
+        await using Leadership claim = await ClaimAsync();
+
+        CommandOutput leader = await RunAsync("leader", "orders"), resign = await RunAsync("resign", "orders", "--force");
+
+        (leader.ExitCode, resign.ExitCode).ShouldBe((1, 1));
+        (await _orders.Election.GetLeaderAsync()).ShouldNotBeNull();
+    }
+
+    /// <summary>Holds the name as another member of the group would.</summary>
+    private ValueTask<Leadership> ClaimAsync()
+    {
+        LeaderElectionOptions options = new() { CandidateId = "(group) other", LeaseDuration = TimeSpan.FromMinutes(2) };
+        _claimant = LeaderElection.CreateLocal("orders", new LocalOptions { Directory = _orders.Folder["elections"] }, options);
+        return _claimant.CampaignAsync();
+    }
+
+    private async Task ResignAsync(params string[] arguments) => (await RunAsync(["resign", .. arguments])).ShouldSucceed();
+
+    private Task<CommandOutput> RunAsync(params string[] arguments) =>
+        TenureCommand.RunAsync([.. arguments, "--directory", _orders.Folder["elections"]]);
 }

@@ -124,7 +124,9 @@ internal sealed class GroupExclusion(LeaderElection election)
     /// <summary>After the last member has crashed, nobody else would remove it. Rule 4 applies: only who leads its seat may.</summary>
     private async Task VacateAsync(byte number, CancellationToken cancellationToken)
     {
-        await using Seat seat = await Seat.WinAsync(election.OpenSeat(number, isOwn: false), number, cancellationToken);
+        LeaderElection candidate = election.OpenSeat(number, isOwn: false);
+        candidate.SeatsAwaitDeposed = true;
+        await using Seat seat = await Seat.WinAsync(candidate, number, cancellationToken);
         for (TimeSpan pause = KindChange.PauseAfterCrash(election); ; pause = TimeSpan.Zero)
         {
             StoredGroup seen = await Record.ReadAsync(cancellationToken);

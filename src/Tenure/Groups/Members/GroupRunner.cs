@@ -87,6 +87,8 @@ internal sealed class GroupRunner
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, claim.Lost);
         try
         {
+            // The name is also free after an operator has deposed a leader whose work still runs.
+            if (Election.SeatsAwaitDeposed) await new DepositionNotice(Election).TryWaitAsync(either.Token);
             await using Seat seat = await seats.TakeAsync(either.Token);
             await claim.WaitAsync(either.Token);
             backoff.Begin();
