@@ -5,6 +5,7 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Npgsql;
 
 namespace Tenure.Sql.Tests;
 
@@ -64,6 +65,33 @@ public sealed partial class PostgresFenceTests
         {
             await context.Database.ExecuteSqlAsync($"UPDATE counter SET value = value + 1 WHERE scope = {Scope}");
             if (attempts++ == 0) await context.Database.ExecuteSqlRawAsync("SELECT pg_terminate_backend(pg_backend_pid())");
+        }
+    }
+
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_former_leader_that_retries_on_a_multiplexed_connection_writes_nothing(bool isOwned)
+    {
+        SqlFence fence = await ProvisionAsync();
+        await using var source = NpgsqlDataSource.Create($"{await Database.ConnectionStringAsync()};Pooling=true;Multiplexing=true");
+        await using DbConnection former = await source.OpenConnectionAsync(), next = await Database.OpenAsync();
+        Exception? last = null;
+
+        if (isOwned) await ShouldAbortAsync(fence.ExecuteAsync(former, Token(1), (_, transaction, _) => RetryAsync(transaction)));
+        else await RetryAsync(await fence.BeginTransactionAsync(former, Token(1)));
+
+        (await CountAsync(next)).ShouldBe(0);
+        last.ShouldBeOfType<FenceException>().Problem.ShouldBe(FenceProblem.TransactionAborted);
+        await fence.ExecuteAsync(former, Token(2), IncrementAsync);
+        (await CountAsync(next)).ShouldBe(1);
+
+        async Task RetryAsync(DbTransaction transaction)
+        {
+            await LoseSessionAsync(former, transaction);
+            await fence.RaiseAsync(next, Token(2));
+            await Record.ExceptionAsync(() => former.OpenAsync());
+            last = await Record.ExceptionAsync(() => IncrementAsync(former, transaction: null));
         }
     }
 

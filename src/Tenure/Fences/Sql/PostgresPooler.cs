@@ -18,6 +18,11 @@ internal static class PostgresPooler
 
     private static readonly PropertyInfo? ProcessId = Type.GetType("Npgsql.NpgsqlConnection, Npgsql")?.GetProperty("ProcessID");
 
+    /// <summary>Npgsql's multiplexing is a pooler in the client. It allows no <see cref="BeginReadOnly"/>, and no blocking call.</summary>
+    public static bool IsMultiplexed(DbConnection connection) =>
+        new DbConnectionStringBuilder { ConnectionString = connection.ConnectionString }.TryGetValue("Multiplexing", out object? value)
+        && bool.TryParse($"{value}", out bool isOn) && isOn;
+
     /// <summary>A pooler greets its clients with a session number of its own. If a wrapper hides that number, there may be one.</summary>
     public static bool MayServe(FenceRow row)
     {

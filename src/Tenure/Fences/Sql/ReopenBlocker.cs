@@ -22,12 +22,12 @@ internal sealed class ReopenBlocker : IDisposable
     /// <summary>Leaves a connection closed whose <see cref="DbConnection.StateChange"/> handler is about to throw.</summary>
     /// <remarks>
     /// Most drivers stay open when a handler throws. Npgsql returns the session to its pool itself, and
-    /// would return it a second time after a call of Close.
+    /// would return it a second time after a call of Close. With multiplexing it has no session, and stays open too.
     /// </remarks>
     public static void UndoOpen(DbConnection connection, SqlDialect dialect)
     {
         if (dialect == SqlServer.Dialect) SqlClientOpen.Close(connection);
-        else if (dialect != SqlDialect.PostgreSql) connection.Close();
+        else if (dialect != SqlDialect.PostgreSql || PostgresPooler.IsMultiplexed(connection)) connection.Close();
     }
 
     public void Dispose() => _connection.StateChange -= OnStateChange;

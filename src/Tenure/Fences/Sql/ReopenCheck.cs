@@ -173,6 +173,13 @@ internal sealed class ReopenCheck
         if (!isOpen || _isOpeningFenced || IsHandedOn) return;
         try
         {
+            if (_row.Table.Dialect == SqlDialect.PostgreSql && PostgresPooler.IsMultiplexed(_connection))
+            {
+                throw GiveUp(
+                    $"A connection was lost in a transaction of {_row.Subject}. With Multiplexing, nothing could fence the "
+                    + "reopened connection. Retry on a new one, or turn Multiplexing off.");
+            }
+
             if (PostgresPooler.MayServe(_row)) MakeReadOnly();
             else MarkSession();
         }
@@ -194,10 +201,7 @@ internal sealed class ReopenCheck
         _row.Check(_row.Table.Read, _token);
         if (_isBorrowed)
         {
-            // Work that catches this error could keep its connection for ever. The next leadership starts without the check.
-            if (_token.Hosted is { } hosted && hosted.TryGetTarget(out Leadership? leadership)) leadership.HandOver();
-            throw new FenceException(
-                FenceProblem.TransactionAborted,
+            throw GiveUp(
                 $"A connection was lost after CheckAsync for {_row.Subject}. Behind a pooler such as PgBouncer, nothing "
                 + "could fence the reopened connection. Retry on a new one, or use ExecuteAsync or FenceDbContext.");
         }
@@ -205,6 +209,13 @@ internal sealed class ReopenCheck
         using DbCommand begin = _row.Command(PostgresPooler.BeginReadOnly);
         begin.ExecuteNonQuery();
         _isReadOnly = true;
+    }
+
+    /// <summary>Work that catches this error could keep its connection for ever. The next leadership starts without the check.</summary>
+    private FenceException GiveUp(string message)
+    {
+        if (_token.Hosted is { } hosted && hosted.TryGetTarget(out Leadership? leadership)) leadership.HandOver();
+        return new FenceException(FenceProblem.TransactionAborted, message);
     }
 
     /// <summary>Whether the session may have ended before the transaction did. A wrong yes costs one query for each reopening.</summary>
