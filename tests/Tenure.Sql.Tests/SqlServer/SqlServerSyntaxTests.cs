@@ -59,6 +59,12 @@ public sealed class SqlServerSyntaxTests
         ShouldParse(create["EXEC (N'".Length..^"');".Length].Replace("''", "'"));
     }
 
+    /// <summary>In a trigger, this function needs VIEW SERVER STATE even for the session's own batch.</summary>
+    [Fact]
+    public void A_user_who_may_not_read_the_batch_reaches_the_guards_own_error() =>
+        new SqlFence("report").GuardScript(SqlDialect.SqlServer, "report")
+            .ShouldMatch("(?s)BEGIN TRY.*dm_exec_input_buffer.*BEGIN CATCH.*Only the leader.*VIEW SERVER STATE.*END CATCH");
+
     /// <summary>A lock on the range of a missing key covers the next key too, which belongs to another job.</summary>
     [Fact]
     public void A_position_is_advanced_without_a_range_lock_at_any_isolation_level()

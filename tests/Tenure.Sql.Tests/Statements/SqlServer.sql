@@ -89,12 +89,13 @@ BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
 
 -- SqlServerGuards (literal)
 ) AND CHARINDEX(CONVERT(varchar(3999), CAST(token AS varbinary(max)), 1) + ')', event_info) > 0;
-IF @id IS NOT NULL IF EXISTS (
-    SELECT 1 FROM
+END TRY BEGIN CATCH
+IF ERROR_NUMBER() NOT IN (
 
 -- SqlServerGuards (literal)
 , 'Session') <> 'NoLock';
-IF @id IS NULL SELECT @id = id, @shown = token FROM
+IF @id IS NULL BEGIN TRY
+SELECT @id = id, @shown = token FROM
 
 -- SqlServerGuards (literal)
 AS BEGIN
@@ -115,8 +116,13 @@ IF CAST(SESSION_CONTEXT(N''tenure.bypass'') AS int) = 1 RETURN;
 DECLARE @id binary(32), @shown varchar(max);
 SELECT @id = id, @shown = token FROM dbo.the_name WITH (NOLOCK)
 WHERE (scope = ''the_election'' OR LEFT(scope, 12) = ''the_group%2F'' OR LEFT(scope, 14) = ''the_tenants%2F'') AND APPLOCK_MODE(''public'', CONCAT(LEFT(CONVERT(char(64), HASHBYTES(''SHA2_256'', CONCAT(OBJECT_ID(''dbo.the_name''), ''.'', CAST(scope AS nvarchar(max)))), 2), 15), CONVERT(char(16), CAST(number AS binary(8)), 2)), ''Session'') <> ''NoLock'';
-IF @id IS NULL SELECT @id = id, @shown = token FROM dbo.the_name WITH (NOLOCK), sys.dm_exec_input_buffer(@@SPID, CURRENT_REQUEST_ID())
+IF @id IS NULL BEGIN TRY
+SELECT @id = id, @shown = token FROM dbo.the_name WITH (NOLOCK), sys.dm_exec_input_buffer(@@SPID, CURRENT_REQUEST_ID())
 WHERE (scope = ''the_election'' OR LEFT(scope, 12) = ''the_group%2F'' OR LEFT(scope, 14) = ''the_tenants%2F'') AND CHARINDEX(CONVERT(varchar(3999), CAST(token AS varbinary(max)), 1) + '')'', event_info) > 0;
+END TRY BEGIN CATCH
+IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW;
+THROW 50000, N''Only the leader of ''''the_election'''' or an owner in ''''the_group'''' or an owner in ''''the_tenants'''' may change the_table. Write in its work, with FenceDbContext or SqlFence. A Condition needs VIEW SERVER STATE, or db_owner on Azure SQL.'', 1;
+END CATCH;
 IF @id IS NOT NULL IF EXISTS (
     SELECT 1 FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id = @id AND token = @shown AND format = 1) RETURN;
 THROW 50000, N''Only the leader of ''''the_election'''' or an owner in ''''the_group'''' or an owner in ''''the_tenants'''' may change the_table. Write in its work, with FenceDbContext or SqlFence.'', 1;

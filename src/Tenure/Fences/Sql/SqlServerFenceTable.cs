@@ -18,6 +18,9 @@ internal sealed class SqlServerFenceTable(string name) : FenceTable(SqlServer.Di
 {
     public const string Collation = "COLLATE Latin1_General_BIN2";
 
+    /// <summary>The errors of a user who may not read a dynamic management view.</summary>
+    internal const string NoRightToView = "262, 297, 300, 371";
+
     /// <summary>The token's number in 16 hexadecimal digits, which sort as the numbers do.</summary>
     private const string Number = "CONVERT(char(16), CAST(@number AS binary(8)), 2)";
 
@@ -119,6 +122,6 @@ internal sealed class SqlServerFenceTable(string name) : FenceTable(SqlServer.Di
     public static string List(string sessions) => $"""
         SET IMPLICIT_TRANSACTIONS OFF;
         IF @@TRANCOUNT = 0 BEGIN TRY {sessions} END TRY
-        BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
+        BEGIN CATCH IF ERROR_NUMBER() NOT IN ({NoRightToView}) THROW; END CATCH
         """;
 }

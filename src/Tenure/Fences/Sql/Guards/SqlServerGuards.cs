@@ -4,7 +4,8 @@ namespace Tenure;
 /// <remarks>
 /// A transaction shows its token by the mark of <see cref="SqlServerFenceTable"/>, which ends when the pool resets the session. A
 /// condition can take no mark, so the trigger looks for its token in the text of the batch. It finds the row without a lock,
-/// because the next leader could not end a refused request that holds one.
+/// because the next leader could not end a refused request that holds one. In a trigger, even the session's own batch needs a
+/// permission, whose error would hide the guard's.
 /// </remarks>
 internal sealed class SqlServerGuards : SqlGuards
 {
@@ -30,6 +31,7 @@ internal sealed class SqlServerGuards : SqlGuards
         string mark = $"CONCAT({fences.PrefixOf("CAST(scope AS nvarchar(max))")}, CONVERT(char(16), CAST(number AS binary(8)), 2))";
         string isWriter = string.Join(" OR ", guard.Writers.Select(writer =>
             $"{(writer.IsGroup ? $"LEFT(scope, {writer.Key.Length})" : "scope")} = '{writer.Key}'"));
+        string refusal = guard.Refusal.Replace("%", "%%", StringComparison.Ordinal);
         return $"""
             CREATE OR ALTER TRIGGER {Trigger(guard.Table)} ON {guard.Table} AFTER {string.Join(", ", guard.Events)} AS BEGIN
             SET NOCOUNT ON;
@@ -38,11 +40,16 @@ internal sealed class SqlServerGuards : SqlGuards
             DECLARE @id binary(32), @shown varchar(max);
             SELECT @id = id, @shown = token FROM {fences.Name} WITH (NOLOCK)
             WHERE ({isWriter}) AND APPLOCK_MODE('public', {mark}, 'Session') <> 'NoLock';
-            IF @id IS NULL SELECT @id = id, @shown = token FROM {fences.Name} WITH (NOLOCK), sys.dm_exec_input_buffer(@@SPID, CURRENT_REQUEST_ID())
+            IF @id IS NULL BEGIN TRY
+            SELECT @id = id, @shown = token FROM {fences.Name} WITH (NOLOCK), sys.dm_exec_input_buffer(@@SPID, CURRENT_REQUEST_ID())
             WHERE ({isWriter}) AND CHARINDEX(CONVERT(varchar(3999), CAST(token AS varbinary(max)), 1) + ')', event_info) > 0;
+            END TRY BEGIN CATCH
+            IF ERROR_NUMBER() NOT IN ({SqlServerFenceTable.NoRightToView}) THROW;
+            THROW 50000, N{Quote($"{refusal} A Condition needs VIEW SERVER STATE, or db_owner on Azure SQL.")}, 1;
+            END CATCH;
             IF @id IS NOT NULL IF EXISTS (
                 SELECT 1 FROM {fences.Name} WITH (HOLDLOCK, ROWLOCK) WHERE id = @id AND token = @shown AND format = {FenceRow.CurrentFormat}) RETURN;
-            THROW 50000, N{Quote(guard.Refusal.Replace("%", "%%", StringComparison.Ordinal))}, 1;
+            THROW 50000, N{Quote(refusal)}, 1;
             END
             """;
     }
