@@ -208,6 +208,25 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
         refused.SqlState.ShouldBe(PostgresErrorCodes.InsufficientPrivilege);
     }
 
+    [SkippableFact]
+    public async Task A_table_partition_that_was_guarded_before_it_was_attached_checks_the_token_and_the_column()
+    {
+        SqlFence group = SqlFence.ForGroup(Scope);
+        FencingToken token = FencingToken.Create($"{Scope}/acme", 1, "a");
+        await using DbConnection connection = await Database.OpenAsync();
+        await group.ProvisionAsync(connection);
+
+        await connection.ExecuteAsync($"""
+            CREATE TABLE {Table} (tenant text) PARTITION BY LIST (tenant); {group.PostgresGuard(Table, "tenant")}
+            CREATE TABLE {Table}_all (tenant text); {group.PostgresGuard($"{Table}_all")}
+            ALTER TABLE {Table} ATTACH PARTITION {Table}_all DEFAULT
+            """);
+
+        await ShouldRefuseAsync(connection.ExecuteAsync($"INSERT INTO {Table}_all VALUES ('acme')"));
+        await ShouldRefuseAsync(WriteAsync(connection, group, token, $"INSERT INTO {Table}_all VALUES ('other')"));
+        await WriteAsync(connection, group, token, $"INSERT INTO {Table}_all VALUES ('acme')");
+    }
+
     private async Task<(SqlFence Fence, DbConnection Connection, string Table)> GuardOneColumnAsync()
     {
         SqlFence fence = new(Scope);
