@@ -1,8 +1,10 @@
+using System.Net;
+using System.Net.Sockets;
 using StackExchange.Redis.Configuration;
 
 namespace Tenure.Redis.Tests;
 
-/// <summary>Connections that close during their handshake.</summary>
+/// <summary>Connections whose handshake fails or is late.</summary>
 public sealed class HandshakeTests : RedisTestBase
 {
     /// <summary>The client may wait for its whole timeout in each attempt, although the connection has closed.</summary>
@@ -93,11 +95,39 @@ public sealed class HandshakeTests : RedisTestBase
         failure.InnerException.ShouldBeOfType<RedisConnectionException>();
     }
 
+    [SkippableFact]
+    public async Task A_wait_outlasts_the_handshake_of_the_connection_for_subscriptions()
+    {
+        await using RedisServer server = await RedisServer.StartAsync();
+        LateSubscriber tunnel = new();
+        ConfigurationOptions options = ConfigurationOptions.Parse($"{server.Address},connectRetry=1,connectTimeout=1000,syncTimeout=60000");
+        options.Tunnel = tunnel;
+        using RedisConnection connection = new(options);
+        using RedisRecord record = new RedisElectionOptions().Open(connection, Election, ownsConnection: false);
+        IConnectionMultiplexer redis = await connection.OpenAsync(CancellationToken.None);
+        await Eventually.IsTrueAsync("the connection for commands is open", () => redis.IsConnected);
+
+        Task changed = record.WaitForChangeAsync("an earlier version", CancellationToken.None);
+        changed.IsCompleted.ShouldBeFalse(changed.Exception?.Message);
+        tunnel.MayConnect.SetResult();
+
+        await changed.WaitAsync(Eventually.Deadline);
+    }
+
     private Task<LeaderElectionException> FailureAsync(string connectionString)
     {
         LeaderElection candidate =
             Candidate(new() { ConnectionString = connectionString, AttemptTimeout = TimeSpan.FromMinutes(1) });
         return Should.ThrowAsync<LeaderElectionException>(candidate.GetLeaderAsync().AsTask());
+    }
+
+    private sealed class LateSubscriber : Tunnel
+    {
+        public TaskCompletionSource MayConnect { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override ValueTask BeforeSocketConnectAsync(
+            EndPoint endPoint, ConnectionType connectionType, Socket? socket, CancellationToken cancellationToken) =>
+            connectionType == ConnectionType.Subscription ? new(MayConnect.Task) : ValueTask.CompletedTask;
     }
 
     /// <summary>Counts the multiplexers that the client returns, connected or not.</summary>
