@@ -64,11 +64,14 @@ internal sealed class BlockingStream(Socket socket, bool blocksWrites = true) : 
             int count = operation();
             return cancellationToken.IsCancellationRequested ? Task.FromCanceled<int>(cancellationToken) : Task.FromResult(count);
         }
-        catch (Exception exception) when (exception is IOException or SocketException or ObjectDisposedException)
+        catch (Exception exception) when (exception is IOException or SocketException or InvalidOperationException)
         {
+            // While another thread disposes of the stream, it may say that it does not support reading or writing.
+            Exception failure =
+                exception is IOException or ObjectDisposedException ? exception : new IOException(exception.Message, exception);
             return cancellationToken.IsCancellationRequested
                 ? Task.FromCanceled<int>(cancellationToken)
-                : Task.FromException<int>(exception is SocketException ? new IOException(exception.Message, exception) : exception);
+                : Task.FromException<int>(failure);
         }
     }
 }
