@@ -32,16 +32,20 @@ public abstract class EtcdCompatibleCluster : IAsyncDisposable
     public Task<ClusterMember> LeaderAsync() => LeaderAmongAsync(_members);
 
     /// <summary>The leader among these members that more than half of the cluster agrees on, once there is one.</summary>
-    public Task<ClusterMember> LeaderAmongAsync(IReadOnlyCollection<ClusterMember> members) =>
-        Eventually.HasAsync($"a leader of {ServerName}", async cancellationToken =>
+    public async Task<ClusterMember> LeaderAmongAsync(IReadOnlyCollection<ClusterMember> members)
+    {
+        try
         {
-            MemberStatus?[] answers = await Task.WhenAll(members.Select(member => AskAsync(member, cancellationToken)));
-            ulong leader = answers.FirstOrDefault(status => status is { IsLeader: true })?.MemberId ?? 0;
-            bool isAgreed = answers.Count(status => status?.LeaderId == leader) > _members.Count / 2;
-            return leader != 0 && isAgreed
-                ? members.Zip(answers).First(pair => pair.Second?.MemberId == leader).First
-                : null;
-        });
+            return await Eventually.HasAsync($"a leader of {ServerName}", cancellationToken => FindLeaderAsync(members, cancellationToken));
+        }
+        catch (TimeoutException late)
+        {
+            throw new TimeoutException(string.Join('\n', members.Select(Describe).Prepend(late.Message)), late);
+        }
+
+        static string Describe(ClusterMember member) =>
+            $"{member.Name} {(member.Process.HasExited ? "has ended" : "runs")}:\n{member.Process.Errors}";
+    }
 
     /// <summary>Takes ports and a folder for a member that is to be added; it does not run yet.</summary>
     public ClusterMember Prepare(string name)
@@ -153,6 +157,14 @@ public abstract class EtcdCompatibleCluster : IAsyncDisposable
     {
         if (_members.FirstOrDefault(member => member.Process.HasExited) is { } dead)
             throw new MemberEndedException(ServerName, dead);
+    }
+
+    private async Task<ClusterMember?> FindLeaderAsync(IReadOnlyCollection<ClusterMember> members, CancellationToken cancellationToken)
+    {
+        MemberStatus?[] answers = await Task.WhenAll(members.Select(member => AskAsync(member, cancellationToken)));
+        ulong leader = answers.FirstOrDefault(status => status is { IsLeader: true })?.MemberId ?? 0;
+        bool isAgreed = answers.Count(status => status?.LeaderId == leader) > _members.Count / 2;
+        return leader != 0 && isAgreed ? members.Zip(answers).First(pair => pair.Second?.MemberId == leader).First : null;
     }
 
     private static async Task<MemberStatus?> AskAsync(ClusterMember member, CancellationToken cancellationToken)
