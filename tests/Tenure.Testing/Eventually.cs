@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Tenure.Testing;
 
 /// <summary>
@@ -30,7 +32,7 @@ public static class Eventually
                     return answer;
                 await Task.Delay(Interval, deadline.Token);
             }
-            catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
+            catch (Exception exception) when (IsNoResponse(exception))
             {
                 last = exception;
                 // A server that is starting refuses at once, and needs the processor more than the next attempt does.
@@ -46,4 +48,8 @@ public static class Eventually
 
     /// <summary>Returns when the condition holds.</summary>
     public static Task IsTrueAsync(string what, Func<bool> probe) => IsTrueAsync(what, _ => Task.FromResult(probe()));
+
+    /// <summary><c>HttpClient</c> does not wrap the socket's error if a server resets a connection that it has just accepted.</summary>
+    internal static bool IsNoResponse(Exception exception) =>
+        exception is HttpRequestException or SocketException or IOException or OperationCanceledException;
 }

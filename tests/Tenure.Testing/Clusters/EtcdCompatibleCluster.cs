@@ -176,7 +176,7 @@ public abstract class EtcdCompatibleCluster : IAsyncDisposable
         {
             return await member.StatusAsync(timeout.Token);
         }
-        catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception exception) when (Eventually.IsNoResponse(exception))
         {
             return null;
         }
