@@ -91,7 +91,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
     protected override async Task EndAsync()
     {
         using AttemptChanges? changes = _changes;
-        await (_transaction is null ? base.EndAsync() : Row.RollbackAsync(_transaction));
+        await (_transaction is null ? base.EndAsync() : Rollback.OrCloseAsync(_transaction, Row.Connection));
         if (_transaction is not null && context.Database.CurrentTransaction == _transaction)
         {
             // If the rollback fails, EF Core keeps the transaction, and would refuse every later one.

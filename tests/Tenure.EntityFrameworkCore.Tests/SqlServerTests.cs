@@ -1,4 +1,3 @@
-using System.Data;
 using System.Data.Common;
 using Dapper;
 using Microsoft.Data.SqlClient;
@@ -72,6 +71,24 @@ public sealed class SqlServerTests
         server.CommittedWrites.ShouldBe(1);
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task A_rollback_that_fails_does_not_hide_the_error(bool inTransaction) => InWorkAsync(async (server, shop) =>
+    {
+        server.FailAt(Insert);
+
+        await SqlClientClose.DuringRollbackAsync(shop.Database.GetDbConnection(), async () =>
+            (await Should.ThrowAsync<Exception>(CallAsync)).GetBaseException().ShouldBeOfType<SqlException>());
+
+        await CallAsync();
+        server.CommittedWrites.ShouldBe(1);
+
+        Task CallAsync() => inTransaction ? shop.Database.ExecuteFencedAsync(WriteAsync) : WriteAsync(CancellationToken.None);
+
+        Task WriteAsync(CancellationToken token) => shop.Database.ExecuteSqlRawAsync(Insert + " DEFAULT VALUES", token);
+    });
+
     /// <summary>A real server refuses to begin a transaction while a query is open. Only the procedure may write.</summary>
     [Fact]
     public Task Queries_can_be_nested() => InWorkAsync(hasMars: true, work: async (server, shop) =>
@@ -116,7 +133,8 @@ public sealed class SqlServerTests
             .FenceDbContext<Shop>(new() { Dialect = SqlDialect.SqlServer })
             .RunWhileLeader((services, _, lost) =>
             {
-                started.TrySetResult(Task.Run(() => work(server, services.GetRequiredService<Shop>()), lost));
+                started.TrySetResult(
+                    Task.Run(() => SqlClientClose.TrackAsync(() => work(server, services.GetRequiredService<Shop>())), lost));
                 return Task.Delay(Timeout.Infinite, lost);
             })
             .Services.AddDbContext<Shop>(options => options.UseSqlServer(server.ConnectionString)));
@@ -129,7 +147,7 @@ public sealed class SqlServerTests
     {
         await Should.ThrowAsync<Exception>(write);
         var connection = (SqlConnection)shop.Database.GetDbConnection();
-        await Eventually.IsTrueAsync("the driver closes the connection", () => connection.State == ConnectionState.Closed);
+        await SqlClientClose.WaitAsync(connection);
         // Without a spare session, OpenAsync completes on another thread.
         SqlConnection.ClearPool(connection);
     }

@@ -46,7 +46,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     public override DbDataReader ReaderExecuted(DbCommand command, CommandExecutedEventData eventData, DbDataReader result) =>
         TakeTransaction(eventData) is { } transaction
-            ? ContextState.Find(eventData.Context)!.LastReader = new CommittingReader(result, transaction)
+            ? ContextState.Find(eventData.Context)!.LastReader = new CommittingReader(result, transaction, eventData.Connection)
             : result;
 
     public override ValueTask<int> NonQueryExecutedAsync(
@@ -71,7 +71,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     public override Task CommandCanceledAsync(
         DbCommand command, CommandEndEventData eventData, CancellationToken cancellationToken = default) =>
-        Fail(eventData)?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+        Rollback.OrCloseAsync(Fail(eventData), eventData.Connection);
 
     private T Fence<T>(DbCommand command, CommandEventData eventData, T result)
     {

@@ -10,7 +10,7 @@ namespace Tenure.EntityFrameworkCore;
 /// EF Core's own event for a closing reader is not enough. A retrying execution strategy buffers the rows, and the event
 /// then comes after the strategy has returned, or never if the buffering fails.
 /// </remarks>
-internal sealed class CommittingReader(DbDataReader reader, DbTransaction transaction) : DbDataReader
+internal sealed class CommittingReader(DbDataReader reader, DbTransaction transaction, DbConnection connection) : DbDataReader
 {
     private bool _hasFailed;
     private bool _isClosed;
@@ -58,10 +58,14 @@ internal sealed class CommittingReader(DbDataReader reader, DbTransaction transa
         CallerContext.Leave();
         if (_isClosed) return;
         _isClosed = true;
-        await using (transaction)
+        try
         {
             await using (reader) await reader.CloseAsync();
             if (!_hasFailed) await transaction.CommitAsync();
+        }
+        finally
+        {
+            await Rollback.OrCloseAsync(transaction, connection);
         }
     }
 

@@ -51,12 +51,29 @@ public sealed class SqlClientTests
         {
             server.LoseConnectionAt(step);
             await Should.ThrowAsync<SqlException>(CallAsync, step);
-            await ClosedAsync(connection);
+            await SqlClientClose.WaitAsync(connection);
             await CallAsync();
             server.CommittedWrites.ShouldBe(before + 1, step);
         }
 
         Task CallAsync() => _fence.ExecuteAsync(connection, First, (_, transaction, _) => WriteAsync(client, connection, transaction));
+    });
+
+    [Theory]
+    [InlineData(SqlServerStandIn.FenceCheck)]
+    [InlineData(Insert)]
+    public Task A_rollback_that_fails_does_not_hide_the_error(string step) => RunAsync(Client.Asynchronous, async (server, connection) =>
+    {
+        await CallAsync();
+        server.FailAt(step);
+
+        await SqlClientClose.DuringRollbackAsync(connection, () => Should.ThrowAsync<SqlException>(CallAsync));
+
+        await CallAsync();
+        server.CommittedWrites.ShouldBe(2);
+
+        Task CallAsync() =>
+            _fence.ExecuteAsync(connection, First, (_, transaction, _) => WriteAsync(Client.Asynchronous, connection, transaction));
     });
 
     [Theory]
@@ -106,19 +123,16 @@ public sealed class SqlClientTests
     {
         await using SqlServerStandIn server = new(hasMars: client == Client.Mars);
         await using SqlConnection driver = new($"{server.ConnectionString};Pooling={client != Client.Unpooled}");
-        await test(server, client is Client.Wrapped or Client.Opaque ? new WrappedConnection(driver, client == Client.Opaque) : driver);
+        await SqlClientClose.TrackAsync(() =>
+            test(server, client is Client.Wrapped or Client.Opaque ? new WrappedConnection(driver, client == Client.Opaque) : driver));
         SqlConnection.ClearPool(driver);
     }).WaitAsync(Eventually.Deadline);
 
     private static async Task ShouldLoseAsync(Client client, DbConnection connection, DbTransaction transaction)
     {
         await Should.ThrowAsync<SqlException>(() => WriteAsync(client, connection, transaction));
-        await ClosedAsync(connection);
+        await SqlClientClose.WaitAsync(connection);
     }
-
-    /// <summary>After a fatal error of an asynchronous call, the driver closes the connection on another thread.</summary>
-    private static Task ClosedAsync(DbConnection connection) =>
-        Eventually.IsTrueAsync("the driver closes the connection", () => connection.State == ConnectionState.Closed);
 
     /// <summary>Dapper closes a connection that it has failed to open, which hides whether the fence did. Other code does not.</summary>
     private static async Task WriteAsync(Client client, DbConnection connection, DbTransaction? transaction = null)

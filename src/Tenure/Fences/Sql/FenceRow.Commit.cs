@@ -17,20 +17,4 @@ internal sealed partial class FenceRow
         (command.CommandText, command.Transaction) = (statement, transaction);
         await command.ExecuteNonQueryAsync();
     }
-
-    /// <summary>
-    /// Rolls back what is not committed. A failure here must not hide the transaction's outcome, so it closes the connection
-    /// instead, which rolls back too.
-    /// </summary>
-    public async Task RollbackAsync(IAsyncDisposable transaction)
-    {
-        try
-        {
-            await transaction.DisposeAsync();
-        }
-        catch (Exception exception) when (exception is DbException or InvalidOperationException)
-        {
-            await connection.CloseAsync();
-        }
-    }
 }

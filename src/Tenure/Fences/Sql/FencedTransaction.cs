@@ -85,7 +85,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     /// <summary>Rolls back what is not committed, and leaves the connection as it was found.</summary>
     protected virtual async Task EndAsync()
     {
-        if (_transaction is not null) await Row.RollbackAsync(_transaction);
+        await Rollback.OrCloseAsync(_transaction, connection);
         if (_wasClosed) await connection.CloseAsync();
     }
 

@@ -124,7 +124,7 @@ public sealed partial class SqlFence
         }
         finally
         {
-            if (!isAccepted && transaction is not null) await row.RollbackAsync(transaction);
+            if (!isAccepted) await Rollback.OrCloseAsync(transaction, row.Connection);
         }
     }
 }

@@ -47,7 +47,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             }
             finally
             {
-                if (!isStored) await row.RollbackAsync(transaction);
+                if (!isStored) await Rollback.OrCloseAsync(transaction, row.Connection);
             }
 
             // The fence exists, so an earlier version has provisioned it without these tables.
