@@ -41,9 +41,10 @@ public abstract partial class ElectionContract : ElectionTestBase
     [SkippableFact]
     public async Task A_leadership_that_is_renewed_outlives_its_lease()
     {
-        await using Leadership leadership = await CampaignAsync(Candidate(await CoordinatorAsync(), "a"));
+        await using Leadership leadership = await CampaignAsync(SteadyCandidate(await CoordinatorAsync(), "a", lease: Lease * 2));
 
-        for (int renewal = 0; renewal < 4; renewal++) await RenewedAsync(leadership);
+        // Six renewals take as long as this lease.
+        for (int renewal = 0; renewal < 7; renewal++) await RenewedAsync(leadership);
 
         leadership.Lost.IsCancellationRequested.ShouldBeFalse();
     }

@@ -55,11 +55,12 @@ public abstract class ElectionTestBase : IAsyncLifetime
     /// Creates a candidate for a test in which no lease is meant to expire. It renews as often as any other, but keeps
     /// its lease while a busy machine stalls for seconds.
     /// </summary>
-    private protected LeaderElection SteadyCandidate(ICoordinator coordinator, string id, Preference preference = Preference.None)
+    private protected LeaderElection SteadyCandidate(
+        ICoordinator coordinator, string id, Preference preference = Preference.None, TimeSpan? lease = null, string? election = null)
     {
         LeaderElectionOptions options = SteadyOptions(id);
-        options.Preference = preference;
-        return Enlist(coordinator.CreateCandidate(Election, options, TimeProvider.System));
+        (options.Preference, options.LeaseDuration) = (preference, lease ?? SteadyLease);
+        return Enlist(coordinator.CreateCandidate(election ?? Election, options, TimeProvider.System));
     }
 
     /// <summary>Creates a steady candidate that reaches the service only through this relay.</summary>

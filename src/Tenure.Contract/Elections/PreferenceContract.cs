@@ -66,9 +66,10 @@ public abstract partial class PreferenceContract : ElectionContract
     public async Task A_preferred_candidate_that_hangs_keeps_a_standby_from_leading_no_longer_than_a_crash_would()
     {
         ICoordinator coordinator = await CoordinatorAsync();
-        await using Leadership wish = await CampaignAsync(Candidate(coordinator, "b", election: Board));
+        await using Leadership wish = await CampaignAsync(SteadyCandidate(coordinator, "b", election: Board));
 
-        LeaderElection candidate = Candidate(coordinator, "a", preference: Preference.Standby);
+        // The standby first waits for the length of its own lease.
+        LeaderElection candidate = SteadyCandidate(coordinator, "a", Preference.Standby, Lease * 2);
         Leadership standby = await CampaignAsync(candidate);
         if (!await IsKeptAsync(standby, wish))
         {
