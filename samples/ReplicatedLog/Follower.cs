@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Tenure;
 
 /// <summary>An owner's view of another member's replica of one partition.</summary>
@@ -37,7 +38,7 @@ internal sealed class Follower(GroupMember member, bool isInSync, int partition,
             while (_next < length);
             return true;
         }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+        catch (Exception exception) when (exception is HttpRequestException or SocketException or OperationCanceledException)
         {
             return false;
         }

@@ -69,11 +69,14 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
         (await PostAsync(b, "headers")).ShouldBe((HttpStatusCode.OK, "a shop.example Bearer abc"));
     }
 
-    [Fact]
-    public async Task A_request_outlasts_a_leader_that_refuses_connections()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_request_outlasts_a_leader_that_refuses_connections(bool acceptsFirst)
     {
+        using ResettingServer dying = new();
         TaskCompletionSource connects = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Leadership dead = await TakeOverAsync(FreeAddress());
+        Leadership dead = await TakeOverAsync(acceptsFirst ? new Uri(dying.Url) : FreeAddress());
         await ReplicaAsync("a");
         await Eventually.IsTrueAsync("a is next", () => _elections.CountCandidates("work") == 2);
         WebApplication b = await ReplicaAsync(

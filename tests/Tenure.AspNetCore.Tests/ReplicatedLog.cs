@@ -133,7 +133,7 @@ internal sealed class ReplicatedLog : IAsyncDisposable
             {
                 if (await TryWriteAsync(name, $"{prefix}-{number}", _stopWriting.Token)) Confirmed.Enqueue($"{prefix}-{number}");
             }
-            catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+            catch (Exception exception) when (Eventually.IsNoResponse(exception))
             {
                 // The entry is not confirmed, so the log may or may not have it.
             }

@@ -38,6 +38,15 @@ public sealed class ConnectionTests(ConnectionTests.SecureConsul secure) : Elect
         }
     }
 
+    [Fact]
+    public async Task A_connection_that_is_reset_at_once_is_a_transient_failure()
+    {
+        using ResettingServer server = new();
+        using ConsulClient client = new(new() { Addresses = { server.Url } }, "key", ElectionRuntime.Of(TimeProvider.System), shared: null);
+
+        (await Should.ThrowAsync<LeaderElectionException>(client.PutAsync("/v1/txn", default))).IsTransient.ShouldBeTrue();
+    }
+
     [SkippableFact]
     public async Task An_agent_is_reached_at_its_socket()
     {

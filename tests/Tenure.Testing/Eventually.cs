@@ -50,6 +50,6 @@ public static class Eventually
     public static Task IsTrueAsync(string what, Func<bool> probe) => IsTrueAsync(what, _ => Task.FromResult(probe()));
 
     /// <summary><c>HttpClient</c> does not wrap the socket's error if a server resets a connection that it has just accepted.</summary>
-    internal static bool IsNoResponse(Exception exception) =>
+    public static bool IsNoResponse(Exception exception) =>
         exception is HttpRequestException or SocketException or IOException or OperationCanceledException;
 }

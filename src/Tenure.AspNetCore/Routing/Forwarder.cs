@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using Yarp.ReverseProxy.Forwarder;
@@ -78,8 +79,12 @@ internal sealed class Forwarder : IDisposable
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>The handler reports its own connect timeout as a cancellation with a <see cref="TimeoutException"/> inside.</summary>
+    /// <summary>
+    /// The handler reports its own connect timeout as a cancellation with a <see cref="TimeoutException"/> inside. It does not wrap
+    /// the error of a connection that is reset before its first use.
+    /// </summary>
     private static bool IsConnectFailure(Exception? exception) =>
         exception is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }
+            or SocketException { SocketErrorCode: SocketError.NotConnected }
             or OperationCanceledException { InnerException: TimeoutException };
 }

@@ -47,7 +47,7 @@ internal sealed class ServerPages : IDisposable
                 ? Look<string>.Found(await answer.Content.ReadAsStringAsync(cancellationToken))
                 : Look<string>.Missing($"{path} returns status {(int)answer.StatusCode}");
         }
-        catch (HttpRequestException exception)
+        catch (Exception exception) when (Reason.IsHttpFailure(exception))
         {
             return Look<string>.Missing($"{path}: {Reason.Of(exception)}");
         }
@@ -79,7 +79,7 @@ internal sealed class ServerPages : IDisposable
                 ? null
                 : "the server is neither etcd nor tenure serve: it does not speak HTTP";
         }
-        catch (Exception exception) when (exception is HttpRequestException
+        catch (Exception exception) when (Reason.IsHttpFailure(exception)
             || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
             return null;

@@ -92,7 +92,8 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
             Report = report.Shifted(_clock.Difference);
             return null;
         }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or JsonException or IOException)
+        catch (Exception exception)
+            when (exception is HttpRequestException or SocketException or OperationCanceledException or JsonException or IOException)
         {
             return Explain(exception);
         }
@@ -116,6 +117,7 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
         HttpRequestException { InnerException: ConnectException { IsRefused: true } } => "refuses connections",
         HttpRequestException { InnerException: AuthenticationException distrust } => $"cannot be trusted: {distrust.Message}",
         HttpRequestException { InnerException: ConnectException failure } => $"cannot be reached: {failure.Message}",
+        SocketException => "resets connections",
         _ => "sends an invalid response",
     };
 }

@@ -15,6 +15,9 @@ internal static class Reason
     /// </summary>
     private static readonly string[] NoTls = ["Received an unexpected EOF or 0 bytes", "Cannot determine the frame size"];
 
+    /// <summary><c>HttpClient</c> does not wrap the socket's error if a server resets a connection that it has just accepted.</summary>
+    public static bool IsHttpFailure(Exception failed) => failed is HttpRequestException or SocketException;
+
     /// <summary>Returns the innermost message, without the full stop at its end.</summary>
     public static string Of(Exception failed)
     {

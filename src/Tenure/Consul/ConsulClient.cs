@@ -119,7 +119,7 @@ internal sealed class ConsulClient : IDisposable
                 ? new ConsulResponse(response.StatusCode, Index(response), answer, failure)
                 : throw failure.Refused(response.StatusCode, System.Text.Encoding.UTF8.GetString(answer));
         }
-        catch (HttpRequestException exception)
+        catch (Exception exception) when (Reason.IsHttpFailure(exception))
         {
             throw failure.Of(exception);
         }

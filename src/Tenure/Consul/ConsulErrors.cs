@@ -25,7 +25,7 @@ internal sealed class ConsulErrors(string address, string key, string keyPrefix)
         Told($"no response within {within.TotalMilliseconds:0} ms", isTransient: true);
 
     /// <summary>The request got no response. A retry helps unless one side does not trust the other's certificate.</summary>
-    public LeaderElectionException Of(HttpRequestException failed) => Told(Reason.Of(failed), !IsOfCertificates(failed), failed);
+    public LeaderElectionException Of(Exception failed) => Told(Reason.Of(failed), !IsOfCertificates(failed), failed);
 
     /// <summary>
     /// Consul refused the request. A retry helps after errors of the servers, such as a missing leader, and after a

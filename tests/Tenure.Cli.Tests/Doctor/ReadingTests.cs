@@ -1,4 +1,5 @@
 using Tenure.Cli.Doctor;
+using Tenure.Testing;
 using Tenure.Wire.Protos;
 using static Tenure.Cli.Tests.Doctor.Seen;
 
@@ -7,6 +8,16 @@ namespace Tenure.Cli.Tests.Doctor;
 /// <summary>What servers write is read for what it says, and what cannot be read is missing.</summary>
 public sealed class ReadingTests
 {
+    [Fact]
+    public async Task The_pages_of_a_server_that_resets_connections_are_missing()
+    {
+        using ResettingServer server = new();
+        using ServerPages pages = new(new Uri(server.Url), Eventually.Deadline, security: null);
+
+        (await pages.ReadAsync("/metrics", default)).Value.ShouldBeNull();
+        await Should.NotThrowAsync(pages.IdentifyOtherServerAsync(default));
+    }
+
     [Fact]
     public void Metrics_are_read()
     {

@@ -167,7 +167,7 @@ public abstract class FailureSuite(SharedCluster server)
             GrpcResponse answer = await member.Grpc.CallAsync(method, request.ToByteArray(), timeout.Token);
             return answer.IsOk ? answer.Message : null;
         }
-        catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception exception) when (Eventually.IsNoResponse(exception))
         {
             return null;
         }

@@ -88,7 +88,7 @@ internal sealed class Writer : IAsyncDisposable
             byte[] put = new PutRequest { Key = ByteString.CopyFromUtf8(key) }.ToByteArray();
             return (await member.Grpc.CallAsync(EtcdMethods.Put, put, timeout.Token)).IsOk;
         }
-        catch (Exception exception) when (exception is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception exception) when (Eventually.IsNoResponse(exception))
         {
             return false;
         }
