@@ -60,6 +60,9 @@ internal static partial class LogMessages
         "Closed a connection from member {Member} at {Remote}, which was silent for {Milliseconds} ms.")]
     public static partial void SilentConnectionClosed(ILogger logger, NodeId member, EndPoint? remote, long milliseconds);
 
+    [LoggerMessage(1017, LogLevel.Error, "The connection to member {Member} failed unexpectedly, so this member connects again.")]
+    public static partial void PeerDialFailed(ILogger logger, NodeId member, Exception failure);
+
     [LoggerMessage(1030, LogLevel.Warning,
         "The certificate of '{Subject}' in {Flag} expires on {Expiry}. Replace the file before then; no restart is needed.")]
     public static partial void CertificateExpiresSoon(ILogger logger, string subject, string flag, string expiry);

@@ -7,6 +7,8 @@ namespace Tenure.Node.Peers;
 /// <param name="urls">The peer's URLs.</param>
 internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector connector, ReachabilityLog log, PeerContext context)
 {
+    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(1);
+
     private readonly ConnectionLiveness _liveness = new(context.ElectionTimeout);
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _totals = new();
@@ -63,7 +65,29 @@ internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector 
         connector.Hint(announced);
     }
 
+    /// <summary>Nobody awaits this loop. If an exception ended it, this member would never reach the peer again.</summary>
     private async Task RunAsync(CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            using var attempt = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            try
+            {
+                await KeepConnectedAsync(attempt.Token);
+            }
+            catch (Exception exception) when (!stop.IsCancellationRequested)
+            {
+                LogMessages.PeerDialFailed(context.Logger, urls[0].Id, exception);
+                attempt.Cancel(); // This ends a replacement. CancelAsync would wait for the thread pool.
+                _connection?.Close();
+                ForgetConnection();
+                _replacement = null;
+                await Task.Delay(FailurePause, context.Time, stop).ConfigureAwait(PeerSockets.SuppressThrowing);
+            }
+        }
+    }
+
+    private async Task KeepConnectedAsync(CancellationToken stop)
     {
         Task<OutgoingConnection?> connecting = connector.ConnectAsync(closed: null, stop);
         bool replacesSilent = false;
@@ -102,7 +126,12 @@ internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector 
             await reading;
         }
 
-        lock (_totals) (_earlierSentBytes, _connection) = (_earlierSentBytes + connection.SentBytes, null);
+        ForgetConnection();
+    }
+
+    private void ForgetConnection()
+    {
+        lock (_totals) (_earlierSentBytes, _connection) = (SentBytes, null);
     }
 
     private async Task MonitorAsync(OutgoingConnection connection, Task reading, CancellationToken stop)

@@ -32,6 +32,18 @@ public sealed class PeerAddressTests
     }
 
     [Fact]
+    public async Task An_unexpected_exception_is_logged_and_the_member_dials_again()
+    {
+        await using var acceptor = new TestPeer(2, PeerStreams.Plain, new IPEndPoint(IPAddress.Loopback, 0));
+        await using var dialer = new TestPeer(1, PeerStreams.Plain.With(new SocketsThatFailOnce()));
+
+        dialer.Network.ConnectTo([new PeerAddress(acceptor.Id, "127.0.0.1", acceptor.EndPoint.Port)]);
+
+        await dialer.LoggedAsync("PeerDialFailed");
+        await dialer.LoggedAsync(Connected);
+    }
+
+    [Fact]
     public async Task The_last_addresses_stay_in_use_while_the_name_server_fails()
     {
         int lookups = 0;
@@ -108,4 +120,12 @@ public sealed class PeerAddressTests
 
     private static PeerStreams Resolving(Func<string, IPAddress[]> lookUp) =>
         PeerStreams.Plain.With(new PeerSockets { Resolver = new HostResolver(lookUp) });
+
+    private sealed class SocketsThatFailOnce : PeerSockets
+    {
+        private int _attempts;
+
+        public override ValueTask ConnectAsync(Socket socket, EndPoint peer, CancellationToken cancellationToken) =>
+            ++_attempts == 1 ? throw new InvalidOperationException() : base.ConnectAsync(socket, peer, cancellationToken);
+    }
 }
