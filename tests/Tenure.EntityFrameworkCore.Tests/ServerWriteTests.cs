@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Dapper;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
@@ -6,6 +7,32 @@ namespace Tenure.EntityFrameworkCore.Tests;
 public abstract class ServerWriteTests<TDatabase>(TDatabase database) : WriteTests<TDatabase>(database)
     where TDatabase : Database
 {
+    protected const string EndOwnSession = "SELECT pg_terminate_backend(pg_backend_pid())";
+
+    protected virtual string LoseConnection => EndOwnSession;
+
+    [SkippableTheory]
+    [InlineData("SaveChangesAsync of one statement", false)]
+    [InlineData("SaveChangesAsync of one statement", true)]
+    [InlineData("ExecuteUpdateAsync", true)]
+    [InlineData("ExecuteSqlRaw", true)]
+    [InlineData("FromSql, asynchronous", true)]
+    public Task Dapper_stays_fenced_in_a_lost_transaction_after_a_write_of_the_context(string way, bool staysOpen) =>
+        ContinueLostTransactionAsync(staysOpen, WaysToWrite.Everywhere[way]);
+
+    [SkippableFact]
+    public async Task Dapper_stays_fenced_in_a_lost_transaction_after_a_failed_write_of_the_context()
+    {
+        await ContinueLostTransactionAsync(staysOpen: true, shop => Should.ThrowAsync<DbUpdateException>(() => shop.AddOrderAsync(null!)));
+        await ContinueLostTransactionAsync(
+            staysOpen: true, shop => Should.ThrowAsync<DbException>(() => shop.Database.ExecuteSqlRawAsync("DELETE FROM missing")));
+        await ContinueLostTransactionAsync(staysOpen: true, shop =>
+        {
+            shop.Remove(new Order { Id = -1, Text = "missing" });
+            return Should.ThrowAsync<DbUpdateConcurrencyException>(() => shop.SaveChangesAsync());
+        });
+    }
+
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
@@ -60,11 +87,36 @@ public abstract class ServerWriteTests<TDatabase>(TDatabase database) : WriteTes
 
         (await Database.ReadAsync()).ShouldBe(["seed", "request"]);
     }
+
+    private async Task ContinueLostTransactionAsync(bool staysOpen, Func<Shop, Task> write)
+    {
+        Skip.If(Database is MySqlDatabase, "Oracle's driver calls this connection open, so EF Core does not reopen it.");
+        await using Leader leader = await Leader.StartAsync(Database);
+
+        await leader.InWorkAsync(async shop =>
+        {
+            DbConnection connection = shop.Database.GetDbConnection();
+            if (staysOpen) await shop.Database.OpenConnectionAsync();
+            await using var transaction = await shop.Database.BeginTransactionAsync();
+            await Should.ThrowAsync<DbException>(() => shop.Database.ExecuteSqlRawAsync(LoseConnection));
+            // A driver may notice the loss only with the next command.
+            await Record.ExceptionAsync(() => shop.Orders.CountAsync());
+            await shop.Orders.CountAsync();
+            await write(shop);
+            await leader.SupersedeAsync();
+            for (int attempt = 0; attempt < 3; attempt++)
+                await Record.ExceptionAsync(() => connection.ExecuteAsync("INSERT INTO orders (text) VALUES ('stale')"));
+        });
+
+        (await Database.ReadAsync()).ShouldNotContain("stale");
+    }
 }
 
 public abstract class MySqlFamilyWriteTests<TDatabase>(TDatabase database) : ServerWriteTests<TDatabase>(database)
     where TDatabase : Database
 {
+    protected override string LoseConnection => "KILL CONNECTION_ID()";
+
     /// <summary>The server rolls back the transaction that has changed fewer rows, and its session continues without one.</summary>
     [SkippableFact]
     public async Task ExecuteFenced_fails_if_the_work_hides_a_deadlock()
@@ -100,8 +152,6 @@ public sealed class PgBouncerWriteTests(PgBouncerDatabase database) : ServerWrit
 
 public sealed class PostgresWriteTests(PostgresDatabase database) : ServerWriteTests<PostgresDatabase>(database)
 {
-    private const string EndOwnSession = "SELECT pg_terminate_backend(pg_backend_pid())";
-
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]

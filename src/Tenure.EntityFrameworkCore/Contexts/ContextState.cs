@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 
@@ -33,14 +32,11 @@ internal sealed class ContextState
     /// <summary>EF Core's id of the last transaction that began with the fence's check. Drivers reuse their transaction objects.</summary>
     public Guid? FencedTransactionId { get; set; }
 
-    /// <summary>Whether the last <c>SaveChanges</c> was called outside a transaction.</summary>
-    public bool SaveOwnsTransaction { get; set; }
-
     /// <summary>The rows of the last query that had a transaction of its own.</summary>
     public CommittingReader? LastReader { get; set; }
 
     /// <summary>The transaction of a command that would otherwise have run in autocommit mode.</summary>
-    public DbTransaction? CommandTransaction { get; set; }
+    public CommandTransaction? CommandTransaction { get; set; }
 
     /// <summary>The transaction of <c>ExecuteFencedAsync</c> or <c>ExecuteOnceAsync</c>, while it begins.</summary>
     public ContextTransaction? StartingTransaction { get; set; }

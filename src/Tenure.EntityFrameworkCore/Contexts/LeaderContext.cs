@@ -60,12 +60,13 @@ internal sealed partial class LeaderContext(
     }
 
     /// <summary>Begins a transaction that can commit only while no later leader has raised the fence.</summary>
-    public async Task<DbTransaction> BeginAsync(DbConnection connection, IsolationLevel level, CancellationToken cancellationToken)
+    public async Task<DbTransaction> BeginAsync(
+        DbConnection connection, IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken)
     {
         using IDisposable entry = leadership.Enter();
         try
         {
-            return await fence.BeginAndWatchAsync(connection, Token, level, IsHeld, cancellationToken);
+            return await fence.BeginAndWatchAsync(connection, Token, level, kind, IsHeld, cancellationToken);
         }
         catch (FenceException exception) when (exception.Problem == FenceProblem.NotProvisioned)
         {

@@ -46,7 +46,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     public override DbDataReader ReaderExecuted(DbCommand command, CommandExecutedEventData eventData, DbDataReader result) =>
         TakeTransaction(eventData) is { } transaction
-            ? ContextState.Find(eventData.Context)!.LastReader = new CommittingReader(result, transaction, eventData.Connection)
+            ? ContextState.Find(eventData.Context)!.LastReader = new CommittingReader(result, transaction)
             : result;
 
     public override ValueTask<int> NonQueryExecutedAsync(
@@ -71,7 +71,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     public override Task CommandCanceledAsync(
         DbCommand command, CommandEndEventData eventData, CancellationToken cancellationToken = default) =>
-        Rollback.OrCloseAsync(Fail(eventData), eventData.Connection);
+        Fail(eventData)?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
     private T Fence<T>(DbCommand command, CommandEventData eventData, T result)
     {
@@ -119,33 +119,35 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
             return;
         }
 
-        leader.State.CommandTransaction = await leader.BeginAsync(command.Connection!, IsolationLevel.Unspecified, cancellationToken);
-        command.Transaction = leader.State.CommandTransaction;
+        DbConnection connection = command.Connection!;
+        DbTransaction own = await leader.BeginAsync(connection, IsolationLevel.Unspecified, TransactionKind.Implicit, cancellationToken);
+        leader.State.CommandTransaction = new(own, connection);
+        command.Transaction = own;
     }
 
     private static T Commit<T>(CommandEventData eventData, T result)
     {
-        using DbTransaction? transaction = TakeTransaction(eventData);
-        transaction?.Commit();
+        using CommandTransaction? transaction = TakeTransaction(eventData);
+        transaction?.Inner.Commit();
         return result;
     }
 
     private static async ValueTask<T> CommitAsync<T>(CommandEventData eventData, T result, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        await using DbTransaction? transaction = TakeTransaction(eventData);
-        if (transaction is not null) await transaction.CommitAsync(cancellationToken);
+        await using CommandTransaction? transaction = TakeTransaction(eventData);
+        if (transaction is not null) await transaction.Inner.CommitAsync(cancellationToken);
         return result;
     }
 
     /// <summary>Returns the command's own transaction. The failure may have ended any other, so later writes check it again.</summary>
-    private static DbTransaction? Fail(CommandEventData eventData)
+    private static CommandTransaction? Fail(CommandEventData eventData)
     {
         ContextState.Find(eventData.Context)?.FencedTransactionId = null;
         return TakeTransaction(eventData);
     }
 
-    private static DbTransaction? TakeTransaction(CommandEventData eventData)
+    private static CommandTransaction? TakeTransaction(CommandEventData eventData)
     {
         if (ContextState.Find(eventData.Context) is not { CommandTransaction: { } transaction } state) return null;
         state.CommandTransaction = null;

@@ -10,12 +10,12 @@ namespace Tenure.EntityFrameworkCore;
 /// EF Core's own event for a closing reader is not enough. A retrying execution strategy buffers the rows, and the event
 /// then comes after the strategy has returned, or never if the buffering fails.
 /// </remarks>
-internal sealed class CommittingReader(DbDataReader reader, DbTransaction transaction, DbConnection connection) : DbDataReader
+internal sealed class CommittingReader(DbDataReader reader, CommandTransaction transaction) : DbDataReader
 {
     private bool _hasFailed;
     private bool _isClosed;
 
-    public DbTransaction? OpenTransaction => _isClosed ? null : transaction;
+    public DbTransaction? OpenTransaction => _isClosed ? null : transaction.Inner;
 
     public override int Depth => reader.Depth;
 
@@ -49,7 +49,7 @@ internal sealed class CommittingReader(DbDataReader reader, DbTransaction transa
         {
             // Some drivers hide the errors of unread rows in Dispose.
             using (reader) reader.Close();
-            if (!_hasFailed) transaction.Commit();
+            if (!_hasFailed) transaction.Inner.Commit();
         }
     }
 
@@ -58,14 +58,10 @@ internal sealed class CommittingReader(DbDataReader reader, DbTransaction transa
         CallerContext.Leave();
         if (_isClosed) return;
         _isClosed = true;
-        try
+        await using (transaction)
         {
             await using (reader) await reader.CloseAsync();
-            if (!_hasFailed) await transaction.CommitAsync();
-        }
-        finally
-        {
-            await Rollback.OrCloseAsync(transaction, connection);
+            if (!_hasFailed) await transaction.Inner.CommitAsync();
         }
     }
 

@@ -1,5 +1,7 @@
+using System.Reflection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -9,14 +11,19 @@ namespace Tenure.EntityFrameworkCore;
 /// </summary>
 internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterceptor
 {
+    private static readonly FieldInfo? IsDisposed =
+        typeof(RelationalTransaction).GetField("_disposed", BindingFlags.Instance | BindingFlags.NonPublic);
+
     public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
-        LeaderContext? leader = fences.Find(eventData.Context);
-        ContextState.Find(eventData.Context)?.SaveOwnsTransaction = eventData.Context!.Database.CurrentTransaction is null;
-        if (leader is null) return result;
+        if (eventData.Context is not { } context || fences.Find(context) is not { } leader) return result;
+        ForgetDisposedTransaction(context);
         leader.ThrowIfCannotWrite();
-        // A pool restores this setting for the context's next user.
-        eventData.Context!.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
+        // A pool restores this setting and the event for the context's next user.
+        context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
+        // Only the event comes after the rollback of a concurrency conflict.
+        context.SaveChangesFailed -= OnFailed;
+        context.SaveChangesFailed += OnFailed;
         return result;
     }
 
@@ -24,22 +31,36 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
         DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default) =>
         new(SavingChanges(eventData, result));
 
-    /// <remarks>
-    /// SqlClient may throw when the transaction of a lost connection is disposed of. EF Core then keeps that transaction as the
-    /// current one, and the fence would refuse all later writes of the context.
-    /// </remarks>
-    public override void SaveChangesFailed(DbContextErrorEventData eventData)
+    public override void SaveChangesFailed(DbContextErrorEventData eventData) => AfterRollback(eventData.Context);
+
+    public override void SaveChangesCanceled(DbContextEventData eventData) => AfterRollback(eventData.Context);
+
+    public override Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default) =>
+        SaveChangesCanceledAsync(eventData, cancellationToken);
+
+    public override Task SaveChangesCanceledAsync(DbContextEventData eventData, CancellationToken cancellationToken = default)
     {
-        if (ContextState.Find(eventData.Context) is not { SaveOwnsTransaction: true }) return;
-        if (eventData.Context!.Database is not { CurrentTransaction: not null } database) return;
-        if (eventData.Exception is DbUpdateException || !Providers.IsSqlServer(database.ProviderName)) return;
-        database.UseTransaction(null);
-        database.CloseConnection();
+        AfterRollback(eventData.Context);
+        return Task.CompletedTask;
     }
 
-    public override Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default)
+    private static void OnFailed(object? context, SaveChangesFailedEventArgs _) => AfterRollback((DbContext?)context);
+
+    private static void AfterRollback(DbContext? context)
     {
-        SaveChangesFailed(eventData);
-        return Task.CompletedTask;
+        if (context is null || ContextState.Find(context) is null || !context.Database.IsRelational()) return;
+        ForgetDisposedTransaction(context);
+        ReopenCheck.EndImplicit(context.Database.GetDbConnection());
+    }
+
+    /// <summary>
+    /// SqlClient and MySqlConnector may throw when the transaction of a lost connection is disposed of. EF Core then keeps
+    /// it as the current one, and later writes would fail.
+    /// </summary>
+    private static void ForgetDisposedTransaction(DbContext context)
+    {
+        if (context.Database.CurrentTransaction is not RelationalTransaction current || IsDisposed?.GetValue(current) is not true) return;
+        context.Database.UseTransaction(null);
+        context.Database.CloseConnection();
     }
 }

@@ -1,6 +1,8 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking.Internal;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -36,6 +38,18 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
         CancellationToken cancellationToken = default) =>
         new(TransactionCommitting(transaction, eventData, result));
 
+    public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
+    {
+        if (ContextState.Find(eventData.Context) is not null) ReopenCheck.EndImplicit(eventData.Context!.Database.GetDbConnection());
+    }
+
+    public override Task TransactionCommittedAsync(
+        DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
+    {
+        TransactionCommitted(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
     public override void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData) =>
         ConnectionToClose(eventData.Context)?.Close();
 
@@ -53,6 +67,11 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
         return Providers.DialectOf(context.Database.ProviderName) == SqlDialect.Sqlite && connection.DataSource is "" ? null : connection;
     }
 
+#pragma warning disable EF1001 // No interceptor sees every end of SaveChanges, so a flag of our own could be stale.
+    private static TransactionKind KindIn(DbContext context) =>
+        context.GetService<IStateManager>().SavingChanges ? TransactionKind.Implicit : TransactionKind.Explicit;
+#pragma warning restore EF1001
+
     private static async Task<InterceptionResult<DbTransaction>> BeginAsync(
         LeaderContext leader, DbConnection connection, TransactionStartingEventData eventData, CancellationToken cancellationToken)
     {
@@ -60,7 +79,7 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
         leader.ThrowIfCannotWrite();
         DbTransaction transaction = leader.State.StartingTransaction is { } owned
             ? await owned.OnStartingAsync(cancellationToken)
-            : await leader.BeginAsync(connection, eventData.IsolationLevel, cancellationToken);
+            : await leader.BeginAsync(connection, eventData.IsolationLevel, KindIn(eventData.Context!), cancellationToken);
         leader.State.FencedTransactionId = eventData.TransactionId;
         return InterceptionResult<DbTransaction>.SuppressWithResult(transaction);
     }

@@ -30,6 +30,7 @@ internal sealed class ReopenCheck
     private readonly DbConnection _connection;
     private readonly FenceRow _row;
     private readonly FencingToken _token;
+    private readonly TransactionKind _kind;
     private readonly Func<bool>? _isHeld;
     private readonly object? _flow = Flow.Value;
     private readonly Leadership? _leadership = Leadership.Current;
@@ -48,18 +49,20 @@ internal sealed class ReopenCheck
     /// <summary>Whether the connection is in the transaction of <see cref="PostgresPooler.BeginReadOnly"/>.</summary>
     private bool _isReadOnly;
 
+    /// <summary>Whether a fenced transaction has taken the place of the read-only one.</summary>
+    private bool _wasReadOnly;
+
     /// <summary>Whether the fence itself opens the connection, for a transaction that checks the token.</summary>
     private bool _isOpeningFenced;
 
-    /// <summary>Whether the caller's next transaction will not begin through the fence, which then could not end a read-only one.</summary>
-    private readonly bool _isBorrowed;
-
-    private ReopenCheck(DbTransaction transaction, FenceRow row, FencingToken token, bool isBorrowed, Func<bool>? isHeld)
+    private ReopenCheck(DbTransaction transaction, FenceRow row, FencingToken token, TransactionKind kind, Func<bool>? isHeld)
     {
-        (_connection, _transaction, _row, _token, _isHeld) = (row.Connection, transaction, row, token, isHeld);
-        _isBorrowed = isBorrowed && isHeld is null;
+        (_connection, _transaction, _row, _token, _kind, _isHeld) = (row.Connection, transaction, row, token, kind, isHeld);
         _isFlowKnown = _leadership is not null;
     }
+
+    /// <summary>Whether the caller's next transaction will not begin through the fence, which then could not end a read-only one.</summary>
+    private bool IsBorrowed => _kind == TransactionKind.Borrowed && _isHeld is null;
 
     private bool IsOwnFlow =>
         _isHeld?.Invoke() == true || (_leadership is not null ? Leadership.Current == _leadership : Flow.Value == _flow);
@@ -76,16 +79,19 @@ internal sealed class ReopenCheck
     /// <param name="transaction">The transaction.</param>
     /// <param name="row">The fence, outside the transaction.</param>
     /// <param name="token">The transaction's token.</param>
-    /// <param name="isBorrowed">Whether other code than the fence has begun the transaction.</param>
+    /// <param name="kind">Who has begun the transaction.</param>
     /// <param name="isHeld">For a fenced context, tells whether it still belongs to the leadership, whichever thread asks.</param>
-    public static void Watch(DbTransaction transaction, FenceRow row, FencingToken token, bool isBorrowed, Func<bool>? isHeld)
+    public static void Watch(DbTransaction transaction, FenceRow row, FencingToken token, TransactionKind kind, Func<bool>? isHeld)
     {
         if (row.Table.MarkSession is null) return;
+        ReopenCheck? known = Find(row.Connection);
         // A fenced context knows better who uses its connection than an application's additional CheckAsync.
-        if (isHeld is null && Find(row.Connection) is { } known && known._transaction == transaction && known._isHeld?.Invoke() == true)
+        if (isHeld is null && known?._transaction == transaction && known._isHeld?.Invoke() == true) return;
+        // Only a new transaction of its own shows that the application is done with the one that it has lost.
+        if (kind == TransactionKind.Implicit && known is { _transaction: null, _kind: not TransactionKind.Implicit, IsHandedOn: false })
             return;
         Stop(row.Connection);
-        ReopenCheck check = new(transaction, row, token, isBorrowed, isHeld);
+        ReopenCheck check = new(transaction, row, token, kind, isHeld);
         Checks.AddOrUpdate(row.Connection, check);
         row.Connection.StateChange += check.OnStateChange;
     }
@@ -124,6 +130,7 @@ internal sealed class ReopenCheck
         if (Find(connection) is not { _isReadOnly: true } check) return await begin();
         try
         {
+            check._wasReadOnly = true;
             await check.EndReadOnlyAsync();
             return await begin();
         }
@@ -132,6 +139,12 @@ internal sealed class ReopenCheck
             await connection.CloseAsync();
             throw;
         }
+    }
+
+    /// <summary>Closes a connection that was writable only for an implicit transaction. Reopening makes it read-only again.</summary>
+    public static void EndImplicit(DbConnection connection)
+    {
+        if (Find(connection) is { _wasReadOnly: true }) connection.Close();
     }
 
     private static ReopenCheck? Find(DbConnection connection) => Checks.TryGetValue(connection, out ReopenCheck? check) ? check : null;
@@ -163,13 +176,13 @@ internal sealed class ReopenCheck
         if (Interlocked.Exchange(ref _transaction, null) is { } transaction)
         {
             _lostTransaction = new(transaction);
-            if (!isOpen && !WasInterrupted(transaction)) _connection.StateChange -= OnStateChange;
+            if (!isOpen && !WasInterrupted(transaction)) Stop(_connection);
             // The work uses the connection on a thread that it did not start, so the flow says nothing about who reopens it.
-            if (!IsOwnFlow && !_isBorrowed && _isHeld is null) _isFlowKnown = false;
+            if (!IsOwnFlow && !IsBorrowed && _isHeld is null) _isFlowKnown = false;
         }
 
         if (_leadership is null) _isFlowKnown |= IsOwnFlow;
-        if (isOpen) _isReadOnly = false;
+        if (isOpen) _isReadOnly = _wasReadOnly = false;
         if (!isOpen || _isOpeningFenced || IsHandedOn) return;
         try
         {
@@ -199,7 +212,7 @@ internal sealed class ReopenCheck
     private void MakeReadOnly()
     {
         _row.Check(_row.Table.Read, _token);
-        if (_isBorrowed)
+        if (IsBorrowed)
         {
             throw GiveUp(
                 $"A connection was lost after CheckAsync for {_row.Subject}. Behind a pooler such as PgBouncer, nothing "

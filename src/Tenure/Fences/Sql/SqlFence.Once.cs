@@ -88,7 +88,7 @@ public sealed partial class SqlFence
         ArgumentNullException.ThrowIfNull(token);
         FenceRow row = Row(connection, token);
         DbTransaction? transaction = await new TickClaim(this, row, token, tick).BeginAsync(isolationLevel, cancellationToken);
-        if (transaction is not null) ReopenCheck.Watch(transaction, row, token, isBorrowed: false, isHeld: null);
+        if (transaction is not null) ReopenCheck.Watch(transaction, row, token, TransactionKind.Explicit, isHeld: null);
         return transaction;
     }
 

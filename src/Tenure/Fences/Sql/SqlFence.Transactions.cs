@@ -35,7 +35,7 @@ public sealed partial class SqlFence
         DbConnection connection, FencingToken token, IsolationLevel isolationLevel, CancellationToken cancellationToken = default)
     {
         ReopenCheck.MarkFlow();
-        return BeginAndWatchAsync(connection, token, isolationLevel, isHeld: null, cancellationToken);
+        return BeginAndWatchAsync(connection, token, isolationLevel, TransactionKind.Explicit, isHeld: null, cancellationToken);
     }
 
     /// <summary>
@@ -53,13 +53,14 @@ public sealed partial class SqlFence
     }
 
     internal async Task<DbTransaction> BeginAndWatchAsync(
-        DbConnection connection, FencingToken token, IsolationLevel isolationLevel, Func<bool>? isHeld, CancellationToken cancellationToken)
+        DbConnection connection, FencingToken token, IsolationLevel isolationLevel, TransactionKind kind, Func<bool>? isHeld,
+        CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(token);
         FenceRow row = Row(connection, token);
         DbTransaction transaction = await BeginAsync(row, token, isolationLevel, cancellationToken);
-        ReopenCheck.Watch(transaction, row, token, isBorrowed: false, isHeld);
+        ReopenCheck.Watch(transaction, row, token, kind, isHeld);
         return transaction;
     }
 
@@ -73,7 +74,7 @@ public sealed partial class SqlFence
         FenceRow row = Row(connection, token, transaction);
         // This comes first, because the next leader may end the session while it is being checked.
         if (FencedTransaction.On(connection) is { } owner) await owner.ThrowIfEndedAsync(transaction);
-        else ReopenCheck.Watch(transaction, Row(connection, token), token, isBorrowed: true, isHeld);
+        else ReopenCheck.Watch(transaction, Row(connection, token), token, TransactionKind.Borrowed, isHeld);
         if (!await row.LockAsync(transaction, token, cancellationToken)) throw NotRaised(token);
         await Raiser(token).EndStragglersAsync(row, token, began: null, cancellationToken);
         token.Writes?.Accepted("sql", token);
