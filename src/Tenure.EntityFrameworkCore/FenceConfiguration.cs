@@ -19,6 +19,7 @@ internal sealed class FenceConfiguration<TContext>(IEnumerable<FenceRegistration
         if (_fences is null) return;
         optionsBuilder.UseTableGuards();
         optionsBuilder.AddInterceptors(_fences.Interceptors);
+        ((IDbContextOptionsBuilderInfrastructure)optionsBuilder).AddOrUpdateExtension(new FailureCleanupExtension());
         ContextOwnership.TrackConstruction(optionsBuilder);
     }
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Dapper;
 
@@ -31,6 +32,27 @@ public abstract class ServerWriteTests<TDatabase>(TDatabase database) : WriteTes
             shop.Remove(new Order { Id = -1, Text = "missing" });
             return Should.ThrowAsync<DbUpdateConcurrencyException>(() => shop.SaveChangesAsync());
         });
+    }
+
+    [SkippableFact]
+    public Task Dapper_stays_fenced_in_a_lost_transaction_after_an_interceptor_has_replaced_an_error() => ContinueLostTransactionAsync(
+        staysOpen: true, shop => Should.ThrowAsync<DataException>(() => shop.AddOrderAsync(null!)), translatesErrors: true);
+
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_leader_continues_after_an_interceptor_has_replaced_the_error_of_a_command(bool staysOpen)
+    {
+        await using Leader leader = await TranslatedErrors.StartLeaderAsync(Database);
+
+        await leader.InWorkAsync(async shop =>
+        {
+            if (staysOpen) await shop.Database.OpenConnectionAsync();
+            await Should.ThrowAsync<DataException>(() => shop.Database.ExecuteSqlRawAsync("DELETE FROM missing"));
+            await shop.AddOrderAsync("new");
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "new"]);
     }
 
     [SkippableTheory]
@@ -88,17 +110,17 @@ public abstract class ServerWriteTests<TDatabase>(TDatabase database) : WriteTes
         (await Database.ReadAsync()).ShouldBe(["seed", "request"]);
     }
 
-    private async Task ContinueLostTransactionAsync(bool staysOpen, Func<Shop, Task> write)
+    private async Task ContinueLostTransactionAsync(bool staysOpen, Func<Shop, Task> write, bool translatesErrors = false)
     {
-        Skip.If(Database is MySqlDatabase, "Oracle's driver calls this connection open, so EF Core does not reopen it.");
-        await using Leader leader = await Leader.StartAsync(Database);
+        await using Leader leader = await (translatesErrors ? TranslatedErrors.StartLeaderAsync(Database) : Leader.StartAsync(Database));
 
         await leader.InWorkAsync(async shop =>
         {
             DbConnection connection = shop.Database.GetDbConnection();
             if (staysOpen) await shop.Database.OpenConnectionAsync();
             await using var transaction = await shop.Database.BeginTransactionAsync();
-            await Should.ThrowAsync<DbException>(() => shop.Database.ExecuteSqlRawAsync(LoseConnection));
+            // Oracle's driver throws a NullReferenceException here, also without a fence.
+            await Should.ThrowAsync<Exception>(() => shop.Database.ExecuteSqlRawAsync(LoseConnection));
             // A driver may notice the loss only with the next command.
             await Record.ExceptionAsync(() => shop.Orders.CountAsync());
             await shop.Orders.CountAsync();

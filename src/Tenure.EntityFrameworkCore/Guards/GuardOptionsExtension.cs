@@ -14,7 +14,7 @@ internal sealed class GuardOptionsExtension(ImmutableDictionary<Type, Type> repl
     private static readonly (Type Service, Type Wrapper)[] Wrappers =
         [(typeof(IMigrationsModelDiffer), typeof(GuardModelDiffer)), (typeof(IMigrationsSqlGenerator), typeof(GuardSqlGenerator))];
 
-    public DbContextOptionsExtensionInfo Info => field ??= new ExtensionInfo(this);
+    public DbContextOptionsExtensionInfo Info => field ??= new ExtensionInfo(this, "UseTableGuards");
 
     private ImmutableDictionary<Type, Type> Replaced => replaced;
 
@@ -73,17 +73,4 @@ internal sealed class GuardOptionsExtension(ImmutableDictionary<Type, Type> repl
     private static IEnumerable<KeyValuePair<(Type, Type?), Type>> OtherReplacements(
         CoreOptionsExtension core, Type service, Type wrapper) =>
         core.ReplacedServices?.Where(entry => entry.Key.Item1 == service && entry.Value != wrapper) ?? [];
-
-    private sealed class ExtensionInfo(IDbContextOptionsExtension extension) : DbContextOptionsExtensionInfo(extension)
-    {
-        public override bool IsDatabaseProvider => false;
-
-        public override string LogFragment => "";
-
-        public override int GetServiceProviderHashCode() => 0;
-
-        public override bool ShouldUseSameServiceProvider(DbContextOptionsExtensionInfo other) => other is ExtensionInfo;
-
-        public override void PopulateDebugInfo(IDictionary<string, string> debugInfo) => debugInfo["Tenure:UseTableGuards"] = "1";
-    }
 }

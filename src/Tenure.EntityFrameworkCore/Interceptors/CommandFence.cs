@@ -45,7 +45,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         Commit(eventData, result);
 
     public override DbDataReader ReaderExecuted(DbCommand command, CommandExecutedEventData eventData, DbDataReader result) =>
-        TakeTransaction(eventData) is { } transaction
+        CommandTransaction.TakeFrom(eventData.Context) is { } transaction
             ? ContextState.Find(eventData.Context)!.LastReader = new CommittingReader(result, transaction)
             : result;
 
@@ -60,18 +60,6 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     public override ValueTask<DbDataReader> ReaderExecutedAsync(
         DbCommand command, CommandExecutedEventData eventData, DbDataReader result, CancellationToken cancellationToken = default) =>
         new(ReaderExecuted(command, eventData, result));
-
-    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData) => Fail(eventData)?.Dispose();
-
-    public override void CommandCanceled(DbCommand command, CommandEndEventData eventData) => Fail(eventData)?.Dispose();
-
-    public override Task CommandFailedAsync(
-        DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default) =>
-        CommandCanceledAsync(command, eventData, cancellationToken);
-
-    public override Task CommandCanceledAsync(
-        DbCommand command, CommandEndEventData eventData, CancellationToken cancellationToken = default) =>
-        Fail(eventData)?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
     private T Fence<T>(DbCommand command, CommandEventData eventData, T result)
     {
@@ -127,7 +115,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     private static T Commit<T>(CommandEventData eventData, T result)
     {
-        using CommandTransaction? transaction = TakeTransaction(eventData);
+        using CommandTransaction? transaction = CommandTransaction.TakeFrom(eventData.Context);
         transaction?.Inner.Commit();
         return result;
     }
@@ -135,22 +123,8 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     private static async ValueTask<T> CommitAsync<T>(CommandEventData eventData, T result, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        await using CommandTransaction? transaction = TakeTransaction(eventData);
+        await using CommandTransaction? transaction = CommandTransaction.TakeFrom(eventData.Context);
         if (transaction is not null) await transaction.Inner.CommitAsync(cancellationToken);
         return result;
-    }
-
-    /// <summary>Returns the command's own transaction. The failure may have ended any other, so later writes check it again.</summary>
-    private static CommandTransaction? Fail(CommandEventData eventData)
-    {
-        ContextState.Find(eventData.Context)?.FencedTransactionId = null;
-        return TakeTransaction(eventData);
-    }
-
-    private static CommandTransaction? TakeTransaction(CommandEventData eventData)
-    {
-        if (ContextState.Find(eventData.Context) is not { CommandTransaction: { } transaction } state) return null;
-        state.CommandTransaction = null;
-        return transaction;
     }
 }

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -6,6 +7,13 @@ namespace Tenure.EntityFrameworkCore;
 internal sealed class CommandTransaction(DbTransaction transaction, DbConnection connection) : IDisposable, IAsyncDisposable
 {
     public DbTransaction Inner => transaction;
+
+    public static CommandTransaction? TakeFrom(DbContext? context)
+    {
+        if (ContextState.Find(context) is not { CommandTransaction: { } current } state) return null;
+        state.CommandTransaction = null;
+        return current;
+    }
 
     public void Dispose()
     {

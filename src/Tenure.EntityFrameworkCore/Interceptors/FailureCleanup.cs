@@ -1,0 +1,64 @@
+using System.Data.Common;
+using System.Reflection;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>Ends what the fence has begun for a write that has failed or was cancelled.</summary>
+internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterceptor
+{
+    private static readonly FieldInfo? IsDisposed =
+        typeof(RelationalTransaction).GetField("_disposed", BindingFlags.Instance | BindingFlags.NonPublic);
+
+    public override void CommandFailed(DbCommand command, CommandErrorEventData eventData) => Fail(eventData)?.Dispose();
+
+    public override void CommandCanceled(DbCommand command, CommandEndEventData eventData) => Fail(eventData)?.Dispose();
+
+    public override Task CommandFailedAsync(
+        DbCommand command, CommandErrorEventData eventData, CancellationToken cancellationToken = default) =>
+        CommandCanceledAsync(command, eventData, cancellationToken);
+
+    public override Task CommandCanceledAsync(
+        DbCommand command, CommandEndEventData eventData, CancellationToken cancellationToken = default) =>
+        Fail(eventData)?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+
+    void ISaveChangesInterceptor.SaveChangesFailed(DbContextErrorEventData eventData) => AfterRollback(eventData.Context);
+
+    void ISaveChangesInterceptor.SaveChangesCanceled(DbContextEventData eventData) => AfterRollback(eventData.Context);
+
+    Task ISaveChangesInterceptor.SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken) =>
+        SaveChangesCanceledAsync(eventData, cancellationToken);
+
+    public Task SaveChangesCanceledAsync(DbContextEventData eventData, CancellationToken cancellationToken = default)
+    {
+        AfterRollback(eventData.Context);
+        return Task.CompletedTask;
+    }
+
+    public static void AfterRollback(DbContext? context)
+    {
+        if (context is null || ContextState.Find(context) is null || !context.Database.IsRelational()) return;
+        ForgetDisposedTransaction(context);
+        ReopenCheck.EndImplicit(context.Database.GetDbConnection());
+    }
+
+    /// <summary>
+    /// SqlClient and MySqlConnector may throw when the transaction of a lost connection is disposed of. EF Core then keeps
+    /// it as the current one, and later writes would fail.
+    /// </summary>
+    public static void ForgetDisposedTransaction(DbContext context)
+    {
+        if (context.Database.CurrentTransaction is not RelationalTransaction current || IsDisposed?.GetValue(current) is not true) return;
+        context.Database.UseTransaction(null);
+        context.Database.CloseConnection();
+    }
+
+    /// <summary>Returns the command's own transaction. The failure may have ended any other, so later writes check it again.</summary>
+    private static CommandTransaction? Fail(CommandEventData eventData)
+    {
+        ContextState.Find(eventData.Context)?.FencedTransactionId = null;
+        return CommandTransaction.TakeFrom(eventData.Context);
+    }
+}
