@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Internal;
 using Microsoft.Extensions.DependencyInjection;
 
-// EF Core has no public event for a context that is constructed, or taken from its pool. Only this file uses its internal API.
+// EF Core has no public event for a context that is constructed, or taken from its pool.
 #pragma warning disable EF1001
 
 namespace Tenure.EntityFrameworkCore;
