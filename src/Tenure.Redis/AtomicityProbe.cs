@@ -49,7 +49,10 @@ internal static class AtomicityProbe
             if (held.Contains(entered)) return false;
             bool hasWaited = held.Contains(arrived) && held.Contains(arrived + MinWait);
             if (hasWaited && ++waits == RequiredWaits) return true;
-            if (!hasWaited && hold < MaxHold) hold *= 2;
+            if (hasWaited) continue;
+            if (hold < MaxHold) hold *= 2;
+            // The probes of replicas that start together can occupy all threads of the server, so that no second script arrives.
+            await Task.Delay(hold * 3 * Random.Shared.NextDouble()).ConfigureAwait(false);
         }
 
         throw new TimeoutException("The server was too busy to show whether its scripts are atomic.");
