@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Tenure.Groups;
-using Tenure.Schedules;
+using Tenure.Jobs;
 using Tenure.Takeover;
 
 namespace Tenure.Cli.Clients;

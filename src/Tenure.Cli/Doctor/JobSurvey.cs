@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Tenure.Cli.Clients;
 using Tenure.Etcd;
 using Tenure.Protocols.Schedules;
-using Tenure.Schedules;
+using Tenure.Jobs;
 using Tenure.Wire.Etcd;
 using Tenure.Wire.Protos;
 

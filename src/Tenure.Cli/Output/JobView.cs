@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Tenure.Protocols.Schedules;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure.Cli.Output;
 

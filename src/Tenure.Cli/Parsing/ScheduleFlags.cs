@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure.Cli.Parsing;
 

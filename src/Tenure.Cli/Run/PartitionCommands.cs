@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Tenure.Cli.Parsing;
 using Tenure.Cli.Processes;
 using Tenure.Groups;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure.Cli.Run;
 

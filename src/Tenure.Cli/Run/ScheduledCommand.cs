@@ -2,7 +2,7 @@ using System.ComponentModel;
 using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging;
 using Tenure.Cli.Processes;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure.Cli.Run;
 

@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging;
 using Tenure.Cli.Output;
 using Tenure.Groups;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure.Cli.Run;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Protocols.Schedules;
-using Tenure.Schedules;
+using Tenure.Jobs;
 using Tenure.Simulator.Clocks;
 using Tenure.Simulator.Records;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Tenure.Groups;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure;
 

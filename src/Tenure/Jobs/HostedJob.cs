@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>Registers the job of <c>RunOnSchedule</c> as a work of its election.</summary>
 internal static class HostedJob

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>The metrics of scheduled jobs.</summary>
 internal sealed class JobInstruments

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Tenure.Protocols.Schedules;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>
 /// Keeps a copy of a job's record for the health check and the gauges, which must not wait for a request. A query starts

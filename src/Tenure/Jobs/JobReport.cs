@@ -1,6 +1,6 @@
 using Tenure.Protocols.Schedules;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>What the health check and the gauges say about a job. Instants are milliseconds of the ticks' clock.</summary>
 /// <param name="Job">The job's name.</param>

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 using Tenure.Protocols.Schedules;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure;
 

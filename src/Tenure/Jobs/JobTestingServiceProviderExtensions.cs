@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Tenure.Protocols.Schedules;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure;
 

@@ -1,4 +1,4 @@
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>
 /// Cancels one run of a job. A loss of the leadership cancels it at once. If the leader only wants to resign, the run

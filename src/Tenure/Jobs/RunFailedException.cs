@@ -1,6 +1,6 @@
 using Tenure.Protocols.Schedules;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>A failure of a run whose message contains no data of the application, such as a command's exit code.</summary>
 internal sealed class RunFailedException(string message, bool isInterruption = false) : Exception(message)

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Tenure.Protocols.Schedules;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>The activity and the log scope of one run. Both are current in the method that creates this, and in the work.</summary>
 internal sealed class RunScope : IDisposable

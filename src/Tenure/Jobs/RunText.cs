@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Tenure.Protocols.Schedules;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>The values of a run, in the same form for logs, health, metrics and traces.</summary>
 internal static class RunText

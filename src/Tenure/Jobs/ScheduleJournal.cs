@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Tenure.Protocols.Schedules;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>Reports what happens to one candidate's job to the log, the metrics, the traces and the health check.</summary>
 internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>The log events of scheduled jobs. Their ids, names and fields never change.</summary>
 internal static partial class ScheduleLogMessages

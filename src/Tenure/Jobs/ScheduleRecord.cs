@@ -1,6 +1,6 @@
 using Tenure.Protocols.Schedules;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>Reads and writes a job's record at the service of its election.</summary>
 internal sealed class ScheduleRecord(ILeaderElection election)

@@ -1,7 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Tenure.Protocols.Schedules;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>
 /// Runs a job's ticks while its candidate leads. It carries out the steps of the pure <see cref="JobScheduler"/>, and is

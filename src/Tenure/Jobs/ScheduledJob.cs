@@ -1,5 +1,5 @@
 using Tenure.Protocols.Schedules;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure;
 

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using Cronos;
 using Tenure.Protocols.Schedules;
 
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>The ticks of a schedule. Cronos evaluates cron expressions.</summary>
 /// <param name="Expression">The expression with single spaces. It is stored in the job's record.</param>

@@ -1,4 +1,4 @@
-namespace Tenure.Schedules;
+namespace Tenure.Jobs;
 
 /// <summary>
 /// Turns the wall-clock times of an expression into instants. All values are milliseconds, and a zone changes its offset

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using Tenure.Schedules;
+using Tenure.Jobs;
 using Tenure.Tests.Elections;
 using Tenure.Tests.Hosting;
 using static Tenure.Tests.Schedules.MonitoredJob;

@@ -1,4 +1,4 @@
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure.Tests.Schedules;
 

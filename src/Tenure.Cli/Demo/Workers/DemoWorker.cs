@@ -3,7 +3,7 @@ using Npgsql;
 using Tenure.Cli.Clients;
 using Tenure.Cli.Demo.Events;
 using Tenure.Cli.Processes;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure.Cli.Demo.Workers;
 

@@ -1,5 +1,5 @@
 using Tenure.Groups;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure;
 

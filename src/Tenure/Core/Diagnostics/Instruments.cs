@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Tenure.Groups;
-using Tenure.Schedules;
+using Tenure.Jobs;
 
 namespace Tenure;
 
