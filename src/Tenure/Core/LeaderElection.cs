@@ -51,11 +51,11 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
         _runtime = runtime;
         _logger = logger;
         _connect = connect;
-        _journal = new ElectionJournal(name, options, logger, instruments ?? Instruments.Heard, runtime);
+        _journal = new ElectionJournal(name, options, logger, instruments ?? Instruments.Default, runtime);
         Monitor = new LeaderMonitor(backend, options, _journal.Health, runtime);
         _preference = preferenceBackend is null || options.Preference == Preference.None
             ? null
-            : new PreferenceElection(name, options, preferenceBackend, runtime, logger, StandAsync);
+            : new PreferenceElection(name, options, preferenceBackend, runtime, logger, RunCampaignAsync);
         _takeover = options.FastTakeover && backend.NeedsBeacon ? new FastTakeover(this, _disposed.Token) : null;
     }
 
@@ -232,7 +232,7 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
         CallerContext.Leave();
         if (WarmsUp) WarmUp.Schedule(_backend as IWarmUpBackend);
         if (_journal.IsHosted) Monitor.StartPolling();
-        return await (_preference?.CampaignAsync(cancellationToken) ?? StandAsync(cancellationToken));
+        return await (_preference?.CampaignAsync(cancellationToken) ?? RunCampaignAsync(cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -279,7 +279,7 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
     internal LeaderElection OpenSeat(int number, bool isOwn)
     {
         string name = Seat.NameOf(Name, number);
-        Instruments instruments = isOwn ? _journal.Instruments : Instruments.Unheard;
+        Instruments instruments = isOwn ? _journal.Instruments : Instruments.Disabled;
         DetailLog logger = new(_logger, keepsProblems: isOwn);
         return new(name, _options.WithoutTokensAbove(), _connect!(name, _options), _runtime, logger, instruments: instruments)
         {
@@ -307,9 +307,9 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
     }
 
     private LeaderElection OpenClaimant(LeaderElectionOptions options) =>
-        new(Name, options, _connect!(Name, options), _runtime, NullLogger.Instance, instruments: Instruments.Unheard);
+        new(Name, options, _connect!(Name, options), _runtime, NullLogger.Instance, instruments: Instruments.Disabled);
 
-    private ValueTask<Leadership> StandAsync(CancellationToken cancellationToken) =>
+    private ValueTask<Leadership> RunCampaignAsync(CancellationToken cancellationToken) =>
         _takeover is null ? RunCandidacyAsync(cancellationToken) : _takeover.CampaignAsync(RunCandidacyAsync, cancellationToken);
 
     private ValueTask<Leadership> RunCandidacyAsync(CancellationToken cancellationToken) =>
@@ -317,12 +317,12 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
 
     /// <summary>Returns the backend's first report, and after that only changes.</summary>
     private static async IAsyncEnumerable<LeaderInfo?> ChangesAsync(
-        IAsyncEnumerable<LeaderInfo?> looks, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IAsyncEnumerable<LeaderInfo?> reports, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         bool isFirst = true;
         LeaderInfo? last = null;
-        await foreach (LeaderInfo? leader in looks.WithCancellation(cancellationToken))
+        await foreach (LeaderInfo? leader in reports.WithCancellation(cancellationToken))
         {
             try
             {

@@ -59,7 +59,7 @@ public sealed partial class PartitionGroup
         CallerContext.Leave();
         while (true)
         {
-            StoredGroup stored = await ReadPatientlyAsync(cancellationToken);
+            StoredGroup stored = await ReadWithRetriesAsync(cancellationToken);
             GroupSnapshot snapshot = new(stored.State);
             if (_member is null) _current = snapshot;
             yield return snapshot;
@@ -93,7 +93,7 @@ public sealed partial class PartitionGroup
 
     internal void Publish(GroupState state) => _current = new(state);
 
-    private async Task<StoredGroup> ReadPatientlyAsync(CancellationToken cancellationToken)
+    private async Task<StoredGroup> ReadWithRetriesAsync(CancellationToken cancellationToken)
     {
         while (true)
         {

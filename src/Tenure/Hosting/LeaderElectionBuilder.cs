@@ -14,7 +14,7 @@ namespace Tenure;
 /// </summary>
 public sealed class LeaderElectionBuilder
 {
-    private static readonly TimeSpan UnsaidShutdownTimeout = new HostOptions().ShutdownTimeout;
+    private static readonly TimeSpan DefaultShutdownTimeout = new HostOptions().ShutdownTimeout;
 
     private static readonly TimeSpan ReleaseTakes = TimeSpan.FromSeconds(5);
 
@@ -269,7 +269,7 @@ public sealed class LeaderElectionBuilder
     /// </summary>
     private static void GiveTimeToDrain(HostOptions host, IOptionsMonitor<LeaderElectionOptions> elections, string name)
     {
-        if (host.ShutdownTimeout < UnsaidShutdownTimeout) return;
+        if (host.ShutdownTimeout < DefaultShutdownTimeout) return;
         try
         {
             TimeSpan needed = elections.Get(name).DrainTimeout + ReleaseTakes;

@@ -100,7 +100,7 @@ internal sealed class LeaderService : BackgroundService, IHostedLifecycleService
             // would start it again.
             bool stopsHost = _host.BackgroundServiceExceptionBehavior == BackgroundServiceExceptionBehavior.StopHost;
             if (stopsHost && Environment.ExitCode == 0) Environment.ExitCode = 1;
-            if (exception is LeaderElectionException failure) throw new HopelessCampaignException(failure);
+            if (exception is LeaderElectionException failure) throw new FatalCampaignException(failure);
             throw;
         }
     }

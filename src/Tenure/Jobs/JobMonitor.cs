@@ -22,7 +22,7 @@ internal sealed class JobMonitor(LeaderElection election, TimeProvider clock)
     private long Now => Timetable.Now(clock);
 
     /// <summary>The leader has read or written the record.</summary>
-    public void Saw(ScheduleState? state) => _last = new Reading(state, Now, Error: null);
+    public void Observed(ScheduleState? state) => _last = new Reading(state, Now, Error: null);
 
     public JobReport Report()
     {

@@ -20,11 +20,11 @@ internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)
     /// The leader has read or written the record. Changes are reported from the difference to the last call, because the
     /// response to a write can be lost.
     /// </summary>
-    public void Saw(ScheduleState? state, long token)
+    public void Observed(ScheduleState? state, long token)
     {
         ScheduleState? before = _last;
         _last = state;
-        election.Health.Job?.Saw(state);
+        election.Health.Job?.Observed(state);
         if (state?.Token != token) return;
         if (before?.Token != token)
         {

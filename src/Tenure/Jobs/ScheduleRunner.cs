@@ -103,7 +103,7 @@ internal sealed class ScheduleRunner
                 try
                 {
                     seen ??= await _record.ReadAsync(givenUp.Token);
-                    _journal.Saw(seen.State, leadership.Token.Number);
+                    _journal.Observed(seen.State, leadership.Token.Number);
                     Standing standing = leadership.Remaining == TimeSpan.Zero ? Standing.Lost
                         : stop.IsCancellationRequested ? Standing.Stopping
                         : Standing.Leading;

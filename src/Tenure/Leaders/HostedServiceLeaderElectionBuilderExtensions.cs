@@ -67,10 +67,10 @@ public static class HostedServiceLeaderElectionBuilderExtensions
         }
         finally
         {
-            using CancellationTokenSource impatient = new(drainTimeout);
+            using CancellationTokenSource timeout = new(drainTimeout);
             try
             {
-                await StopAsync(service, impatient.Token);
+                await StopAsync(service, timeout.Token);
             }
             finally
             {

@@ -162,7 +162,7 @@ public sealed class InstrumentTests : IDisposable
     public void Histograms_say_which_seconds_to_tell_apart()
     {
         Histogram<double>[] histograms =
-            [Instruments.Heard.TimeToLead, Instruments.Heard.RenewalDuration, Instruments.Heard.RemainingAtRenewal];
+            [Instruments.Default.TimeToLead, Instruments.Default.RenewalDuration, Instruments.Default.RemainingAtRenewal];
 
         foreach (Histogram<double> histogram in histograms)
         {

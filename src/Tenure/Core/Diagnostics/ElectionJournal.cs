@@ -98,7 +98,7 @@ internal sealed class ElectionJournal(
     }
 
     /// <summary>The leader did not do what was due, for this time. It may have stalled for longer.</summary>
-    public void StoodStill(long token, TimeSpan pause) => _log.Write(log => log.StoodStill(election, token, pause));
+    public void Paused(long token, TimeSpan pause) => _log.Write(log => log.StoodStill(election, token, pause));
 
     public void Renewed(TimeSpan took, bool isGone)
     {

@@ -53,7 +53,7 @@ internal sealed class Instruments
     }
 
     /// <summary>The metrics that users can see.</summary>
-    public static Instruments Heard { get; } = new(
+    public static Instruments Default { get; } = new(
         new Meter(TenureDiagnostics.MeterName, Version), new ActivitySource(TenureDiagnostics.ActivitySourceName, Version));
 
     /// <summary>
@@ -61,7 +61,7 @@ internal sealed class Instruments
     /// <see cref="PreferenceElection"/>. Their meter is disposed of before it has any metrics, so no listener learns of
     /// them.
     /// </summary>
-    public static Instruments Unheard { get; } = new(DisposedMeter(), activities: null);
+    public static Instruments Disabled { get; } = new(DisposedMeter(), activities: null);
 
     public ActivitySource? Activities { get; }
 

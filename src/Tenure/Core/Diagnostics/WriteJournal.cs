@@ -16,7 +16,7 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
     private readonly Lock _gate = new();
 
     /// <summary>How many equal responses came since the last line about them.</summary>
-    private readonly Dictionary<Answer, long> _counts = [];
+    private readonly Dictionary<Verdict, long> _counts = [];
 
     /// <summary>The token of the candidate's latest leadership.</summary>
     public FencingToken? NewestToken { get; set; }
@@ -25,13 +25,13 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
     /// <param name="token">The token that it accepted.</param>
     public void Accepted(string fence, FencingToken token)
     {
-        if (_log.IsEnabled(LogLevel.Debug)) Add(new Answer(fence, token.Scope, token, Problem: null, Highest: token));
+        if (_log.IsEnabled(LogLevel.Debug)) Add(new Verdict(fence, token.Scope, token, Problem: null, Highest: token));
     }
 
     public void Refused(string fence, FencingToken token, FenceProblem problem, FenceStatus status)
     {
         refused?.Invoke(token, problem, status);
-        if (_log.IsEnabled(LogLevel.Information)) Add(new Answer(fence, status.Scope, token, problem, status.Highest));
+        if (_log.IsEnabled(LogLevel.Information)) Add(new Verdict(fence, status.Scope, token, problem, status.Highest));
     }
 
     public void TickSkipped(Tick tick, string lastTick) => _log.Write(log => log.TickAlreadyCommitted(tick.Job, tick.Id, lastTick));
@@ -41,29 +41,29 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
     {
         lock (_gate)
         {
-            foreach ((Answer answer, long count) in _counts.ToArray())
+            foreach ((Verdict verdict, long count) in _counts.ToArray())
             {
-                if (count == 0) _counts.Remove(answer);
-                else _counts[answer] = 0;
-                if (count > 0) Log(answer, count);
+                if (count == 0) _counts.Remove(verdict);
+                else _counts[verdict] = 0;
+                if (count > 0) Log(verdict, count);
             }
 
             return _counts.Count > 0;
         }
     }
 
-    private void Add(Answer answer)
+    private void Add(Verdict verdict)
     {
         lock (_gate)
         {
-            if (_counts.TryGetValue(answer, out long count))
+            if (_counts.TryGetValue(verdict, out long count))
             {
-                _counts[answer] = count + 1;
+                _counts[verdict] = count + 1;
                 return;
             }
 
-            _counts.Add(answer, 0);
-            Log(answer, 1);
+            _counts.Add(verdict, 0);
+            Log(verdict, 1);
             if (_counts.Count > 1) return;
         }
 
@@ -76,14 +76,14 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
         while (LogCounts());
     }
 
-    private void Log(Answer answer, long count)
+    private void Log(Verdict verdict, long count)
     {
-        (FencingToken token, FencingToken? highest) = (answer.Token, answer.Highest);
-        if (answer.Problem is not { } problem)
-            _log.Write(log => log.WriteAccepted(token.Scope, answer.Fence, answer.Scope, token.Holder, token.Number, token.Number, count));
+        (FencingToken token, FencingToken? highest) = (verdict.Token, verdict.Highest);
+        if (verdict.Problem is not { } problem)
+            _log.Write(log => log.WriteAccepted(token.Scope, verdict.Fence, verdict.Scope, token.Holder, token.Number, token.Number, count));
         else _log.Write(log => log.WriteRefused(
-            token.Scope, answer.Fence, answer.Scope, token.Holder, token.Number, problem, highest?.Number, highest?.Holder, count));
+            token.Scope, verdict.Fence, verdict.Scope, token.Holder, token.Number, problem, highest?.Number, highest?.Holder, count));
     }
 
-    private readonly record struct Answer(string Fence, string Scope, FencingToken Token, FenceProblem? Problem, FencingToken? Highest);
+    private readonly record struct Verdict(string Fence, string Scope, FencingToken Token, FenceProblem? Problem, FencingToken? Highest);
 }

@@ -16,7 +16,7 @@ internal sealed class Campaign(
     private static readonly TimeSpan QuickAttempt = TimeSpan.FromMilliseconds(250);
 
     private readonly CancellationTokenSource _over = new();
-    private Task _standing = Task.CompletedTask;
+    private Task _running = Task.CompletedTask;
     private bool _hasLease;
 
     public CampaignId Id => id;
@@ -25,7 +25,7 @@ internal sealed class Campaign(
     public Task Released { get; private set; } = Task.CompletedTask;
 
     /// <summary>Takes a lease, stands for election, and after the victory watches the entry.</summary>
-    public void Start() => _standing = runtime.Run(StandAsync);
+    public void Start() => _running = runtime.Run(RunAsync);
 
     /// <summary>
     /// Renews the lease. Earlier attempts continue until their own timeout. If the service responds more slowly than the
@@ -39,7 +39,7 @@ internal sealed class Campaign(
     /// <summary>Stops all current requests, and then removes the entry and the lease.</summary>
     public void Release() => Released = runtime.Run(ReleaseAsync);
 
-    private async Task StandAsync()
+    private async Task RunAsync()
     {
         try
         {
@@ -106,7 +106,7 @@ internal sealed class Campaign(
     private async Task ReleaseAsync()
     {
         await runtime.CancelAsync(_over);
-        await _standing; // Otherwise the entry could be written after its removal.
+        await _running; // Otherwise the entry could be written after its removal.
         try
         {
             await session.ReleaseAsync(CancellationToken.None);

@@ -209,7 +209,7 @@ internal sealed class Candidacy : ILeadershipOwner
     private void NoteDelay(TimeSpan delay)
     {
         if (delay > _lateness) _lateness = delay;
-        if (IsPause(delay) && _leadership is { LossReason: null }) _journal.StoodStill(_number, delay);
+        if (IsPause(delay) && _leadership is { LossReason: null }) _journal.Paused(_number, delay);
     }
 
     /// <summary>If this process slept through a renewal, we cannot say that the service did not respond.</summary>

@@ -7,7 +7,7 @@ namespace Tenure;
 /// </summary>
 internal static class Jitter
 {
-    private const int Answers = 10;
+    private const int RoundTrips = 10;
 
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(20);
 
@@ -17,7 +17,7 @@ internal static class Jitter
     /// <param name="random">The candidate's own source of randomness.</param>
     public static TimeSpan Draw(TimeSpan latency, Random random)
     {
-        TimeSpan spread = latency * Answers;
+        TimeSpan spread = latency * RoundTrips;
         return (spread < Shortest ? Shortest : spread < Longest ? spread : Longest) * random.NextDouble();
     }
 }

@@ -10,16 +10,16 @@ namespace Tenure;
 /// counts, so a preferred candidate that hangs keeps nobody from leading. If a standby cannot read the preference election, it treats
 /// the preference election as empty.
 /// </summary>
-/// <param name="stand">Runs one campaign for the election itself.</param>
+/// <param name="campaign">Runs one campaign for the election itself.</param>
 internal sealed class PreferenceElection(
     string election,
     LeaderElectionOptions options,
     IElectionBackend backend,
     ElectionRuntime runtime,
     ILogger logger,
-    Func<CancellationToken, ValueTask<Leadership>> stand) : IDisposable
+    Func<CancellationToken, ValueTask<Leadership>> campaign) : IDisposable
 {
-    private const long Nobody = 0;
+    private const long NoRequest = 0;
 
     /// <summary>
     /// We only need to know that a task has ended, not how. The continuation runs on the scheduler of the runtime.
@@ -27,13 +27,13 @@ internal sealed class PreferenceElection(
     private const ConfigureAwaitOptions HoweverItEnds =
         ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing;
 
-    private readonly ElectionJournal _journal = new(NameOf(election), options, new DetailLog(logger), Instruments.Unheard, runtime);
+    private readonly ElectionJournal _journal = new(NameOf(election), options, new DetailLog(logger), Instruments.Disabled, runtime);
 
     /// <summary>The last request that made this candidate hand over.</summary>
     private long _granted;
 
     /// <summary>The request for which this candidate handed over in vain.</summary>
-    private long _spent;
+    private long _expired;
 
     /// <summary>The preference election delays no victory for longer than this.</summary>
     private TimeSpan WaitTimeout => options.Terms.RenewEvery;
@@ -54,8 +54,8 @@ internal sealed class PreferenceElection(
         while (true)
         {
             Leadership leadership = options.Preference == Preference.Preferred
-                ? await AskAsync(cancellationToken)
-                : await StandByAsync(cancellationToken);
+                ? await CampaignAsPreferredAsync(cancellationToken)
+                : await CampaignAsStandbyAsync(cancellationToken);
             if (leadership.Remaining > TimeSpan.Zero && !cancellationToken.IsCancellationRequested) return leadership;
 
             // The leadership was lost while we looked at the preference election, or the caller has cancelled. Nobody has seen this
@@ -66,19 +66,19 @@ internal sealed class PreferenceElection(
 
     public void Dispose() => backend.Dispose();
 
-    private async Task<Leadership> AskAsync(CancellationToken cancellationToken)
+    private async Task<Leadership> CampaignAsPreferredAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task wish = runtime.Run(() => RequestAsync(waiting.Token));
+        Task request = runtime.Run(() => RequestAsync(waiting.Token));
         try
         {
-            return await stand(cancellationToken);
+            return await campaign(cancellationToken);
         }
         finally
         {
             // Remove the request before anybody learns of the victory. Otherwise standbys would hand over to nobody.
             await runtime.CancelAsync(waiting);
-            await wish.WaitAsync(WaitTimeout, runtime.Time, CancellationToken.None).ConfigureAwait(HoweverItEnds);
+            await request.WaitAsync(WaitTimeout, runtime.Time, CancellationToken.None).ConfigureAwait(HoweverItEnds);
         }
     }
 
@@ -92,9 +92,9 @@ internal sealed class PreferenceElection(
         while (true)
         {
             Candidacy candidacy = new(NameOf(election), options.WithoutTokensAbove(), backend, runtime.Clock, runtime, _journal);
-            await using (Leadership wish = await candidacy.RunAsync(leave))
+            await using (Leadership request = await candidacy.RunAsync(leave))
             {
-                using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(wish.Lost, leave);
+                using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(request.Lost, leave);
                 await Task.Delay(Timeout.InfiniteTimeSpan, runtime.Time, over.Token).ConfigureAwait(HoweverItEnds);
             }
 
@@ -102,44 +102,44 @@ internal sealed class PreferenceElection(
         }
     }
 
-    private async Task<Leadership> StandByAsync(CancellationToken cancellationToken)
+    private async Task<Leadership> CampaignAsStandbyAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
-            await LetPassAsync(cancellationToken);
-            Leadership leadership = await stand(cancellationToken);
-            if (await SeeAsync(_ => true, WaitTimeout, cancellationToken) is not { } wish || !IsToBeGranted(wish))
+            await WaitForPreferredAsync(cancellationToken);
+            Leadership leadership = await campaign(cancellationToken);
+            if (await WaitForRequestAsync(_ => true, WaitTimeout, cancellationToken) is not { } request || !IsPending(request))
             {
                 _ = runtime.Run(() => WatchAsync(leadership));
                 return leadership;
             }
 
             // The work has not begun, so there is nothing to wait for.
-            GiveWay(leadership, wish);
+            HandOver(leadership, request);
             await leadership.ResignAsync(CancellationToken.None);
         }
     }
 
     /// <summary>Lets the preferred candidate win, but waits only for a limited time.</summary>
-    private async Task LetPassAsync(CancellationToken cancellationToken)
+    private async Task WaitForPreferredAsync(CancellationToken cancellationToken)
     {
         long granted = Volatile.Read(ref _granted);
-        if (!IsToBeGranted(granted)) return;
-        bool isWithdrawn = await SeeAsync(wish => wish != granted, options.LeaseDuration, cancellationToken) is not null;
+        if (!IsPending(granted)) return;
+        bool isWithdrawn = await WaitForRequestAsync(request => request != granted, options.LeaseDuration, cancellationToken) is not null;
         cancellationToken.ThrowIfCancellationRequested();
-        if (!isWithdrawn) Volatile.Write(ref _spent, granted);
+        if (!isWithdrawn) Volatile.Write(ref _expired, granted);
     }
 
     private async Task WatchAsync(Leadership leadership)
     {
-        if (await SeeAsync(IsToBeGranted, Timeout.InfiniteTimeSpan, leadership.Lost) is { } wish) GiveWay(leadership, wish);
+        if (await WaitForRequestAsync(IsPending, Timeout.InfiniteTimeSpan, leadership.Lost) is { } request) HandOver(leadership, request);
     }
 
-    private bool IsToBeGranted(long wish) => wish != Nobody && wish != Volatile.Read(ref _spent);
+    private bool IsPending(long request) => request != NoRequest && request != Volatile.Read(ref _expired);
 
-    private void GiveWay(Leadership leadership, long wish)
+    private void HandOver(Leadership leadership, long request)
     {
-        Volatile.Write(ref _granted, wish);
+        Volatile.Write(ref _granted, request);
         leadership.HandOver();
     }
 
@@ -147,7 +147,7 @@ internal sealed class PreferenceElection(
     /// Watches the preference election until the awaited request appears, and returns it. Returns null if that takes too long or the
     /// preference election cannot be read.
     /// </summary>
-    private async Task<long?> SeeAsync(Predicate<long> isAwaited, TimeSpan longest, CancellationToken cancellationToken)
+    private async Task<long?> WaitForRequestAsync(Predicate<long> isAwaited, TimeSpan longest, CancellationToken cancellationToken)
     {
         using CancellationTokenSource late = new(longest, runtime.Time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
@@ -155,8 +155,8 @@ internal sealed class PreferenceElection(
         {
             await foreach (LeaderInfo? leader in backend.ObserveAsync(either.Token))
             {
-                long wish = leader?.TokenNumber ?? Nobody;
-                if (isAwaited(wish)) return wish;
+                long request = leader?.TokenNumber ?? NoRequest;
+                if (isAwaited(request)) return request;
             }
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested)

@@ -59,7 +59,7 @@ internal static class WarmUp
             LeaderElectionOptions options = new() { CandidateId = name, LeaseDuration = Lease };
             ElectionRuntime runtime = ElectionRuntime.Of(time: null);
             return new LeaderElection(
-                "warm-up", options, open(options, runtime), runtime, NullLogger.Instance, instruments: Instruments.Unheard);
+                "warm-up", options, open(options, runtime), runtime, NullLogger.Instance, instruments: Instruments.Disabled);
         }
     }
 

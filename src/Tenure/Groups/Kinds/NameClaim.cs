@@ -126,7 +126,7 @@ internal sealed class NameClaim : IAsyncDisposable
     /// <summary>In a queue, all members stand, ahead of later leaders. Elsewhere, standing would only double the polls.</summary>
     private async Task FollowAsync(CancellationToken over)
     {
-        CancellationTokenSource? standing = null;
+        CancellationTokenSource? campaigning = null;
         try
         {
             await foreach (LeaderInfo? leader in _reader.ObserveAsync(over))
@@ -136,7 +136,7 @@ internal sealed class NameClaim : IAsyncDisposable
                     _ = _runtime.CancelWorkAsync(_lost);
                     Withdraw();
                 }
-                else if (leader is null || _reader.HasQueue || leader.CandidateId == _candidate.Options.CandidateId) Stand();
+                else if (leader is null || _reader.HasQueue || leader.CandidateId == _candidate.Options.CandidateId) Campaign();
                 else Withdraw();
             }
         }
@@ -145,17 +145,17 @@ internal sealed class NameClaim : IAsyncDisposable
             Withdraw();
         }
 
-        void Stand()
+        void Campaign()
         {
-            if (standing is not null) return;
-            CancellationToken withdrawn = (standing = new()).Token;
+            if (campaigning is not null) return;
+            CancellationToken withdrawn = (campaigning = new()).Token;
             _campaigns = Task.WhenAll(_campaigns, _runtime.Run(() => RetryAsync(HoldAsync, withdrawn)));
         }
 
         void Withdraw()
         {
-            if (standing is not null) _ = _runtime.CancelWorkAsync(standing);
-            standing = null;
+            if (campaigning is not null) _ = _runtime.CancelWorkAsync(campaigning);
+            campaigning = null;
         }
     }
 

@@ -67,11 +67,11 @@ internal sealed class SeatWatchers(LeaderElection election, Action wake) : IAsyn
         foreach ((byte Seat, long Token) key in wanted.Where(key => !_watchers.ContainsKey(key)))
         {
             Watcher watcher = _watchers[key] = new Watcher(key.Seat);
-            watcher.Task = election.Runtime.Run(() => StandAsync(watcher));
+            watcher.Task = election.Runtime.Run(() => CampaignAsync(watcher));
         }
     }
 
-    private async Task StandAsync(Watcher watcher)
+    private async Task CampaignAsync(Watcher watcher)
     {
         CancellationToken over = watcher.Over.Token;
         for (Backoff backoff = new(election.Options.RetryDelay, election.Runtime); !over.IsCancellationRequested;)

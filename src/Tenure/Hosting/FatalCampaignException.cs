@@ -5,7 +5,7 @@ namespace Tenure;
 /// code is not at fault. The host logs the exception twice and stops. The exception has no stack trace, because two
 /// traces would hide the line that says what is wrong.
 /// </summary>
-internal sealed class HopelessCampaignException(LeaderElectionException failure)
+internal sealed class FatalCampaignException(LeaderElectionException failure)
     : LeaderElectionException(failure.Message, failure.IsTransient)
 {
     public override string? StackTrace => null;
