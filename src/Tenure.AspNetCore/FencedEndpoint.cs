@@ -12,7 +12,7 @@ namespace Tenure.AspNetCore;
 /// Checks the token of a request before the endpoint handles it, and responds if a fence refuses the token.
 /// </summary>
 /// <param name="fence">Finds the fence for a request.</param>
-/// <param name="key">Equal for endpoints with the same fence; null if only the request tells which fence it is.</param>
+/// <param name="key">Equal for endpoints with the same fence; null if only the request determines which fence it is.</param>
 internal sealed class FencedEndpoint(Func<HttpContext, IFence> fence, object? key)
 {
     private object? Key => key;
@@ -38,7 +38,7 @@ internal sealed class FencedEndpoint(Func<HttpContext, IFence> fence, object? ke
     {
         try
         {
-            // Otherwise a cache could answer the next leader, and the fence would not see its token (RFC 9110, 12.5.5).
+            // Otherwise a cache could respond to the next leader, and the fence would not see its token (RFC 9110, 12.5.5).
             context.Response.Headers.Append(HeaderNames.Vary, FenceHeaders.Token);
             await CheckAndHandleAsync(context, handle);
         }

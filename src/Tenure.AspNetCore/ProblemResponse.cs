@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.AspNetCore;
 
-/// <summary>Answers with problem details (RFC 9457).</summary>
+/// <summary>Responds with problem details (RFC 9457).</summary>
 internal static class ProblemResponse
 {
     /// <summary>

@@ -31,7 +31,7 @@ internal sealed class LeaseWatch(
     private bool _isRefused;
     private string? _version;
 
-    /// <summary>The first call starts the watch, and asks for a read as soon as that works.</summary>
+    /// <summary>The first call starts the watch, and requests a read as soon as that works.</summary>
     public async Task<LeaseSnapshot?> WaitAsync(
         LeaseSnapshot last, TimeSpan? timeout, CancellationToken cancellationToken)
     {

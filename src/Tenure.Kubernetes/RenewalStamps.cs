@@ -3,7 +3,7 @@ namespace Tenure.Kubernetes;
 /// <summary>
 /// Creates the times in a candidate's renewals, so that client-go's candidates notice each renewal. They read the Lease
 /// from time to time. They treat the holder as silent if they see the same holder, duration, transitions and whole
-/// seconds of its times as before. So a second renewal within the same second asks for a lease that is one second
+/// seconds of its times as before. So a second renewal within the same second requests a lease that is one second
 /// longer. Further renewals in that second look the same as the second one, but they are less than a second younger,
 /// and the extra second covers that. No second is used again, even if somebody sets the clock back.
 /// </summary>
@@ -35,6 +35,6 @@ internal sealed class RenewalStamps(TimeProvider time)
 
 /// <summary>The time that a renewal writes.</summary>
 /// <param name="Time">The time by the holder's wall clock.</param>
-/// <param name="IsFurther">Whether an earlier renewal was in the same second. Then this one asks for a lease that is
+/// <param name="IsFurther">Whether an earlier renewal was in the same second. Then this one requests a lease that is
 /// one second longer.</param>
 internal readonly record struct RenewalStamp(DateTimeOffset Time, bool IsFurther);

@@ -8,7 +8,7 @@ internal sealed class ElectionWatch(PostgresLeaseStore store, ElectionClient cli
 {
     private Subscription? _subscription;
 
-    /// <summary>The first call starts to listen, and asks for a read as soon as that works.</summary>
+    /// <summary>The first call starts to listen, and requests a read as soon as that works.</summary>
     public async Task<ElectionRow?> WaitAsync(ElectionRow last, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         // The table, and with it the channel, may change until the election has a row.

@@ -28,7 +28,7 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
         "no pg_hba.conf entry", "permission denied", "username too long", "password too long", "no username supplied",
         "empty password", "wrong password type",
         "SASL authentication mechanism", "unsupported startup parameter", "unsupported options startup parameter", "SSL required",
-        "bouncer config error", // PgBouncer's message for an unknown database if it asks for no password.
+        "bouncer config error", // PgBouncer's message for an unknown database if it requires no password.
     ];
 
     public static bool HasState(LeaderElectionException failure, params ReadOnlySpan<string> states) =>

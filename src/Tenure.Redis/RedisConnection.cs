@@ -144,7 +144,7 @@ internal sealed class RedisConnection : IDisposable
         }
     }
 
-    /// <summary>The client blocks its caller while it asks Sentinel for the primary, even in ConnectAsync.</summary>
+    /// <summary>The client blocks its caller while it queries Sentinel for the primary, even in ConnectAsync.</summary>
     private Task<IConnectionMultiplexer> ConnectAsync() => Task.Factory.StartNew<IConnectionMultiplexer>(
         Connect, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

@@ -93,7 +93,7 @@ public static class LeaderElectionServiceCollectionExtensions
         ?? throw new InvalidOperationException(
             $"This host has no election '{name}'. Add it with {nameof(AddLeaderElection)}, or correct the name.");
 
-    /// <summary>The fences of <c>WithFence</c>. Asked for a list with an unknown key, the container searches all services.</summary>
+    /// <summary>The fences of <c>WithFence</c>. To resolve a list with an unknown key, the container searches all services.</summary>
     internal static IEnumerable<ElectionFence> FencesOf(this IServiceProvider provider, string election) =>
         provider.GetKeyedService<ElectionFence>(election) is null ? [] : provider.GetKeyedServices<ElectionFence>(election);
 

@@ -37,7 +37,7 @@ internal sealed class Forwarder : IDisposable
         _forwarder = forwarder;
         _client = new HttpMessageInvoker(handler);
         _timeout = options.Timeout;
-        // The leader must see the host that the client asked for: its host filter and the links that it creates depend on it.
+        // The leader must see the host that the client requested: its host filter and the links that it creates depend on it.
         _transformer = transforms.Create(context => context.AddOriginalHost(true).AddRequestTransform(PreventResending));
     }
 

@@ -8,7 +8,7 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class LeaderEndpointsLeaderElectionBuilderExtensions
 {
     /// <summary>
-    /// Stands for election, and serves the endpoints with <c>RequireLeader</c> while this replica leads. The other replicas
+    /// Campaigns, and serves the endpoints with <c>RequireLeader</c> while this replica leads. The other replicas
     /// send such requests to the leader's <see cref="LeaderElectionOptions.Address"/>, which must be set.
     /// </summary>
     /// <exception cref="ArgumentException">The timeout is not between a millisecond and an hour.</exception>

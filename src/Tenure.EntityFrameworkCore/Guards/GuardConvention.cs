@@ -12,7 +12,7 @@ namespace Tenure.EntityFrameworkCore;
 internal sealed class GuardConvention(IDbContextOptions options, IDatabaseProvider provider)
     : IConventionSetPlugin, IModelInitializedConvention, IModelFinalizingConvention
 {
-    /// <summary>Tells a declaration, which sees only the model, that the options have this convention.</summary>
+    /// <summary>Signals to a declaration, which sees only the model, that the options have this convention.</summary>
     private const string Present = "Tenure:UsesTableGuards";
 
     /// <summary>SQL Server refuses an OUTPUT clause without INTO on a table with a trigger.</summary>

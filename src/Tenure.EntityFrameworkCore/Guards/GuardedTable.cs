@@ -6,7 +6,7 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>A table that a model guards. Its rule names columns.</summary>
 internal sealed record GuardedTable(StoreObjectIdentifier Table, GuardRule Rule)
 {
-    /// <summary>SQL Server needs no consent here, because <c>FenceDbContext</c> asks for it.</summary>
+    /// <summary>SQL Server needs no consent here, because <c>FenceDbContext</c> requires it.</summary>
     /// <exception cref="NotSupportedException">The database has no guards.</exception>
     public static SqlDialect DialectOf(string? provider) => Providers.IsSqlServer(provider)
         ? SqlServer.Dialect

@@ -51,7 +51,7 @@ internal static partial class QueryText
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex OtherStatement();
 
-    /// <summary>A comment could stand between a function and its parenthesis. A sequence of MariaDB needs none.</summary>
+    /// <summary>A comment could come between a function and its parenthesis. A sequence of MariaDB needs none.</summary>
     [GeneratedRegex(@"--|/\*|#(?!>)|;|\bVALUE\s+FOR\b", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Doubtful();
 

@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Tells the commands that only read from those that may write. In doubt, a command may write.</summary>
+/// <summary>Distinguishes the commands that only read from those that may write. In doubt, a command may write.</summary>
 internal static partial class Writes
 {
     /// <remarks>

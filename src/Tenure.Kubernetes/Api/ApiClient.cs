@@ -142,7 +142,7 @@ internal sealed class ApiClient : IDisposable
     }
 
     /// <summary>
-    /// Waits if the server is overloaded and has said when the next request may come. No request is sent earlier.
+    /// Waits if the server is overloaded and has specified when the next request may come. No request is sent earlier.
     /// </summary>
     private async Task WaitAsAskedAsync(CancellationToken cancellationToken)
     {

@@ -1,13 +1,13 @@
 namespace Tenure.Kubernetes.Configuration;
 
 /// <summary>
-/// Stores the credentials of a plugin. It asks the plugin for new ones before the old ones expire, and when the server
+/// Stores the credentials of a plugin. It runs the plugin to get new ones before the old ones expire, and when the server
 /// refuses them. A plugin may need several seconds, which is longer than the timeout of one attempt. So only one
 /// question runs at a time, and all callers wait for the same response.
 /// </summary>
 internal sealed class CredentialPlugin(PluginCommand command)
 {
-    /// <summary>After this part of the credentials' lifetime we ask for new ones, while the old ones still work.</summary>
+    /// <summary>After this part of the credentials' lifetime we request new ones, while the old ones still work.</summary>
     private const double Fresh = 0.75;
 
     private readonly Lock _gate = new();

@@ -25,7 +25,7 @@ internal sealed class ApplicationDataSource(NpgsqlDataSource source)
         return PreferSynchronous(primary.OpenConnection, primary.OpenConnectionAsync);
     }
 
-    /// <summary>Gives the builder the TLS callback, and a provider that gets the password whenever a server asks for it.</summary>
+    /// <summary>Gives the builder the TLS callback, and a provider that gets the password whenever a server requests it.</summary>
     public void ShareCredentialsWith(NpgsqlDataSourceBuilder builder)
     {
         using NpgsqlConnection original = source.CreateConnection();
@@ -58,7 +58,7 @@ internal sealed class ApplicationDataSource(NpgsqlDataSource source)
     }
 
     /// <summary>
-    /// The present password, also from a provider. Null lets Npgsql look in the environment and the default password file.
+    /// The present password, also from a provider. Null lets Npgsql search the environment and the default password file.
     /// A clone is the only public way to it: until the clone is opened, its connection string contains the password.
     /// </summary>
     private string? Password()

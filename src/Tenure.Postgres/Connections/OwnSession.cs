@@ -14,7 +14,7 @@ internal static class OwnSession
     /// Compares process numbers of sessions. A server sends the number of the session's process when a connection
     /// opens. A pooler cannot do so, because it has not chosen a session yet. In that case we compare two connections.
     /// A pooler in session mode uses a separate process for each, and any other pooler lets them share one or
-    /// alternate. We ask each connection twice, because a pooler chooses either the session that was used last or the
+    /// alternate. We query each connection twice, because a pooler chooses either the session that was used last or the
     /// one that was idle for longest.
     /// </summary>
     /// <param name="connection">An open connection.</param>

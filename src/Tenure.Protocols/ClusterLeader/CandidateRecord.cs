@@ -3,7 +3,7 @@ using Tenure.Protocols.Raft;
 namespace Tenure.Protocols.ClusterLeader;
 
 /// <summary>
-/// What a member tells the other members about its own candidate, in the cluster's store. The record does not decide
+/// What a member publishes about its own candidate, in the cluster's store. The record does not decide
 /// who leads. Observers read it. A leader without a candidate uses it to find a member to which it can hand over.
 /// </summary>
 /// <param name="Election">The election's name.</param>

@@ -5,7 +5,7 @@ namespace Tenure.Protocols.ClusterLeader;
 
 /// <summary>
 /// Connects the cluster's leadership with the election, for one member. The cluster may elect a member that has no candidate.
-/// So each member tells the others about its candidate, and a leader hands over the cluster's leadership if it is useless here.
+/// So each member informs the others about its candidate, and a leader hands over the cluster's leadership if it is useless here.
 ///
 /// - Only one campaign at a time has the seat, and only that campaign may lead.
 /// - A term allows at most one leadership, because its number is the fencing token. After that leadership another member must
@@ -102,7 +102,7 @@ internal sealed record CandidateSeat
         if (now >= LeaseEnd) Free();
     }
 
-    /// <summary>Reports that the deletion that <see cref="Notify"/> asked for is in the store.</summary>
+    /// <summary>Reports that the deletion that <see cref="Notify"/> requested is in the store.</summary>
     public void Deleted() => _mayBeTold = false;
 
     /// <summary>

@@ -11,6 +11,6 @@ internal abstract record CandidateTask;
 /// </summary>
 internal sealed record Notify(CandidateRecord? Record) : CandidateTask;
 
-/// <summary>Hand the cluster's leadership to one of these members. If the list is empty, ask the seat again soon.</summary>
+/// <summary>Hand the cluster's leadership to one of these members. If the list is empty, poll the seat again soon.</summary>
 /// <remarks>It holds only in its term, because a leadership may begin in a later one.</remarks>
 internal sealed record HandOver(IReadOnlyList<NodeId> Successors, Term Term) : CandidateTask;

@@ -3,7 +3,7 @@ using System.Text;
 namespace Tenure.Protocols.Groups;
 
 /// <summary>What all members of a group must agree on.</summary>
-/// <param name="Kind">What the partitions stand for.</param>
+/// <param name="Kind">What the partitions represent.</param>
 /// <param name="Count">How many partitions there are.</param>
 /// <param name="Hash">Identifies the function that maps keys to partitions. This version knows only one.</param>
 internal sealed record GroupLayout(GroupKind Kind, int Count, int Hash = GroupLayout.KnownHash)

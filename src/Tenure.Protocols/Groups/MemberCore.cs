@@ -93,7 +93,7 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
     }
 
     /// <summary>
-    /// Asks for a partition's in-sync set to be this member and these followers. Repeat it after each step while it returns
+    /// Requests a partition's in-sync set to be this member and these followers. Repeat it after each step while it returns
     /// false, and only while the partition's work runs.
     /// </summary>
     /// <returns>Whether the record has the set, and no earlier write can change it any more.</returns>

@@ -29,7 +29,7 @@ internal enum EndReason : byte
 internal abstract record LeaseEffect;
 
 /// <summary>
-/// Take a lease and stand for election with it. Report the lease with <see cref="LeaseHolder.Granted"/>, and the
+/// Take a lease and campaign with it. Report the lease with <see cref="LeaseHolder.Granted"/>, and the
 /// victory with <see cref="LeaseHolder.Won"/>.
 /// </summary>
 internal sealed record StartCampaign(CampaignId Campaign) : LeaseEffect;
@@ -41,7 +41,7 @@ internal sealed record SendRenewal(CampaignId Campaign, MonotonicTime Sent) : Le
 internal sealed record Lead(CampaignId Campaign, MonotonicTime Deadline) : LeaseEffect;
 
 /// <summary>
-/// The leadership ends, so tell the work to stop. When the work has ended, call <see cref="LeaseHolder.Drained"/>.
+/// The leadership ends, so signal the work to stop. When the work has ended, call <see cref="LeaseHolder.Drained"/>.
 /// </summary>
 internal sealed record StopWork(CampaignId Campaign, EndReason Reason) : LeaseEffect;
 

@@ -6,7 +6,7 @@ internal enum Stage : byte
     /// <summary>Not a candidate.</summary>
     Idle,
 
-    /// <summary>The candidate has asked for a lease.</summary>
+    /// <summary>The candidate has requested a lease.</summary>
     Asking,
 
     /// <summary>The candidate has a lease, renews it, and waits for its turn.</summary>
@@ -15,10 +15,10 @@ internal enum Stage : byte
     /// <summary>The candidate leads.</summary>
     Leading,
 
-    /// <summary>The candidate resigns. The work was told to stop, and the lease is renewed until the work has ended.</summary>
+    /// <summary>The candidate resigns. The work was signalled to stop, and the lease is renewed until the work has ended.</summary>
     Draining,
 
-    /// <summary>The leadership is lost. The work was told to stop, and the lease is not renewed.</summary>
+    /// <summary>The leadership is lost. The work was signalled to stop, and the lease is not renewed.</summary>
     Lost,
 }
 
@@ -31,7 +31,7 @@ internal enum Stage : byte
 /// - The holder counts the lease from before it sent the request, and the grantor from when it applied the request. No
 ///   absolute time is sent to the other side.
 /// - A response is valid for <see cref="LeaseTerms.Validity"/> after its request was sent, however late it arrives.
-/// - Only the response to the newest request counts. Answers to older requests change nothing.
+/// - Only the response to the newest request counts. Responses to older requests change nothing.
 /// - After the deadline has passed, no response can continue the leadership.
 /// - The work stops before the lease is released. A lost lease is not renewed.
 ///
@@ -112,7 +112,7 @@ internal sealed record LeaseHolder
         RenewWhereDue(now, effects);
     }
 
-    /// <summary>A renewal was answered. A granted time of zero or less means that the lease no longer exists.</summary>
+    /// <summary>A renewal got a response. A granted time of zero or less means that the lease no longer exists.</summary>
     public void Renewed(CampaignId campaign, MonotonicTime sent, TimeSpan granted, MonotonicTime now, List<LeaseEffect> effects)
     {
         Tick(now, effects);
@@ -137,7 +137,7 @@ internal sealed record LeaseHolder
     }
 
     /// <summary>
-    /// Resigns in any state. If the candidate leads, the work is told to stop first, and the lease is renewed until it
+    /// Resigns in any state. If the candidate leads, the work is signalled to stop first, and the lease is renewed until it
     /// has ended.
     /// </summary>
     public void Resign(MonotonicTime now, List<LeaseEffect> effects)

@@ -4,7 +4,7 @@ namespace Tenure.Protocols.Raft;
 
 /// <summary>
 /// The binary format of a configuration, in an entry or in a snapshot. It contains the number of members, and for each
-/// member its id, its standing, and its context with the length before it. Numbers are little-endian.
+/// member its id, whether it votes, and its context with the length before it. Numbers are little-endian.
 /// </summary>
 internal static class ConfigurationCodec
 {

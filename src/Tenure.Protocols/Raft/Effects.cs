@@ -33,7 +33,7 @@ internal sealed class Effects
     /// </summary>
     public IReadOnlyList<ClusterMember>? Peers { get; set; }
 
-    /// <summary>The results of reads that this node was asked for.</summary>
+    /// <summary>The results of reads that were requested from this node.</summary>
     public List<ReadOutcome> Reads { get; } = [];
 
     /// <summary>Changes of the role, the term or the known leader, in their order.</summary>
@@ -78,7 +78,7 @@ internal readonly record struct Send(Message Message, WriteId After);
 
 /// <summary>
 /// The result of a read. With an index, the read is linearizable as soon as the state machine has applied that index.
-/// Without one, the leadership changed during the read, and the driver asks again or gives up.
+/// Without one, the leadership changed during the read, and the driver retries or gives up.
 /// </summary>
 internal readonly record struct ReadOutcome(ReadId Read, LogIndex? Index);
 

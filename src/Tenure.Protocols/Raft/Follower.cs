@@ -1,7 +1,7 @@
 namespace Tenure.Protocols.Raft;
 
 /// <summary>
-/// Follows a leader, or waits for one until its election timeout. The timeout restarts only when the node hears the
+/// Follows a leader, or waits for one until its election timeout. The timeout restarts only when the node is contacted by the
 /// leader or gives a vote (§5.2). If a refused candidate restarted it, too, that candidate could keep a better one from
 /// campaigning.
 /// </summary>
@@ -49,7 +49,7 @@ internal sealed class Follower : RoleState
         return new Follower(state.DrawElectionDeadline(turn.Now));
     }
 
-    /// <summary>Changes from another role to a follower, because the node has heard the leader of its own term.</summary>
+    /// <summary>Changes from another role to a follower, because the node has a message from the leader of its own term.</summary>
     public static RoleState EnterAndStep(RaftState state, Message message, Turn turn) =>
         new Follower(state.DrawElectionDeadline(turn.Now)).Step(state, message, turn);
 
@@ -110,8 +110,8 @@ internal sealed class Follower : RoleState
     }
 
     /// <summary>
-    /// The leader's process is dead. The voters ask for pre-votes one after another, in the order of their ids. So the
-    /// first one has its responses before the others ask.
+    /// The leader's process is dead. The voters request pre-votes one after another, in the order of their ids. So the
+    /// first one has its responses before the others start.
     /// </summary>
     public override RoleState PeerRefused(RaftState state, NodeId peer, Turn turn)
     {
@@ -154,7 +154,7 @@ internal sealed class Follower : RoleState
     }
 
     /// <summary>
-    /// Another voter has asked for pre-votes first, and its log is as good as ours. So this node does not compete with
+    /// Another voter has requested pre-votes first, and its log is as good as ours. So this node does not compete with
     /// it.
     /// </summary>
     public void YieldFastTakeover(RaftState state, Turn turn)
@@ -162,7 +162,7 @@ internal sealed class Follower : RoleState
         if (_isFastTakeover) AwaitElection(state, turn);
     }
 
-    /// <summary>How many voters ask before this one.</summary>
+    /// <summary>How many voters request pre-votes before this one.</summary>
     private static int RankWithout(RaftState state, NodeId dead)
     {
         int rank = 0;

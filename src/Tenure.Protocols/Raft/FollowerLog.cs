@@ -2,7 +2,7 @@ namespace Tenure.Protocols.Raft;
 
 /// <summary>
 /// The receiver's part of AppendEntries (§5.3) and InstallSnapshot (§7): the consistency check, the merge, and the
-/// answer.
+/// response.
 /// </summary>
 internal static class FollowerLog
 {

@@ -57,7 +57,7 @@ internal readonly record struct NodeId(ulong Value) : IComparable<NodeId>
 }
 
 /// <summary>
-/// Identifies a linearizable read. The driver of the node that was asked chooses the id, which is unique for the
+/// Identifies a linearizable read. The driver of the node that got the request chooses the id, which is unique for the
 /// lifetime of that node.
 /// </summary>
 internal readonly record struct ReadId(ulong Value);

@@ -1,7 +1,7 @@
 namespace Tenure.Protocols.Raft;
 
 /// <summary>
-/// Stands between the state in memory and the disk. It collects the changes of one call, and returns them as one atomic
+/// Mediates between the state in memory and the disk. It collects the changes of one call, and returns them as one atomic
 /// <see cref="Write"/> at the end. So a term never becomes durable without its vote. A message that must wait for the
 /// disk finds out here which write it needs.
 /// </summary>

@@ -1,6 +1,6 @@
 namespace Tenure.Protocols.Raft;
 
-/// <summary>Leads a term: replicates and commits entries, answers reads, changes the membership, and can hand over.</summary>
+/// <summary>Leads a term: replicates and commits entries, serves reads, changes the membership, and can hand over.</summary>
 internal sealed class Leader : RoleState
 {
     private readonly NodeId _self;
@@ -177,7 +177,7 @@ internal sealed class Leader : RoleState
 
     /// <summary>
     /// Whether the leader has committed an entry of its own term. Before that it may not know all committed entries and
-    /// configurations. So it answers no read from its commit index, and changes no configuration.
+    /// configurations. So it serves no read from its commit index, and changes no configuration.
     /// </summary>
     private bool IsTermOpen(RaftState state) => state.Commit >= _opening;
 
@@ -220,7 +220,7 @@ internal sealed class Leader : RoleState
     }
 
     /// <summary>
-    /// Tells followers about a new commit index at once. It sends a separate message only if no other message contains
+    /// Notifies followers about a new commit index at once. It sends a separate message only if no other message contains
     /// it.
     /// </summary>
     private void ShareCommit(RaftState state, Turn turn)
@@ -264,7 +264,7 @@ internal sealed class Leader : RoleState
     }
 
     /// <summary>
-    /// Tells the successor to campaign. The leader repeats this after each response of a successor that is up to date,
+    /// Instructs the successor to campaign. The leader repeats this after each response of a successor that is up to date,
     /// because the message may be lost.
     /// </summary>
     private void HandOver(RaftState state, Progress follower, Turn turn)

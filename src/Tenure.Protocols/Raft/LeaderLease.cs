@@ -1,9 +1,9 @@
 namespace Tenure.Protocols.Raft;
 
 /// <summary>
-/// The leader's own lease (dissertation §6.4.1). After a quorum has answered a round of heartbeats, nobody else can be
+/// The leader's own lease (dissertation §6.4.1). After a quorum has acknowledged a round of heartbeats, nobody else can be
 /// elected for a shortest election timeout. During this time, a read needs no round of its own. The time counts from
-/// the beginning of the round and not from the responses, because followers count from when they hear it. It is shortened
+/// the beginning of the round and not from the responses, because followers count from when they receive it. It is shortened
 /// by the possible drift of clocks. The lease watches one round at a time.
 /// </summary>
 internal sealed class LeaderLease
@@ -42,7 +42,7 @@ internal sealed class LeaderLease
         if (_watchedRound == Replication.NoRound) (_watchedRound, _roundBegan) = (round, now);
     }
 
-    /// <summary>A quorum has answered this round.</summary>
+    /// <summary>A quorum has acknowledged this round.</summary>
     public void Confirm(ulong round, TimeSpan duration, MonotonicTime now)
     {
         if (_watchedRound == Replication.NoRound || round < _watchedRound) return;
@@ -60,7 +60,7 @@ internal sealed class LeaderLease
     }
 
     /// <summary>
-    /// The leader has told another node to campaign, and the voters will not hold back their votes for that node. The
+    /// The leader has instructed another node to campaign, and the voters will not hold back their votes for that node. The
     /// message may arrive late, even after the transfer was given up. So there is no lease for the rest of this term.
     /// </summary>
     public void Forfeit() => _isForfeited = true;

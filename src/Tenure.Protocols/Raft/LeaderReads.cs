@@ -49,7 +49,7 @@ internal sealed class LeaderReads
     }
 
     /// <summary>
-    /// Answers all waiting reads with <paramref name="index"/> as soon as a quorum has responded
+    /// Serves all waiting reads with <paramref name="index"/> as soon as a quorum has responded
     /// <paramref name="round"/>.
     /// </summary>
     public void Begin(ulong round, LogIndex index)
@@ -93,6 +93,6 @@ internal sealed class LeaderReads
         }
     }
 
-    /// <summary>A waiting read. Its id is unique only together with the node that asked.</summary>
+    /// <summary>A waiting read. Its id is unique only together with the node that requested it.</summary>
     private readonly record struct PendingRead(NodeId Asker, ReadId Id);
 }

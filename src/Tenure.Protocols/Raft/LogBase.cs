@@ -7,7 +7,7 @@ namespace Tenure.Protocols.Raft;
 internal sealed record LogBase(LogPosition Last, Configuration Configuration)
 {
     /// <summary>
-    /// The base for a node that will join a cluster. It knows no members, so it does not campaign before it hears from
+    /// The base for a node that will join a cluster. It knows no members, so it does not campaign before it is contacted by
     /// a leader.
     /// </summary>
     public static readonly LogBase Nothing = new(LogPosition.Start, Configuration.Empty);

@@ -23,8 +23,8 @@ internal sealed record PreVoteResponse(NodeId From, NodeId To, Term Term, bool G
 
 /// <summary>RequestVote (§5.2).</summary>
 /// <param name="Last">The position of the last entry in the candidate's log (§5.4.1).</param>
-/// <param name="LeaderAgreed">True if the present leader asked for this election (TimeoutNow, dissertation §3.10).
-/// Voters then vote although they still hear a leader.</param>
+/// <param name="LeaderAgreed">True if the present leader requested this election (TimeoutNow, dissertation §3.10).
+/// Voters then vote although they are still in contact with a leader.</param>
 internal sealed record VoteRequest(NodeId From, NodeId To, Term Term, LogPosition Last, bool LeaderAgreed) : Message(From, To, Term);
 
 internal sealed record VoteResponse(NodeId From, NodeId To, Term Term, bool Granted) : Message(From, To, Term);
@@ -33,7 +33,7 @@ internal sealed record VoteResponse(NodeId From, NodeId To, Term Term, bool Gran
 /// <param name="Previous">The position of the entry before <paramref name="Entries"/>, for the consistency check.</param>
 /// <param name="Commit">The leader's commit index.</param>
 /// <param name="Round">The number of the heartbeat round. It rises during a leader's term, and the response repeats it.
-/// If a quorum answers a round, the leader still led when the round began. ReadIndex and CheckQuorum both use
+/// If a quorum acknowledges a round, the leader still led when the round began. ReadIndex and CheckQuorum both use
 /// this.</param>
 internal sealed record AppendRequest(NodeId From, NodeId To, Term Term, LogPosition Previous, Entry[] Entries, LogIndex Commit, ulong Round)
     : Message(From, To, Term);
@@ -51,7 +51,7 @@ internal sealed record AppendRejected(NodeId From, NodeId To, Term Term, LogInde
 /// <summary>
 /// InstallSnapshot (§7), for a follower that needs an entry that the leader has removed from its log. For the protocol,
 /// this is a single message. The sender's driver streams the content beside it, and the receiver's driver passes the
-/// message in when the whole snapshot is durable. The leader repeats the message until it is answered, and a driver
+/// message in when the whole snapshot is durable. The leader repeats the message until it is acknowledged, and a driver
 /// that is still streaming to this follower drops the repetition. The response is <see cref="AppendAccepted"/>, because
 /// the follower then has the log up to the snapshot's last position.
 /// </summary>
@@ -62,8 +62,8 @@ internal sealed record InstallSnapshot(NodeId From, NodeId To, Term Term, LogBas
 /// <summary>A follower forwards a linearizable read to its leader (dissertation §6.4).</summary>
 internal sealed record ReadIndexRequest(NodeId From, NodeId To, Term Term, ReadId Read) : Message(From, To, Term);
 
-/// <summary>The read may be answered as soon as the follower has applied <paramref name="Index"/>.</summary>
+/// <summary>The read may be served as soon as the follower has applied <paramref name="Index"/>.</summary>
 internal sealed record ReadIndexResponse(NodeId From, NodeId To, Term Term, ReadId Read, LogIndex Index) : Message(From, To, Term);
 
-/// <summary>The leader tells its successor to campaign at once (dissertation §3.10).</summary>
+/// <summary>The leader instructs its successor to campaign at once (dissertation §3.10).</summary>
 internal sealed record TimeoutNow(NodeId From, NodeId To, Term Term) : Message(From, To, Term);

@@ -2,7 +2,7 @@ namespace Tenure.Protocols.Raft;
 
 /// <summary>
 /// Asks the voters whether it could win, before it campaigns with a higher term and disturbs the others (dissertation
-/// §9.6). It repeats the question until it could win, hears a leader, or learns of a higher term.
+/// §9.6). It repeats the request until it could win, is contacted by a leader, or learns of a higher term.
 /// </summary>
 internal sealed class PreCandidate : RoleState
 {

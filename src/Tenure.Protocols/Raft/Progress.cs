@@ -8,7 +8,7 @@ namespace Tenure.Protocols.Raft;
 internal sealed class Progress
 {
     /// <summary>
-    /// The last index and the memory of each unanswered request with entries, at most
+    /// The last index and the memory of each unacknowledged request with entries, at most
     /// <see cref="RaftOptions.MaxInflightAppends"/>.
     /// </summary>
     private readonly Queue<(LogIndex Last, long Bytes)> _inflight;
@@ -125,7 +125,7 @@ internal sealed class Progress
         HeardAt = now;
     }
 
-    /// <summary>The leader could not hear the follower for this time.</summary>
+    /// <summary>The leader could not receive from the follower for this time.</summary>
     public void Excuse(TimeSpan stall) => HeardAt += stall;
 
     /// <summary>Handles an acceptance. An old or repeated one contains nothing new, and changes nothing.</summary>

@@ -10,15 +10,15 @@ namespace Tenure.Protocols.Raft;
 // (§5.4.2). A voter refuses a candidate whose log is behind its own (§5.4.1). So each later leader has all committed
 // entries, and none is ever lost.
 //
-// A follower that hears no leader for a random time first asks whether it could win (pre-vote, dissertation §9.6). This
-// changes nobody's term. It campaigns only if it could win. Voters hold back their votes while they hear a leader
-// (§4.2.3), and a leader that hears no quorum steps down (§6.2). Together, these rules have two effects. A node that
+// A follower that has no contact with a leader for a random time first checks whether it could win (pre-vote, dissertation §9.6). This
+// changes nobody's term. It campaigns only if it could win. Voters hold back their votes while they are in contact with a leader
+// (§4.2.3), and a leader that loses contact with a quorum steps down (§6.2). Together, these rules have two effects. A node that
 // was cut off and comes back does not disturb a leader with a quorum. And a leader without a quorum does not prevent an
 // election. A new leader begins its term with an empty entry. When that entry is committed, all earlier ones are, too.
 //
 // A linearizable read does not touch the log (§6.4). The leader remembers its commit index, lets a quorum confirm in
 // one round of heartbeats that it still leads, and responds with the index. All waiting reads share a round. To hand the
-// leadership over (§3.10), the leader brings its successor up to date, and tells it to campaign at once.
+// leadership over (§3.10), the leader brings its successor up to date, and instructs it to campaign at once.
 //
 // A log cannot grow forever (§7). The driver takes a snapshot of the applied state. When the snapshot is durable, the
 // log removes the entries that it replaces. A follower that needs one of those entries gets the snapshot, which is a
@@ -31,15 +31,15 @@ namespace Tenure.Protocols.Raft;
 // committed, the leader appends the new configuration alone. Only one change is possible at a time. A new member is
 // first a learner, which gets everything but has no vote, until it has caught up. If the leader itself is removed, it
 // leads until the change is committed, and does not count itself. Every node accepts requests from everybody, because
-// it may not know the newest configuration. Answers count only from members (dissertation §4.1).
+// it may not know the newest configuration. Responses count only from members (dissertation §4.1).
 //
-// As an option, a leader answers reads by its own clock (§6.4.1). After a quorum has answered a round of heartbeats,
+// As an option, a leader serves reads by its own clock (§6.4.1). After a quorum has acknowledged a round of heartbeats,
 // nobody else is elected for a shortest election timeout, counted from the beginning of the round. The members that
-// answered hold back their votes for this time, even after a new term or a restart. A leader that has told a successor
+// responded hold back their votes for this time, even after a new term or a restart. A leader that has instructed a successor
 // to campaign no longer has such a lease.
 //
 // When a process is killed, its connections close, and its port refuses new ones. A follower that sees this of its
-// leader forgets that it heard the leader, and asks for pre-votes at once. The followers do this one after another.
+// leader forgets its contact with the leader, and requests pre-votes at once. The followers do this one after another.
 // This is only a hint about time, and the safety of the log never depends on time.
 //
 // Every change of the durable state becomes a write, and every message names the write that it must wait for. Terms,
@@ -52,19 +52,19 @@ namespace Tenure.Protocols.Raft;
 //   longer knows. Remove it, and add it with another id.
 // - A member whose log went back has broken such promises. A leader that had its acknowledgements notices this, and
 //   sends the entries again. Until then, an election can lose entries that too few other members have.
-// - A member that is removed while nobody can reach it does not learn of its removal, and asks for votes forever. With
+// - A member that is removed while nobody can reach it does not learn of its removal, and requests votes forever. With
 //   PreVote and CheckQuorum it disturbs nobody. Without one of them, its driver must stop it.
 // - The driver is responsible for the content of snapshots. It must make a snapshot durable before it passes in the
 //   message.
 // - The number of uncommitted entries is not limited here. The driver limits the proposals by PendingBytes.
-// - Without CheckQuorum nobody holds back votes. So a node that does not hear the leader can end its leadership again
+// - Without CheckQuorum nobody holds back votes. So a node that has no contact with the leader can end its leadership again
 //   and again.
 // - CheckQuorum counts responses when they arrive, and not when their requests were sent. It helps the cluster to make
 //   progress, but it is not a lease.
 // - Lease reads must be on at all members or at none. Every call must get a time that was read after its event had
 //   arrived. Otherwise a leader that was paused in between would rely on a lease that is over.
 // - With ActOnRefusedConnections, a follower may elect another leader while the old one still lives, because something
-//   else may have closed its port. So a leader must never answer reads by its clock alone, and this option excludes
+//   else may have closed its port. So a leader must never serve reads by its clock alone, and this option excludes
 //   lease reads.
 // - Members must follow the protocol. If a node sees a second leader in one term, it stops.
 
@@ -187,7 +187,7 @@ internal sealed class RaftNode
         return proposed;
     }
 
-    /// <summary>Asks for a linearizable read. The result appears in <see cref="Effects.Reads"/>, perhaps at once.</summary>
+    /// <summary>Requests a linearizable read. The result appears in <see cref="Effects.Reads"/>, perhaps at once.</summary>
     public void Read(ReadId read, MonotonicTime now, Effects effects)
     {
         var turn = new Turn(now, effects);
@@ -278,7 +278,7 @@ internal sealed class RaftNode
     /// <summary>
     /// Whether the message is a response from a node outside the cluster. Requests are accepted from every node, because
     /// the sender may know a newer configuration: an unknown leader brings it, and an unknown candidate may need this
-    /// node's vote (dissertation §4.1). Answers count only from members that were asked. Otherwise a removed member
+    /// node's vote (dissertation §4.1). Responses count only from members that were asked. Otherwise a removed member
     /// could depose a leader with its own term.
     /// </summary>
     private bool IsForeignResponse(Message message) =>
@@ -309,7 +309,7 @@ internal sealed class RaftNode
     };
 
     /// <summary>
-    /// Whether to ignore a candidate, because this node hears a leader that did not ask for the election. Even the
+    /// Whether to ignore a candidate, because this node is in contact with a leader that did not request the election. Even the
     /// candidate's higher term would depose that leader.
     /// </summary>
     private bool IsHeldBack(Message message, MonotonicTime now) =>
@@ -333,7 +333,7 @@ internal sealed class RaftNode
     }
 
     /// <summary>
-    /// Answers a message from an old term, if the sender would otherwise continue in that term. Other old messages are
+    /// Responds to a message from an old term, if the sender would otherwise continue in that term. Other old messages are
     /// ignored.
     /// </summary>
     private void AnswerStale(Message message, Turn turn)

@@ -36,14 +36,14 @@ internal sealed record RaftOptions
     public bool ActOnRefusedConnections { get; init; } = true;
 
     /// <summary>
-    /// Whether a member that has heard a leader elects nobody else for a shortest election timeout, even after a change
+    /// Whether a member that has had contact with a leader elects nobody else for a shortest election timeout, even after a change
     /// of term or a restart. A leader that relies on its own deadline needs this, so it must be on at all members or at
     /// none. Lease reads include it.
     /// </summary>
     public bool HoldsVotesBack { get; init; }
 
     /// <summary>
-    /// Whether a leader with a valid lease answers reads by its own clock, without asking a quorum. It must be on at
+    /// Whether a leader with a valid lease serves reads by its own clock, without consulting a quorum. It must be on at
     /// all members, with the same timings, or at none. Safety then depends on three things. Clocks must be exact
     /// enough, and must not stop while the machine sleeps. Followers must hold back their votes. And each call must get
     /// a time that was read after its event had arrived.

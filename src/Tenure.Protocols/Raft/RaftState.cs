@@ -261,7 +261,7 @@ internal sealed class RaftState
         if (through > Log.Base.Index) Log.Compact(through);
     }
 
-    /// <summary>Tells observers about a change. It does nothing if they already know.</summary>
+    /// <summary>Notifies observers about a change. It does nothing if they already know.</summary>
     public void Announce(Role role, NodeId leader, RoleCause cause, Turn turn)
     {
         if (_announced.Leader == Id) _leaderSeenAt = turn.Now;

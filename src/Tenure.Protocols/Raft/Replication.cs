@@ -86,7 +86,7 @@ internal sealed class Replication
         SendEntries(state, progress, ref batch, turn);
     }
 
-    /// <summary>Sends the commit index to followers that no other message has told.</summary>
+    /// <summary>Sends the commit index to followers that no other message has informed.</summary>
     public void SendCommit(RaftState state, Turn turn)
     {
         foreach (Progress progress in _followers)
@@ -114,7 +114,7 @@ internal sealed class Replication
         return state.Configuration.ReachedByQuorum<ulong>(rounds);
     }
 
-    /// <summary>The latest time since which a quorum has been heard. A node always hears itself.</summary>
+    /// <summary>The latest time since which a quorum has been in contact. A node always counts itself.</summary>
     public MonotonicTime QuorumHeardAt(RaftState state)
     {
         ReadOnlySpan<ClusterMember> members = state.Configuration.Members;

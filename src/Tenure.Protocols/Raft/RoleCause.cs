@@ -15,7 +15,7 @@ internal enum RoleCause : byte
     /// <summary>Another node has a higher term.</summary>
     HigherTerm,
 
-    /// <summary>The leader steps down, because it heard no quorum for an election timeout.</summary>
+    /// <summary>The leader steps down, because it had no contact with a quorum for an election timeout.</summary>
     QuorumSilent,
 
     /// <summary>The leader asked another node to take over.</summary>
@@ -30,7 +30,7 @@ internal enum RoleCause : byte
     /// <summary>The node won the election.</summary>
     Elected,
 
-    /// <summary>The node heard the leader of the term.</summary>
+    /// <summary>The node received a message from the leader of the term.</summary>
     LeaderHeard,
 
     /// <summary>The leader steps down, because the cluster has removed it.</summary>

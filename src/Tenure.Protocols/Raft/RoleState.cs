@@ -19,7 +19,7 @@ internal abstract class RoleState
     public abstract void Describe(ref StateHash hash);
 
     /// <summary>
-    /// Handles a message of the current term. Votes are answered in <see cref="Voting"/>, in the same way for all
+    /// Handles a message of the current term. Votes are handled in <see cref="Voting"/>, in the same way for all
     /// roles.
     /// </summary>
     public abstract RoleState Step(RaftState state, Message message, Turn turn);

@@ -1,7 +1,7 @@
 namespace Tenure.Protocols.Raft;
 
 /// <summary>
-/// Derives an election timeout from measured delays: six times their recent peak, within a floor and a ceiling (ADR 39).
+/// Derives an election timeout from measured delays: six times their recent peak, within a minimum and a maximum (ADR 39).
 /// It follows the peak, not a mean and a variance, because a single long delay is enough for a false election.
 /// </summary>
 internal sealed class TimeoutTuner(TimeoutTuning limits, MonotonicTime started)
@@ -24,7 +24,7 @@ internal sealed class TimeoutTuner(TimeoutTuning limits, MonotonicTime started)
     /// <summary>The timeout in ticks. A whole number would not fall in steps as short as a busy loop takes.</summary>
     private double _ticks = limits.Floor.Ticks;
 
-    /// <summary>The timeout that the delays since the last update ask for.</summary>
+    /// <summary>The timeout that the delays since the last update require.</summary>
     private long _wantedTicks;
 
     public TimeSpan Timeout => new((long)_ticks);

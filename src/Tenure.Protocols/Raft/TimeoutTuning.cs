@@ -10,7 +10,7 @@ internal sealed record TimeoutTuning(TimeSpan HeartbeatInterval, TimeSpan Floor,
 
     private static readonly TimeSpan DefaultCeiling = TimeSpan.FromSeconds(3);
 
-    /// <summary>Returns limits with the usual ceiling, or a higher one if the floor leaves no room below it.</summary>
+    /// <summary>Returns limits with the usual maximum, or a higher one if the minimum leaves no room below it.</summary>
     public static TimeoutTuning Above(TimeSpan floor, TimeSpan heartbeatInterval) =>
         new(heartbeatInterval, floor, 2 * floor > DefaultCeiling ? 2 * floor : DefaultCeiling);
 }

@@ -2,7 +2,7 @@ namespace Tenure.Protocols.Raft;
 
 /// <summary>
 /// A transfer of the leadership to a successor (dissertation §3.10). The leader brings the successor up to date, and
-/// then tells it to campaign at once. If the successor has not won after an election timeout, the leader continues.
+/// then instructs it to campaign at once. If the successor has not won after an election timeout, the leader continues.
 /// </summary>
 internal sealed class Transfer
 {

@@ -2,7 +2,7 @@ namespace Tenure.Protocols.Raft;
 
 /// <summary>
 /// A set of members, with one bit for each position in <see cref="Configuration.Members"/>. It is a set, so that an
-/// answer that arrives twice counts only once.
+/// response that arrives twice counts only once.
 /// </summary>
 internal readonly record struct VoterSet(UInt128 Bits)
 {

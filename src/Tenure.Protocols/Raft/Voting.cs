@@ -1,6 +1,6 @@
 namespace Tenure.Protocols.Raft;
 
-/// <summary>How a member in any role answers candidates, and how it starts its own campaign.</summary>
+/// <summary>How a member in any role responds to candidates, and how it starts its own campaign.</summary>
 internal static class Voting
 {
     public static RoleState Campaign(RaftState state, RoleCause cause, Turn turn) =>
@@ -16,8 +16,8 @@ internal static class Voting
         state.IsPromised(now) || (state.Options.CheckQuorum && role.HearsLeader(state, now));
 
     /// <summary>
-    /// Answers a pre-vote request. It changes nobody's term. A refusal contains our term, so that the sender does not
-    /// keep asking in an old one.
+    /// Responds to a pre-vote request. It changes nobody's term. A refusal contains our term, so that the sender does not
+    /// keep campaigning in an old one.
     /// </summary>
     public static void AnswerPreVote(RaftState state, RoleState role, PreVoteRequest request, Turn turn)
     {
@@ -31,7 +31,7 @@ internal static class Voting
     }
 
     /// <summary>
-    /// Answers a vote request. A member gives at most one vote in each term, to the first candidate that asks (§5.2),
+    /// Responds to a vote request. A member gives at most one vote in each term, to the first candidate that asks (§5.2),
     /// and only if the candidate's log is at least as good as its own (§5.4.1).
     /// </summary>
     public static RoleState AnswerVote(RaftState state, RoleState role, VoteRequest request, Turn turn)

@@ -96,7 +96,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         long missedUpTo = now - plan.Grace;
         if (due > missedUpTo || plan.Missed == MissedPolicy.All) return Start(state, due, attempt: 1, isManual: false, now);
 
-        // A tick that is still in time stands in for the missed ones.
+        // A tick that is still in time replaces the missed ones.
         long? chosen = plan.NextAfter(missedUpTo) is { } inTime && inTime <= now ? inTime
             : plan.Missed == MissedPolicy.Latest ? plan.Latest(state.Cursor, missedUpTo)
             : null;

@@ -12,7 +12,7 @@ namespace Tenure.Protocols.Schedules;
 /// <param name="RetryAt">When the last run's tick starts again; null if it does not.</param>
 /// <param name="IsPaused">Whether an operator has suspended the planned ticks.</param>
 /// <param name="ResumedAt">When an operator ended a pause, until the leader has moved the cursor past the pause.</param>
-/// <param name="IsRequested">Whether an operator has asked for a run that has not started yet.</param>
+/// <param name="IsRequested">Whether an operator has requested a run that has not started yet.</param>
 /// <param name="Runs">The last runs, the newest first. Only the first can still be running.</param>
 /// <param name="SucceededAt">When the last successful run ended, also if it is no longer among the last runs.</param>
 internal sealed record ScheduleState(

@@ -1,6 +1,6 @@
 namespace Tenure.Protocols.Schedules;
 
-/// <summary>What the driver of a <see cref="JobScheduler"/> does next. Afterwards it asks again.</summary>
+/// <summary>What the driver of a <see cref="JobScheduler"/> does next. Afterwards it calls the scheduler again.</summary>
 internal abstract record ScheduleStep
 {
     /// <summary>Replace the record if it is unchanged. Read it again if that is refused or fails.</summary>

@@ -45,7 +45,7 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
     public string Holder { get; }
 
     /// <summary>
-    /// Where fences log what they answer to this token. Null for a token that was made from text, and not for a
+    /// Where fences log their verdicts on this token. Null for a token that was made from text, and not for a
     /// leadership of this process.
     /// </summary>
     internal WriteJournal? Writes { get; init; }

@@ -1,7 +1,7 @@
 namespace Tenure;
 
 /// <summary>
-/// Tells whether this process leads an election, and who does otherwise. Both properties return at once, without a
+/// Reports whether this process leads an election, and who does otherwise. Both properties return at once, without a
 /// request. The container has one for each election, with the election's name as its key, and also without a key if there
 /// is only one election.
 /// </summary>

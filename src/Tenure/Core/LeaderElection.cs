@@ -330,7 +330,7 @@ public sealed class LeaderElection : ILeaderElection, IDisposable
             }
             finally
             {
-                CallerContext.Leave(); // The caller has asked for the next item, or disposes of the enumerator.
+                CallerContext.Leave(); // The caller has requested the next item, or disposes of the enumerator.
             }
 
             (isFirst, last) = (false, leader);

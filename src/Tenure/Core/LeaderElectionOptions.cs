@@ -99,7 +99,7 @@ public sealed class LeaderElectionOptions
 
     /// <summary>
     /// Where this process listens for <see cref="FastTakeover"/>, such as <c>0.0.0.0:7400</c>; by default on a free port of all
-    /// addresses. The port 0 stands for a free one. Standbys must reach the same address and port, without translation.
+    /// addresses. The port 0 represents a free one. Standbys must reach the same address and port, without translation.
     /// Setting it turns <see cref="FastTakeover"/> on, unless that is set to false.
     /// </summary>
     public IPEndPoint? FastTakeoverEndpoint { get; set; }

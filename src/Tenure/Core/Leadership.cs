@@ -102,7 +102,7 @@ public sealed partial class Leadership : IAsyncDisposable
     /// <summary>Why a host resigns although it does not stop, as a value of <see cref="TenureDiagnostics.ReasonTag"/>.</summary>
     internal string? Failure { get; set; }
 
-    /// <summary>Tells a waiting successor that the work has ended: see <see cref="DepositionNotice"/>.</summary>
+    /// <summary>Notifies a waiting successor that the work has ended: see <see cref="DepositionNotice"/>.</summary>
     internal Func<Task>? ConfirmDeposition { get; set; }
 
     /// <summary>The time until the deadline, negative after it. Reading it has no side effect.</summary>
@@ -127,7 +127,7 @@ public sealed partial class Leadership : IAsyncDisposable
     internal void Forfeit() => Extend(MonotonicTime.Zero);
 
     /// <summary>
-    /// Tells the work that a preferred candidate waits. Only the owner knows when the work has ended, and resigns then.
+    /// Notifies the work that a preferred candidate waits. Only the owner knows when the work has ended, and resigns then.
     /// Until then the lease is renewed, up to the drain timeout.
     /// </summary>
     internal void HandOver() => _owner.HandOver();

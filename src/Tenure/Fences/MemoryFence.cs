@@ -59,7 +59,7 @@ public sealed class MemoryFence : IFence
         return change;
     }
 
-    /// <summary>Only a token's first change is logged, because a change takes less time than a look at the log.</summary>
+    /// <summary>Only a token's first change is logged, because a change takes less time than a read of the log.</summary>
     private void Raise(FenceStatus status, FencingToken token)
     {
         _status = status with { Highest = token };

@@ -160,8 +160,8 @@ public sealed class LeaderElectionBuilder
             provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(Name)).Get;
 
     /// <summary>
-    /// Runs the work whenever this host leads. The host stands for election, and runs the work when it wins. When the
-    /// leadership is lost, it cancels the work, waits for its end, and stands for election again. When the host stops,
+    /// Runs the work whenever this host leads. The host campaigns, and runs the work when it wins. When the
+    /// leadership is lost, it cancels the work, waits for its end, and campaigns again. When the host stops,
     /// the work ends before another candidate can lead.
     /// </summary>
     /// <remarks>

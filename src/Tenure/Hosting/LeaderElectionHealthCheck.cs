@@ -5,7 +5,7 @@ using Tenure.Jobs;
 namespace Tenure;
 
 /// <summary>
-/// Reports whether the election works, as far as this process can tell. A candidate that waits is as healthy as one that
+/// Reports whether the election works, as far as this process knows. A candidate that waits is as healthy as one that
 /// leads. The check uses only what the candidate already knows, and waits for no request.
 /// </summary>
 internal sealed class LeaderElectionHealthCheck(LeaderElection election) : IHealthCheck

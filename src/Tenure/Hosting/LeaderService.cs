@@ -7,7 +7,7 @@ using Tenure.Groups;
 namespace Tenure;
 
 /// <summary>
-/// Stands for one election as long as the host runs, and runs the election's works during each leadership; or keeps
+/// Campaigns in one election as long as the host runs, and runs the election's works during each leadership; or keeps
 /// the host in the election's group. The works may need any other hosted service, such as a message bus or a migration.
 /// So the first campaign begins after all of them have started, and the last leadership ends before any of them stops.
 /// </summary>
@@ -67,7 +67,7 @@ internal sealed class LeaderService : BackgroundService, IHostedLifecycleService
 
     public Task StoppingAsync(CancellationToken cancellationToken)
     {
-        // A host stops its services one after the other. This tells all elections at once, so that their works end together.
+        // A host stops its services one after the other. This signals all elections at once, so that their works end together.
         _lifetime?.StopApplication();
         return StopAsync(cancellationToken);
     }

@@ -1,6 +1,6 @@
 namespace Tenure;
 
-/// <summary>Stands for election again after each leadership, for a host and for the command line.</summary>
+/// <summary>Campaigns again after each leadership, for a host and for the command line.</summary>
 internal static class CampaignLoop
 {
     /// <summary>Ends only with an exception: that of a delegate, or the cancellation.</summary>

@@ -6,7 +6,7 @@ public interface ILeaderWork
     /// <summary>
     /// Does the work of the leader. The library calls this method each time that this candidate becomes the leader.
     /// Return soon after <paramref name="lost"/> is cancelled: fences refuse what you write later. If the method
-    /// throws, or all works of the election have returned, the candidate resigns, pauses, and then stands for election again.
+    /// throws, or all works of the election have returned, the candidate resigns, pauses, and then campaigns again.
     /// </summary>
     /// <param name="leadership">The leadership. Send its token with every write.</param>
     /// <param name="lost">Cancelled when the leadership is lost, when the host stops, and when another work of the election throws.</param>

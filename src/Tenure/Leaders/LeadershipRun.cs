@@ -76,7 +76,7 @@ internal sealed class LeadershipRun(LeaderElection election, Leadership leadersh
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
-            // The work was told to stop, and it stopped.
+            // The work was signalled to stop, and it stopped.
             return false;
         }
         catch (Exception exception)

@@ -63,7 +63,7 @@ internal sealed partial class LedgerFile
         _ => exception.Message,
     };
 
-    /// <summary>Reading is asked for only because a pipe without a reader would never open for writing alone.</summary>
+    /// <summary>Reading is requested only because a pipe without a reader would never open for writing alone.</summary>
     private void Create()
     {
         using FileStream file =

@@ -53,7 +53,7 @@ internal sealed class LedgerProvider : ILoggerProvider
         _writer.Flush(SignalTimeout);
     }
 
-    /// <summary>The last line tells a reader that this process was not killed.</summary>
+    /// <summary>The last line shows a reader that this process was not killed.</summary>
     private void Close(object? sender, EventArgs arguments)
     {
         if (Interlocked.Exchange(ref _isClosed, 1) != 0) return;

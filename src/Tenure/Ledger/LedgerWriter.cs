@@ -4,7 +4,7 @@ namespace Tenure;
 
 /// <summary>
 /// Writes lines to the ledger on a thread of its own, so that nobody waits for the disk. If the disk is full or does not
-/// answer, it tries again, and lines wait up to a limit. Later lines are dropped, and a line says how many.
+/// respond, it retries, and lines wait up to a limit. Later lines are dropped, and a line says how many.
 /// </summary>
 internal sealed class LedgerWriter : IDisposable
 {

@@ -8,7 +8,7 @@ using Tenure.Connections;
 namespace Tenure.Consul;
 
 /// <summary>
-/// Sends requests to the HTTP API of one of several agents. A request goes to the agent that answered last, and is sent
+/// Sends requests to the HTTP API of one of several agents. A request goes to the agent that responded last, and is sent
 /// only once, because only the caller knows whether it may be repeated. If an agent fails for a reason that another
 /// agent may not have, the next request goes to the next agent.
 /// </summary>

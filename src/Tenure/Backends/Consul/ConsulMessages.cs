@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Tenure.Consul;
 
 /// <summary>The request for a new session. Durations have Go's format.</summary>
-/// <param name="Name">A name for people who look at the sessions.</param>
+/// <param name="Name">A name for people who inspect the sessions.</param>
 /// <param name="TTL">How long the session lives at least without a renewal.</param>
 /// <param name="LockDelay">How long nobody can take the session's locks after it was invalidated.</param>
 /// <param name="Behavior">What happens to the keys of the session's locks after its end.</param>

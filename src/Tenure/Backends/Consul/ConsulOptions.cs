@@ -25,7 +25,7 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
     public string? Token { get; set; }
 
     /// <summary>
-    /// The user for HTTP basic authentication, if a proxy in front of the agent asks for it. Set it together with
+    /// The user for HTTP basic authentication, if a proxy in front of the agent requires it. Set it together with
     /// <see cref="Password"/>.
     /// </summary>
     public string? UserName { get; set; }

@@ -6,7 +6,7 @@ namespace Tenure.Consul;
 /// its leader still considers itself leader. Without the check, a session ends when its time is over, and the leader
 /// measures the same time. A session also ends if the agent's node is removed; the lock-delay protects against that.
 /// </summary>
-/// <param name="name">A name for people who look at the sessions.</param>
+/// <param name="name">A name for people who inspect the sessions.</param>
 /// <param name="ttl">How long a session lives without a renewal. Consul may keep it up to twice as long.</param>
 /// <param name="lockDelay">How long nobody can take the session's lock after it was invalidated.</param>
 internal sealed class ConsulSessions(string name, TimeSpan ttl, TimeSpan lockDelay, ConsulClient client)

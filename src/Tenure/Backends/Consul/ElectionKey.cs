@@ -19,7 +19,7 @@ internal sealed class ElectionKey(string name, ConsulClient client)
             && text[..^1].Split('/').All(part => part is not ("" or "." or "..") && !part.Any(char.IsControl));
 
     /// <summary>
-    /// Reads the key. Consul's leader first confirms with a quorum that it leads. By default, an agent may ask a former
+    /// Reads the key. Consul's leader first confirms with a quorum that it leads. By default, an agent may query a former
     /// leader that does not know of its loss.
     /// </summary>
     /// <param name="index">Waits until the state is newer than this index; 0 does not wait.</param>

@@ -90,7 +90,7 @@ internal sealed class DiscoveredMember(Uri endpoint, Func<Uri, IEtcdChannel> rea
         }
     }
 
-    /// <summary>Forgets the connection. The next caller makes a new one and asks for a new proof.</summary>
+    /// <summary>Forgets the connection. The next caller makes a new one and requests a new proof.</summary>
     private void Forget(Task<IEtcdChannel> proven)
     {
         lock (_gate)

@@ -11,7 +11,7 @@ namespace Tenure.Etcd;
 
 /// <summary>
 /// The calls of etcd's API that elections and the command line need. Any member of the cluster can respond. A call goes
-/// to the member that answered last. If that member fails for a reason that another may not have, the client asks the
+/// to the member that responded last. If that member fails for a reason that another may not have, the client tries the
 /// next one.
 /// </summary>
 internal sealed class EtcdClient : IDisposable
@@ -26,11 +26,11 @@ internal sealed class EtcdClient : IDisposable
     private readonly MemberDiscovery? _discovery;
 
     /// <param name="channels">One channel for each member.</param>
-    /// <param name="attemptTimeout">How long the client waits for one member before it asks the next.</param>
+    /// <param name="attemptTimeout">How long the client waits for one member before it tries the next.</param>
     /// <param name="runtime">The clock for the timeouts, and the random numbers for the pauses.</param>
     /// <param name="logger">Logs failed attempts.</param>
     /// <param name="reach">Creates a channel to a member that the cluster announced, or throws if that member must not
-    /// be asked. Null if only the given members count.</param>
+    /// be used. Null if only the given members count.</param>
     public EtcdClient(
         IEnumerable<IEtcdChannel> channels,
         TimeSpan attemptTimeout,
@@ -62,7 +62,7 @@ internal sealed class EtcdClient : IDisposable
             ? Reach(endpoint!)
             : throw new ArgumentException($"'{text}' is not a valid endpoint.", nameof(options));
 
-        // A call tells the server who the user is, and plain http does not prove who the server is. By default etcd
+        // A call sends the user's credentials, and plain http does not prove who the server is. By default etcd
         // announces http://localhost:2379, where any process of this machine may listen.
         NetworkChannel Told(Uri endpoint) => credentials is null || endpoint.Scheme == "https"
             ? Reach(endpoint)
@@ -130,7 +130,7 @@ internal sealed class EtcdClient : IDisposable
     /// <remarks>
     /// A leader of etcd renews leases in memory. Before versions 3.4.31 and 3.5.13, a leader whose disk hangs continues
     /// to do so after the others have replaced it. So a read follows, which needs a quorum. It proves that nobody had
-    /// replaced the leader when it answered the renewal, because the term is still the one in which the renewal began.
+    /// replaced the leader when it acknowledged the renewal, because the term is still the one in which the renewal began.
     /// A later leader restarts the lease with its full duration.
     /// </remarks>
     /// <param name="lease">The lease.</param>

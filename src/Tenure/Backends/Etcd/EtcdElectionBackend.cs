@@ -114,7 +114,7 @@ internal sealed class EtcdElectionBackend(
         EtcdQueue.SearchAsync(election, EtcdElectionKeys.LeaderQuery(election), query => client.RangeAsync(query, cancellationToken));
 
     /// <summary>
-    /// Returns when there may be a new leader, or when nobody can tell. Changes from before the watch began are found
+    /// Returns when there may be a new leader, or when that is unknown. Changes from before the watch began are found
     /// by a read after that.
     /// </summary>
     private async Task WaitForChangeAsync(LeaderInfo? known, Backoff backoff, CancellationToken cancellationToken)

@@ -1,7 +1,7 @@
 namespace Tenure.Etcd;
 
 /// <summary>
-/// The channels to a cluster's members, and which of them is asked next. Members that the user named always stay.
+/// The channels to a cluster's members, and which of them is tried next. Members that the user named always stay.
 /// Members that the cluster announced stay only as long as the cluster announces them. Otherwise a removed member would
 /// cost a timeout in every round.
 /// </summary>

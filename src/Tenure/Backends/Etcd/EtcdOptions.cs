@@ -22,13 +22,13 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
     public IList<string> Endpoints { get; } = [];
 
     /// <summary>
-    /// How long the client waits for one member before it asks the next; by default one second. A renewal that takes
+    /// How long the client waits for one member before it tries the next; by default one second. A renewal that takes
     /// longer counts as failed.
     /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Whether the client also asks members that the cluster announces but that are not among the
+    /// Whether the client also uses members that the cluster announces but that are not among the
     /// <see cref="Endpoints"/>, if those do not respond; by default yes. The client uses an announced member only if it
     /// proves that it belongs to the cluster. If you set <see cref="UserName"/>, it must also use https.
     /// </summary>
@@ -138,7 +138,7 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
             && endpoint is { AbsolutePath: "/", Query: "", Fragment: "", UserInfo: "" };
     }
 
-    /// <summary>Whether the text names a port. The parsed URL does not tell this.</summary>
+    /// <summary>Whether the text names a port. The parsed URL does not show this.</summary>
     private static bool HasPort(string url)
     {
         string address = url.TrimEnd('/');

@@ -7,7 +7,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.Etcd;
 
 /// <summary>
-/// Finds members that the user did not name, and notices which of them were removed. It asks the cluster after the
+/// Finds members that the user did not name, and notices which of them were removed. It queries the cluster after the
 /// first response, after each failure, and from time to time. An announced address may lead to a server of another
 /// cluster, so that server must prove where it belongs. For this we take a lease with a random duration, and ask the
 /// server for the duration; the question does not contain it. The ids of clusters and members prove nothing, because
@@ -50,7 +50,7 @@ internal sealed class MemberDiscovery : IDisposable
     /// <summary>Something has failed, so the members may have changed.</summary>
     public void Expect() => Volatile.Write(ref _isDue, 1);
 
-    /// <summary>Starts a discovery if one is due. A member has just answered, so there is somebody to ask.</summary>
+    /// <summary>Starts a discovery if one is due. A member has just responded, so there is one to query.</summary>
     public void BeginWhereDue()
     {
         if (Volatile.Read(ref _isDue) == 1 && Interlocked.Exchange(ref _isRunning, 1) == 0) _ = _runtime.Run(RunAsync);
@@ -95,7 +95,7 @@ internal sealed class MemberDiscovery : IDisposable
         Uri[] unnamed = [.. told.Where(endpoint => schemes.Contains(endpoint.Scheme) && !_members.IsNamed(endpoint))];
         if (unnamed.Length > 0) await KeepLeaseAsync();
         foreach (Uri endpoint in unnamed.Except(_client.Endpoints)) await AddAsync(endpoint);
-        _members.Keep(told); // Do this last, because a removed member may be the only one that still answered.
+        _members.Keep(told); // Do this last, because a removed member may be the only one that still responded.
     }
 
     /// <summary>Takes a new lease in good time, and leaves the old one to expire.</summary>

@@ -3,9 +3,9 @@ using System.Net.Sockets;
 namespace Tenure.Local;
 
 /// <summary>
-/// A socket in the directory that tells whether the process of a claim still lives. The process listens on it until it
+/// A socket in the directory that shows whether the process of a claim still lives. The process listens on it until it
 /// ends, and waiting candidates stay connected to it. When the process ends for any reason, the kernel closes the
-/// socket, and the waiting candidates notice at once. Child processes do not inherit the socket. The beacon also tells
+/// socket, and the waiting candidates notice at once. Child processes do not inherit the socket. The beacon also shows
 /// each waiting candidate its place in the queue, so that they do not all try to lead at the same moment.
 /// </summary>
 internal sealed class Beacon : IDisposable
@@ -83,7 +83,7 @@ internal sealed class Beacon : IDisposable
         }
     }
 
-    /// <summary>Tells a waiting candidate its place, and keeps the connection open until one side closes it.</summary>
+    /// <summary>Sends a waiting candidate its place, and keeps the connection open until one side closes it.</summary>
     private async Task AccompanyAsync(Socket waiting)
     {
         using Socket closed = waiting;

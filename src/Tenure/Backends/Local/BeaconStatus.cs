@@ -16,7 +16,7 @@ internal sealed class BeaconStatus : IDisposable
 
     private BeaconStatus(Socket socket) => _socket = socket;
 
-    /// <summary>The length of the queue when this candidate joined, including itself; 0 if the beacon has not told it.</summary>
+    /// <summary>The length of the queue when this candidate joined, including itself; 0 if the beacon has not sent it.</summary>
     public int Place => Volatile.Read(ref _place);
 
     /// <summary>

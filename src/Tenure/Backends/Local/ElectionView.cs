@@ -12,7 +12,7 @@ internal sealed record ClaimStatus(long Number, Claim? Claim, TimeSpan Remaining
 }
 
 /// <summary>
-/// Tells how long an election's lease is still valid, for one candidate or observer. Once a lease has ended, it stays
+/// Determines how long an election's lease is still valid, for one candidate or observer. Once a lease has ended, it stays
 /// ended. A leader accepts its own renewal only if it wrote it before the old end. And this class reads the clock first
 /// and the lease after that.
 /// </summary>
@@ -35,7 +35,7 @@ internal sealed class ElectionView(ElectionFolder folder, MachineClock clock)
     /// When a lease ends for this observer. If the clocks of the two processes differ, the written end means nothing
     /// here, and if somebody edited the file, the end may never come. So a lease is valid for at most its duration
     /// after we last saw it change. This also applies to a lease from another boot. The machine may have restarted, but
-    /// a container can also have its own boot id, and its leader may still live. The leader's beacon tells which is
+    /// a container can also have its own boot id, and its leader may still live. The leader's beacon shows which is
     /// true.
     /// </summary>
     private TimeSpan End(Claim claim, TimeSpan written)

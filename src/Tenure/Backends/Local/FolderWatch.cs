@@ -1,7 +1,7 @@
 namespace Tenure.Local;
 
 /// <summary>
-/// Notices when files appear in an election's folder or disappear. It only saves time. Waiting candidates also look
+/// Notices when files appear in an election's folder or disappear. It only saves time. Waiting candidates also poll
 /// from time to time, so it does not matter if the system refuses to watch, or if the folder does not exist.
 /// </summary>
 internal sealed class FolderWatch : IDisposable
@@ -18,7 +18,7 @@ internal sealed class FolderWatch : IDisposable
         Watch();
     }
 
-    /// <summary>Returns when something has changed, or when it is time to look anyway.</summary>
+    /// <summary>Returns when something has changed, or when it is time to poll anyway.</summary>
     public async Task ChangedAsync(ElectionRuntime runtime, CancellationToken cancellationToken)
     {
         Watch();

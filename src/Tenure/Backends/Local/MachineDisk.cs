@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 namespace Tenure.Local;
 
 /// <summary>
-/// Tells whether a directory is on a disk that only this machine uses. Processes of two machines share neither sockets
+/// Determines whether a directory is on a disk that only this machine uses. Processes of two machines share neither sockets
 /// nor a clock, and may see each other's writes late.
 /// </summary>
 internal static class MachineDisk

@@ -15,7 +15,7 @@ internal sealed partial record Mount(int Id, string Kind, string Source)
     private const int CloseOnExec = 0x80000;
 
     /// <summary>
-    /// Returns the mount that contains a directory, or null if the system does not tell. We ask the kernel with a
+    /// Returns the mount that contains a directory, or null if the system does not report it. We query the kernel with a
     /// handle and not with the path, because a path may contain links, and one mount can hide another.
     /// </summary>
     public static Mount? Of(string directory)

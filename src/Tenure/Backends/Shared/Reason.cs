@@ -10,7 +10,7 @@ namespace Tenure.Connections;
 internal static class Reason
 {
     /// <summary>
-    /// How the framework's messages begin when the server did not answer the TLS greeting: it closed the connection or
+    /// How the framework's messages begin when the server did not respond to the TLS greeting: it closed the connection or
     /// sent something else.
     /// </summary>
     private static readonly string[] NoTls = ["Received an unexpected EOF or 0 bytes", "Cannot determine the frame size"];

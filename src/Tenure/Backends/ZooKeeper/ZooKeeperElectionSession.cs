@@ -75,7 +75,7 @@ internal sealed class ZooKeeperElectionSession(
     /// Renews the session. The ensemble's leader must respond, so a server that has lost the leader cannot. But the
     /// leader learns only from the server's next heartbeat that the session was active, some time after the response. The
     /// leader is sure to know of the previous request. So the lease counts from that request, or from the connection to
-    /// this server, which asks the leader about the session.
+    /// this server, which queries the leader about the session.
     /// </summary>
     public async Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken)
     {

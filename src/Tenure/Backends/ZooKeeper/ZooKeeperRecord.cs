@@ -18,7 +18,7 @@ internal sealed class ZooKeeperRecord(
 
     /// <summary>
     /// A transaction that changes nothing comes first, because it needs a quorum. A sync does not: a leader that has
-    /// been replaced still answers it.
+    /// been replaced still responds to it.
     /// </summary>
     public async Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken)
     {

@@ -3,7 +3,7 @@ using Tenure.Jobs;
 
 namespace Tenure;
 
-/// <summary>The state of one candidate: whether it stands for election, whether it leads, and which problems it has.</summary>
+/// <summary>The state of one candidate: whether it campaigns, whether it leads, and which problems it has.</summary>
 internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider time)
 {
     /// <summary>Work that fails after a long run fails rarely, and is not reported until its next failure.</summary>
@@ -90,7 +90,7 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     }
 
     /// <summary>
-    /// The service has said who leads. That does not show that it accepts writes, so a campaign's error remains until the
+    /// The service has reported who leads. That does not show that it accepts writes, so a campaign's error remains until the
     /// campaign would have failed again.
     /// </summary>
     public void PollSucceeded(LeaderInfo? leader)
@@ -109,7 +109,7 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
 
     public void WorkSucceeded() => _work = null;
 
-    /// <summary>The work does not end although it was told to. Null means that it has ended after all.</summary>
+    /// <summary>The work does not end although it was signalled to. Null means that it has ended after all.</summary>
     public void WorkHangs(string? message) => _hungWork = message;
 
     /// <summary>A fence has refused the token of a leadership that still lasts. It is reported as long as failed work.</summary>

@@ -17,7 +17,7 @@ internal sealed class ElectionJournal(
     /// <summary>The tags of the counters. Only a host's elections have one, because their number is fixed at its startup.</summary>
     public KeyValuePair<string, object?>[] Tags { get; private set; } = [];
 
-    /// <summary>Where fences log what they answer to this candidate's tokens.</summary>
+    /// <summary>Where fences log their verdicts on this candidate's tokens.</summary>
     public WriteJournal Writes => LazyInitializer.EnsureInitialized(ref field, () => new WriteJournal(logger, runtime, Refused));
 
     private StarvationLog Starvation => LazyInitializer.EnsureInitialized(ref field, () => new StarvationLog(election, _log, runtime));
@@ -156,7 +156,7 @@ internal sealed class ElectionJournal(
     /// <summary>Another candidate could lead before this candidate's work had ended.</summary>
     public void Overlapped(long token, LossReason? reason)
     {
-        // If the leadership was taken away, the line about the loss has already said this.
+        // If the leadership was taken away, the line about the loss has already reported this.
         if (!reason.IsTakenAway()) _log.Write(log => log.Overlapped(election, token));
         instruments.Overlaps.Add(1, Tags);
     }

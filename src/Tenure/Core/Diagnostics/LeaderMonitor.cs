@@ -3,7 +3,7 @@ namespace Tenure;
 /// <summary>
 /// Keeps track of who leads while this candidate does not. A waiting campaign may send nothing for hours, and backends retry
 /// their watches in silence. So the monitor polls the leader once in each renewal interval, which also shows whether the
-/// service can be reached. Once a caller has asked for the leader, the monitor also observes the election, so that it
+/// service can be reached. Once a caller has queried the leader, the monitor also observes the election, so that it
 /// learns of a change at once.
 /// </summary>
 internal sealed class LeaderMonitor(IElectionBackend backend, LeaderElectionOptions options, ElectionHealth health, ElectionRuntime runtime)

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Tenure;
 
 /// <summary>
-/// Logs what fences answer to the tokens of one candidate. A leader may write thousands of times in a second, so equal
-/// answers share a line: the first is logged at once, and those that follow are counted and logged each second.
+/// Logs the verdicts of fences on the tokens of one candidate. A leader may write thousands of times in a second, so equal
+/// verdicts share a line: the first is logged at once, and those that follow are counted and logged each second.
 /// </summary>
 internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Action<FencingToken, FenceProblem, FenceStatus>? refused = null)
 {
@@ -36,7 +36,7 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
 
     public void TickSkipped(Tick tick, string lastTick) => _log.Write(log => log.TickAlreadyCommitted(tick.Job, tick.Id, lastTick));
 
-    /// <summary>Logs what has been counted. Returns whether answers still come.</summary>
+    /// <summary>Logs what has been counted. Returns whether verdicts still come.</summary>
     public bool LogCounts()
     {
         lock (_gate)

@@ -5,7 +5,7 @@ namespace Tenure;
 
 /// <summary>
 /// Sends the requests of one campaign of a <see cref="Candidacy"/> to the coordination service, and reports the
-/// answers. It makes no decisions.
+/// responses. It makes no decisions.
 /// </summary>
 internal sealed class Campaign(
     CampaignId id, IElectionSession session, ElapsedClock clock, ElectionRuntime runtime, Candidacy candidacy)
@@ -24,7 +24,7 @@ internal sealed class Campaign(
     /// <summary>Completes when the campaign has left nothing at the service, or has given up trying. It never fails.</summary>
     public Task Released { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Takes a lease, stands for election, and after the victory watches the entry.</summary>
+    /// <summary>Takes a lease, campaigns, and after the victory watches the entry.</summary>
     public void Start() => _running = runtime.Run(RunAsync);
 
     /// <summary>

@@ -7,7 +7,7 @@ namespace Tenure;
 /// <summary>
 /// Drives one <see cref="LeaseHolder"/> for one call of <see cref="ILeaderElection.CampaignAsync"/>, from the start of
 /// the campaign until the lease is released. Each event becomes one step of the holder, and steps run one at a time. A
-/// step only starts the requests that the holder asks for, and never waits for them.
+/// step only starts the requests that the holder requests, and never waits for them.
 /// </summary>
 internal sealed class Candidacy : ILeadershipOwner
 {
@@ -102,11 +102,11 @@ internal sealed class Candidacy : ILeadershipOwner
         }
     }
 
-    /// <summary>Lets the holder look at the clock.</summary>
+    /// <summary>Lets the holder check the clock.</summary>
     public void Wake() => Step(_holder.Tick);
 
     /// <summary>
-    /// Tells the work to end, because another candidate shall lead. <see cref="ResignAsync"/> releases the lease later.
+    /// Signals the work to end, because another candidate shall lead. <see cref="ResignAsync"/> releases the lease later.
     /// </summary>
     public void HandOver() => Step(_holder.HandOver);
 

@@ -10,7 +10,7 @@ internal static class CandidateAddress
     public static bool IsValid(Uri address) =>
         address is { IsAbsoluteUri: true, Host.Length: > 0, UserInfo: "", Query: "", Fragment: "" } && !address.AbsoluteUri.Contains('@');
 
-    /// <summary>Whether the host stands for all addresses of a machine. A server can listen there, but no client can connect.</summary>
+    /// <summary>Whether the host represents all addresses of a machine. A server can listen there, but no client can connect.</summary>
     public static bool IsWildcard(Uri address) => address.Host is "0.0.0.0" or "[::]";
 
     public static string Join(string name, Uri? address) =>

@@ -33,7 +33,7 @@ internal sealed partial class DepositionNotice(LeaderElection election)
     public async Task WaitForFormerAsync(Leadership leadership, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(leadership.Lost, cancellationToken);
-        // A leader that is deposed while it waits must leave its notice, which then also stands for its predecessor.
+        // A leader that is deposed while it waits must leave its notice, which then also covers its predecessor.
         if (await TryWaitAsync(either.Token)) leadership.ConfirmDeposition = () => ClearAsync(ContentOf(leadership.Token.Number));
     }
 

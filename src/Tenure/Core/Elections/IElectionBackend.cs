@@ -47,7 +47,7 @@ public interface IElectionBackend : IDisposable
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(TryEvictAsync)}.");
 
     /// <summary>
-    /// Returns who leads now. If one read cannot tell whether the leader still lives, the backend looks several times.
+    /// Returns who leads now. If one read cannot show whether the leader still lives, the backend reads several times.
     /// </summary>
     internal Task<LeaderInfo?> GetLivingLeaderAsync(CancellationToken cancellationToken) => GetLeaderAsync(cancellationToken);
 }

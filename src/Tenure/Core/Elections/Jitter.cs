@@ -1,9 +1,9 @@
 namespace Tenure;
 
 /// <summary>
-/// Keeps waiting candidates from all asking for a freed lease at once. They all learn of the freed lease at the same
-/// moment. So each one first waits for a random time, up to ten times the time of a response. Most of them then hear
-/// that the lease is taken before they ask.
+/// Keeps waiting candidates from all requesting a freed lease at once. They all learn of the freed lease at the same
+/// moment. So each one first waits for a random time, up to ten times the time of a response. Most of them then learn
+/// that the lease is taken before they request it.
 /// </summary>
 internal static class Jitter
 {

@@ -4,8 +4,8 @@ namespace Tenure;
 
 /// <summary>
 /// Lets preferred candidates take over an election, without ending anybody's leadership from outside. The preference election is a
-/// second election beside the first. Only preferred candidates stand in it, and only while they wait. The token of the
-/// preference election's leader is a "request" that standbys can see. A standby that leads hands over when it sees a request. It stands
+/// second election beside the first. Only preferred candidates campaign in it, and only while they wait. The token of the
+/// preference election's leader is a "request" that standbys can see. A standby that leads hands over when it sees a request. It campaigns
 /// again when the request is gone, or after the time in which a crashed leader would be replaced. That request then no longer
 /// counts, so a preferred candidate that hangs keeps nobody from leading. If a standby cannot read the preference election, it treats
 /// the preference election as empty.
@@ -58,7 +58,7 @@ internal sealed class PreferenceElection(
                 : await CampaignAsStandbyAsync(cancellationToken);
             if (leadership.Remaining > TimeSpan.Zero && !cancellationToken.IsCancellationRequested) return leadership;
 
-            // The leadership was lost while we looked at the preference election, or the caller has cancelled. Nobody has seen this
+            // The leadership was lost while we read the preference election, or the caller has cancelled. Nobody has seen this
             // leadership yet.
             await leadership.ResignAsync(CancellationToken.None);
         }

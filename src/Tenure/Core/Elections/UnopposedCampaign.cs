@@ -13,7 +13,7 @@ internal sealed class UnopposedCampaign(LeaderElection election, LeaderElectionO
 
     /// <summary>
     /// The leaderships that such campaigns have won in this process. Its candidates have the same name by default, so the
-    /// name cannot tell a rival in this process from this candidate.
+    /// name cannot distinguish a rival in this process from this candidate.
     /// </summary>
     private static readonly ConcurrentDictionary<(string Election, LeaderInfo Leader), bool> Won = [];
 

@@ -28,7 +28,7 @@ public enum FenceProblem
     SharedDisk,
 
     /// <summary>
-    /// The lease of this leadership has ended, and nobody has followed yet. Only a fence that knows the lease can tell.
+    /// The lease of this leadership has ended, and nobody has followed yet. Only a fence that knows the lease can detect this.
     /// </summary>
     LeaseEnded,
 

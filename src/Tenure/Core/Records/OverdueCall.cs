@@ -24,7 +24,7 @@ internal sealed class OverdueCall(TimeSpan timeout, ElectionRuntime runtime, Can
     /// <returns>The error of the previous overdue call, if it has failed. It names a cause that a timeout hides.</returns>
     public LeaderElectionException? TimedOut(Task call, CancellationTokenSource ended)
     {
-        // Nobody may ask for the error, and it would then count as unobserved.
+        // Nobody may read the error, and it would then count as unobserved.
         _ = call.ContinueWith(
             done => done.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         lock (_gate)

@@ -67,7 +67,7 @@ internal sealed class ServiceRecord(
         found is null ? null : found with { Content = RecordEnvelope.Unwrap(found.Content, Name) };
 
     /// <summary>
-    /// A retry is safe, because the store refuses it if the first attempt has landed. A read tells that case from a
+    /// A retry is safe, because the store refuses it if the first attempt has landed. A read distinguishes that case from a
     /// conflict. It follows every refusal, because the store's client may retry too.
     /// </summary>
     private async Task<string?> WriteAsync(

@@ -6,7 +6,7 @@ namespace Tenure;
 /// <summary>
 /// The system's clock, but its timestamp also counts the time in which the machine was suspended. The framework's
 /// timestamp stops during a suspension on Linux (CLOCK_MONOTONIC) and on macOS (CLOCK_UPTIME_RAW), and a leader that
-/// slept longer than its lease must not believe that it still leads. This class returns the larger of the two, so it is
+/// slept longer than its lease must not still consider itself leader. This class returns the larger of the two, so it is
 /// never behind the framework's clock, whatever a container does to one of them.
 /// </summary>
 internal sealed partial class MachineTime : TimeProvider
@@ -59,7 +59,7 @@ internal sealed partial class MachineTime : TimeProvider
                 ? (read.Seconds * TimeSpan.TicksPerSecond) + (read.Nanoseconds / NanosecondsPerTick)
                 : 0;
 
-        // This call neither blocks nor calls back: the kernel answers from the caller's own memory.
+        // This call neither blocks nor calls back: the kernel serves it from the caller's own memory.
         [SuppressGCTransition]
         [LibraryImport("libc", EntryPoint = "clock_gettime")]
         private static partial int ReadClock(int clock, out TimeSpec read);

@@ -9,8 +9,8 @@ internal static class TimerExtensions
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(10);
 
     /// <summary>
-    /// Sets the timer. A timer counts from the moment at which it is set. If the process was paused between the look at
-    /// the clock and that moment, the timer would be late by the whole pause, so we look again and set it again.
+    /// Sets the timer. A timer counts from the moment at which it is set. If the process was paused between reading
+    /// the clock and that moment, the timer would be late by the whole pause, so we read the clock again and set it again.
     /// </summary>
     public static void FireAt(this ITimer timer, MonotonicTime deadline, ElapsedClock clock)
     {

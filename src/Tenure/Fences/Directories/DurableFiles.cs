@@ -31,7 +31,7 @@ internal sealed partial class DurableFiles : IFenceFiles
         }
 
         // On Unix, the framework's lock is only "best effort": it can be switched off, and it silently does nothing on
-        // file systems without locks. So we ask for the lock once more, and get an error in both cases.
+        // file systems without locks. So we request the lock once more, and get an error in both cases.
         if (OperatingSystem.IsWindows() || TryLockAgain(handle)) return handle;
         handle.Dispose();
         return null;

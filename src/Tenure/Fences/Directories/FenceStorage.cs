@@ -211,7 +211,7 @@ internal sealed class FenceStorage(string directory, IFenceFiles files)
     }
 
     /// <summary>
-    /// Replaces the record. Before that, everything must be durable that one of the two records stands for: the content
+    /// Replaces the record. Before that, everything must be durable that one of the two records represents: the content
     /// of the new one with its name, and the file that the old one has replaced.
     /// </summary>
     private void Commit(FenceRecord next, params (string Path, ReadOnlyMemory<byte> Content)[] staged)

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 namespace Tenure;
 
 /// <summary>
-/// Opens the fenced directory before any service of the host can stand for election. If the directory has no fence, or
+/// Opens the fenced directory before any service of the host can campaign. If the directory has no fence, or
 /// one that would refuse every leader of this host, the host fails at its start, and not only when a leader writes.
 /// </summary>
 internal sealed class FencedDirectoryCheck : IHostedService

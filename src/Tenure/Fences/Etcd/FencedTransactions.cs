@@ -3,7 +3,7 @@ using Tenure.Wire.Protos;
 
 namespace Tenure.Etcd;
 
-/// <summary>Transactions that the cluster carries out only while the key that stands for a token is unchanged.</summary>
+/// <summary>Transactions that the cluster carries out only while the key that represents a token is unchanged.</summary>
 internal abstract class FencedTransactions(EtcdClient client)
 {
     private readonly Lock _gate = new();

@@ -17,7 +17,7 @@ internal sealed class LeaderKey(FencingToken token, ByteString key, long createR
     public long Version => version;
 
     /// <summary>
-    /// Whether a request was sent with this version and nobody has answered it. The cluster may still carry it out.
+    /// Whether a request was sent with this version and has had no response. The cluster may still carry it out.
     /// </summary>
     public bool IsInDoubt { get; set; }
 

@@ -45,7 +45,7 @@ public sealed class FencedObject : IFence
 
     private Seen? _last;
 
-    /// <summary>Opens an object that already has a fence. The store is asked only when you use the object.</summary>
+    /// <summary>Opens an object that already has a fence. The store is contacted only when you use the object.</summary>
     public FencedObject(IVersionedObject stored)
     {
         ArgumentNullException.ThrowIfNull(stored);
@@ -158,7 +158,7 @@ public sealed class FencedObject : IFence
     /// Replaces the manifest that was checked, or starts again if somebody else has replaced it first.
     /// </summary>
     /// <param name="token">The token to check.</param>
-    /// <param name="last">The manifest that the store probably has; null to ask the store.</param>
+    /// <param name="last">The manifest that the store probably has; null to query the store.</param>
     /// <param name="change">Returns the next manifest, or null if the change is already there.</param>
     /// <param name="cancellationToken">Ends the attempts.</param>
     private async Task ChangeAsync(

@@ -6,7 +6,7 @@ namespace Tenure.Groups;
 /// </summary>
 internal sealed class NameClaim : IAsyncDisposable
 {
-    /// <summary>Begins the name under which a member stands for the claim. This is a stored format.</summary>
+    /// <summary>Begins the name under which a member campaigns for the claim. This is a stored format.</summary>
     public const string Mark = "(group)";
 
     private const ConfigureAwaitOptions HoweverItEnds =
@@ -123,7 +123,7 @@ internal sealed class NameClaim : IAsyncDisposable
         }
     }
 
-    /// <summary>In a queue, all members stand, ahead of later leaders. Elsewhere, standing would only double the polls.</summary>
+    /// <summary>In a queue, all members campaign, ahead of later leaders. Elsewhere, campaigning would only double the polls.</summary>
     private async Task FollowAsync(CancellationToken over)
     {
         CancellationTokenSource? campaigning = null;

@@ -122,7 +122,7 @@ internal sealed class PartitionRun : ILeadershipOwner
         }
         catch (OperationCanceledException) when (Leadership.Lost.IsCancellationRequested)
         {
-            // The work was told to stop, and it stopped.
+            // The work was signalled to stop, and it stopped.
         }
         catch (Exception exception)
         {

@@ -4,7 +4,7 @@ using Tenure.Protocols.Groups;
 namespace Tenure.Groups;
 
 /// <summary>
-/// Stands for the seats of the next members of the list. A victory proves that the seat's member has lost its lease, and gives
+/// Campaigns for the seats of the next members of the list. A victory proves that the seat's member has lost its lease, and gives
 /// the right to remove it. Only the member's loop calls this class.
 /// </summary>
 /// <param name="election">The candidate with the group's name.</param>

@@ -28,7 +28,7 @@ internal sealed class ServiceGraph(IEnumerable<ServiceDescriptor> descriptors, I
     /// <summary>Describes a class that need not be registered.</summary>
     public ServiceNode Describe(Type type) => new(type, key: null, Plan) { Implementation = type };
 
-    /// <summary>Returns the service that a parameter asks for, whether or not it is registered.</summary>
+    /// <summary>Returns the service that a parameter requests, whether or not it is registered.</summary>
     public ServiceNode Find(ParameterInfo parameter, object? ownerKey)
     {
         FromKeyedServicesAttribute? keyed = parameter.GetCustomAttribute<FromKeyedServicesAttribute>();

@@ -116,7 +116,7 @@ internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvi
     {
         if (node.IsSingleton || !IsDefaultContainer || (!IsFenced && election.PerLeadership.Count == 0)) return false;
         if (node is { Factory: null, Items: null, Construction: null } || node.Dependencies.Contains(node)) return false;
-        // Nothing shows what a factory will ask for, and the container cannot create one entry of a list.
+        // Nothing shows what a factory will request, and the container cannot create one entry of a list.
         return node.Dependencies.Append(node).Any(each => each.IsProvider || IsPerLeadership(each) || IsCovered(each.Type)
             || (!each.IsSingleton && (each.Factory is not null || each.Hidden is not null)));
     }
@@ -154,7 +154,7 @@ internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvi
             _logger.SingletonNotFenced(election.Name, singleton.Type.Name, FencedNames);
     }
 
-    /// <summary>Looks at every constructor, because a factory can call one that the container could not.</summary>
+    /// <summary>Inspects every constructor, because a factory can call one that the container could not.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = ServiceGraph.AsTheContainer)]
     private bool CanWrite(Type type, object? key, HashSet<ServiceNode> seen) => !IsInfrastructure(type)
         && type.GetConstructors().SelectMany(constructor => constructor.GetParameters())

@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace Tenure;
 
 /// <summary>
-/// Tells whether a connection's last condition may have failed because the database had lost the token. The row cannot
-/// tell: by the time the caller asks, another thread may have raised the fence again.
+/// Records whether a connection's last condition may have failed because the database had lost the token. The row cannot
+/// show it: by the time the caller checks, another thread may have raised the fence again.
 /// </summary>
 internal sealed class ConditionTracker
 {

@@ -158,7 +158,7 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
         public (string Server, string Database) Place => place;
 
         /// <summary>
-        /// The token for which the sessions of former leaders have been ended. The row cannot tell: it has the token before
+        /// The token for which the sessions of former leaders have been ended. The row cannot show this: it has the token before
         /// they have ended.
         /// </summary>
         public FencingToken? Cleared { get; set; }

@@ -26,7 +26,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     /// <summary>What messages call the owner of this row.</summary>
     public string Subject => $"the {Kind.ToString().ToLowerInvariant()} '{scope}'";
 
-    /// <summary>Tells this row from those of the same election in other databases.</summary>
+    /// <summary>Distinguishes this row from those of the same election in other databases.</summary>
     public (string Server, string Database) Place => (connection.ConnectionString, connection.Database);
 
     /// <summary>Returns the value of the column <c>scope</c>.</summary>

@@ -1,6 +1,6 @@
 namespace Tenure;
 
-/// <summary>What a row of the table of fences stands for.</summary>
+/// <summary>What a row of the table of fences represents.</summary>
 internal enum FenceRowKind
 {
     Election,

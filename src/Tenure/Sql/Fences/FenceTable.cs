@@ -91,10 +91,10 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     /// </summary>
     public virtual string? CommitIfIntact => null;
 
-    /// <summary><see cref="CommitIfIntact"/> without the commit; null if the driver can tell.</summary>
+    /// <summary><see cref="CommitIfIntact"/> without the commit; null if the driver detects this itself.</summary>
     public virtual string? RequireIntact => null;
 
-    /// <summary>Fails outside a transaction, and can run at any point of one; null if the driver can tell.</summary>
+    /// <summary>Fails outside a transaction, and can run at any point of one; null if the driver detects this itself.</summary>
     public virtual string? RequireTransaction => null;
 
     /// <summary>Stores a higher token. Gives up if the row does not become free within <see cref="WaitTimeout"/>.</summary>
@@ -118,7 +118,7 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     /// <summary>Keeps the driver's own commit or rollback from ending the session; null if these never do.</summary>
     public virtual string? KeepSession => null;
 
-    /// <summary>Waits until the synchronous standbys have the row; null if the database cannot be asked.</summary>
+    /// <summary>Waits until the synchronous standbys have the row; null if the database cannot report that.</summary>
     public virtual string? ConfirmDurable => null;
 
     /// <summary>

@@ -13,7 +13,7 @@ namespace Tenure;
 /// </summary>
 /// <remarks>
 /// <para>
-/// This is for transactions that the caller commits. Nothing tells when the caller is done with one: Npgsql and EF Core
+/// This is for transactions that the caller commits. Nothing signals when the caller is done with one: Npgsql and EF Core
 /// dispose of it themselves when the session is lost. So <see cref="ReopenBlocker"/> does not fit. It would also refuse
 /// a leader that reopens the connection for a new fenced transaction.
 /// </para>
@@ -80,7 +80,7 @@ internal sealed class ReopenCheck
     /// <param name="row">The fence, outside the transaction.</param>
     /// <param name="token">The transaction's token.</param>
     /// <param name="kind">Who has begun the transaction.</param>
-    /// <param name="isHeld">For a fenced context, tells whether it still belongs to the leadership, whichever thread asks.</param>
+    /// <param name="isHeld">For a fenced context, returns whether it still belongs to the leadership, whichever thread calls.</param>
     public static void Watch(DbTransaction transaction, FenceRow row, FencingToken token, TransactionKind kind, Func<bool>? isHeld)
     {
         if (row.Table.MarkSession is null) return;
@@ -149,7 +149,7 @@ internal sealed class ReopenCheck
 
     private static ReopenCheck? Find(DbConnection connection) => Checks.TryGetValue(connection, out ReopenCheck? check) ? check : null;
 
-    /// <summary>Whether the transaction may have been open, as far as the driver tells.</summary>
+    /// <summary>Whether the transaction may have been open, as far as the driver reports.</summary>
     private static bool WasOpen(DbTransaction transaction)
     {
         try

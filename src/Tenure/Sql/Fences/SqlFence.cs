@@ -28,7 +28,7 @@ public sealed partial class SqlFence
     /// <summary>The table that was used last.</summary>
     private FenceTable? _table;
 
-    /// <summary>The condition that was asked for last. Its text is part of every fenced statement.</summary>
+    /// <summary>The condition that was requested last. Its text is part of every fenced statement.</summary>
     private Tuple<FenceTable, FencingToken, string>? _condition;
 
     /// <param name="scope">The election whose tokens the fence accepts.</param>

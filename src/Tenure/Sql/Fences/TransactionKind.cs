@@ -9,6 +9,6 @@ internal enum TransactionKind
     /// <summary>Other code than the fence, which only checks the token in it.</summary>
     Borrowed,
 
-    /// <summary>A fenced context, for one write. The application may believe that it is still in an earlier transaction.</summary>
+    /// <summary>A fenced context, for one write. The application may assume that it is still in an earlier transaction.</summary>
     Implicit,
 }

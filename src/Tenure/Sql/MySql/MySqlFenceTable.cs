@@ -47,7 +47,7 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
 
     /// <remarks>
     /// A locking read sees the newest row, but the transaction's other reads may see an older state of the database. The
-    /// fourth column tells.
+    /// fourth column shows this.
     /// </remarks>
     public override string Lock => field ??= $"""
         SELECT format, number, token, number - (SELECT seen.number FROM {Name} AS seen WHERE seen.scope = @scope),
@@ -56,7 +56,7 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
         """;
 
     /// <remarks>
-    /// The savepoint ends with the transaction, so the commit can tell. Statements after a deadlock still commit by
+    /// The savepoint ends with the transaction, so the commit can detect that. Statements after a deadlock still commit by
     /// themselves. Autocommit cannot be turned off for them: EF Core's providers turn it on again, which would commit.
     /// </remarks>
     public override string LockOwned => $"{Lock}; {NoRelease}; SAVEPOINT tenure_fence";
@@ -123,7 +123,7 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
         + $"AND GET_LOCK({Mark(ConditionScope, "CONNECTION_ID()")}, 0) = 1{AndConditionMarks} "
         + "LIMIT 1 LOCK IN SHARE MODE) AS once)";
 
-    /// <summary>The drivers for MySQL agree only on this way to tell the server's error number.</summary>
+    /// <summary>The drivers for MySQL agree only on this way to expose the server's error number.</summary>
     public static int ErrorNumber(DbException exception) =>
         Convert.ToInt32(exception.Data["Server Error Code"], CultureInfo.InvariantCulture);
 

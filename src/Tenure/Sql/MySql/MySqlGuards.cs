@@ -33,7 +33,7 @@ internal sealed class MySqlGuards : SqlGuards
 
     public override string Drop(string table) => Lines(TableGuard.AllEvents.Select(change => $"{DropTrigger(table, change)};"));
 
-    /// <remarks>The information schema hides triggers from a user who may not create them. This statement's error tells.</remarks>
+    /// <remarks>The information schema hides triggers from a user who may not create them. This statement's error reveals them.</remarks>
     public override string Find(TableGuard guard, string change) => $"SHOW CREATE TRIGGER {Trigger(guard.Table, change)}";
 
     /// <summary><see cref="Create"/>, for the body of a procedure. Only MariaDB can create a trigger there.</summary>
@@ -97,7 +97,7 @@ internal sealed class MySqlGuards : SqlGuards
             """,
     };
 
-    /// <remarks>MySQL refuses null as the name of a lock, so <c>#</c> stands for a missing scope or token.</remarks>
+    /// <remarks>MySQL refuses null as the name of a lock, so <c>#</c> represents a missing scope or token.</remarks>
     private static string AcceptWanted(string fences) => $"""
         IF {HasMark(MySqlFenceTable.Election(fences, "wanted"))}
             OR {HasMark(MySqlPartitionFenceTable.ConditionMark(fences, "wanted"))} THEN

@@ -12,7 +12,7 @@ internal static class MySqlPool
 
     public const string Fix = "set ConnectionReset=true, or the pool passes the leader's token on to requests.";
 
-    /// <summary>Each fenced write asks, and usually about the same pool.</summary>
+    /// <summary>Each fenced write calls this, and usually for the same pool.</summary>
     private static Tuple<Type, string, bool>? _last;
 
     public static bool KeepsMarks(DbConnection connection)

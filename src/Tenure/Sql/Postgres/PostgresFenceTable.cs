@@ -5,7 +5,7 @@ namespace Tenure;
 /// <summary>The table of fences on PostgreSQL.</summary>
 /// <remarks>
 /// A mark of a session is a shared advisory lock, until the transaction ends. It is in the server's memory only.
-/// Whoever raises the fence asks for the mark of the present token alone, because this lock has a queue: nobody passes
+/// Whoever raises the fence requests the mark of the present token alone, because this lock has a queue: nobody passes
 /// whoever waits. Rows have no such queue for shared locks, so a former leader that writes without a pause could keep
 /// the next one waiting for ever.
 /// </remarks>
@@ -188,7 +188,7 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
     private static string Mark(string key) => $"pg_advisory_xact_lock_shared({key})";
 
     /// <summary>
-    /// The key of a mark, in a statement on the fence's row. One lock costs less than two, so the key tells both election
+    /// The key of a mark, in a statement on the fence's row. One lock costs less than two, so the key encodes both election
     /// and token. The upper bits are those of the scope's hash, or all of them inverted, because the shift keeps the sign.
     /// The others depend on the token and the table. Guards of earlier versions lock the scope's hash itself, which
     /// therefore is a mark of the election, too.

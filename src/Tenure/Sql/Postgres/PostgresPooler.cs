@@ -4,7 +4,7 @@ using System.Reflection;
 namespace Tenure;
 
 /// <summary>
-/// A pooler such as PgBouncer gives each transaction another session, so a mark of a session cannot tell the next leader which
+/// A pooler such as PgBouncer gives each transaction another session, so a mark of a session cannot show the next leader which
 /// one to end. A read-only transaction is the only state that stays with the client.
 /// </summary>
 internal static class PostgresPooler

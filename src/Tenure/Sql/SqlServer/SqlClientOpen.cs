@@ -7,7 +7,7 @@ namespace Tenure;
 /// <summary>Lets a connection of SqlClient be closed inside the event that reports its opening.</summary>
 /// <remarks>
 /// Close waits for a pending OpenAsync, which waits for the event's handler. But an opening that did not have to wait leaves
-/// the connection open when the handler throws, so that one must be closed. No public member tells the two apart.
+/// the connection open when the handler throws, so that one must be closed. No public member distinguishes the two.
 /// </remarks>
 internal static class SqlClientOpen
 {

@@ -36,7 +36,7 @@ internal sealed class Connection : IDisposable
     private volatile bool _hasResponded;
     private volatile bool _isDropped;
 
-    /// <summary>Whether the address is https, and the server has never answered. Only then can a certificate be at fault.</summary>
+    /// <summary>Whether the address is https, and the server has never responded. Only then can a certificate be at fault.</summary>
     private volatile bool _isUnproved;
 
     /// <param name="endpoint">The server's address.</param>
@@ -128,7 +128,7 @@ internal sealed class Connection : IDisposable
 
     /// <summary>
     /// Opens a call for watches. It asks the member to end the watches if it loses its leader. Otherwise a member that
-    /// is cut off from the others would answer pings but never report a change.
+    /// is cut off from the others would respond to pings but never report a change.
     /// </summary>
     public AsyncDuplexStreamingCall<IMessage, IMessage> Watch(string? token)
     {
@@ -137,7 +137,7 @@ internal sealed class Connection : IDisposable
         return _invoker.AsyncDuplexStreamingCall(EtcdMethod.Of(EtcdMethods.Watch, WatchResponse.Parser), null, new CallOptions(headers));
     }
 
-    /// <summary>Whether the exception tells how a call ended.</summary>
+    /// <summary>Whether the exception describes how a call ended.</summary>
     public static bool IsOfCall(Exception failed) => failed is RpcException or ObjectDisposedException;
 
     /// <summary>Converts the failure of a call.</summary>
@@ -160,7 +160,7 @@ internal sealed class Connection : IDisposable
 
     /// <summary>
     /// Returns the first response of a stream. It ends the request only after the response, because etcd's proxy ends a
-    /// stream without further requests, even if it has not answered yet.
+    /// stream without further requests, even if it has not responded yet.
     /// </summary>
     private async Task<IMessage> AskStreamAsync(Method<IMessage, IMessage> method, IMessage request, CallOptions options)
     {

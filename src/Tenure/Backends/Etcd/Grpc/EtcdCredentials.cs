@@ -7,7 +7,7 @@ namespace Tenure.Etcd.Grpc;
 /// <summary>
 /// A user of the cluster, and the token that its calls carry. All members accept the same token. They forget it if
 /// nobody uses it for a while, and when they restart. If tokens are signed, members also refuse tokens from before the
-/// last change of users and roles. In all these cases the client asks for a new token.
+/// last change of users and roles. In all these cases the client requests a new token.
 /// </summary>
 /// <param name="user">The user's name.</param>
 /// <param name="password">The user's password.</param>
@@ -22,7 +22,7 @@ internal sealed class EtcdCredentials(string user, string password, Func<Task<Et
     /// <summary>The last token, or null if there is none.</summary>
     public string? Token => _token;
 
-    /// <summary>Returns the token, and asks a member for one if there is none.</summary>
+    /// <summary>Returns the token, and requests one from a member if there is none.</summary>
     public async ValueTask<string> TokenAsync(NetworkChannel channel, TimeSpan timeout, CancellationToken cancellationToken)
     {
         if (_token is { } known) return known;

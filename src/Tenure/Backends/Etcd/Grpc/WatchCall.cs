@@ -48,7 +48,7 @@ internal sealed class WatchCall
     }
 
     /// <summary>
-    /// Removes a watch. Nobody waits until the server has learned of it, because the server may not be answering.
+    /// Removes a watch. Nobody waits until the server has learned of it, because the server may not be responding.
     /// </summary>
     public void Remove(SharedWatch watch)
     {

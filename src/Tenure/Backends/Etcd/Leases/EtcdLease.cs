@@ -117,7 +117,7 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
         }
     }
 
-    /// <param name="share">The candidate that asks. A renewal reads its key.</param>
+    /// <param name="share">The requesting candidate. A renewal reads its key.</param>
     private async Task<Answer> AttemptAsync(LeaseShare share)
     {
         MonotonicTime sent = runtime.Clock.Now;

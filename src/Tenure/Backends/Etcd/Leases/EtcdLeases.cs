@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Etcd;
 
-/// <summary>This process's leases on one cluster, with one lease for each duration that candidates ask for.</summary>
+/// <summary>This process's leases on one cluster, with one lease for each duration that candidates request.</summary>
 internal sealed class EtcdLeases(EtcdClient client, ElectionRuntime runtime, ILogger logger)
 {
     private readonly Lock _gate = new();

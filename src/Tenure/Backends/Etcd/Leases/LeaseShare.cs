@@ -20,7 +20,7 @@ internal sealed class LeaseShare(EtcdLease lease, string election, long number, 
     /// <summary>Whether the key may exist. This is set before the key is written.</summary>
     public bool HasStood { get; set; }
 
-    /// <summary>When the candidate last asked for the lease. The lease's lock protects it.</summary>
+    /// <summary>When the candidate last requested the lease. The lease's lock protects it.</summary>
     public MonotonicTime Kept { get; set; } = joined;
 
     /// <inheritdoc cref="EtcdLease.WasMissing"/>

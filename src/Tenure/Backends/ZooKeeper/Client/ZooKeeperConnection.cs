@@ -6,13 +6,13 @@ using Tenure.Connections;
 namespace Tenure.ZooKeeper.Client;
 
 /// <summary>
-/// A session's connection to one server. Answers are matched to requests by their numbers. Watches end with the
+/// A session's connection to one server. Responses are matched to requests by their numbers. Watches end with the
 /// connection. After any error the connection closes for good, and all waiting requests and watches fail. It uses
 /// blocking I/O and a thread of its own for reading, so it does not need the thread pool.
 /// </summary>
 internal sealed class ZooKeeperConnection
 {
-    /// <summary>The number in the header of a watch event, which answers no request.</summary>
+    /// <summary>The number in the header of a watch event, which belongs to no request.</summary>
     private const int EventXid = -1;
 
     private readonly Stream _stream;

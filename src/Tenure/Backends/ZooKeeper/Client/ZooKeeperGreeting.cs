@@ -24,7 +24,7 @@ internal sealed class ZooKeeperGreeting(ReloadingTls? tls, Func<(string Scheme, 
             () => options.Latest?.Invoke() is { } latest ? (latest.AuthScheme, latest.AuthData) : first);
     }
 
-    /// <summary>Returns the stream for all further data. It is encrypted if the options ask for TLS.</summary>
+    /// <summary>Returns the stream for all further data. It is encrypted if the options require TLS.</summary>
     public async Task<Stream> SecureAsync(Stream connection, string host, CancellationToken cancellationToken)
     {
         if (tls is null) return connection;

@@ -5,7 +5,7 @@ namespace Tenure.ZooKeeper.Client;
 
 /// <summary>
 /// One session with an ensemble, over one connection at a time. If the connection is lost, the next request continues
-/// the session at the next server. The session has expired when a server says so, or when no server has answered for
+/// the session at the next server. The session has expired when a server says so, or when no server has responded for
 /// longer than its timeout. The second rule is needed because a server that has lost its data refuses the session
 /// forever without a reason.
 /// </summary>
@@ -29,7 +29,7 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
     public bool IsExpired => _isExpired || _isGivenUp;
 
     /// <summary>
-    /// When the client requested the present connection. The new server asks the ensemble's leader about the session,
+    /// When the client requested the present connection. The new server queries the ensemble's leader about the session,
     /// and the leader restarts the session's time.
     /// </summary>
     public MonotonicTime OpenedAt => new(Interlocked.Read(ref _openedAt));
@@ -41,7 +41,7 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
     /// <param name="request">The request.</param>
     /// <param name="cancellationToken">Stops the wait. The server may still execute the request.</param>
     /// <param name="expected">An error code that the caller expects as a response.</param>
-    /// <exception cref="ZooKeeperException">No server answered, or a server refused.</exception>
+    /// <exception cref="ZooKeeperException">No server responded, or a server refused.</exception>
     public async Task<ZooKeeperResponse> CallAsync(
         ZooKeeperRequest request, CancellationToken cancellationToken, ZooKeeperCode expected = ZooKeeperCode.Ok)
     {

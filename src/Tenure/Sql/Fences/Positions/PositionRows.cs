@@ -81,7 +81,7 @@ internal sealed class PositionRows(string scope, FenceRow fence)
         return entries;
     }
 
-    /// <summary>Keeps the last entry, so that a reader can tell a trimmed log from one without new entries.</summary>
+    /// <summary>Keeps the last entry, so that a reader can distinguish a trimmed log from one without new entries.</summary>
     public async Task TrimAsync(DbTransaction transaction, long last, CancellationToken cancellationToken)
     {
         await using DbCommand read = Command(_tables.ReadEnds, transaction);
