@@ -1,6 +1,6 @@
 #!/bin/sh
 # build.sh PROGRAM [IMAGE]: makes the container image IMAGE, by default `tenure`, with Debian's buildah and without a
-# daemon. PROGRAM is the command `tenure` as one file of native code; docs/deploy.md shows how to make it. The image
+# daemon. PROGRAM is the command `tenure` as one file of native code; docs/cli/deploy.md shows how to make it. The image
 # contains only this file, the libraries that it loads and the time zones: no shell and no package. It runs as user
 # 65532, who may write to the volume /data. `serve` keeps an hour of history, or less if it would fill the quota.
 set -eu

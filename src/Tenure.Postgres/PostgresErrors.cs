@@ -63,7 +63,7 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
     public LeaderElectionException WithoutFence(string election, long token) => new(
         $"{place}: {table.Fences} has no fence for the election '{election}' that accepts the token {token}; "
         + $"create one once with {nameof(SqlFence)}.{nameof(SqlFence.ProvisionAsync)}, or if it has a higher token, "
-        + "run tenure lift (see docs/moving.md); "
+        + "run tenure lift (see docs/backends/moving.md); "
         + $"{nameof(SqlFence)}.{nameof(SqlFence.GetStatusAsync)} says whether it is damaged",
         isTransient: false);
 

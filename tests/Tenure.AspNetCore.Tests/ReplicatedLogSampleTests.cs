@@ -5,12 +5,13 @@ using static Tenure.AspNetCore.Tests.ReplicatedLog;
 
 namespace Tenure.AspNetCore.Tests;
 
-/// <summary>Checks what docs/replicas.md and the guide say, mostly on the sample.</summary>
+/// <summary>Checks what docs/library/replicas.md and the guide say, mostly on the sample.</summary>
 public sealed partial class ReplicatedLogSampleTests
 {
     [Fact]
     public void The_examples_of_the_page_are_the_samples_code() =>
-        new ManualPage("docs/replicas.md").ShouldHaveItsCodeIn("samples/ReplicatedLog/Program.cs", "samples/ReplicatedLog/Owner.cs");
+        new ManualPage("docs/library/replicas.md")
+            .ShouldHaveItsCodeIn("samples/ReplicatedLog/Program.cs", "samples/ReplicatedLog/Owner.cs");
 
     [SkippableFact]
     public async Task The_script_shows_what_the_guide_says()

@@ -23,7 +23,7 @@ public sealed partial class MetricsTests
     {
         await using TenureCluster cluster = await TenureCluster.StartAsync(flags: ["--quota-backend-bytes", "0"]);
         string metrics = await ScrapeAsync(cluster.Members[0]);
-        string[] named = [.. MetricInManual().Matches(File.ReadAllText(Path.Combine(SourceTree.Root, "docs/operating.md")))
+        string[] named = [.. MetricInManual().Matches(File.ReadAllText(Path.Combine(SourceTree.Root, "docs/server/monitoring.md")))
             .Select(match => match.Value).Distinct()];
 
         named.Length.ShouldBeGreaterThan(10);

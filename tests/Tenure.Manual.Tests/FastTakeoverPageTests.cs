@@ -8,10 +8,10 @@ using Microsoft.Extensions.Options;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the example of docs/fast-takeover.md unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs the example of docs/library/fast-takeover.md unchanged, on a real PostgreSQL.</summary>
 public sealed class FastTakeoverPageTests
 {
-    private static readonly ManualPage Page = new("docs/fast-takeover.md");
+    private static readonly ManualPage Page = new("docs/library/fast-takeover.md");
 
     [Fact]
     public void The_example_is_the_code_of_this_test() => Page.ShouldHaveItsCodeInThisFile();

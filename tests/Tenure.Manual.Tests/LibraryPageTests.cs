@@ -15,10 +15,10 @@ using Npgsql;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/library.md unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs the examples of docs/library/leader-work.md unchanged, on a real PostgreSQL.</summary>
 public sealed class LibraryPageTests : IAsyncLifetime
 {
-    private static readonly ManualPage Page = new("docs/library.md");
+    private static readonly ManualPage Page = new("docs/library/leader-work.md");
 
     private PostgresServer? _server;
 
@@ -42,7 +42,7 @@ public sealed class LibraryPageTests : IAsyncLifetime
     [Fact]
     public void The_page_lists_every_option()
     {
-        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "library.md"));
+        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/library/leader-work.md"));
         PropertyInfo[] options = [.. typeof(LeaderElectionOptions).GetProperties(), .. typeof(LeaderEndpointOptions).GetProperties()];
 
         options.Select(option => option.Name).Where(name => !page.Contains($"\n| `{name}` |", StringComparison.Ordinal)).ShouldBeEmpty();

@@ -8,16 +8,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/partitions.md unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs the examples of docs/library/partitions.md unchanged, on a real PostgreSQL.</summary>
 public sealed class PartitionsPageTests
 {
     [Fact]
-    public void The_examples_are_the_code_of_these_tests() => new ManualPage("docs/partitions.md").ShouldHaveItsCodeInThisFile();
+    public void The_examples_are_the_code_of_these_tests() => new ManualPage("docs/library/partitions.md").ShouldHaveItsCodeInThisFile();
 
     [Fact]
     public void The_page_lists_every_option()
     {
-        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "partitions.md"));
+        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/library/partitions.md"));
 
         typeof(GroupOptions).GetProperties().Where(option => !page.Contains($"\n| `{option.Name}` |", StringComparison.Ordinal))
             .ShouldBeEmpty();

@@ -6,11 +6,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/routing.md unchanged, on Kestrel and PostgreSQL.</summary>
+/// <summary>Runs the examples of docs/library/routing.md unchanged, on Kestrel and PostgreSQL.</summary>
 public sealed class RoutingPageTests
 {
     [Fact]
-    public void The_examples_are_the_code_of_these_tests() => new ManualPage("docs/routing.md").ShouldHaveItsCodeInThisFile();
+    public void The_examples_are_the_code_of_these_tests() => new ManualPage("docs/library/routing.md").ShouldHaveItsCodeInThisFile();
 
     [SkippableFact]
     public async Task A_tenants_owner_writes_with_its_token()

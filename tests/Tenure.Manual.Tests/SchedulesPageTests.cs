@@ -10,10 +10,10 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/schedules.md unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs the examples of docs/library/schedules.md unchanged, on a real PostgreSQL.</summary>
 public sealed class SchedulesPageTests
 {
-    private static readonly ManualPage Page = new("docs/schedules.md");
+    private static readonly ManualPage Page = new("docs/library/schedules.md");
 
     [Fact]
     public void The_examples_are_the_code_of_these_tests() => Page.ShouldHaveItsCodeInThisFile();
@@ -21,7 +21,7 @@ public sealed class SchedulesPageTests
     [Fact]
     public void The_page_lists_every_option()
     {
-        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "schedules.md"));
+        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/library/schedules.md"));
 
         typeof(ScheduleOptions).GetProperties().Where(option => !page.Contains($"\n| `{option.Name}` |", StringComparison.Ordinal))
             .ShouldBeEmpty();

@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace Tenure.Postgres.Tests;
 
-/// <summary>The commands of docs/moving.md, unchanged, from PostgreSQL to a cluster that speaks etcd's API.</summary>
+/// <summary>The commands of docs/backends/moving.md, unchanged, from PostgreSQL to a cluster that speaks etcd's API.</summary>
 public sealed class MovingTests(SharedPostgres shared) : IClassFixture<SharedPostgres>
 {
     [SkippableFact]
@@ -31,7 +31,7 @@ public sealed class MovingTests(SharedPostgres shared) : IClassFixture<SharedPos
 
     private static async Task<CommandOutput> RunPageAsync(PostgresServer server, TenureCluster cluster)
     {
-        string page = await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "docs", "moving.md"));
+        string page = await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "docs/backends/moving.md"));
         string steps = string.Concat(page.Split("```sh\n").Skip(1).Select(block => block.Split("```")[0]));
         NpgsqlConnectionStringBuilder database = new(server.ConnectionString);
         return await Command.RunAsync(

@@ -34,7 +34,7 @@ internal sealed record TlsChoice(PortTls Clients, PortTls Peers, int Years)
         if (open.Length > 0)
             yield return $"other machines can reach {string.Join(" and ", open.AsEnumerable())}, where nothing is "
                 + "encrypted and anybody may write; "
-                + "docs/security.md says how to use https";
+                + "docs/server/security.md says how to use https";
         if (Peers.IsAsked && !listenPeer.Any(url => url.IsSecure))
             yield return "--listen-peer-urls has no https URL, so the settings for the members' TLS apply only where "
                 + "this member connects to https URLs";

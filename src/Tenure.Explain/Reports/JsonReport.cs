@@ -8,7 +8,7 @@ using Tenure.Explain.Logs;
 
 namespace Tenure.Explain.Reports;
 
-/// <summary>Writes an explanation for programs. docs/explain.md lists the fields.</summary>
+/// <summary>Writes an explanation for programs. docs/cli/explain.md lists the fields.</summary>
 internal static class JsonReport
 {
     private static readonly JsonSerializerOptions OneLine = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };

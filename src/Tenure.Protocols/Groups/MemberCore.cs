@@ -5,7 +5,7 @@ namespace Tenure.Protocols.Groups;
 
 /// <summary>
 /// One member of a group, for one leadership of its seat. It decides which work runs, and what to write to the record.
-/// docs/adr/0036 has the five rules that keep two owners apart; the comments refer to them by number.
+/// docs/dev/adr/0036 has the five rules that keep two owners apart; the comments refer to them by number.
 /// </summary>
 /// <remarks>
 /// The driver reports the states of the record in the order in which they were read or written. After any report it calls

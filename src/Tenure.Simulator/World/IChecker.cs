@@ -1,7 +1,7 @@
 namespace Tenure.Simulator.World;
 
 /// <summary>
-/// Checks one property. docs/verification.md describes which code a checker shares with the code that it checks.
+/// Checks one property. docs/dev/verification.md describes which code a checker shares with the code that it checks.
 /// </summary>
 internal interface IChecker
 {

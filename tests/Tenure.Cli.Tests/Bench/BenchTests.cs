@@ -8,7 +8,7 @@ namespace Tenure.Cli.Tests.Bench;
 /// <summary>Runs <c>tenure bench</c> against real servers. No test depends on how fast they are.</summary>
 public sealed class BenchTests
 {
-    private static readonly ManualPage Page = new("docs/bench.md");
+    private static readonly ManualPage Page = new("docs/cli/measure-a-cluster.md");
 
     private static readonly string[] Once = ["--duration", "1", "--rounds", "1", "--json"];
 

@@ -111,7 +111,7 @@ public sealed class PartitionRunTests : IDisposable
     [Fact]
     public async Task The_examples_of_the_manual_run()
     {
-        ManualPage page = new("docs/run.md");
+        ManualPage page = new("docs/cli/run.md");
         Dictionary<string, string> environment = new()
         {
             ["PATH"] = TenureCommand.PathWithScriptIn(_group.Folder.FullName),

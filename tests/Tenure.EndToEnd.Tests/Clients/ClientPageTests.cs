@@ -3,11 +3,11 @@ using Tenure.EndToEnd.Tests.Readme;
 
 namespace Tenure.EndToEnd.Tests.Clients;
 
-/// <summary>Runs the examples of docs/clients.md as its reader copies them, only with the address of another member.</summary>
+/// <summary>Runs the examples of docs/server/clients.md as its reader copies them, only with the address of another member.</summary>
 [Collection(Servers.Tenure)]
 public sealed class ClientPageTests(SharedTenure shared)
 {
-    private const string Page = "docs/clients.md";
+    private const string Page = "docs/server/clients.md";
 
     [SkippableTheory]
     [InlineData("go", "example.go")]

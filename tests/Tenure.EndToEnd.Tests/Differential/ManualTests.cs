@@ -5,13 +5,13 @@ using Tenure.Wire.Protos.Reflection;
 
 namespace Tenure.EndToEnd.Tests.Differential;
 
-/// <summary>docs/etcd.md says of every service which of its methods are served.</summary>
+/// <summary>docs/server/etcd-differences.md says of every service which of its methods are served.</summary>
 public sealed class ManualTests
 {
     [Fact]
     public async Task The_manual_lists_the_methods_that_the_server_has()
     {
-        string[][] rows = [.. File.ReadLines(Path.Combine(SourceTree.Root, "docs/etcd.md"))
+        string[][] rows = [.. File.ReadLines(Path.Combine(SourceTree.Root, "docs/server/etcd-differences.md"))
             .SkipWhile(line => line != "## Methods").Skip(1).TakeWhile(line => !line.StartsWith("## "))
             .Select(line => line.Split('|')).Where(cells => cells.Length == 5)];
         await using TenureCluster cluster = await TenureCluster.StartAsync();

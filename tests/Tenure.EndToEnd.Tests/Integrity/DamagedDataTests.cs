@@ -3,7 +3,7 @@ using Tenure.EndToEnd.Tests.Recovery;
 
 namespace Tenure.EndToEnd.Tests.Integrity;
 
-/// <summary>Files are lost or changed, and the operator follows the error messages and docs/recovery.md.</summary>
+/// <summary>Files are lost or changed, and the operator follows the error messages and docs/server/recovery.md.</summary>
 [Trait("Category", "Liveness")]
 public sealed class DamagedDataTests
 {

@@ -1,6 +1,6 @@
 namespace Tenure.EndToEnd.Tests.Recovery;
 
-/// <summary>Causes each disaster of docs/recovery.md, and runs the commands of its section unchanged.</summary>
+/// <summary>Causes each disaster of docs/server/recovery.md, and runs the commands of its section unchanged.</summary>
 [Trait("Category", "Liveness")]
 public sealed class RecoveryPageTests
 {
@@ -9,7 +9,7 @@ public sealed class RecoveryPageTests
     [Fact]
     public void Each_section_with_commands_is_followed_by_a_test()
     {
-        ManualPage page = new("docs/recovery.md");
+        ManualPage page = new("docs/server/recovery.md");
         string tests = string.Concat(
             Directory.GetFiles(
                 Path.Combine(SourceTree.Root, "tests/Tenure.EndToEnd.Tests"),

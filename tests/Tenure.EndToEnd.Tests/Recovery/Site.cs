@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace Tenure.EndToEnd.Tests.Recovery;
 
 /// <summary>
-/// The machines of docs/recovery.md, so that its commands run unchanged: n0, n1 and n2 at 10.0.0.1 to 10.0.0.3, in a
+/// The machines of docs/server/recovery.md, so that its commands run unchanged: n0, n1 and n2 at 10.0.0.1 to 10.0.0.3, in a
 /// network namespace. Each has its own /var/lib and /srv, and its member's settings in variables. They share the
 /// working directory.
 /// </summary>
@@ -16,7 +16,7 @@ internal sealed partial class Site : IAsyncDisposable
     /// <summary>Most commands of etcdctl start their timeout before they read the variable for it.</summary>
     private const string EtcdctlWithLongTimeouts = "etcdctl() { command etcdctl --command-timeout 60s \"$@\"; }";
 
-    private static readonly ManualPage Page = new("docs/recovery.md");
+    private static readonly ManualPage Page = new("docs/server/recovery.md");
 
     private readonly TempFolder _folder = new();
     private readonly Dictionary<string, ChildProcess> _members = [];

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
-/// <summary>Runs generated applications against real databases: see docs/verification.md.</summary>
+/// <summary>Runs generated applications against real databases: see docs/dev/verification.md.</summary>
 public sealed class GeneratedApplicationTests(ITestOutputHelper output)
 {
     private const string SeedsVariable = "TENURE_APPLICATIONS";

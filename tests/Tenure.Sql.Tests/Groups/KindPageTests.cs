@@ -6,10 +6,10 @@ using Npgsql;
 
 namespace Tenure.Sql.Tests;
 
-/// <summary>The deployment of docs/leader-to-group.md.</summary>
+/// <summary>The deployment of docs/library/leader-to-group.md.</summary>
 public sealed class KindPageTests(PostgresDatabase database) : IClassFixture<PostgresDatabase>
 {
-    private static readonly ManualPage Page = new("docs/leader-to-group.md");
+    private static readonly ManualPage Page = new("docs/library/leader-to-group.md");
 
     [Fact]
     public void The_examples_are_those_of_the_page() => Page.ShouldHaveItsCodeInThisFile();

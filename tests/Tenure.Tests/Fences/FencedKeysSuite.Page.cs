@@ -11,7 +11,7 @@ namespace Tenure.Tests.Fences;
 /// <content>Runs the examples of the page on etcd's keys, with the page's own names.</content>
 public abstract partial class FencedKeysSuite
 {
-    private static readonly ManualPage Page = new("docs/fences/etcd.md");
+    private static readonly ManualPage Page = new("docs/fences/etcd-keys.md");
 
     [SkippableFact]
     public void The_examples_are_those_of_the_page() => Page.ShouldHaveItsCodeInThisFile();

@@ -75,7 +75,7 @@ public sealed class LeaderServiceLogTests : IDisposable
             FenceProblem.StaleToken, work.Leadership.Token, new FenceStatus("work", FencingToken.Create("work", 9, "b"))));
 
         await Eventually.IsTrueAsync("the host logs the refusal", () => Said("refused").Any());
-        Said("refused").ShouldHaveSingleItem().Text.ShouldEndWith("run: tenure lift work --above 9 (see docs/moving.md).");
+        Said("refused").ShouldHaveSingleItem().Text.ShouldEndWith("run: tenure lift work --above 9 (see docs/backends/moving.md).");
     }
 
     private IEnumerable<(LogLevel Level, string Text)> Said(string words) =>

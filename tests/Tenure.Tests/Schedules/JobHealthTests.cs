@@ -157,7 +157,7 @@ public sealed class JobHealthTests : IAsyncLifetime
         });
     }
 
-    private static string Manual => File.ReadAllText(Path.Combine(SourceTree.Root, "docs/observation.md"));
+    private static string Manual => File.ReadAllText(Path.Combine(SourceTree.Root, "docs/reference/health-and-metrics.md"));
 
     /// <summary>A stand-in for a store that responds when the test says so.</summary>
     private sealed class StalledRecord : IVersionedObject

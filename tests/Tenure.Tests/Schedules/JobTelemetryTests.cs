@@ -84,7 +84,7 @@ public sealed partial class JobTelemetryTests : IAsyncLifetime
     [Fact]
     public void The_manual_lists_every_instrument_and_its_alerts_use_no_other()
     {
-        string manual = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/observation.md"));
+        string manual = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/reference/health-and-metrics.md"));
         string[] exported = [.. _instruments.Select(each => each.Name.Replace('.', '_') + (each.Unit == "s" ? "_seconds" : ""))];
 
         _instruments.ShouldAllBe(instrument => manual.Contains($"| `{instrument.Name}` |", StringComparison.Ordinal));

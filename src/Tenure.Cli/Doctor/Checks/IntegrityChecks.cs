@@ -15,7 +15,7 @@ internal static class IntegrityChecks
             Rule = "all members have the same data",
             Reference = seen.Answering.Any(each => each.IsEtcd)
                 ? "https://etcd.io/docs/latest/op-guide/data_corruption"
-                : "docs/recovery.md#the-alarm-corrupt",
+                : "docs/server/recovery.md#the-alarm-corrupt",
         };
         if (id == 0)
             return finding with

@@ -112,7 +112,9 @@ internal static class LeaderChecks
             Advice = "start the members that do not respond. If they are lost for good, stop all that are left, and "
                 + $"start {survivor.Name} once with `--force-new-cluster`; "
                 + $"or leave its directory as it is, run {copy}, and start it on NEW-DIR. Then add new members",
-            Reference = survivor.IsEtcd ? "https://etcd.io/docs/latest/op-guide/recovery" : "docs/recovery.md#the-majority-is-lost",
+            Reference = survivor.IsEtcd
+                ? "https://etcd.io/docs/latest/op-guide/recovery"
+                : "docs/server/recovery.md#the-majority-is-lost",
         };
     }
 

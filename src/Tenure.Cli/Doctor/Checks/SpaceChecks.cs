@@ -118,7 +118,7 @@ internal static class SpaceChecks
     private static string Manual(ClusterSnapshot seen) =>
         seen.Answering.Any(member => member.IsEtcd)
             ? "https://etcd.io/docs/latest/op-guide/maintenance"
-            : "docs/recovery.md#the-alarm-nospace";
+            : "docs/server/recovery.md#the-alarm-nospace";
 
     private static string FreeSpace(ClusterSnapshot seen) =>
         $"drop the history with {seen.Compact()} and {AdviceCommands.Defragment(seen.Answering)}";

@@ -4,7 +4,7 @@ namespace Tenure.Groups;
 
 /// <summary>
 /// Keeps the work of a leader or a job from running beside a group of its name. Winning the election is not enough: members of
-/// earlier versions make no <see cref="NameClaim"/>, and the others work on while it changes hands. See docs/adr/0045.
+/// earlier versions make no <see cref="NameClaim"/>, and the others work on while it changes hands. See docs/dev/adr/0045.
 /// </summary>
 internal sealed class GroupExclusion(LeaderElection election)
 {

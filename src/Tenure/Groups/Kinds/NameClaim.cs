@@ -2,7 +2,7 @@ namespace Tenure.Groups;
 
 /// <summary>
 /// A member's part in keeping leaders and jobs from its group's name, for one membership: one of the members leads the election
-/// of that name, and all leave if somebody else does. No partition depends on who holds this claim. See docs/adr/0045.
+/// of that name, and all leave if somebody else does. No partition depends on who holds this claim. See docs/dev/adr/0045.
 /// </summary>
 internal sealed class NameClaim : IAsyncDisposable
 {

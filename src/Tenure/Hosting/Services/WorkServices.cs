@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure;
 
-/// <summary>Decides how the works of one election get the host's services: see docs/adr/0048.</summary>
+/// <summary>Decides how the works of one election get the host's services: see docs/dev/adr/0048.</summary>
 internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvider host)
 {
     private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);

@@ -5,7 +5,7 @@ namespace Tenure;
 /// <summary>
 /// An election and a group of one name have different rows, and their tokens cannot be compared. So each raises the other's rows
 /// too, to <see cref="FencingToken.OtherKindBelow"/>. That number is below the other kind's later tokens, so a late raise locks
-/// nobody out. See docs/adr/0045.
+/// nobody out. See docs/dev/adr/0045.
 /// </summary>
 internal sealed class OtherKindRows(string name, FenceTable table, DbConnection connection, SqlFenceOptions options)
 {
