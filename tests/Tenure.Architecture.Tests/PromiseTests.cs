@@ -20,13 +20,13 @@ public sealed partial class PromiseTests
 
     [Fact]
     public void The_manual_lists_every_log_event() =>
-        EventRow().Matches(Repository.Read("docs/reference/health-and-metrics.md")).Select(row => $"{row.Groups[1]} {row.Groups[2]}")
+        EventRow().Matches(Repository.Read("docs/reference/events.md")).Select(row => $"{row.Groups[1]} {row.Groups[2]}")
             .ShouldBe(Events(), ignoreOrder: true);
 
     [Fact]
     public void The_manual_lists_every_field_of_an_event()
     {
-        string ledger = Repository.Read("docs/reference/health-and-metrics.md").Split("\n## ")
+        string ledger = Repository.Read("docs/reference/events.md").Split("\n## ")
             .Single(section => section.StartsWith("The ledger", StringComparison.Ordinal));
         string[] listed = [.. FieldRow().Matches(ledger).SelectMany(row => Field().Matches(row.Groups[1].Value))
             .Select(field => field.Groups[1].Value)];

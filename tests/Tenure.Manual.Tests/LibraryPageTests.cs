@@ -15,10 +15,11 @@ using Npgsql;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/library/leader-work.md unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs the examples of docs/library/leader-work.md and docs/reference/options.md unchanged, on a real PostgreSQL.</summary>
 public sealed class LibraryPageTests : IAsyncLifetime
 {
     private static readonly ManualPage Page = new("docs/library/leader-work.md");
+    private static readonly ManualPage OptionsPage = new("docs/reference/options.md");
 
     private PostgresServer? _server;
 
@@ -30,7 +31,11 @@ public sealed class LibraryPageTests : IAsyncLifetime
     }
 
     [Fact]
-    public void The_examples_are_the_code_of_these_tests() => Page.ShouldHaveItsCodeInThisFile();
+    public void The_examples_are_the_code_of_these_tests()
+    {
+        Page.ShouldHaveItsCodeInThisFile();
+        OptionsPage.ShouldHaveItsCodeInThisFile();
+    }
 
     [Fact]
     public void The_readme_begins_with_lines_of_the_first_example()
@@ -39,11 +44,13 @@ public sealed class LibraryPageTests : IAsyncLifetime
         Page.Blocks("csharp").ShouldContain(new ManualPage("README.md").Blocks("csharp")[1]);
     }
 
-    [Fact]
-    public void The_page_lists_every_option()
+    [Theory]
+    [InlineData(typeof(LeaderElectionOptions), "docs/reference/options.md")]
+    [InlineData(typeof(LeaderEndpointOptions), "docs/library/leader-work.md")]
+    public void The_page_lists_every_option(Type type, string path)
     {
-        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/library/leader-work.md"));
-        PropertyInfo[] options = [.. typeof(LeaderElectionOptions).GetProperties(), .. typeof(LeaderEndpointOptions).GetProperties()];
+        string page = File.ReadAllText(Path.Combine(SourceTree.Root, path));
+        PropertyInfo[] options = type.GetProperties();
 
         options.Select(option => option.Name).Where(name => !page.Contains($"\n| `{name}` |", StringComparison.Ordinal)).ShouldBeEmpty();
     }
@@ -204,7 +211,7 @@ public sealed class LibraryPageTests : IAsyncLifetime
     public async Task The_configuration_sets_the_options()
     {
         WebApplicationBuilder builder = Builder();
-        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(Page.Blocks("json").Single())));
+        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(OptionsPage.Blocks("json").Single())));
         builder.Services.AddLeaderElection("billing")
             .Configure(builder.Configuration.GetSection("Billing"))
             .UseEtcd(builder.Configuration.GetSection("Etcd"));
