@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Tenure;
 
 /// <summary>
-/// The name of this process in the ledger. If the program gives none, it is the name with which the process campaigns in an
+/// The name of this process in the ledger. If the program gives none, it is the name with which the process campaigns in
 /// the event's election. Events without an election have the name that was used last.
 /// </summary>
 internal sealed class LedgerSource(string? given)
