@@ -73,9 +73,9 @@ public sealed class FenceInterceptor(IServiceProvider services, object? serviceK
 
             FencingToken token = context.GetFencingToken();
             await ArrivalCheck.RunAsync(context.GetHttpContext(), services.GetRequiredKeyedService<IFence>(serviceKey), token, MayWrite);
-            T answer = await handle();
+            T result = await handle();
             if (context.Status.StatusCode == StatusCode.OK) AcceptedRequests.Log(services, token);
-            return answer;
+            return result;
         }
         catch (FenceException exception)
         {

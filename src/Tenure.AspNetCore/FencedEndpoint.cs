@@ -44,7 +44,7 @@ internal sealed class FencedEndpoint(Func<HttpContext, IFence> fence, object? ke
         }
         catch (FenceException exception) when (!context.Response.HasStarted)
         {
-            await AnswerAsync(context, exception);
+            await RespondAsync(context, exception);
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class FencedEndpoint(Func<HttpContext, IFence> fence, object? ke
         && (key is null || other.Key is null || key.Equals(other.Key))
         && (endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods is not { Count: > 0 } methods || !methods.All(IsSafe));
 
-    private static Task AnswerAsync(HttpContext context, FenceException exception)
+    private static Task RespondAsync(HttpContext context, FenceException exception)
     {
         context.RequestServices.GetRequiredService<ILogger<IFence>>().Failed(exception);
         // The endpoint may have begun a response of its own.

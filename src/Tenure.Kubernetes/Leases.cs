@@ -78,7 +78,7 @@ internal sealed class Leases(ApiClient client, string leaseNamespace, string nam
     {
         try
         {
-            return new LeaseObject(await client.AskAsync(method, path, body?.Json, $"{method} {Place}", isRenewal, cancellationToken));
+            return new LeaseObject(await client.RequestAsync(method, path, body?.Json, $"{method} {Place}", isRenewal, cancellationToken));
         }
         catch (KubernetesException exception) when (isExpected(exception))
         {

@@ -34,7 +34,7 @@ internal sealed record ElectionRow(long? Token, string? Holder, Guid? LeaseId, T
     /// <summary>No row exists, and so no leader.</summary>
     public static ElectionRow Missing(TimeSpan wait) => new(0, null, null, wait) { IsMissing = true };
 
-    /// <summary>Reads a row of <see cref="ElectionTable.Look"/>.</summary>
+    /// <summary>Reads a row of <see cref="ElectionTable.Select"/>.</summary>
     public static ElectionRow Read(NpgsqlDataReader row) => new(
         row.IsDBNull(1) ? null : row.GetInt64(1),
         row.IsDBNull(2) ? null : row.GetString(2),

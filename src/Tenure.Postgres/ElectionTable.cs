@@ -60,7 +60,7 @@ internal sealed class ElectionTable(string schema, string table, string? fences 
     /// Reads rows, with the remaining time in seconds. The remaining time is at most an hour, because somebody may
     /// have written "infinity" by hand, and PostgreSQL cannot calculate with that.
     /// </summary>
-    public Statement Look => field ??= new(
+    public Statement Select => field ??= new(
         $"""
         SELECT request.position, token, holder, lease_id,
             extract(epoch FROM greatest(least(expires, clock.time + interval '1 hour'), clock.time) - clock.time)::float8

@@ -69,14 +69,14 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
 
     public LeaderElectionException Of(Exception exception) => exception switch
     {
-        LeaderElectionException told => told,
+        LeaderElectionException known => known,
         PostgresException refused => Refusal(refused),
         ObjectDisposedException => Disposed(exception),
-        InvalidCastException => Told(WrongTable, false, exception),
-        EncoderFallbackException => Told("the name of the election or of the candidate is not valid Unicode text", false, exception),
+        InvalidCastException => Error(WrongTable, false, exception),
+        EncoderFallbackException => Error("the name of the election or of the candidate is not valid Unicode text", false, exception),
         NpgsqlException or SocketException or IOException or TimeoutException =>
-            Told(OneLine(exception), IsMomentary(exception), exception),
-        _ => Told(OneLine(exception), false, exception),
+            Error(OneLine(exception), IsMomentary(exception), exception),
+        _ => Error(OneLine(exception), false, exception),
     };
 
     private string WrongTable => $"{table.QuotedName} is not the table that this statement creates: {table.CreateInOneLine}";
@@ -87,7 +87,7 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
         bool isAboutFences = table.Fences is { } fences
             && refused.MessageText.Contains($"\"{fences}\"", StringComparison.OrdinalIgnoreCase);
         if (refused.SqlState == PostgresErrorCodes.UndefinedTable && createsTable && !isAboutFences)
-            return Told(
+            return Error(
                 $"{refused.MessageText} ({refused.SqlState}); it was dropped, and the next campaign creates it again",
                 isTransient: true,
                 refused);
@@ -112,7 +112,7 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
         };
         bool isTransient = TransientClasses.Any(kind => refused.SqlState.StartsWith(kind, StringComparison.Ordinal))
             && !IsFinalWordOfPooler(refused);
-        return Told($"{refused.MessageText} ({refused.SqlState}){rule}", isTransient, refused);
+        return Error($"{refused.MessageText} ({refused.SqlState}){rule}", isTransient, refused);
     }
 
     private static bool IsFinalWordOfPooler(PostgresException refused) =>
@@ -126,7 +126,7 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
     private bool IsMomentary(Exception exception) =>
         exception is not NpgsqlException { IsTransient: false } || place.Contains(',', StringComparison.Ordinal);
 
-    private LeaderElectionException Told(string what, bool isTransient, Exception inner) => new($"{place}: {what}", isTransient, inner);
+    private LeaderElectionException Error(string what, bool isTransient, Exception inner) => new($"{place}: {what}", isTransient, inner);
 
     private static string OneLine(Exception exception) =>
         (exception.InnerException is { } inner ? $"{exception.Message}: {inner.Message}" : exception.Message).ReplaceLineEndings(" ");

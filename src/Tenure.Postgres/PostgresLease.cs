@@ -46,7 +46,7 @@ internal sealed class PostgresLease(
         return taken?.Token;
     }
 
-    public Task StandByAsync(ElectionRow snapshot, CancellationToken cancellationToken) =>
+    public Task WaitAsStandbyAsync(ElectionRow snapshot, CancellationToken cancellationToken) =>
         snapshot is { IsFree: true, IsUsable: false } ? throw store.Errors.Unusable(election, snapshot) : Task.CompletedTask;
 
     public Task<bool> RenewAsync(CancellationToken cancellationToken) =>

@@ -60,7 +60,7 @@ internal sealed class TableLocator(string election, PostgresOptions options, Ele
 
     /// <summary>Returns the election's row in this table, or null.</summary>
     public async Task<ElectionRow?> ReadRowAsync(ElectionTable table, CancellationToken cancellationToken) =>
-        (ElectionRow?)await client.ExecuteAsync(table, client.NewRequest(table.Look, [election], ElectionRow.Read, cancellationToken));
+        (ElectionRow?)await client.ExecuteAsync(table, client.NewRequest(table.Select, [election], ElectionRow.Read, cancellationToken));
 
     private async Task<bool> HasRowAsync(ElectionTable table, CancellationToken cancellationToken)
     {

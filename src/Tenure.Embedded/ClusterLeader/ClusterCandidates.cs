@@ -75,7 +75,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     public Term? Claim(CampaignId campaign) => Step(view => _seat.Claim(campaign, view));
 
     /// <summary>Whether the store has the present record of this member's candidate.</summary>
-    public bool IsTold() => Step(view => view.Told == _seat.Record);
+    public bool IsTold() => Step(view => view.Published == _seat.Record);
 
     /// <inheritdoc cref="CandidateSeat.Leave"/>
     public void Leave(CampaignId campaign) => Step(_ => _seat.Leave(campaign));
@@ -106,7 +106,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
         while (!late.IsCancellationRequested)
         {
             Task changed = Changed;
-            if (Step(view => _seat.Record is null && view.Told is null)) return;
+            if (Step(view => _seat.Record is null && view.Published is null)) return;
             await changed.WaitAsync(late).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -195,7 +195,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
         NodeStatus status = _node.Status;
         return new ClusterView(
             Leads: status.Role == Role.Leader ? status.Term : null,
-            Told: CandidateRecords.Of(_self, root),
+            Published: CandidateRecords.Of(_self, root),
             Waiting: [.. CandidateRecords.In(root, _node).Select(entry => entry.Member).Where(member => member != _self)],
             Connected: [.. _node.Connected]);
     }

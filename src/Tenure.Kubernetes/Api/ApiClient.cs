@@ -21,8 +21,8 @@ internal sealed class ApiClient : IDisposable
     private readonly CancellationTokenSource _closing = new();
     private readonly ConcurrentDictionary<string, ValueTuple> _permitted = [];
     private readonly Lock _gate = new();
-    private long _askedToWaitAt;
-    private TimeSpan _askedToWait;
+    private long _retryAfterReceivedAt;
+    private TimeSpan _retryAfter;
 
     /// <param name="access">The connection settings for this client alone. They are disposed of with it.</param>
     public ApiClient(Access access, TimeSpan attemptTimeout, ElectionRuntime runtime)
@@ -43,7 +43,7 @@ internal sealed class ApiClient : IDisposable
     /// <summary>Sends a request for one object, with the timeout of one attempt.</summary>
     /// <param name="what">A description of the request, for messages.</param>
     /// <param name="isRenewal">Whether it must also get through while the thread pool is starved. It may then be sent twice.</param>
-    public async Task<JsonObject> AskAsync(
+    public async Task<JsonObject> RequestAsync(
         HttpMethod method, string path, JsonObject? body, string what, bool isRenewal, CancellationToken cancellationToken)
     {
         TimeSpan timeout = Allowance.Timeout;
@@ -52,15 +52,15 @@ internal sealed class ApiClient : IDisposable
             CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken, _closing.Token);
         try
         {
-            using HttpResponseMessage answer = await SendAsync(method, path, body, isRenewal, either.Token);
-            byte[] content = await answer.Content.ReadAsByteArrayAsync(either.Token);
-            if (!answer.IsSuccessStatusCode) throw Refusal(answer, content, what, _permitted.ContainsKey(what));
+            using HttpResponseMessage response = await SendAsync(method, path, body, isRenewal, either.Token);
+            byte[] content = await response.Content.ReadAsByteArrayAsync(either.Token);
+            if (!response.IsSuccessStatusCode) throw Refusal(response, content, what, _permitted.ContainsKey(what));
             _permitted.TryAdd(what, default);
             return ReadObject(content);
         }
         catch (Exception exception)
         {
-            throw Told(exception, timeout, cancellationToken);
+            throw Translate(exception, timeout, cancellationToken);
         }
     }
 
@@ -71,18 +71,18 @@ internal sealed class ApiClient : IDisposable
         using CancellationTokenSource late = new(timeout, _time);
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken, _closing.Token);
-        HttpResponseMessage? answer = null;
+        HttpResponseMessage? response = null;
         try
         {
-            answer = await SendAsync(HttpMethod.Get, path, null, isRenewal: false, either.Token);
-            if (!answer.IsSuccessStatusCode)
-                throw Refusal(answer, await answer.Content.ReadAsByteArrayAsync(either.Token), what, wasPermitted: false);
-            return new LineStream(answer, await answer.Content.ReadAsStreamAsync(either.Token), ApiErrors);
+            response = await SendAsync(HttpMethod.Get, path, null, isRenewal: false, either.Token);
+            if (!response.IsSuccessStatusCode)
+                throw Refusal(response, await response.Content.ReadAsByteArrayAsync(either.Token), what, wasPermitted: false);
+            return new LineStream(response, await response.Content.ReadAsStreamAsync(either.Token), ApiErrors);
         }
         catch (Exception exception)
         {
-            answer?.Dispose();
-            throw Told(exception, timeout, cancellationToken);
+            response?.Dispose();
+            throw Translate(exception, timeout, cancellationToken);
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class ApiClient : IDisposable
     private async Task<HttpResponseMessage> SendOnceAsync(
         HttpMethod method, string path, JsonObject? body, bool isRenewal, CancellationToken cancellationToken)
     {
-        await WaitAsAskedAsync(cancellationToken);
+        await WaitForRetryAfterAsync(cancellationToken);
         using HttpRequestMessage request = new(method, path);
         if (body is not null) request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
         long sent = _time.GetTimestamp();
@@ -128,32 +128,32 @@ internal sealed class ApiClient : IDisposable
         }
     }
 
-    private KubernetesException Refusal(HttpResponseMessage answer, byte[] content, string what, bool wasPermitted)
+    private KubernetesException Refusal(HttpResponseMessage response, byte[] content, string what, bool wasPermitted)
     {
         ApiStatus? status = ApiStatus.Parse(content);
-        TimeSpan? wait = answer.Headers.RetryAfter?.Delta
+        TimeSpan? wait = response.Headers.RetryAfter?.Delta
             ?? (status?.Details?.RetryAfterSeconds is > 0 and { } seconds ? TimeSpan.FromSeconds(seconds) : null);
-        if (wait is { } asked && answer.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable)
+        if (wait is { } retryAfter && response.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable)
         {
-            lock (_gate) (_askedToWait, _askedToWaitAt) = (asked < LongestWait ? asked : LongestWait, _time.GetTimestamp());
+            lock (_gate) (_retryAfter, _retryAfterReceivedAt) = (retryAfter < LongestWait ? retryAfter : LongestWait, _time.GetTimestamp());
         }
 
-        return ApiErrors.Of(what, answer.StatusCode, status, wasPermitted);
+        return ApiErrors.Of(what, response.StatusCode, status, wasPermitted);
     }
 
     /// <summary>
     /// Waits if the server is overloaded and has specified when the next request may come. No request is sent earlier.
     /// </summary>
-    private async Task WaitAsAskedAsync(CancellationToken cancellationToken)
+    private async Task WaitForRetryAfterAsync(CancellationToken cancellationToken)
     {
         TimeSpan left;
-        lock (_gate) left = _askedToWait - _time.GetElapsedTime(_askedToWaitAt);
+        lock (_gate) left = _retryAfter - _time.GetElapsedTime(_retryAfterReceivedAt);
         if (left <= TimeSpan.Zero) return;
-        if (left > _attemptTimeout) throw ApiErrors.AskedToWait(left);
+        if (left > _attemptTimeout) throw ApiErrors.Throttled(left);
         await Task.Delay(left, _time, cancellationToken);
     }
 
-    private Exception Told(Exception failed, TimeSpan timeout, CancellationToken cancellationToken) => failed switch
+    private Exception Translate(Exception failed, TimeSpan timeout, CancellationToken cancellationToken) => failed switch
     {
         OperationCanceledException when cancellationToken.IsCancellationRequested => failed,
         OperationCanceledException when _closing.IsCancellationRequested => ApiErrors.Disposed(failed),
@@ -164,6 +164,6 @@ internal sealed class ApiClient : IDisposable
     private KubernetesException TimedOut(TimeSpan timeout)
     {
         Allowance.TimedOut(server: 0);
-        return ApiErrors.NoAnswer(timeout);
+        return ApiErrors.NoResponse(timeout);
     }
 }

@@ -17,10 +17,10 @@ internal sealed class ApiErrors(Access access)
         "the candidate needs the permissions get, create, update and watch on leases.coordination.k8s.io there: "
         + "see docs/backends/kubernetes.md";
 
-    public KubernetesException NoAnswer(TimeSpan within) =>
+    public KubernetesException NoResponse(TimeSpan within) =>
         new($"{Place}: no response within {within.TotalMilliseconds:0} ms", isTransient: true);
 
-    public KubernetesException AskedToWait(TimeSpan wait) =>
+    public KubernetesException Throttled(TimeSpan wait) =>
         new(
             $"{Place}: the server asks for a pause of another {wait.TotalSeconds:0.#} s",
             isTransient: true,
@@ -49,14 +49,14 @@ internal sealed class ApiErrors(Access access)
     /// <param name="wasPermitted">Whether the server has permitted such a request before.</param>
     public KubernetesException Of(string request, HttpStatusCode code, ApiStatus? status, bool wasPermitted = false)
     {
-        string said = status?.Message is { Length: > 0 } message
+        string serverText = status?.Message is { Length: > 0 } message
             ? message.ReplaceLineEndings(" ")
             : code == HttpStatusCode.NotFound
                 ? "the server does not know this path; it must be an API server with coordination.k8s.io/v1, which "
                     + "Kubernetes has since 1.14"
                 : "the server gave no reason";
         return new KubernetesException(
-            $"{Place}: {request}: {said} ({(int)code} {status?.Reason ?? code.ToString()}){Rule(code, status)}",
+            $"{Place}: {request}: {serverText} ({(int)code} {status?.Reason ?? code.ToString()}){Rule(code, status)}",
             CanHeal(code, wasPermitted),
             code,
             status);
@@ -64,7 +64,7 @@ internal sealed class ApiErrors(Access access)
 
     public KubernetesException Of(Exception failed) => failed switch
     {
-        KubernetesException told => told,
+        KubernetesException known => known,
         ObjectDisposedException => Disposed(failed),
         ConfigurationException => new($"{Place}: {failed.Message}", access.CredentialsCanChange, inner: failed),
         HttpRequestException { InnerException: AuthenticationException refused } =>

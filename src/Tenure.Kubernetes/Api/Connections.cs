@@ -41,11 +41,11 @@ internal sealed class Connections(Access access) : IDisposable
         if (credentials.Token is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         foreach ((string header, string value) in access.Impersonation) request.Headers.TryAddWithoutValidation(header, value);
         RenewalHttpClient http = Showing(credentials.Certificate);
-        HttpResponseMessage answer = isRenewal
+        HttpResponseMessage response = isRenewal
             ? await http.SendRenewalAsync(request, cancellationToken)
             : await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        if (answer.StatusCode == HttpStatusCode.Unauthorized) access.Plugin?.Refused(credentials);
-        return answer;
+        if (response.StatusCode == HttpStatusCode.Unauthorized) access.Plugin?.Refused(credentials);
+        return response;
     }
 
     public void Dispose()

@@ -3,7 +3,7 @@ using System.Text;
 namespace Tenure.Kubernetes.Api;
 
 /// <summary>A response that arrives line by line.</summary>
-internal sealed class LineStream(HttpResponseMessage answer, Stream content, ApiErrors failure) : IDisposable
+internal sealed class LineStream(HttpResponseMessage response, Stream content, ApiErrors failure) : IDisposable
 {
     private readonly StreamReader _reader = new(content, Encoding.UTF8);
 
@@ -23,6 +23,6 @@ internal sealed class LineStream(HttpResponseMessage answer, Stream content, Api
     public void Dispose()
     {
         _reader.Dispose();
-        answer.Dispose();
+        response.Dispose();
     }
 }

@@ -86,7 +86,7 @@ internal sealed class Access : IDisposable
     /// <exception cref="ConfigurationException">There are no credentials at the moment.</exception>
     public async Task<Credentials> ReadCredentialsAsync(CancellationToken cancellationToken) =>
         !MaySendCredentials ? Credentials.None
-        : Plugin is not null ? await Plugin.AskAsync(cancellationToken)
+        : Plugin is not null ? await Plugin.GetAsync(cancellationToken)
         : TokenFile is null ? Stored : Stored with { Token = ReadToken(TokenFile) };
 
     /// <summary>

@@ -14,20 +14,20 @@ internal sealed class CredentialPlugin(PluginCommand command)
     private Credentials? _known;
     private DateTimeOffset _due;
     private DateTimeOffset _end;
-    private Task<Credentials>? _asking;
+    private Task<Credentials>? _pending;
 
     public PluginCommand Command => command;
 
     /// <exception cref="ConfigurationException">The plugin has no credentials at the moment.</exception>
-    public Task<Credentials> AskAsync(CancellationToken cancellationToken)
+    public Task<Credentials> GetAsync(CancellationToken cancellationToken)
     {
         lock (_gate)
         {
             // The expiry is a time of day, so we must use the wall clock here.
             DateTimeOffset now = DateTimeOffset.UtcNow;
             if (_known is not null && now < _due) return Task.FromResult(_known);
-            if (_asking is null or { IsCompleted: true }) _asking = Task.Run(RenewAsync, CancellationToken.None);
-            return _known is not null && now < _end ? Task.FromResult(_known) : _asking.WaitAsync(cancellationToken);
+            if (_pending is null or { IsCompleted: true }) _pending = Task.Run(RenewAsync, CancellationToken.None);
+            return _known is not null && now < _end ? Task.FromResult(_known) : _pending.WaitAsync(cancellationToken);
         }
     }
 
@@ -42,8 +42,8 @@ internal sealed class CredentialPlugin(PluginCommand command)
 
     private async Task<Credentials> RenewAsync()
     {
-        PluginResponse? answer = PluginResponse.Parse(await PluginProcess.AskAsync(command));
-        if (answer is not { Kind: "ExecCredential", Status: { } status } || answer.ApiVersion != command.ApiVersion)
+        PluginResponse? response = PluginResponse.Parse(await PluginProcess.RunAsync(command));
+        if (response is not { Kind: "ExecCredential", Status: { } status } || response.ApiVersion != command.ApiVersion)
             throw Wrong($"must return an ExecCredential of {command.ApiVersion} that has a status");
         Credentials credentials = Read(status);
         DateTimeOffset now = DateTimeOffset.UtcNow, end = status.ExpirationTimestamp ?? DateTimeOffset.MaxValue;

@@ -43,15 +43,15 @@ internal sealed record PluginCommand(
     {
         if (cluster.Parts("extensions").Any(extension => extension.Text("name") == Group + "exec"))
             throw cluster.Wrong("extensions", $"{Group}exec is not supported: give it to the plugin in args or env");
-        JsonObject told = [];
+        JsonObject clusterInfo = [];
         foreach (string key in (string[])["server", "tls-server-name", "proxy-url"])
         {
-            if (cluster.Text(key) is { } value) told[key] = value;
+            if (cluster.Text(key) is { } value) clusterInfo[key] = value;
         }
 
         if (cluster.Content("certificate-authority") is { } pem)
-            told["certificate-authority-data"] = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(pem));
-        return told;
+            clusterInfo["certificate-authority-data"] = Convert.ToBase64String(System.Text.Encoding.UTF8.GetBytes(pem));
+        return clusterInfo;
     }
 
     /// <summary>

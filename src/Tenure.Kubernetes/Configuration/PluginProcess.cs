@@ -16,7 +16,7 @@ internal static class PluginProcess
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     /// <exception cref="ConfigurationException">The plugin gave no response.</exception>
-    public static async Task<string> AskAsync(PluginCommand command)
+    public static async Task<string> RunAsync(PluginCommand command)
     {
         using Process process = Start(command);
         using CancellationTokenSource late = new(WaitTimeout);
@@ -24,13 +24,13 @@ internal static class PluginProcess
         {
             process.StandardInput.Close();
             Task<string> complaints = ReadAsync(process.StandardError, late.Token);
-            string answer = await ReadAsync(process.StandardOutput, late.Token);
-            if (answer.Length == MaxResponse)
+            string output = await ReadAsync(process.StandardOutput, late.Token);
+            if (output.Length == MaxResponse)
                 throw new ConfigurationException($"{command.Place}: {command.Program} printed more than {MaxResponse} characters");
             string complaint = await complaints;
             await process.WaitForExitAsync(late.Token);
             return process.ExitCode == 0
-                ? answer
+                ? output
                 : throw new ConfigurationException(
                     $"{command.Place}: {command.Program} failed with exit code {process.ExitCode}{LastLine(complaint)}");
         }

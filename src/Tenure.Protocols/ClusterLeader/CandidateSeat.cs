@@ -27,7 +27,7 @@ internal sealed record CandidateSeat
     /// Whether a record that was proposed may still reach the store. Only a later deletion makes sure that no record
     /// remains.
     /// </summary>
-    private bool _mayBeTold;
+    private bool _mayBePublished;
 
     /// <summary>The record of the campaign that has the seat; null while the seat is free.</summary>
     public CandidateRecord? Record { get; private set; }
@@ -103,7 +103,7 @@ internal sealed record CandidateSeat
     }
 
     /// <summary>Reports that the deletion that <see cref="Notify"/> requested is in the store.</summary>
-    public void Deleted() => _mayBeTold = false;
+    public void Deleted() => _mayBePublished = false;
 
     /// <summary>
     /// Whether nothing is left to do after a campaign: the other members know that this member has no candidate, and a
@@ -112,16 +112,16 @@ internal sealed record CandidateSeat
     public bool IsSettled(ClusterView view)
     {
         if (_campaign is not null) return true; // The next campaign must settle this now.
-        return !_mayBeTold && view.Told is null && (view.Leads is null || !view.Waiting.Any(view.Connected.Contains));
+        return !_mayBePublished && view.Published is null && (view.Leads is null || !view.Waiting.Any(view.Connected.Contains));
     }
 
     /// <summary>Returns the next task, or null if there is none until something changes.</summary>
     public CandidateTask? Next(ClusterView view)
     {
         FreeIfTermIsOver(view);
-        if (view.Told != Record || (Record is null && _mayBeTold))
+        if (view.Published != Record || (Record is null && _mayBePublished))
         {
-            _mayBeTold |= Record is not null;
+            _mayBePublished |= Record is not null;
             return new Notify(Record);
         }
 

@@ -21,7 +21,7 @@ internal sealed class GroupDraft(GroupState seen, long date)
     private byte[] _successors = [.. seen.Successors];
     private ImmutableArray<Guid>[] _inSync = [.. seen.InSync];
     private ImmutableArray<int> _formerCounts = seen.FormerCounts;
-    private long _floor = seen.Floor;
+    private long _restartThreshold = seen.RestartThreshold;
 
     public GroupLayout Layout { get; private set; } = seen.Layout;
 
@@ -43,8 +43,8 @@ internal sealed class GroupDraft(GroupState seen, long date)
     public GroupState Build(long above = 0) => new(
         Layout,
         _formerCounts,
-        Math.Max(Math.Max(seen.Version, Math.Max(above, _floor)) + 1, _date),
-        _floor,
+        Math.Max(Math.Max(seen.Version, Math.Max(above, _restartThreshold)) + 1, _date),
+        _restartThreshold,
         [.. _members],
         [.. _owners],
         [.. _successors],
@@ -118,7 +118,7 @@ internal sealed class GroupDraft(GroupState seen, long date)
     /// <summary>Makes all tokens higher than a number. Work with a lower token restarts on its owner.</summary>
     public void RaiseAbove(long token)
     {
-        _floor = Math.Max(_floor, token);
+        _restartThreshold = Math.Max(_restartThreshold, token);
         Log(GroupEventKind.TokensRaised, "", 0);
     }
 

@@ -34,7 +34,7 @@ internal static class GroupFormat
         Number(state.FormerCounts.Length, 1);
         foreach (int count in state.FormerCounts) Number(count, 2);
         Number(state.Version, 8);
-        Number(state.Floor, 8);
+        Number(state.RestartThreshold, 8);
         Number(state.Members.Length, 1);
         foreach (MemberState member in state.Members)
         {
@@ -105,7 +105,7 @@ internal static class GroupFormat
         GroupLayout layout = new((GroupKind)reader.Byte(), (int)reader.Number(2), reader.Byte());
         int[] formerCounts = new int[reader.Byte()];
         for (int i = 0; i < formerCounts.Length; i++) formerCounts[i] = (int)reader.Number(2);
-        (long version, long floor) = (reader.Number(8), reader.Number(8));
+        (long version, long restartThreshold) = (reader.Number(8), reader.Number(8));
         var members = new MemberState[reader.Byte()];
         for (int i = 0; i < members.Length; i++)
             members[i] = new(reader.Byte(), reader.Number(8), reader.Text(), reader.Replica(), reader.Byte() != 0);
@@ -121,7 +121,7 @@ internal static class GroupFormat
         var events = new GroupEvent[reader.Byte()];
         for (int i = 0; i < events.Length; i++)
             events[i] = new(reader.Number(8), (GroupEventKind)reader.Byte(), reader.Text(), (int)reader.Number(4));
-        return new(layout, [.. formerCounts], version, floor, [.. members], owners, successors, [.. inSync], [.. events]);
+        return new(layout, [.. formerCounts], version, restartThreshold, [.. members], owners, successors, [.. inSync], [.. events]);
     }
 
     private static bool IsValid(GroupState state)
@@ -142,7 +142,7 @@ internal static class GroupFormat
         }
 
         return Enum.IsDefined(layout.Kind) && layout.Count >= layout.MinCount && layout.Count <= layout.MaxCount
-            && state.Version is > 0 and < MaxVersion && state.Floor >= 0 && state.Floor < state.Version
+            && state.Version is > 0 and < MaxVersion && state.RestartThreshold >= 0 && state.RestartThreshold < state.Version
             && state.FormerCounts.Length <= GroupLayout.MaxFormerCounts
             && state.InSync.All(set => set.Length <= GroupLayout.MaxInSync)
             && state.Events.Length <= GroupLayout.MaxEvents

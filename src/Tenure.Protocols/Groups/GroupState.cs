@@ -6,7 +6,7 @@ namespace Tenure.Protocols.Groups;
 /// <param name="Layout">What the members must agree on.</param>
 /// <param name="FormerCounts">The counts from which the group has grown. Members that are configured with one may still join.</param>
 /// <param name="Version">Higher after each write. It is the token of all work that starts from this state.</param>
-/// <param name="Floor">Work whose token is not above this number must restart.</param>
+/// <param name="RestartThreshold">Work whose token is not above this number must restart.</param>
 /// <param name="Members">The members, the oldest first.</param>
 /// <param name="Owners">For each partition its owner's seat, or <see cref="Nobody"/>.</param>
 /// <param name="Successors">For each partition the seat to which its owner shall give it, or <see cref="Nobody"/>.</param>
@@ -16,7 +16,7 @@ internal sealed record GroupState(
     GroupLayout Layout,
     ImmutableArray<int> FormerCounts,
     long Version,
-    long Floor,
+    long RestartThreshold,
     ImmutableArray<MemberState> Members,
     ImmutableArray<byte> Owners,
     ImmutableArray<byte> Successors,

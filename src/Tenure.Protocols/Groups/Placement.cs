@@ -105,13 +105,13 @@ internal sealed class Placement
     private byte? LeastLoaded(int partition)
     {
         int[] loads = LoadsOf(partition);
-        byte? least = null;
+        byte? best = null;
         foreach (MemberState member in _takers)
         {
-            if ((least is null || loads[member.Seat] < loads[least.Value]) && CanTake(partition, member)) least = member.Seat;
+            if ((best is null || loads[member.Seat] < loads[best.Value]) && CanTake(partition, member)) best = member.Seat;
         }
 
-        return least;
+        return best;
     }
 
     /// <summary>Only an owner can bring other replicas into sync, so without this member the partition would never get one.</summary>

@@ -48,7 +48,7 @@ internal sealed record LeaseHolder
     private CampaignId _campaign;
     private TimeSpan _renewEvery;
     private MonotonicTime _lastSent;
-    private MonotonicTime _newestAnswered;
+    private MonotonicTime _newestAcknowledged;
     private MonotonicTime _nextRenewal = MonotonicTime.Never;
     private MonotonicTime _drainEnd = MonotonicTime.Never;
     private bool _won;
@@ -83,7 +83,7 @@ internal sealed record LeaseHolder
         Invariant.Holds(Stage == Stage.Idle);
         _campaign = new CampaignId(_campaign.Value + 1);
         _won = false;
-        _newestAnswered = MonotonicTime.LongAgo;
+        _newestAcknowledged = MonotonicTime.LongAgo;
         Deadline = MonotonicTime.LongAgo;
         Stage = Stage.Asking;
         effects.Add(new StartCampaign(_campaign));
@@ -200,9 +200,9 @@ internal sealed record LeaseHolder
             return;
         }
 
-        if (sent < _newestAnswered) return;
+        if (sent < _newestAcknowledged) return;
         TimeSpan counted = granted < _terms.Duration ? granted : _terms.Duration;
-        _newestAnswered = sent;
+        _newestAcknowledged = sent;
         _renewEvery = counted < _terms.Duration && counted / 3 < _terms.RenewEvery ? counted / 3 : _terms.RenewEvery;
         _nextRenewal = _lastSent + _renewEvery;
         Deadline = sent + _terms.Validity(counted);

@@ -19,16 +19,16 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
 
     /// <param name="stored">The record as it was last read or written; null if it does not exist.</param>
     /// <param name="now">The wall clock.</param>
-    /// <param name="standing">The state of the leadership.</param>
-    public ScheduleStep Decide(ScheduleState? stored, long now, Standing standing)
+    /// <param name="phase">The state of the leadership.</param>
+    public ScheduleStep Decide(ScheduleState? stored, long now, LeadershipPhase phase)
     {
         // The result is also stored after a loss. If a successor has claimed the job, the run is no longer running.
         if (stored?.Last is { Status: RunStatus.Running } last && _ended?.IsSameRun(last) == true) return Write(Finish(stored, _ended));
-        if (standing == Standing.Lost) return new ScheduleStep.Stop();
+        if (phase == LeadershipPhase.Lost) return new ScheduleStep.Stop();
 
         // This also finds a start whose response was lost. It runs during a stop too, because nobody else could run it.
         if (stored?.Token == token && stored.Last is { Status: RunStatus.Running } own) return new ScheduleStep.Run(own);
-        if (standing == Standing.Stopping) return new ScheduleStep.Stop();
+        if (phase == LeadershipPhase.Stopping) return new ScheduleStep.Stop();
 
         if (stored?.Token > token && stored.Token != _outlasted) return new ScheduleStep.Yield(stored.Token);
         return stored?.Token == token ? Advance(stored, now) : Write(Claim(stored, now));

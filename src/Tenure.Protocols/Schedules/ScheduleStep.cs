@@ -23,7 +23,7 @@ internal abstract record ScheduleStep
 }
 
 /// <summary>The state of the leadership. The driver must determine it after it has read the record.</summary>
-internal enum Standing
+internal enum LeadershipPhase
 {
     Leading,
 

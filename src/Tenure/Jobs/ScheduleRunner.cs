@@ -104,10 +104,10 @@ internal sealed class ScheduleRunner
                 {
                     seen ??= await _record.ReadAsync(givenUp.Token);
                     _journal.Observed(seen.State, leadership.Token.Number);
-                    Standing standing = leadership.Remaining == TimeSpan.Zero ? Standing.Lost
-                        : stop.IsCancellationRequested ? Standing.Stopping
-                        : Standing.Leading;
-                    ScheduleStep step = scheduler.Decide(seen.State, Now, standing);
+                    LeadershipPhase phase = leadership.Remaining == TimeSpan.Zero ? LeadershipPhase.Lost
+                        : stop.IsCancellationRequested ? LeadershipPhase.Stopping
+                        : LeadershipPhase.Leading;
+                    ScheduleStep step = scheduler.Decide(seen.State, Now, phase);
                     if (step is not ScheduleStep.Write(ScheduleState state)) return (step, seen);
                     seen = await _record.TryWriteAsync(state, seen, givenUp.Token);
                     // One conflict is normal: an operator has written during the run.

@@ -11,7 +11,7 @@ public sealed class CandidateSeatTests
     private static readonly CampaignId Second = new(2);
     private static readonly NodeId Other = new(2);
     private static readonly NodeId Third = new(3);
-    private static readonly ClusterView Follower = new(Leads: null, Told: null, Waiting: [], Connected: [Other, Third]);
+    private static readonly ClusterView Follower = new(Leads: null, Published: null, Waiting: [], Connected: [Other, Third]);
 
     private readonly CandidateSeat _seat = new();
 
@@ -38,7 +38,7 @@ public sealed class CandidateSeatTests
         _seat.Next(leader).ShouldBeNull("a term in which the candidate may lead is of use");
         _seat.Claim(First, leader).ShouldBe(new Term(7));
         _seat.Next(leader).ShouldBe(new Notify(Record(7)));
-        _seat.Next(leader with { Told = Record(7) }).ShouldBeNull();
+        _seat.Next(leader with { Published = Record(7) }).ShouldBeNull();
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public sealed class CandidateSeatTests
         _seat.Next(Follower).ShouldBeNull();
     }
 
-    private static ClusterView Leader(ulong term, CandidateRecord? told = null) => Follower with { Leads = new Term(term), Told = told };
+    private static ClusterView Leader(ulong term, CandidateRecord? told = null) => Follower with { Leads = new Term(term), Published = told };
 
     private static CandidateRecord Record(ulong leads) => new("work", "a", new Term(leads));
 

@@ -12,7 +12,7 @@ public sealed class GroupFormatTests
         new(GroupKind.Replicas, 2),
         FormerCounts: [1],
         Version: 0x0102,
-        Floor: 7,
+        RestartThreshold: 7,
         [new(Seat: 3, Token: 9, "é", Replica, IsDraining: true)],
         Owners: [3, GroupState.Nobody],
         Successors: [GroupState.Nobody, GroupState.Nobody],

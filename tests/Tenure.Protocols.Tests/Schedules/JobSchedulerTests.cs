@@ -77,12 +77,12 @@ public sealed class JobSchedulerTests
     {
         JobScheduler leader = Leader();
         Work(leader, 30 * Minute);
-        leader.Decide(_record, Hour, Standing.Stopping).ShouldBeOfType<ScheduleStep.Stop>();
+        leader.Decide(_record, Hour, LeadershipPhase.Stopping).ShouldBeOfType<ScheduleStep.Stop>();
 
-        _record = leader.Decide(_record, Hour, Standing.Leading).ShouldBeOfType<ScheduleStep.Write>().State;
+        _record = leader.Decide(_record, Hour, LeadershipPhase.Leading).ShouldBeOfType<ScheduleStep.Write>().State;
 
-        leader.Decide(_record, Hour, Standing.Stopping).ShouldBeOfType<ScheduleStep.Run>();
-        leader.Decide(_record, Hour, Standing.Lost).ShouldBeOfType<ScheduleStep.Stop>();
+        leader.Decide(_record, Hour, LeadershipPhase.Stopping).ShouldBeOfType<ScheduleStep.Run>();
+        leader.Decide(_record, Hour, LeadershipPhase.Lost).ShouldBeOfType<ScheduleStep.Stop>();
     }
 
     [Fact]
@@ -148,7 +148,7 @@ public sealed class JobSchedulerTests
         _plan = _plan with { Attempts = 3 };
         JobScheduler leader = Leader();
         Work(leader, 30 * Minute);
-        _record = leader.Decide(_record, 100 * Hour, Standing.Leading).ShouldBeOfType<ScheduleStep.Write>().State;
+        _record = leader.Decide(_record, 100 * Hour, LeadershipPhase.Leading).ShouldBeOfType<ScheduleStep.Write>().State;
 
         _record = _record.Reset(90 * Minute);
         leader.Ended(_record.Last!, RunStatus.Failed, error: null, 91 * Minute);
@@ -177,7 +177,7 @@ public sealed class JobSchedulerTests
         _plan = _plan with { Attempts = 3 };
         JobScheduler leader = Leader();
         Work(leader, 30 * Minute);
-        _record = leader.Decide(_record, Hour, Standing.Leading).ShouldBeOfType<ScheduleStep.Write>().State;
+        _record = leader.Decide(_record, Hour, LeadershipPhase.Leading).ShouldBeOfType<ScheduleStep.Write>().State;
         RunState ended = leader.Ended(_record.Last!, RunStatus.Succeeded, error: null, Hour + Minute);
 
         Work(new JobScheduler(_plan, ++_token, "leader 1", ended), Hour + (5 * Minute));
@@ -207,7 +207,7 @@ public sealed class JobSchedulerTests
     {
         while (true)
         {
-            switch (scheduler.Decide(_record, now, Standing.Leading))
+            switch (scheduler.Decide(_record, now, LeadershipPhase.Leading))
             {
                 case ScheduleStep.Write(ScheduleState state):
                     _record = ScheduleFormat.Read(ScheduleFormat.Write(state), out _).ShouldNotBeNull();

@@ -50,7 +50,7 @@ public sealed class ScheduleFormatTests
             bytes[random.Next(bytes.Length)] = random.Next(2) == 0 ? (byte)random.Next(256) : "0189-\",e"u8[random.Next(8)];
             if (ScheduleFormat.Read(bytes, out _) is not { } state) continue;
             accepted++;
-            if (new JobScheduler(plan, 7, "a").Decide(state.Request(), 99_000_000, Standing.Leading) is ScheduleStep.Write write)
+            if (new JobScheduler(plan, 7, "a").Decide(state.Request(), 99_000_000, LeadershipPhase.Leading) is ScheduleStep.Write write)
                 ScheduleFormat.Read(ScheduleFormat.Write(write.State), out _).ShouldNotBeNull();
         }
 

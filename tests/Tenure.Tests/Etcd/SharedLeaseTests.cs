@@ -188,7 +188,7 @@ public sealed class SharedLeaseTests : IDisposable
     private LeaseShare Standing()
     {
         LeaseShare share = _leases.Join("work", Lease);
-        share.HasStood = true;
+        share.HasCampaigned = true;
         _etcd.Keys[share.Key] = share.LeaseId;
         return share;
     }

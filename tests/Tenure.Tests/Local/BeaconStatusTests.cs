@@ -3,7 +3,7 @@ using Tenure.Local;
 
 namespace Tenure.Tests.Local;
 
-public sealed class BeaconStatusTests
+public sealed class LivenessProbeTests
 {
     /// <summary>
     /// Otherwise a waiting candidate would look again and again without a pause, as long as the leader leads.
@@ -12,7 +12,7 @@ public sealed class BeaconStatusTests
     public async Task A_wait_that_was_given_up_before_it_began_ends_and_is_not_taken_for_time_that_has_passed()
     {
         using TempFolder folder = new();
-        using BeaconStatus snapshot = (await BeaconStatus.TryReachAsync(folder["nobody"], asksPlace: false, CancellationToken.None))!;
+        using LivenessProbe snapshot = (await LivenessProbe.TryReachAsync(folder["nobody"], joinsQueue: false, CancellationToken.None))!;
 
         await Should.ThrowAsync<OperationCanceledException>(
             snapshot.HasEndedAsync(TimeSpan.FromMinutes(1), ElectionRuntime.Of(null), new CancellationToken(canceled: true)));
@@ -31,11 +31,11 @@ public sealed class BeaconStatusTests
         Should.Throw<SocketException>(() => client.Connect(new UnixDomainSocketEndPoint(folder["beacon"])))
             .SocketErrorCode.ShouldBe(SocketError.ConnectionRefused);
 
-        (await BeaconStatus.IsOpenAsync(folder["beacon"])).ShouldBeTrue();
+        (await LivenessProbe.IsOpenAsync(folder["beacon"])).ShouldBeTrue();
 
         owner.Dispose();
         // A child that another test is just starting holds the descriptor until it executes its program.
-        await Eventually.IsTrueAsync("it is closed", async _ => !await BeaconStatus.IsOpenAsync(folder["beacon"]));
+        await Eventually.IsTrueAsync("it is closed", async _ => !await LivenessProbe.IsOpenAsync(folder["beacon"]));
         File.Exists(folder["beacon"]).ShouldBeTrue();
     }
 }

@@ -35,7 +35,7 @@ public sealed class ElectionFolderTests : IDisposable
     [Fact]
     public void A_number_is_durable_before_anybody_leads_with_it()
     {
-        using Tenancy tenancy = Prepared();
+        using OwnClaim tenancy = Prepared();
         _files.Asked.Clear();
 
         tenancy.TryTake(1).ShouldBeTrue();
@@ -46,7 +46,7 @@ public sealed class ElectionFolderTests : IDisposable
     [Fact]
     public void A_claim_is_whole_and_durable_before_it_has_a_number()
     {
-        using Tenancy tenancy = Prepared();
+        using OwnClaim tenancy = Prepared();
 
         _files.Asked.Last().ShouldStartWith($"write {_folder.FullName}");
         _files.Asked.ShouldContain($"flush {_temp["elections"]}");
@@ -56,7 +56,7 @@ public sealed class ElectionFolderTests : IDisposable
     [Fact]
     public void A_number_is_taken_only_once()
     {
-        using Tenancy first = Prepared(), second = Prepared();
+        using OwnClaim first = Prepared(), second = Prepared();
 
         first.TryTake(1).ShouldBeTrue();
         second.TryTake(1).ShouldBeFalse();
@@ -69,10 +69,10 @@ public sealed class ElectionFolderTests : IDisposable
     [Fact]
     public async Task Who_slept_while_others_led_takes_none_of_their_numbers_though_they_are_deleted()
     {
-        using Tenancy sleeper = Prepared();
+        using OwnClaim sleeper = Prepared();
         for (int number = 1; number <= 40; number++)
         {
-            using Tenancy tenancy = Prepared();
+            using OwnClaim tenancy = Prepared();
             tenancy.TryTake(number).ShouldBeTrue();
             await _folder.TidyAsync(number, CancellationToken.None);
         }
@@ -86,7 +86,7 @@ public sealed class ElectionFolderTests : IDisposable
     public async Task A_renewal_that_comes_after_the_end_is_none_though_nobody_has_followed()
     {
         TimeSpan lease = TimeSpan.FromMilliseconds(20);
-        using Tenancy tenancy = Prepared(lease);
+        using OwnClaim tenancy = Prepared(lease);
         tenancy.TryTake(1);
 
         await Eventually.IsTrueAsync("the end", () => tenancy.Remaining <= TimeSpan.Zero);
@@ -100,11 +100,11 @@ public sealed class ElectionFolderTests : IDisposable
     public void A_lease_that_was_written_by_another_clock_counts_for_its_duration_from_when_it_was_seen(string? boot, string? timeNamespace)
     {
         MachineClock own = MachineClock.Instance;
-        using Tenancy tenancy = Prepared(clock: new MachineClock(boot ?? own.Boot, timeNamespace ?? own.TimeNamespace));
+        using OwnClaim tenancy = Prepared(clock: new MachineClock(boot ?? own.Boot, timeNamespace ?? own.TimeNamespace));
         tenancy.TryTake(1);
         WriteLease(TimeSpan.FromTicks(1));
 
-        new ElectionView(_folder, own).Look().Remaining.ShouldBe(Lease, TimeSpan.FromMinutes(1));
+        new ElectionView(_folder, own).ReadStatus().Remaining.ShouldBe(Lease, TimeSpan.FromMinutes(1));
     }
 
     [Theory]
@@ -113,11 +113,11 @@ public sealed class ElectionFolderTests : IDisposable
     [InlineData("0000000000000000001 0000000000000000002\n")]
     public void A_lease_that_was_written_by_hand_counts_for_no_longer_than_its_duration(string text)
     {
-        using Tenancy tenancy = Prepared();
+        using OwnClaim tenancy = Prepared();
         tenancy.TryTake(1);
         File.WriteAllText(Directory.GetFiles(_folder.FullName, "*.lease").ShouldHaveSingleItem(), text);
 
-        new ElectionView(_folder, MachineClock.Instance).Look().Remaining.ShouldBe(Lease, TimeSpan.FromMinutes(1));
+        new ElectionView(_folder, MachineClock.Instance).ReadStatus().Remaining.ShouldBe(Lease, TimeSpan.FromMinutes(1));
     }
 
     [Theory]
@@ -209,10 +209,10 @@ public sealed class ElectionFolderTests : IDisposable
         Directory.Exists(_temp["elections"]).ShouldBeFalse();
     }
 
-    private Tenancy Prepared(TimeSpan? lease = null, MachineClock? clock = null)
+    private OwnClaim Prepared(TimeSpan? lease = null, MachineClock? clock = null)
     {
         Claim claim = new(Election, "a", LocalNames.NewMark(Random.Shared), lease ?? Lease, clock ?? MachineClock.Instance);
-        return Tenancy.Prepare(_folder, claim, ElectionRuntime.Of(TimeProvider.System));
+        return OwnClaim.Prepare(_folder, claim, ElectionRuntime.Of(TimeProvider.System));
     }
 
     private void WriteLease(TimeSpan end)

@@ -29,7 +29,7 @@ public sealed class LocalHandoverTests : IDisposable
         await seen.MoveNextAsync();
         seen.Current.ShouldBeNull();
 
-        using Tenancy leader = Tenancy.Prepare(_folder, NewClaim(), ElectionRuntime.Of(TimeProvider.System));
+        using OwnClaim leader = OwnClaim.Prepare(_folder, NewClaim(), ElectionRuntime.Of(TimeProvider.System));
         leader.TryTake(1).ShouldBeTrue();
 
         (await seen.MoveNextAsync().AsTask().WaitAsync(Eventually.Deadline)).ShouldBeTrue();
@@ -45,7 +45,7 @@ public sealed class LocalHandoverTests : IDisposable
         using CancellationTokenSource over = new(Eventually.Deadline);
         Task removal = session.WaitForRemovalAsync(over.Token);
 
-        using (Tenancy next = Tenancy.Prepare(_folder, NewClaim(), ElectionRuntime.Of(TimeProvider.System))) next.TryTake(2).ShouldBeTrue();
+        using (OwnClaim next = OwnClaim.Prepare(_folder, NewClaim(), ElectionRuntime.Of(TimeProvider.System))) next.TryTake(2).ShouldBeTrue();
 
         await removal;
         (await session.RenewAsync(CancellationToken.None)).ShouldBe(TimeSpan.Zero);

@@ -46,8 +46,8 @@ public sealed class MachineDiskTests : IDisposable
         Mount mount = Mount.Find(7, ["70 1 0:9 / / rw - nfs server:/ rw", Encrypted]).ShouldNotBeNull();
 
         mount.ShouldBe(new Mount(7, "ecryptfs", "/srv/homes/an na"));
-        MachineDisk.Stranger(mount, path => path == mount.Source ? new Mount(8, below, "any") : null).ShouldBe(stranger);
-        MachineDisk.Stranger(mount, path => path == mount.Source ? mount : new Mount(8, below, "any"))
+        MachineDisk.SharedKind(mount, path => path == mount.Source ? new Mount(8, below, "any") : null).ShouldBe(stranger);
+        MachineDisk.SharedKind(mount, path => path == mount.Source ? mount : new Mount(8, below, "any"))
             .ShouldBe(stranger, "it hides its own source");
     }
 
@@ -57,9 +57,9 @@ public sealed class MachineDiskTests : IDisposable
         Skip.IfNot(OperatingSystem.IsLinux(), "Only Linux has /proc.");
         File.CreateSymbolicLink(_temp["link"], "/proc/self");
 
-        MachineDisk.Stranger(Path.Combine(_temp["link"], "fd")).ShouldBe("proc");
-        MachineDisk.Stranger(_temp["not there yet"]).ShouldBeNull();
+        MachineDisk.SharedKind(Path.Combine(_temp["link"], "fd")).ShouldBe("proc");
+        MachineDisk.SharedKind(_temp["not there yet"]).ShouldBeNull();
     }
 
-    private static string? Stranger(string row) => MachineDisk.Stranger(Mount.Find(7, [row])!, _ => null);
+    private static string? Stranger(string row) => MachineDisk.SharedKind(Mount.Find(7, [row])!, _ => null);
 }

@@ -90,7 +90,7 @@ public sealed class ZooKeeperElectionTests(ZooKeeperElectionTests.SharedServer s
 
         await using Leadership leadership = await CampaignAsync(candidate);
 
-        (await coordinator.QueueAsync(Election)).Strangers.Order().ShouldBe(strangers.Order());
+        (await coordinator.QueueAsync(Election)).ForeignNodes.Order().ShouldBe(strangers.Order());
     }
 
     [SkippableFact]

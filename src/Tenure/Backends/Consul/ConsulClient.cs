@@ -41,13 +41,13 @@ internal sealed class ConsulClient : IDisposable
     /// <param name="path">Path and query.</param>
     /// <param name="wait">How much longer than usual the response may take.</param>
     public Task<ConsulResponse> GetAsync(string path, TimeSpan wait, CancellationToken cancellationToken) =>
-        AskAsync(new Request(HttpMethod.Get, path, Wait: wait), cancellationToken);
+        RequestAsync(new Request(HttpMethod.Get, path, Wait: wait), cancellationToken);
 
     public Task<ConsulResponse> PutAsync(string path, CancellationToken cancellationToken) =>
-        AskAsync(new Request(HttpMethod.Put, path), cancellationToken);
+        RequestAsync(new Request(HttpMethod.Put, path), cancellationToken);
 
     public Task<ConsulResponse> PutAsync<T>(string path, T body, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>
-        AskAsync(new Request(HttpMethod.Put, path, JsonSerializer.SerializeToUtf8Bytes(body, type)), cancellationToken);
+        RequestAsync(new Request(HttpMethod.Put, path, JsonSerializer.SerializeToUtf8Bytes(body, type)), cancellationToken);
 
     /// <summary>Runs a transaction, and returns the key after its last step; null if a step was refused.</summary>
     public async Task<KeyEntry?> TransactAsync(KeyStep[] steps, CancellationToken cancellationToken)
@@ -80,21 +80,21 @@ internal sealed class ConsulClient : IDisposable
     }
 
     /// <summary>After a failure, it reads the credentials again. A refused request is repeated if they have changed.</summary>
-    private async Task<ConsulResponse> AskAsync(Request request, CancellationToken cancellationToken)
+    private async Task<ConsulResponse> RequestAsync(Request request, CancellationToken cancellationToken)
     {
         while (true)
         {
-            int asked = Volatile.Read(ref _current);
-            ConsulAgent agent = _agents.All[asked];
+            int agentIndex = Volatile.Read(ref _current);
+            ConsulAgent agent = _agents.All[agentIndex];
             try
             {
-                return await SendAsync(request, agent, asked, cancellationToken);
+                return await SendAsync(request, agent, agentIndex, cancellationToken);
             }
             catch (LeaderElectionException exception) when (!_closing.IsCancellationRequested)
             {
-                if (exception.IsTransient) Interlocked.CompareExchange(ref _current, (asked + 1) % _failures.Length, asked);
+                if (exception.IsTransient) Interlocked.CompareExchange(ref _current, (agentIndex + 1) % _failures.Length, agentIndex);
                 await _runtime.RunBlocking(_agents.Reload).WaitAsync(cancellationToken);
-                if (exception.IsTransient || _agents.All[asked] == agent) throw;
+                if (exception.IsTransient || _agents.All[agentIndex] == agent) throw;
             }
         }
     }
@@ -113,11 +113,11 @@ internal sealed class ConsulClient : IDisposable
         try
         {
             using HttpResponseMessage response = await agent.SendAsync(message, any.Token);
-            byte[] answer = await response.Content.ReadAsByteArrayAsync(any.Token);
+            byte[] responseBody = await response.Content.ReadAsByteArrayAsync(any.Token);
             Allowance.Succeeded(_runtime.Time.GetElapsedTime(sent) - request.Wait);
             return response.StatusCode is HttpStatusCode.OK or HttpStatusCode.NotFound or HttpStatusCode.Conflict
-                ? new ConsulResponse(response.StatusCode, Index(response), answer, failure)
-                : throw failure.Refused(response.StatusCode, System.Text.Encoding.UTF8.GetString(answer));
+                ? new ConsulResponse(response.StatusCode, Index(response), responseBody, failure)
+                : throw failure.Refused(response.StatusCode, System.Text.Encoding.UTF8.GetString(responseBody));
         }
         catch (Exception exception) when (Reason.IsHttpFailure(exception))
         {
@@ -127,7 +127,7 @@ internal sealed class ConsulClient : IDisposable
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (late.IsCancellationRequested) Allowance.TimedOut(index);
-            throw _closing.IsCancellationRequested ? failure.Disposed() : failure.NoAnswer(within);
+            throw _closing.IsCancellationRequested ? failure.Disposed() : failure.NoResponse(within);
         }
     }
 

@@ -19,13 +19,13 @@ internal sealed class ConsulErrors(string address, string key, string keyPrefix)
     /// <summary>How Consul says that a session is shorter or longer than the servers allow.</summary>
     private const string WrongTtl = "Invalid Session TTL";
 
-    public LeaderElectionException Disposed() => Told("the candidate was disposed of", isTransient: false);
+    public LeaderElectionException Disposed() => Error("the candidate was disposed of", isTransient: false);
 
-    public LeaderElectionException NoAnswer(TimeSpan within) =>
-        Told($"no response within {within.TotalMilliseconds:0} ms", isTransient: true);
+    public LeaderElectionException NoResponse(TimeSpan within) =>
+        Error($"no response within {within.TotalMilliseconds:0} ms", isTransient: true);
 
     /// <summary>The request got no response. A retry helps unless one side does not trust the other's certificate.</summary>
-    public LeaderElectionException Of(Exception failed) => Told(Reason.Of(failed), !IsOfCertificates(failed), failed);
+    public LeaderElectionException Of(Exception failed) => Error(Reason.Of(failed), !IsOfCertificates(failed), failed);
 
     /// <summary>
     /// Consul refused the request. A retry helps after errors of the servers, such as a missing leader, and after a
@@ -35,19 +35,19 @@ internal sealed class ConsulErrors(string address, string key, string keyPrefix)
     {
         if (status == HttpStatusCode.Forbidden) return Denied(body);
         if (body.Contains(WrongTtl, StringComparison.Ordinal))
-            return Told($"{body}; the limits are the servers' session_ttl_min and a day", isTransient: false);
+            return Error($"{body}; the limits are the servers' session_ttl_min and a day", isTransient: false);
         bool isTransient = status is >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests;
-        return Told($"{(int)status} {body}", isTransient);
+        return Error($"{(int)status} {body}", isTransient);
     }
 
     /// <summary>Consul refused a step of a transaction. Null if a retry can help.</summary>
     public LeaderElectionException? OfStep(string what) => what.Contains(Forbidden, StringComparison.Ordinal) ? Denied(what) : null;
 
     public LeaderElectionException NotConsul(string why) =>
-        Told($"this is not a response from Consul: {why}; the address must be that of an agent's HTTP API", isTransient: false);
+        Error($"this is not a response from Consul: {why}; the address must be that of an agent's HTTP API", isTransient: false);
 
     /// <summary>The key belongs to somebody else. We leave it alone, because only its owner knows what it is for.</summary>
-    public LeaderElectionException NotOurs(ulong flags) => Told(
+    public LeaderElectionException NotOurs(ulong flags) => Error(
         $"the key '{key}' has the flags {flags}, but an election's key has {KeyFlags.Plain}; "
         + "it belongs to somebody else and was not changed: "
         + "use another election name, set KeyPrefix, or delete the key",
@@ -56,12 +56,12 @@ internal sealed class ConsulErrors(string address, string key, string keyPrefix)
     private static bool IsOfCertificates(Exception? failed) =>
         failed is not null && (failed is AuthenticationException or CryptographicException || IsOfCertificates(failed.InnerException));
 
-    private LeaderElectionException Denied(string what) => Told(
+    private LeaderElectionException Denied(string what) => Error(
         $"{what}; the token needs key_prefix \"{keyPrefix}\" {{ policy = \"write\" }} for the key '{key}', and "
         + "session_prefix \"\" { policy = \"write\" } for the agent's node",
         isTransient: false);
 
-    private LeaderElectionException Told(string what, bool isTransient, Exception? inner = null)
+    private LeaderElectionException Error(string what, bool isTransient, Exception? inner = null)
     {
         string line = what.ReplaceLineEndings(" ").Trim();
         return new LeaderElectionException(

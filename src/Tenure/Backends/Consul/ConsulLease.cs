@@ -23,7 +23,7 @@ internal sealed class ConsulLease(ElectionKey key, ConsulSessions sessions, stri
     }
 
     /// <summary>A free key may be in its lock-delay, whose end Consul does not report. So the session stays.</summary>
-    public async Task StandByAsync(KeySnapshot snapshot, CancellationToken cancellationToken)
+    public async Task WaitAsStandbyAsync(KeySnapshot snapshot, CancellationToken cancellationToken)
     {
         if (_session is not { } session || snapshot.IsFree || IsHeldIn(snapshot)) return;
         // A request that fails may still arrive, so no later attempt may lock with this session.

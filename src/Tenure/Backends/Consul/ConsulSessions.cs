@@ -21,9 +21,9 @@ internal sealed class ConsulSessions(string name, TimeSpan ttl, TimeSpan lockDel
     /// </summary>
     public async Task<string> CreateAsync()
     {
-        ConsulResponse answer = await client.PutAsync(
+        ConsulResponse response = await client.PutAsync(
             "/v1/session/create", _request, ConsulMessages.Default.SessionRequest, CancellationToken.None);
-        return answer.Read(ConsulMessages.Default.SessionCreated).ID ?? throw answer.Errors.NotConsul("it created a session without an id");
+        return response.Read(ConsulMessages.Default.SessionCreated).ID ?? throw response.Errors.NotConsul("it created a session without an id");
     }
 
     /// <summary>Renews the session. Returns false if the session no longer exists.</summary>

@@ -29,12 +29,12 @@ internal sealed class ElectionKey(string name, ConsulClient client)
         string waiting = index == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"&index={index}&wait={GoDuration.Of(maxWait)}");
         // Consul itself adds up to a sixteenth, so that not all clients come back at once.
         TimeSpan wait = index == 0 ? TimeSpan.Zero : maxWait + (maxWait / 16);
-        ConsulResponse answer = await client.GetAsync($"{_path}?consistent{waiting}", wait, cancellationToken);
-        if (answer.Index is not { } seen) throw answer.Errors.NotConsul("it has no X-Consul-Index header");
-        if (!answer.IsFound) return new KeySnapshot(seen, null);
-        return answer.Read(ConsulMessages.Default.IReadOnlyListKeyEntry) is [{ } entry]
+        ConsulResponse response = await client.GetAsync($"{_path}?consistent{waiting}", wait, cancellationToken);
+        if (response.Index is not { } seen) throw response.Errors.NotConsul("it has no X-Consul-Index header");
+        if (!response.IsFound) return new KeySnapshot(seen, null);
+        return response.Read(ConsulMessages.Default.IReadOnlyListKeyEntry) is [{ } entry]
             ? new KeySnapshot(seen, entry)
-            : throw answer.Errors.NotConsul("it does not contain exactly one key");
+            : throw response.Errors.NotConsul("it does not contain exactly one key");
     }
 
     /// <summary>

@@ -8,13 +8,13 @@ internal sealed class CandidateLife(ElectionRuntime runtime) : IDisposable
 {
     private readonly CancellationTokenSource _over = new();
 
-    public async Task<T> WithinAsync<T>(Func<CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
+    public async Task<T> WithinAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
     {
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _over.Token);
         try
         {
             either.Token.ThrowIfCancellationRequested();
-            return await ask(either.Token);
+            return await call(either.Token);
         }
         catch (OperationCanceledException) when (_over.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
@@ -22,10 +22,10 @@ internal sealed class CandidateLife(ElectionRuntime runtime) : IDisposable
         }
     }
 
-    public Task WithinAsync(Func<CancellationToken, Task> ask, CancellationToken cancellationToken) => WithinAsync(
+    public Task WithinAsync(Func<CancellationToken, Task> call, CancellationToken cancellationToken) => WithinAsync(
         async either =>
         {
-            await ask(either);
+            await call(either);
             return true;
         },
         cancellationToken);

@@ -54,7 +54,7 @@ internal sealed class EtcdClient : IDisposable
             ? new EtcdCredentials(user, options.Password ?? "", options.Latest is { } latest ? () => runtime.RunBlocking(latest) : null)
             : null;
         return new EtcdClient(
-            options.Endpoints.Select(Named), options.AttemptTimeout, runtime, logger, options.DiscoverMembers ? Told : null);
+            options.Endpoints.Select(Named), options.AttemptTimeout, runtime, logger, options.DiscoverMembers ? OpenDiscovered : null);
 
         NetworkChannel Reach(Uri endpoint) => new(endpoint, options.AttemptTimeout, tls?.Current, credentials, tls);
 
@@ -64,7 +64,7 @@ internal sealed class EtcdClient : IDisposable
 
         // A call sends the user's credentials, and plain http does not prove who the server is. By default etcd
         // announces http://localhost:2379, where any process of this machine may listen.
-        NetworkChannel Told(Uri endpoint) => credentials is null || endpoint.Scheme == "https"
+        NetworkChannel OpenDiscovered(Uri endpoint) => credentials is null || endpoint.Scheme == "https"
             ? Reach(endpoint)
             : throw new EtcdException(
                 new GrpcStatus(
@@ -168,11 +168,11 @@ internal sealed class EtcdClient : IDisposable
         {
             try
             {
-                WatchResponse? told = await watch.ReadAsync(cancellationToken);
-                return told is { Canceled: false }
-                    ? told
+                WatchResponse? response = await watch.ReadAsync(cancellationToken);
+                return response is { Canceled: false }
+                    ? response
                     : throw new EtcdException(
-                        new GrpcStatus(GrpcStatusCode.Aborted, $"the watch was cancelled: {told?.CancelReason}"),
+                        new GrpcStatus(GrpcStatusCode.Aborted, $"the watch was cancelled: {response?.CancelReason}"),
                         channel.Name);
             }
             catch (EtcdException exception)
@@ -214,9 +214,9 @@ internal sealed class EtcdClient : IDisposable
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
         {
-            T answer = await channel.CallAsync(method, request, parser, _attemptTimeout, either.Token);
+            T response = await channel.CallAsync(method, request, parser, _attemptTimeout, either.Token);
             _discovery?.BeginWhereDue();
-            return answer;
+            return response;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -23,7 +23,7 @@ internal sealed class EtcdElectionBackend(
     {
         Backoff backoff = new(runtime);
         LeaseShare share = leases.Join(election, options.LeaseDuration);
-        return new MortalSession(
+        return new CandidateBoundSession(
             new EtcdElectionSession(client, election, options.CandidateId, share, backoff) { IsEvictable = options.FastTakeover }, _life);
     }
 

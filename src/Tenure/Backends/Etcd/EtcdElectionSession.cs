@@ -21,7 +21,7 @@ internal sealed class EtcdElectionSession(EtcdClient client, string election, st
 
     public async Task<long?> StandAsync(CancellationToken cancellationToken)
     {
-        share.HasStood = true;
+        share.HasCampaigned = true;
         if (await PutKeyAsync(cancellationToken) is not { } createRevision) return null;
         _createRevision = createRevision;
         while (await PredecessorAsync(cancellationToken) is { } predecessor)

@@ -34,23 +34,23 @@ internal sealed class EtcdMembers : IDisposable
     }
 
     /// <summary>Adds a member that the cluster announced, unless it is already known.</summary>
-    public bool TryAdd(IEtcdChannel told)
+    public bool TryAdd(IEtcdChannel discovered)
     {
         lock (_gate)
         {
-            if (_all.Any(known => known.Endpoint == told.Endpoint)) return false;
-            _all = [.. _all, told];
+            if (_all.Any(known => known.Endpoint == discovered.Endpoint)) return false;
+            _all = [.. _all, discovered];
             return true;
         }
     }
 
     /// <summary>Removes the announced members that the cluster no longer announces.</summary>
-    public void Keep(IReadOnlySet<Uri> told)
+    public void Keep(IReadOnlySet<Uri> discovered)
     {
         IEtcdChannel[] gone;
         lock (_gate)
         {
-            gone = [.. _all.Except(_named).Where(channel => !told.Contains(channel.Endpoint))];
+            gone = [.. _all.Except(_named).Where(channel => !discovered.Contains(channel.Endpoint))];
             _all = [.. _all.Except(gone)];
             if (gone.Contains(_current)) _current = _all[0];
         }

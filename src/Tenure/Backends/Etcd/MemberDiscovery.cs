@@ -85,17 +85,17 @@ internal sealed class MemberDiscovery : IDisposable
     private async Task DiscoverAsync()
     {
         MemberListResponse list = await _client.MemberListAsync(CancellationToken.None);
-        HashSet<Uri> told = [];
+        HashSet<Uri> announced = [];
         foreach (string url in list.Members.SelectMany(member => member.ClientURLs))
         {
-            if (EtcdOptions.TryParseEndpoint(url, out Uri? endpoint)) told.Add(endpoint!);
+            if (EtcdOptions.TryParseEndpoint(url, out Uri? endpoint)) announced.Add(endpoint!);
         }
 
         string[] schemes = [.. _client.Endpoints.Select(endpoint => endpoint.Scheme).Distinct()];
-        Uri[] unnamed = [.. told.Where(endpoint => schemes.Contains(endpoint.Scheme) && !_members.IsNamed(endpoint))];
+        Uri[] unnamed = [.. announced.Where(endpoint => schemes.Contains(endpoint.Scheme) && !_members.IsNamed(endpoint))];
         if (unnamed.Length > 0) await KeepLeaseAsync();
         foreach (Uri endpoint in unnamed.Except(_client.Endpoints)) await AddAsync(endpoint);
-        _members.Keep(told); // Do this last, because a removed member may be the only one that still responded.
+        _members.Keep(announced); // Do this last, because a removed member may be the only one that still responded.
     }
 
     /// <summary>Takes a new lease in good time, and leaves the old one to expire.</summary>
@@ -136,9 +136,9 @@ internal sealed class MemberDiscovery : IDisposable
         try
         {
             Proof proof = _proof!;
-            LeaseTimeToLiveResponse told = await channel.CallAsync(
+            LeaseTimeToLiveResponse announced = await channel.CallAsync(
                 EtcdMethods.LeaseTimeToLive, proof.Question, LeaseTimeToLiveResponse.Parser, _attemptTimeout, late.Token);
-            if (proof.IsGivenBy(told)) return;
+            if (proof.IsGivenBy(announced)) return;
         }
         catch (OperationCanceledException)
         {
@@ -159,6 +159,6 @@ internal sealed class MemberDiscovery : IDisposable
     {
         public LeaseTimeToLiveRequest Question => new() { ID = Lease };
 
-        public bool IsGivenBy(LeaseTimeToLiveResponse answer) => answer.GrantedTTL == Seconds;
+        public bool IsGivenBy(LeaseTimeToLiveResponse response) => response.GrantedTTL == Seconds;
     }
 }

@@ -42,7 +42,7 @@ internal sealed class InMemoryElection
     private TimeSpan Now => _time.GetElapsedTime(_origin);
 
     /// <summary>Returns the leader, and a task that completes when there may be another one.</summary>
-    public (LeaderInfo? Leader, Task Changed) Look()
+    public (LeaderInfo? Leader, Task Changed) Snapshot()
     {
         lock (_gate)
         {
@@ -127,7 +127,7 @@ internal sealed class InMemoryElection
     /// <summary>Waits until the leader and the queue meet the condition.</summary>
     public async Task UntilAsync(Func<bool> condition, CancellationToken cancellationToken)
     {
-        for (Task changed = Look().Changed; !condition(); changed = Look().Changed)
+        for (Task changed = Snapshot().Changed; !condition(); changed = Snapshot().Changed)
             await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 

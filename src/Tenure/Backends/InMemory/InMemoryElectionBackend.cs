@@ -23,13 +23,13 @@ internal sealed class InMemoryElectionBackend(InMemoryElection election, LeaderE
         return session;
     }
 
-    public Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) => Task.FromResult(election.Look().Leader);
+    public Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) => Task.FromResult(election.Snapshot().Leader);
 
     public async IAsyncEnumerable<LeaderInfo?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         while (true)
         {
-            (LeaderInfo? leader, Task changed) = election.Look();
+            (LeaderInfo? leader, Task changed) = election.Snapshot();
             yield return leader;
             await changed.WaitAsync(cancellationToken);
         }

@@ -32,10 +32,10 @@ public sealed class InMemoryElections(TimeProvider? timeProvider = null)
     public async Task<LeaderInfo> TransferAsync(string election, CancellationToken cancellationToken = default)
     {
         InMemoryElection state = Of(election);
-        await state.UntilAsync(() => state.Look().Leader is not null && state.Count > 1, cancellationToken).ConfigureAwait(false);
+        await state.UntilAsync(() => state.Snapshot().Leader is not null && state.Count > 1, cancellationToken).ConfigureAwait(false);
         await state.Depose().WaitAsync(cancellationToken).ConfigureAwait(false);
         LeaderInfo? next = null;
-        await state.UntilAsync(() => (next = state.Look().Leader) is not null, cancellationToken).ConfigureAwait(false);
+        await state.UntilAsync(() => (next = state.Snapshot().Leader) is not null, cancellationToken).ConfigureAwait(false);
         return next!;
     }
 

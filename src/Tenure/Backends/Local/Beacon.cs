@@ -5,10 +5,10 @@ namespace Tenure.Local;
 /// <summary>
 /// A socket in the directory that shows whether the process of a claim still lives. The process listens on it until it
 /// ends, and waiting candidates stay connected to it. When the process ends for any reason, the kernel closes the
-/// socket, and the waiting candidates notice at once. Child processes do not inherit the socket. The beacon also shows
+/// socket, and the waiting candidates notice at once. Child processes do not inherit the socket. The socket also shows
 /// each waiting candidate its place in the queue, so that they do not all try to lead at the same moment.
 /// </summary>
-internal sealed class Beacon : IDisposable
+internal sealed class LivenessSocket : IDisposable
 {
     private readonly CancellationTokenSource _over = new();
     private readonly Socket _listener;
@@ -16,14 +16,14 @@ internal sealed class Beacon : IDisposable
     private readonly ElectionRuntime _runtime;
     private int _waiting;
 
-    private Beacon(Socket listener, string path, ElectionRuntime runtime)
+    private LivenessSocket(Socket listener, string path, ElectionRuntime runtime)
     {
         _listener = listener;
         _path = path;
         _runtime = runtime;
     }
 
-    public static Beacon Light(string path, ElectionRuntime runtime)
+    public static LivenessSocket Light(string path, ElectionRuntime runtime)
     {
         Socket listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
@@ -37,9 +37,9 @@ internal sealed class Beacon : IDisposable
             throw;
         }
 
-        Beacon beacon = new(listener, path, runtime);
-        _ = runtime.Run(beacon.WelcomeAsync);
-        return beacon;
+        LivenessSocket liveness = new(listener, path, runtime);
+        _ = runtime.Run(liveness.WelcomeAsync);
+        return liveness;
     }
 
     /// <summary>
@@ -104,7 +104,7 @@ internal sealed class Beacon : IDisposable
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException or ObjectDisposedException)
         {
-            // Either the waiting candidate or the beacon has gone.
+            // Either the waiting candidate or the socket has gone.
         }
     }
 }

@@ -3,10 +3,10 @@ using System.Net.Sockets;
 namespace Tenure.Local;
 
 /// <summary>
-/// A connection to the beacon of a claim. Only a socket that refuses connections proves that the claim's process has
+/// A connection to the liveness socket of a claim. Only a socket that refuses connections proves that the claim's process has
 /// ended.
 /// </summary>
-internal sealed class BeaconStatus : IDisposable
+internal sealed class LivenessProbe : IDisposable
 {
     private static readonly Task Never = new TaskCompletionSource().Task;
 
@@ -14,19 +14,19 @@ internal sealed class BeaconStatus : IDisposable
     private Task _end = Never;
     private int _place;
 
-    private BeaconStatus(Socket socket) => _socket = socket;
+    private LivenessProbe(Socket socket) => _socket = socket;
 
-    /// <summary>The length of the queue when this candidate joined, including itself; 0 if the beacon has not sent it.</summary>
+    /// <summary>The length of the queue when this candidate joined, including itself; 0 if the socket has not sent it.</summary>
     public int Place => Volatile.Read(ref _place);
 
     /// <summary>
-    /// Connects to a beacon. Returns null if the beacon refuses, which means that its process has ended. If the beacon
+    /// Connects to a liveness socket. Returns null if the socket refuses, which means that its process has ended. If the socket
     /// does not exist or cannot be reached for another reason, that proves nothing, and the lease decides.
     /// </summary>
-    /// <param name="path">The beacon's path.</param>
-    /// <param name="asksPlace">Whether to join the queue.</param>
+    /// <param name="path">The socket's path.</param>
+    /// <param name="joinsQueue">Whether to join the queue.</param>
     /// <param name="cancellationToken">Stops the attempt.</param>
-    public static async Task<BeaconStatus?> TryReachAsync(string path, bool asksPlace, CancellationToken cancellationToken)
+    public static async Task<LivenessProbe?> TryReachAsync(string path, bool joinsQueue, CancellationToken cancellationToken)
     {
         Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         using SocketAsyncEventArgs connection = new() { RemoteEndPoint = new UnixDomainSocketEndPoint(path) };
@@ -40,15 +40,15 @@ internal sealed class BeaconStatus : IDisposable
             return null;
         }
 
-        BeaconStatus snapshot = new(socket);
-        if (error == SocketError.Success) snapshot._end = snapshot.WatchAsync(asksPlace);
+        LivenessProbe snapshot = new(socket);
+        if (error == SocketError.Success) snapshot._end = snapshot.WatchAsync(joinsQueue);
         return snapshot;
     }
 
     /// <summary>
-    /// Whether a process still has this beacon's socket open. macOS also refuses a connection when the listen queue is
+    /// Whether a process still has this socket open. macOS also refuses a connection when the listen queue is
     /// full, as that of a paused leader may be. But the kernel compares the types of the two sockets before it checks
-    /// the queue, so a datagram socket gets a different error from an open beacon than from an abandoned one.
+    /// the queue, so a datagram socket gets a different error from an open socket than from an abandoned one.
     /// </summary>
     public static async Task<bool> IsOpenAsync(string path)
     {
@@ -78,13 +78,13 @@ internal sealed class BeaconStatus : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private async Task WatchAsync(bool asksPlace)
+    private async Task WatchAsync(bool joinsQueue)
     {
         using SocketAsyncEventArgs message = new();
         message.SetBuffer(new byte[1]);
         try
         {
-            if (asksPlace && await CompleteAsync(message, _socket.SendAsync) != SocketError.Success) return;
+            if (joinsQueue && await CompleteAsync(message, _socket.SendAsync) != SocketError.Success) return;
             while (await CompleteAsync(message, _socket.ReceiveAsync) == SocketError.Success && message.BytesTransferred > 0)
                 Volatile.Write(ref _place, message.MemoryBuffer.Span[0]);
         }

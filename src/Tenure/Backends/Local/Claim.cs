@@ -10,7 +10,7 @@ namespace Tenure.Local;
 /// <param name="Election">The election's name. It is checked because some disks do not distinguish upper and lower case
 /// in folder names.</param>
 /// <param name="Holder">The candidate's name.</param>
-/// <param name="Mark">A random mark of this claim, which also names its lease and its beacon.</param>
+/// <param name="Mark">A random mark of this claim, which also names its lease and its liveness socket.</param>
 /// <param name="Duration">How long each renewal is valid.</param>
 /// <param name="Clock">The clock that measures the end of the lease.</param>
 internal sealed record Claim(string Election, string Holder, string Mark, TimeSpan Duration, MachineClock Clock)

@@ -21,7 +21,7 @@ internal sealed partial class ElectionFolder(string directory, string election, 
     /// </summary>
     private const int Kept = 16;
 
-    private static readonly TimeSpan DraftsAreAsked = TimeSpan.FromHours(1);
+    private static readonly TimeSpan DraftProbeAge = TimeSpan.FromHours(1);
 
     private const int AlreadyExists = 17;
 
@@ -33,7 +33,7 @@ internal sealed partial class ElectionFolder(string directory, string election, 
 
     public IFenceFiles Files => files;
 
-    public string BeaconPath(string mark) => Path.Combine(directory, LocalNames.Beacons, mark);
+    public string SocketPath(string mark) => Path.Combine(directory, LocalNames.Sockets, mark);
 
     public string LeasePath(string mark) => Path.Combine(FullName, LocalNames.Lease(mark));
 
@@ -44,7 +44,7 @@ internal sealed partial class ElectionFolder(string directory, string election, 
     {
         ThrowIfElsewhere();
         Provide(directory);
-        Provide(Path.Combine(directory, LocalNames.Beacons));
+        Provide(Path.Combine(directory, LocalNames.Sockets));
         Provide(FullName);
     }
 
@@ -123,9 +123,9 @@ internal sealed partial class ElectionFolder(string directory, string election, 
             {
                 if (old <= number - Kept && ReadClaim(old) is { } claim) Forget(claim.Mark, path);
             }
-            else if (LocalNames.DraftMark(name) is { } mark && File.GetLastWriteTimeUtc(path) < DateTime.UtcNow - DraftsAreAsked)
+            else if (LocalNames.DraftMark(name) is { } mark && File.GetLastWriteTimeUtc(path) < DateTime.UtcNow - DraftProbeAge)
             {
-                using BeaconStatus? owner = await BeaconStatus.TryReachAsync(BeaconPath(mark), asksPlace: false, cancellationToken);
+                using LivenessProbe? owner = await LivenessProbe.TryReachAsync(SocketPath(mark), joinsQueue: false, cancellationToken);
                 if (owner is null) Forget(mark, path);
             }
         }
@@ -135,7 +135,7 @@ internal sealed partial class ElectionFolder(string directory, string election, 
 
     private void Forget(string mark, string path)
     {
-        File.Delete(BeaconPath(mark));
+        File.Delete(SocketPath(mark));
         Discard(mark);
         File.Delete(path);
     }

@@ -21,7 +21,7 @@ internal sealed class ElectionView(ElectionFolder folder, MachineClock clock)
     private (long Number, TimeSpan? End) _seen;
     private TimeSpan _since;
 
-    public ClaimStatus Look()
+    public ClaimStatus ReadStatus()
     {
         TimeSpan now = MachineClock.Now;
         (long number, Claim? claim, TimeSpan? end) = folder.Read();
@@ -35,7 +35,7 @@ internal sealed class ElectionView(ElectionFolder folder, MachineClock clock)
     /// When a lease ends for this observer. If the clocks of the two processes differ, the written end means nothing
     /// here, and if somebody edited the file, the end may never come. So a lease is valid for at most its duration
     /// after we last saw it change. This also applies to a lease from another boot. The machine may have restarted, but
-    /// a container can also have its own boot id, and its leader may still live. The leader's beacon shows which is
+    /// a container can also have its own boot id, and its leader may still live. The leader's socket shows which is
     /// true.
     /// </summary>
     private TimeSpan End(Claim claim, TimeSpan written)

@@ -39,7 +39,7 @@ internal sealed class LocalElectionBackend(
 
     /// <summary>
     /// There is no connection to close, but the candidate behaves as if there were one: its leadership ends when the
-    /// lease expires. Its beacon stays until the candidate no longer considers itself leader.
+    /// lease expires. Its socket stays until the candidate no longer considers itself leader.
     /// </summary>
     public void Dispose() => Volatile.Write(ref _isClosed, true);
 

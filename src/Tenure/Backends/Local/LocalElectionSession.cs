@@ -16,21 +16,21 @@ internal sealed class LocalElectionSession(
 
     private static readonly TimeSpan PollAgain = TimeSpan.FromSeconds(1);
 
-    /// <summary>How many connections may end without a pause while their beacon still exists.</summary>
+    /// <summary>How many connections may end without a pause while their socket still exists.</summary>
     private const int AbruptEnds = 2;
 
     private readonly ElectionView _view = new(folder, clock);
     private readonly Backoff _backoff = new(runtime);
     private readonly SemaphoreSlim _renewing = new(1);
     private readonly CancellationTokenSource _released = new();
-    private Tenancy? _tenancy;
+    private OwnClaim? _ownClaim;
 
     public async Task<LeaseGrant?> TryAcquireLeaseAsync(CancellationToken cancellationToken)
     {
         throwIfClosed();
         cancellationToken.ThrowIfCancellationRequested();
-        _tenancy ??= await AttemptAsync(Prepare);
-        ClaimStatus seen = await AttemptAsync(_view.Look);
+        _ownClaim ??= await AttemptAsync(Prepare);
+        ClaimStatus seen = await AttemptAsync(_view.ReadStatus);
         if (seen.IsHeld && await HasWaitedAsync(seen, cancellationToken)) return null;
 
         // The attempt cannot be cancelled. So nothing is still running when the campaign gives up and releases its
@@ -42,7 +42,7 @@ internal sealed class LocalElectionSession(
     public Task<long?> StandAsync(CancellationToken cancellationToken)
     {
         _ = runtime.Run(TidyAsync);
-        return Task.FromResult<long?>(_tenancy!.Number);
+        return Task.FromResult<long?>(_ownClaim!.Number);
     }
 
     /// <summary>
@@ -52,10 +52,10 @@ internal sealed class LocalElectionSession(
     /// </summary>
     public async Task LiftTokensAsync(long above, CancellationToken cancellationToken)
     {
-        using Tenancy lifted = await AttemptAsync(Prepare);
+        using OwnClaim lifted = await AttemptAsync(Prepare);
         if ((await RenewAsync(cancellationToken)).Duration == TimeSpan.Zero || !await AttemptAsync(() => lifted.TryTake(above))) return;
         TimeSpan overtaken = await AttemptAsync(() =>
-            folder.Highest(maxWait: above - 1) is var last && last > _tenancy!.Number && folder.ReadClaim(last) is { } claim
+            folder.Highest(maxWait: above - 1) is var last && last > _ownClaim!.Number && folder.ReadClaim(last) is { } claim
                 ? claim.Duration
                 : TimeSpan.Zero);
         for (; overtaken > TimeSpan.Zero && await AttemptAsync(lifted.Renew); overtaken -= options.Terms.RenewEvery)
@@ -74,7 +74,7 @@ internal sealed class LocalElectionSession(
             try
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                return _tenancy!.Renew();
+                return _ownClaim!.Renew();
             }
             finally
             {
@@ -103,37 +103,37 @@ internal sealed class LocalElectionSession(
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         await runtime.CancelAsync(_released);
-        if (_tenancy is { } tenancy) await AttemptAsync(() => Leave(tenancy));
+        if (_ownClaim is { } ownClaim) await AttemptAsync(() => Leave(ownClaim));
     }
 
     /// <summary>Takes the election, unless the candidate was disposed of in the meantime.</summary>
     private bool Take(long number)
     {
         throwIfClosed();
-        return _tenancy!.TryTake(number);
+        return _ownClaim!.TryTake(number);
     }
 
-    private Tenancy Prepare()
+    private OwnClaim Prepare()
     {
         Claim claim = new(folder.Election, options.CandidateId, LocalNames.NewMark(runtime.Random), options.LeaseDuration, clock);
-        return Tenancy.Prepare(folder, claim, runtime);
+        return OwnClaim.Prepare(folder, claim, runtime);
     }
 
     /// <summary>
-    /// Waits until a new attempt makes sense: the lease has ended or has a new owner, or the beacon has gone. Returns
+    /// Waits until a new attempt makes sense: the lease has ended or has a new owner, or the socket has gone. Returns
     /// false if that was already so.
     /// </summary>
     private async Task<bool> HasWaitedAsync(ClaimStatus seen, CancellationToken cancellationToken)
     {
         int place = 0, ends = 0;
-        for (; await ReachAsync(seen.Claim!, cancellationToken) is { } beacon; ends++)
+        for (; await ReachAsync(seen.Claim!, cancellationToken) is { } liveness; ends++)
         {
-            using BeaconStatus watched = beacon;
-            // When a process ends, this connection may close a moment before the beacon. If a living process closes its
+            using LivenessProbe watched = liveness;
+            // When a process ends, this connection may close a moment before the liveness socket. If a living process closes its
             // connections again and again, we must pause.
             if (ends > AbruptEnds) await _backoff.PauseAsync(cancellationToken);
-            bool isOver = await IsOverAsync(seen.Number, beacon, cancellationToken);
-            place = Math.Max(place, beacon.Place);
+            bool isOver = await IsOverAsync(seen.Number, liveness, cancellationToken);
+            place = Math.Max(place, liveness.Place);
             if (!isOver) continue;
             ends++;
             break;
@@ -146,18 +146,18 @@ internal sealed class LocalElectionSession(
     }
 
     /// <summary>Returns true when the lease has ended or has a new owner, and false if the connection ended first.</summary>
-    private async Task<bool> IsOverAsync(long number, BeaconStatus beacon, CancellationToken cancellationToken)
+    private async Task<bool> IsOverAsync(long number, LivenessProbe liveness, CancellationToken cancellationToken)
     {
         while (true)
         {
-            ClaimStatus now = await AttemptAsync(_view.Look);
+            ClaimStatus now = await AttemptAsync(_view.ReadStatus);
             if (!now.IsHeld || now.Number != number) return true;
-            if (await beacon.HasEndedAsync(now.Remaining, runtime, cancellationToken)) return false;
+            if (await liveness.HasEndedAsync(now.Remaining, runtime, cancellationToken)) return false;
         }
     }
 
-    private Task<BeaconStatus?> ReachAsync(Claim claim, CancellationToken cancellationToken) =>
-        BeaconStatus.TryReachAsync(folder.BeaconPath(claim.Mark), asksPlace: true, cancellationToken);
+    private Task<LivenessProbe?> ReachAsync(Claim claim, CancellationToken cancellationToken) =>
+        LivenessProbe.TryReachAsync(folder.SocketPath(claim.Mark), joinsQueue: true, cancellationToken);
 
     private TimeSpan TurnOf(int place)
     {
@@ -174,7 +174,7 @@ internal sealed class LocalElectionSession(
     {
         try
         {
-            return await AttemptAsync(() => _tenancy!.IsCurrent);
+            return await AttemptAsync(() => _ownClaim!.IsCurrent);
         }
         catch (LeaderElectionException)
         {
@@ -183,15 +183,15 @@ internal sealed class LocalElectionSession(
     }
 
     /// <summary>
-    /// Removes the beacon and the claim's files when the lease has ended, because the owner may never dispose of a lost
+    /// Removes the socket and the claim's files when the lease has ended, because the owner may never dispose of a lost
     /// leadership. It does not do so earlier, because the work may still be ending.
     /// </summary>
     private async Task LeaveWhenOverAsync()
     {
         try
         {
-            while (_tenancy!.Remaining is var left && left > TimeSpan.Zero) await Task.Delay(left + Step, runtime.Time, _released.Token);
-            Leave(_tenancy);
+            while (_ownClaim!.Remaining is var left && left > TimeSpan.Zero) await Task.Delay(left + Step, runtime.Time, _released.Token);
+            Leave(_ownClaim);
         }
         catch (Exception exception) when (exception is OperationCanceledException || LocalErrors.Is(exception))
         {
@@ -203,7 +203,7 @@ internal sealed class LocalElectionSession(
     {
         try
         {
-            await folder.TidyAsync(_tenancy!.Number, _released.Token);
+            await folder.TidyAsync(_ownClaim!.Number, _released.Token);
         }
         catch (Exception exception) when (LocalErrors.Is(exception) || exception is LeaderElectionException or OperationCanceledException)
         {
@@ -211,9 +211,9 @@ internal sealed class LocalElectionSession(
         }
     }
 
-    private static bool Leave(Tenancy tenancy)
+    private static bool Leave(OwnClaim ownClaim)
     {
-        tenancy.Dispose();
+        ownClaim.Dispose();
         return true;
     }
 

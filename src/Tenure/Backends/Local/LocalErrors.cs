@@ -49,12 +49,12 @@ internal static class LocalErrors
         || FinalErrors.Contains(failure is SocketException refused ? refused.NativeErrorCode : failure.HResult);
 
     /// <summary>
-    /// Refuses a directory that other machines may use too. Beacons do not work across machines, and there is no common
+    /// Refuses a directory that other machines may use too. Sockets do not work across machines, and there is no common
     /// clock.
     /// </summary>
     public static void ThrowIfElsewhere(string directory)
     {
-        if (MachineDisk.Stranger(directory) is { } kind) throw Elsewhere(directory, kind);
+        if (MachineDisk.SharedKind(directory) is { } kind) throw Elsewhere(directory, kind);
     }
 
     public static LeaderElectionException Elsewhere(string directory, string kind) => new(

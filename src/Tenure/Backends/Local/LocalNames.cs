@@ -10,9 +10,9 @@ internal static class LocalNames
     public const int MarkLength = 16;
 
     /// <summary>
-    /// The folder of all beacons. It is not inside the elections' folders, because the path of a socket must be short.
+    /// The folder of all liveness sockets. It is not inside the elections' folders, because the path of a socket must be short.
     /// </summary>
-    public const string Beacons = ".alive";
+    public const string Sockets = ".alive";
 
     private const string ElectionEnd = ".election";
 

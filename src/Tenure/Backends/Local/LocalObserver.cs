@@ -11,7 +11,7 @@ internal sealed class LocalObserver(ElectionFolder folder, MachineClock clock, E
     private readonly ElectionView _view = new(folder, clock);
     private readonly ReadRetry _retry = new(folder.Election, runtime, logger);
     private FolderWatch? _watch;
-    private BeaconStatus? _beacon;
+    private LivenessProbe? _liveness;
     private ClaimStatus? _seen;
 
     /// <summary>Returns the present leader.</summary>
@@ -20,14 +20,14 @@ internal sealed class LocalObserver(ElectionFolder folder, MachineClock clock, E
         ClaimStatus seen = await SeeAsync();
         if (!seen.IsHeld) return null;
 
-        if (_beacon is null || _seen!.Number != seen.Number)
+        if (_liveness is null || _seen!.Number != seen.Number)
         {
-            _beacon?.Dispose();
-            _beacon = await BeaconStatus.TryReachAsync(folder.BeaconPath(seen.Claim!.Mark), asksPlace: false, cancellationToken);
+            _liveness?.Dispose();
+            _liveness = await LivenessProbe.TryReachAsync(folder.SocketPath(seen.Claim!.Mark), joinsQueue: false, cancellationToken);
         }
 
         _seen = seen;
-        return _beacon is null ? null : seen.Leader;
+        return _liveness is null ? null : seen.Leader;
     }
 
     /// <summary>
@@ -45,24 +45,24 @@ internal sealed class LocalObserver(ElectionFolder folder, MachineClock clock, E
     public void Dispose()
     {
         _watch?.Dispose();
-        _beacon?.Dispose();
+        _liveness?.Dispose();
     }
 
     /// <summary>
     /// Reads the election. It refuses a directory of another machine, because there every leader would look as if its
     /// process had ended.
     /// </summary>
-    private ClaimStatus Look()
+    private ClaimStatus ReadStatus()
     {
         if (_seen is null) folder.ThrowIfElsewhere();
-        return _view.Look();
+        return _view.ReadStatus();
     }
 
     private async Task<ClaimStatus> SeeAsync()
     {
         try
         {
-            return await runtime.RunBlocking(Look);
+            return await runtime.RunBlocking(ReadStatus);
         }
         catch (Exception exception) when (LocalErrors.Is(exception))
         {
@@ -72,7 +72,7 @@ internal sealed class LocalObserver(ElectionFolder folder, MachineClock clock, E
 
     private async Task ChangedAsync(CancellationToken cancellationToken)
     {
-        if (_beacon is not { } beacon)
+        if (_liveness is not { } liveness)
         {
             await _watch!.ChangedAsync(runtime, cancellationToken);
             return;
@@ -80,16 +80,16 @@ internal sealed class LocalObserver(ElectionFolder folder, MachineClock clock, E
 
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task changed = _watch!.ChangedAsync(runtime, over.Token);
-        if (await beacon.HasEndedAsync(changed, cancellationToken)) DropBeacon();
+        if (await liveness.HasEndedAsync(changed, cancellationToken)) DropProbe();
         await runtime.CancelAsync(over);
     }
 
     /// <summary>
     /// Closes the connection. The next read tries to connect again, and so finds out whether the leader still lives.
     /// </summary>
-    private void DropBeacon()
+    private void DropProbe()
     {
-        _beacon!.Dispose();
-        _beacon = null;
+        _liveness!.Dispose();
+        _liveness = null;
     }
 }

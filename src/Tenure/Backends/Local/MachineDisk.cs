@@ -52,29 +52,29 @@ internal static class MachineDisk
 
     /// <summary>Returns null if the directory is on a disk of this machine, and otherwise the name of the file system.</summary>
     /// <param name="directory">The directory. If it does not exist, the directory in which it would be created decides.</param>
-    public static string? Stranger(string directory)
+    public static string? SharedKind(string directory)
     {
         string there = directory;
         while (!Directory.Exists(there) && Path.GetDirectoryName(there) is { } parent) there = parent;
-        return Mount.Of(there) is { } mount ? Stranger(mount, Mount.Of, DeepestStack) : StrangerByDrive(there);
+        return Mount.Of(there) is { } mount ? SharedKind(mount, Mount.Of, DeepestStack) : SharedKindByDrive(there);
     }
 
-    /// <inheritdoc cref="Stranger(string)"/>
+    /// <inheritdoc cref="SharedKind(string)"/>
     /// <param name="mount">The mount that contains the directory.</param>
     /// <param name="below">Returns the mount that contains another directory.</param>
     /// <param name="depth">How many nested views to follow.</param>
-    public static string? Stranger(Mount mount, Func<string, Mount?> below, int depth = DeepestStack)
+    public static string? SharedKind(Mount mount, Func<string, Mount?> below, int depth = DeepestStack)
     {
         if (Disks.Contains(mount.Kind)) return null;
         if (!Views.Contains(mount.Kind) || depth == 0 || !Path.IsPathRooted(mount.Source)) return mount.Kind;
         Mount? source = below(mount.Source);
         // A view that is mounted over its own source hides the source. The parent directory is on the same disk.
         if (source?.Id == mount.Id) source = below(Path.GetDirectoryName(mount.Source) ?? mount.Source);
-        return source is null || source.Id == mount.Id ? mount.Kind : Stranger(source, below, depth - 1);
+        return source is null || source.Id == mount.Id ? mount.Kind : SharedKind(source, below, depth - 1);
     }
 
     /// <summary>Uses the framework's information on systems without a list of mounts.</summary>
-    private static string? StrangerByDrive(string directory)
+    private static string? SharedKindByDrive(string directory)
     {
         DriveInfo drive = new(directory);
         return drive.DriveType is DriveType.Network or DriveType.Unknown or DriveType.NoRootDirectory ? drive.DriveFormat : null;

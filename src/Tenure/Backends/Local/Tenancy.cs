@@ -1,23 +1,23 @@
 namespace Tenure.Local;
 
 /// <summary>
-/// The files of one campaign: a claim without a number, the lease that only this campaign writes, and its beacon. All
+/// The files of one campaign: a claim without a number, the lease that only this campaign writes, and its liveness socket. All
 /// of them are created before the campaign waits. So taking the election needs only one new file name and one flush.
 /// Renewals need no lock, so a paused process cannot block them.
 /// </summary>
-internal sealed class Tenancy : IDisposable
+internal sealed class OwnClaim : IDisposable
 {
     private readonly ElectionFolder _folder;
     private readonly Claim _claim;
-    private readonly Beacon _beacon;
+    private readonly LivenessSocket _liveness;
     private readonly LeaseFile _lease;
     private TimeSpan _end;
 
-    private Tenancy(ElectionFolder folder, Claim claim, Beacon beacon, LeaseFile lease)
+    private OwnClaim(ElectionFolder folder, Claim claim, LivenessSocket liveness, LeaseFile lease)
     {
         _folder = folder;
         _claim = claim;
-        _beacon = beacon;
+        _liveness = liveness;
         _lease = lease;
     }
 
@@ -29,10 +29,10 @@ internal sealed class Tenancy : IDisposable
     /// <summary>Whether the lease exists and nobody has claimed a higher number.</summary>
     public bool IsCurrent => File.Exists(_folder.LeasePath(_claim.Mark)) && _folder.Highest() == Number;
 
-    public static Tenancy Prepare(ElectionFolder folder, Claim claim, ElectionRuntime runtime)
+    public static OwnClaim Prepare(ElectionFolder folder, Claim claim, ElectionRuntime runtime)
     {
         folder.Prepare();
-        Beacon beacon = Beacon.Light(folder.BeaconPath(claim.Mark), runtime);
+        LivenessSocket liveness = LivenessSocket.Light(folder.SocketPath(claim.Mark), runtime);
         LeaseFile? lease = null;
         bool isPrepared = false;
         try
@@ -40,17 +40,17 @@ internal sealed class Tenancy : IDisposable
             lease = LeaseFile.Create(folder.LeasePath(claim.Mark));
             folder.Draft(claim);
             isPrepared = true;
-            return new Tenancy(folder, claim, beacon, lease);
+            return new OwnClaim(folder, claim, liveness, lease);
         }
         finally
         {
-            if (!isPrepared) Leave(folder, claim, lease, beacon);
+            if (!isPrepared) Leave(folder, claim, lease, liveness);
         }
     }
 
     /// <summary>
-    /// Takes the election. Returns false if another candidate was faster. The lease and the beacon exist before the
-    /// claim becomes visible. So a claim without a lease is over, and a beacon that refuses belongs to a process that
+    /// Takes the election. Returns false if another candidate was faster. The lease and the socket exist before the
+    /// claim becomes visible. So a claim without a lease is over, and a socket that refuses belongs to a process that
     /// has ended.
     /// </summary>
     public bool TryTake(long number)
@@ -75,10 +75,10 @@ internal sealed class Tenancy : IDisposable
         return true;
     }
 
-    /// <summary>Gives the election back. The beacon wakes the next candidate, which sees that the lease has ended.</summary>
-    public void Dispose() => Leave(_folder, _claim, _lease, _beacon);
+    /// <summary>Gives the election back. The socket wakes the next candidate, which sees that the lease has ended.</summary>
+    public void Dispose() => Leave(_folder, _claim, _lease, _liveness);
 
-    private static void Leave(ElectionFolder folder, Claim claim, LeaseFile? lease, Beacon beacon)
+    private static void Leave(ElectionFolder folder, Claim claim, LeaseFile? lease, LivenessSocket liveness)
     {
         lease?.Dispose();
         try
@@ -87,7 +87,7 @@ internal sealed class Tenancy : IDisposable
         }
         finally
         {
-            beacon.Dispose();
+            liveness.Dispose();
         }
     }
 }

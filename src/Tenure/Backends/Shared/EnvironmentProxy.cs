@@ -11,7 +11,7 @@ internal sealed class EnvironmentProxy : IWebProxy, ICredentials
 {
     private readonly ProxyAddress? _http;
     private readonly ProxyAddress? _https;
-    private readonly ProxyException[] _exceptions;
+    private readonly NoProxyEntry[] _exceptions;
 
     /// <param name="variable">The value of an environment variable, or null.</param>
     public EnvironmentProxy(Func<string, string?> variable)
@@ -19,7 +19,7 @@ internal sealed class EnvironmentProxy : IWebProxy, ICredentials
         _http = Parse("HTTP_PROXY");
         _https = Parse("HTTPS_PROXY");
         _exceptions = [.. (Value("NO_PROXY") ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .Select(text => new ProxyException(text))];
+            .Select(text => new NoProxyEntry(text))];
 
         string? Value(string name) =>
             variable(name) is { Length: > 0 } large ? large : variable(name.ToLowerInvariant()) is { Length: > 0 } small ? small : null;

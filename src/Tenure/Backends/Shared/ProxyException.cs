@@ -6,7 +6,7 @@ namespace Tenure.Connections;
 /// One entry of <c>NO_PROXY</c>: <c>*</c>, an address, a network, or a domain with everything below it. An address or a
 /// domain may have a port.
 /// </summary>
-internal sealed class ProxyException
+internal sealed class NoProxyEntry
 {
     private readonly bool _isForAll;
     private readonly IPNetwork? _network;
@@ -14,7 +14,7 @@ internal sealed class ProxyException
     private readonly string _domain = "";
     private readonly int? _port;
 
-    public ProxyException(string text)
+    public NoProxyEntry(string text)
     {
         if (text == "*")
         {

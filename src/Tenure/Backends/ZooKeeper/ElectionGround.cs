@@ -5,7 +5,7 @@ namespace Tenure.ZooKeeper;
 /// <summary>The znode of an election: creates it, and checks whether others can remove the leader from it.</summary>
 /// <param name="paths">The paths of the election.</param>
 /// <param name="access">Who may change the znode.</param>
-internal sealed class ElectionGround(ElectionPaths paths, ZooKeeperAccess access)
+internal sealed class ElectionZnode(ElectionPaths paths, ZooKeeperAccess access)
 {
     /// <summary>All permissions except read.</summary>
     private const int Harmful = 0b11110;
@@ -43,14 +43,14 @@ internal sealed class ElectionGround(ElectionPaths paths, ZooKeeperAccess access
     public async Task<bool> IsOpenAgainstSettingAsync(ZooKeeperSession session, CancellationToken cancellationToken)
     {
         if (access == ZooKeeperAccess.Anyone) return false;
-        ZooKeeperResponse answer =
+        ZooKeeperResponse response =
             await session.CallAsync(ZooKeeperRequest.GetAcl(paths.Election), cancellationToken, ZooKeeperCode.NoNode);
-        if (!answer.IsOk) return false;
-        for (int left = answer.Body.Int(); left > 0; left--)
+        if (!response.IsOk) return false;
+        for (int left = response.Body.Int(); left > 0; left--)
         {
-            int permissions = answer.Body.Int();
-            string scheme = answer.Body.Text();
-            answer.Body.Text(); // The id. In the scheme "world" there is only one: anyone.
+            int permissions = response.Body.Int();
+            string scheme = response.Body.Text();
+            response.Body.Text(); // The id. In the scheme "world" there is only one: anyone.
             if (scheme == "world" && (permissions & Harmful) != 0) return true;
         }
 

@@ -6,8 +6,8 @@ namespace Tenure.ZooKeeper;
 /// <param name="Candidates">The candidates in the order of the transactions that created them. The numbers in their
 /// names would give a wrong order: they start at zero again when the parent is created again, and they wrap
 /// around.</param>
-/// <param name="Strangers">Other znodes, which somebody created by hand. They are ignored.</param>
-internal sealed record ElectionQueue(IReadOnlyList<QueuedCandidate> Candidates, IReadOnlyList<string> Strangers)
+/// <param name="ForeignNodes">Other znodes, which somebody created by hand. They are ignored.</param>
+internal sealed record ElectionQueue(IReadOnlyList<QueuedCandidate> Candidates, IReadOnlyList<string> ForeignNodes)
 {
     /// <summary>
     /// Reads the candidates. The result may miss candidates that join or leave during the read, but never one that was
@@ -15,11 +15,11 @@ internal sealed record ElectionQueue(IReadOnlyList<QueuedCandidate> Candidates, 
     /// </summary>
     public static async Task<ElectionQueue> ReadAsync(ZooKeeperSession session, ElectionPaths paths, CancellationToken cancellationToken)
     {
-        ZooKeeperResponse answer = await session.CallAsync(
+        ZooKeeperResponse response = await session.CallAsync(
             ZooKeeperRequest.GetChildren(paths.Election, watches: false), cancellationToken, ZooKeeperCode.NoNode);
-        if (!answer.IsOk) return new ElectionQueue([], []);
+        if (!response.IsOk) return new ElectionQueue([], []);
 
-        IReadOnlyList<string> names = answer.Body.Texts();
+        IReadOnlyList<string> names = response.Body.Texts();
         ZnodeStat?[] stats = await Task.WhenAll(names.Select(name => StatAsync(session, paths.Candidate(name), cancellationToken)));
         ILookup<bool, (string Name, ZnodeStat Stat)> found = names.Zip(stats)
             .Where(child => child.Second is not null)
@@ -35,9 +35,9 @@ internal sealed record ElectionQueue(IReadOnlyList<QueuedCandidate> Candidates, 
 
     private static async Task<ZnodeStat?> StatAsync(ZooKeeperSession session, string path, CancellationToken cancellationToken)
     {
-        ZooKeeperResponse answer = await session.CallAsync(
+        ZooKeeperResponse response = await session.CallAsync(
             ZooKeeperRequest.Exists(path, watches: false), cancellationToken, ZooKeeperCode.NoNode);
-        return answer.IsOk ? ZnodeStat.Read(answer.Body) : null;
+        return response.IsOk ? ZnodeStat.Read(response.Body) : null;
     }
 }
 

@@ -135,11 +135,11 @@ internal sealed class ZooKeeperElectionBackend : IDeposingBackend, IWarmUpBacken
     /// <summary>Returns a task that completes when the election gets a child, or is created.</summary>
     private async Task<Task> WatchEmptyAsync(ZooKeeperSession session, bool watches, CancellationToken cancellationToken)
     {
-        ZooKeeperResponse answer = await session.CallAsync(
+        ZooKeeperResponse response = await session.CallAsync(
             ZooKeeperRequest.GetChildren(_paths.Election, watches), cancellationToken, ZooKeeperCode.NoNode);
-        if (!answer.IsOk)
-            answer = await session.CallAsync(ZooKeeperRequest.Exists(_paths.Election, watches), cancellationToken, ZooKeeperCode.NoNode);
-        return answer.Changed;
+        if (!response.IsOk)
+            response = await session.CallAsync(ZooKeeperRequest.Exists(_paths.Election, watches), cancellationToken, ZooKeeperCode.NoNode);
+        return response.Changed;
     }
 
     private async Task<QueuedCandidate?> FirstAsync(ZooKeeperSession session, CancellationToken cancellationToken) =>

@@ -22,8 +22,8 @@ internal sealed class ZooKeeperElectionSession(
 
     private readonly Guid _mark = Guid.NewGuid();
     private readonly ZooKeeperSession _session = new(ensemble, duration);
-    private readonly ElectionGround _ground = new(paths, access);
-    private MonotonicTime _answered;
+    private readonly ElectionZnode _electionZnode = new(paths, access);
+    private MonotonicTime _lastResponse;
     private QueuedCandidate _own;
     private bool _hasWarned;
 
@@ -83,9 +83,9 @@ internal sealed class ZooKeeperElectionSession(
         try
         {
             await _session.CallAsync(ZooKeeperRequest.Sync, cancellationToken);
-            MonotonicTime heard = Heard();
-            if (_answered < sent) _answered = sent;
-            return _session.Ticket.Timeout - (heard < sent ? sent - heard : TimeSpan.Zero);
+            MonotonicTime lastContact = LastContact();
+            if (_lastResponse < sent) _lastResponse = sent;
+            return _session.Ticket.Timeout - (lastContact < sent ? sent - lastContact : TimeSpan.Zero);
         }
         catch (ZooKeeperException exception) when (exception.Code == ZooKeeperCode.SessionExpired)
         {
@@ -127,7 +127,7 @@ internal sealed class ZooKeeperElectionSession(
     }
 
     /// <summary>The latest moment at which the ensemble's leader certainly learned of the session.</summary>
-    private MonotonicTime Heard() => _answered < _session.OpenedAt ? _session.OpenedAt : _answered;
+    private MonotonicTime LastContact() => _lastResponse < _session.OpenedAt ? _session.OpenedAt : _lastResponse;
 
     private int IndexOfOwn(IReadOnlyList<QueuedCandidate> queue) =>
         queue.TakeWhile(candidate => !ElectionPaths.IsMarked(candidate.Name, _mark)).Count() is var place
@@ -142,7 +142,7 @@ internal sealed class ZooKeeperElectionSession(
             try
             {
                 if ((await _session.CallAsync(create, cancellationToken, ZooKeeperCode.NoNode)).IsOk) return;
-                await _ground.CreateAsync(_session, cancellationToken);
+                await _electionZnode.CreateAsync(_session, cancellationToken);
             }
             catch (ZooKeeperException exception) when (exception.IsWorthRetrying)
             {
@@ -156,17 +156,17 @@ internal sealed class ZooKeeperElectionSession(
 
     private async Task WarnWhereOpenAsync(CancellationToken cancellationToken)
     {
-        if (await PersistAsync(() => _ground.IsOpenAgainstSettingAsync(_session, cancellationToken), cancellationToken))
+        if (await PersistAsync(() => _electionZnode.IsOpenAgainstSettingAsync(_session, cancellationToken), cancellationToken))
             ensemble.Logger.ZooKeeperElectionOpen(election, paths.Election);
     }
 
     private async Task<IReadOnlyList<QueuedCandidate>> ReadQueueAsync(CancellationToken cancellationToken)
     {
         ElectionQueue queue = await PersistAsync(() => ElectionQueue.ReadAsync(_session, paths, cancellationToken), cancellationToken);
-        if (queue.Strangers is [var stranger, ..] && !_hasWarned)
+        if (queue.ForeignNodes is [var foreignNode, ..] && !_hasWarned)
         {
             _hasWarned = true;
-            ensemble.Logger.ZooKeeperStranger(election, paths.Candidate(stranger));
+            ensemble.Logger.ZooKeeperStranger(election, paths.Candidate(foreignNode));
         }
 
         return queue.Candidates;
@@ -174,14 +174,14 @@ internal sealed class ZooKeeperElectionSession(
 
     private async Task WaitForDeletionAsync(QueuedCandidate candidate, CancellationToken cancellationToken)
     {
-        ZooKeeperRequest look = ZooKeeperRequest.Exists(paths.Candidate(candidate.Name), watches: true);
+        ZooKeeperRequest existsRequest = ZooKeeperRequest.Exists(paths.Candidate(candidate.Name), watches: true);
         while (true)
         {
-            ZooKeeperResponse answer = await PersistAsync(
-                () => _session.CallAsync(look, cancellationToken, ZooKeeperCode.NoNode), cancellationToken);
+            ZooKeeperResponse response = await PersistAsync(
+                () => _session.CallAsync(existsRequest, cancellationToken, ZooKeeperCode.NoNode), cancellationToken);
             // Another candidate may have a znode of the same name by now.
-            if (!answer.IsOk || ZnodeStat.Read(answer.Body).Czxid != candidate.Czxid) return;
-            await answer.Changed.WaitAsync(cancellationToken);
+            if (!response.IsOk || ZnodeStat.Read(response.Body).Czxid != candidate.Czxid) return;
+            await response.Changed.WaitAsync(cancellationToken);
         }
     }
 

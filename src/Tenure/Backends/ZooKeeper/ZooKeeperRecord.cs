@@ -59,7 +59,7 @@ internal sealed class ZooKeeperRecord(
             ZooKeeperRequest.CreatePersistent($"{path}/{IdPrefix}{runtime.NewGuid():n}", access),
             ZooKeeperRequest.SetData(path, data, version: 0));
         ZooKeeperRequest folder = ZooKeeperRequest.CreatePersistent(ElectionPaths.Parent(path), access);
-        await ElectionGround.CreateAsync(session, folder, cancellationToken);
+        await ElectionZnode.CreateAsync(session, folder, cancellationToken);
         return VersionOf(await session.CallAsync(create, cancellationToken, ZooKeeperCode.NodeExists));
     }
 

@@ -91,7 +91,7 @@ internal interface ILease<in T>
     Task<long?> TryTakeAsync(T snapshot, CancellationToken cancellationToken);
 
     /// <summary>Runs between an attempt that did not get the lease and the wait for the next one.</summary>
-    Task StandByAsync(T snapshot, CancellationToken cancellationToken) => Task.CompletedTask;
+    Task WaitAsStandbyAsync(T snapshot, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>
     /// See <see cref="IElectionSession.LiftTokensAsync"/>. It is never called if the take itself returns a token above

@@ -33,7 +33,7 @@ internal sealed class LeaseSession<T>(
         }
 
         if (isAvailable || !_reader.HasRead) snapshot = await _reader.ReadAsync(cancellationToken);
-        await _lease.StandByAsync(snapshot, cancellationToken);
+        await _lease.WaitAsStandbyAsync(snapshot, cancellationToken);
         try
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, evicted);

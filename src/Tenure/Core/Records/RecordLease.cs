@@ -39,7 +39,7 @@ internal sealed class RecordLease(
     }
 
     /// <summary>Finds out from the read after a refused take whether another candidate was faster.</summary>
-    public Task StandByAsync(RecordSnapshot snapshot, CancellationToken cancellationToken)
+    public Task WaitAsStandbyAsync(RecordSnapshot snapshot, CancellationToken cancellationToken)
     {
         if (_unconfirmed is null) return Task.CompletedTask;
         if (_unconfirmed.Version == snapshot.Version)

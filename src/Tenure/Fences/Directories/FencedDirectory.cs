@@ -272,7 +272,7 @@ public sealed class FencedDirectory : IFence
     /// </summary>
     private void ThrowIfShared()
     {
-        if (_options.OnlyThisMachine || IsProvisioned || MachineDisk.Stranger(Path) is not { } kind) return;
+        if (_options.OnlyThisMachine || IsProvisioned || MachineDisk.SharedKind(Path) is not { } kind) return;
         throw new FenceException(
             FenceProblem.SharedDisk,
             $"'{Path}' is on a file system ({kind}) that may not be a disk of this machine. "

@@ -120,8 +120,8 @@ public sealed class FencedKeys : IFence, IDisposable
     {
         CallerContext.Leave();
         RequestOp read = new() { RequestRange = new RangeRequest { Key = KeyOf(key) } };
-        IReadOnlyList<ResponseOp> answers = await RunAsync([read], token, cancellationToken);
-        return answers[0].ResponseRange.Kvs is [var found] ? found.Value.ToByteArray() : null;
+        IReadOnlyList<ResponseOp> responses = await RunAsync([read], token, cancellationToken);
+        return responses[0].ResponseRange.Kvs is [var found] ? found.Value.ToByteArray() : null;
     }
 
     /// <summary>

@@ -39,7 +39,7 @@ internal abstract class FencedTransactions(EtcdClient client)
     public async Task<IReadOnlyList<ResponseOp>> RunAsync(
         FencingToken token, IReadOnlyList<RequestOp> operations, CancellationToken cancellationToken)
     {
-        EtcdException? unanswered = null;
+        EtcdException? uncertainFailure = null;
         try
         {
             while (true)
@@ -47,21 +47,21 @@ internal abstract class FencedTransactions(EtcdClient client)
                 LeaderKey leader = await FindAsync(token, cancellationToken);
                 try
                 {
-                    TxnResponse answer = await AttemptAsync(leader, operations, cancellationToken);
-                    if (answer.Succeeded) return answer.Responses;
+                    TxnResponse response = await AttemptAsync(leader, operations, cancellationToken);
+                    if (response.Succeeded) return response.Responses;
                     // If the token still leads, only the key's version was new.
-                    await AdmitAsync(token, answer.Responses[0].ResponseRange, cancellationToken);
+                    await AdmitAsync(token, response.Responses[0].ResponseRange, cancellationToken);
                 }
-                catch (EtcdException exception) when (exception.IsTransient && unanswered is null)
+                catch (EtcdException exception) when (exception.IsTransient && uncertainFailure is null)
                 {
-                    unanswered = exception;
+                    uncertainFailure = exception;
                 }
             }
         }
-        catch (FenceRefusedException) when (unanswered is not null)
+        catch (FenceRefusedException) when (uncertainFailure is not null)
         {
             // The first attempt may have changed the keys before the leadership ended.
-            throw unanswered;
+            throw uncertainFailure;
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class SqliteRecordTable(string name) : RecordTable(name)
         }
 
         List<string> warnings = [];
-        if (MachineDisk.Stranger(Path.GetDirectoryName(file)!) is { } fileSystem)
+        if (MachineDisk.SharedKind(Path.GetDirectoryName(file)!) is { } fileSystem)
         {
             warnings.Add(
                 $"The SQLite database is on a file system of the type {fileSystem}, whose locks may not work between "

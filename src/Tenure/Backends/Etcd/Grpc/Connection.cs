@@ -78,7 +78,7 @@ internal sealed class Connection : IDisposable
 
     /// <summary>Sends one request and returns one response.</summary>
     /// <exception cref="EtcdException">The server refused or did not respond in time, or the connection failed.</exception>
-    public async Task<IMessage> AskAsync(
+    public async Task<IMessage> RequestAsync(
         Method<IMessage, IMessage> method, IMessage request, TimeSpan timeout, string? token, CancellationToken cancellationToken)
     {
         Interlocked.CompareExchange(ref _firstCall, Stopwatch.GetTimestamp(), 0);
@@ -86,11 +86,11 @@ internal sealed class Connection : IDisposable
         CallOptions options = new(Headers(token), DateTime.UtcNow + timeout, cancellationToken);
         try
         {
-            IMessage answer = method.Type == MethodType.Unary
+            IMessage response = method.Type == MethodType.Unary
                 ? await _invoker.AsyncUnaryCall(method, null, options, request)
-                : await AskStreamAsync(method, request, options);
+                : await RequestOnStreamAsync(method, request, options);
             (_isUnproved, _hasResponded) = (false, true);
-            return answer;
+            return response;
         }
         catch (Exception exception) when (IsOfCall(exception))
         {
@@ -149,7 +149,7 @@ internal sealed class Connection : IDisposable
     }
 
     /// <inheritdoc cref="Failure(Exception)"/>
-    public EtcdException Failure(GrpcStatus said, Exception? inner = null) => new(KnownErrors.Recognise(said), _server, inner);
+    public EtcdException Failure(GrpcStatus reported, Exception? inner = null) => new(KnownErrors.Recognise(reported), _server, inner);
 
     /// <summary>Cancels in the background, so that the waiting calls do not continue on the caller's thread.</summary>
     public void Dispose()
@@ -162,15 +162,15 @@ internal sealed class Connection : IDisposable
     /// Returns the first response of a stream. It ends the request only after the response, because etcd's proxy ends a
     /// stream without further requests, even if it has not responded yet.
     /// </summary>
-    private async Task<IMessage> AskStreamAsync(Method<IMessage, IMessage> method, IMessage request, CallOptions options)
+    private async Task<IMessage> RequestOnStreamAsync(Method<IMessage, IMessage> method, IMessage request, CallOptions options)
     {
         AsyncDuplexStreamingCall<IMessage, IMessage> call = _invoker.AsyncDuplexStreamingCall(method, null, options);
         await call.RequestStream.WriteAsync(request);
         if (!await call.ResponseStream.MoveNext(CancellationToken.None))
             throw new RpcException(new Status(StatusCode.Internal, "the response is empty"));
-        IMessage answer = call.ResponseStream.Current;
+        IMessage response = call.ResponseStream.Current;
         _ = EndAsync(call);
-        return answer;
+        return response;
     }
 
     /// <summary>

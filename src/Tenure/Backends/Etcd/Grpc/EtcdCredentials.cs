@@ -15,7 +15,7 @@ namespace Tenure.Etcd.Grpc;
 internal sealed class EtcdCredentials(string user, string password, Func<Task<EtcdOptions>>? latest = null)
 {
     /// <summary>Marks a cluster that needs no token, because its users are not enabled, or not yet.</summary>
-    private const string NotAsked = "";
+    private const string NoToken = "";
 
     private volatile string? _token;
 
@@ -32,13 +32,13 @@ internal sealed class EtcdCredentials(string user, string password, Func<Task<Et
             : new() { Name = user, Password = password };
         try
         {
-            AuthenticateResponse answer = await channel.SendAsync(
+            AuthenticateResponse response = await channel.SendAsync(
                 EtcdMethods.Authenticate, request, AuthenticateResponse.Parser, timeout, token: null, cancellationToken);
-            return _token = answer.Token;
+            return _token = response.Token;
         }
         catch (EtcdException exception) when (exception.Status == EtcdErrors.AuthNotEnabled)
         {
-            return _token = NotAsked;
+            return _token = NoToken;
         }
     }
 

@@ -29,7 +29,7 @@ internal static class KnownErrors
     private const string FarTooLarge = "grpc: received message larger than max";
 
     /// <summary>Returns the error as the present etcd version reports it, or the original status.</summary>
-    public static GrpcStatus Recognise(GrpcStatus said) =>
-        said.Message.StartsWith(FarTooLarge, StringComparison.Ordinal) ? EtcdErrors.RequestTooLarge
-        : said.Code == GrpcStatusCode.Unknown && ByText.TryGetValue(said.Message, out GrpcStatus known) ? known : said;
+    public static GrpcStatus Recognise(GrpcStatus reported) =>
+        reported.Message.StartsWith(FarTooLarge, StringComparison.Ordinal) ? EtcdErrors.RequestTooLarge
+        : reported.Code == GrpcStatusCode.Unknown && ByText.TryGetValue(reported.Message, out GrpcStatus known) ? known : reported;
 }

@@ -84,8 +84,8 @@ internal sealed class NetworkChannel : IEtcdChannel
         try
         {
             return IsPartOfRenewal(request)
-                ? await StarvationFallback.SendAsync(AskAsync, AskBlocking, cancellationToken)
-                : await AskAsync(cancellationToken);
+                ? await StarvationFallback.SendAsync(RequestAsync, RequestBlocking, cancellationToken)
+                : await RequestAsync(cancellationToken);
         }
         catch (EtcdException exception) when (exception.Status.Code == GrpcStatusCode.DeadlineExceeded)
         {
@@ -98,10 +98,10 @@ internal sealed class NetworkChannel : IEtcdChannel
             throw;
         }
 
-        async Task<TResponse> AskAsync(CancellationToken over) =>
-            (TResponse)await connection.AskAsync(EtcdMethod.Of(method, parser), request, timeout, token, over);
+        async Task<TResponse> RequestAsync(CancellationToken over) =>
+            (TResponse)await connection.RequestAsync(EtcdMethod.Of(method, parser), request, timeout, token, over);
 
-        TResponse AskBlocking(CancellationToken over)
+        TResponse RequestBlocking(CancellationToken over)
         {
             if (BlockingCall.Send(Endpoint, Security, method, request, token, over) is { } response) return parser.ParseFrom(response);
             // The reason is unknown. It may be an expired token, so the next attempt gets a new one.
@@ -122,9 +122,9 @@ internal sealed class NetworkChannel : IEtcdChannel
         where TResponse : IMessage<TResponse>
     {
         string? token = _credentials is null ? null : await _credentials.TokenAsync(this, timeout, cancellationToken);
-        await foreach (IMessage answer in Volatile.Read(ref _connection)
+        await foreach (IMessage response in Volatile.Read(ref _connection)
             .ReadAllAsync(EtcdMethod.Of(method, parser), request, token, cancellationToken))
-            yield return (TResponse)answer;
+            yield return (TResponse)response;
     }
 
     public IEtcdWatch Watch(WatchCreateRequest request) => _watches.Add(request);

@@ -34,12 +34,12 @@ internal sealed class SharedWatches(Func<WatchCall> open)
 /// <summary>One of the watches on a shared call.</summary>
 internal sealed class SharedWatch(SharedWatches watches, WatchCreateRequest request) : IEtcdWatch
 {
-    private readonly Channel<WatchResponse> _told = Channel.CreateUnbounded<WatchResponse>();
+    private readonly Channel<WatchResponse> _responses = Channel.CreateUnbounded<WatchResponse>();
     private WatchCall? _call;
 
     public WatchCreateRequest Request => request;
 
-    public ChannelWriter<WatchResponse> Told => _told.Writer;
+    public ChannelWriter<WatchResponse> Responses => _responses.Writer;
 
     /// <summary>The server's number for this watch, after the confirmation. The call's lock protects it.</summary>
     public long? Number { get; set; }
@@ -52,7 +52,7 @@ internal sealed class SharedWatch(SharedWatches watches, WatchCreateRequest requ
         _call ??= watches.Begin(this);
 
         // If the call has ended, this line throws the reason.
-        return await _told.Reader.WaitToReadAsync(cancellationToken) && _told.Reader.TryRead(out WatchResponse? told) ? told : null;
+        return await _responses.Reader.WaitToReadAsync(cancellationToken) && _responses.Reader.TryRead(out WatchResponse? response) ? response : null;
     }
 
     public ValueTask DisposeAsync()

@@ -42,7 +42,7 @@ internal sealed class WatchCall
         {
             if (_isOver) return false;
             _coming.Enqueue(watch);
-            if (_coming.Count == 1) AskFor(watch);
+            if (_coming.Count == 1) RequestCreation(watch);
             return true;
         }
     }
@@ -62,7 +62,7 @@ internal sealed class WatchCall
         }
     }
 
-    private void AskFor(SharedWatch watch) => _requests.Writer.TryWrite(new WatchRequest { CreateRequest = watch.Request });
+    private void RequestCreation(SharedWatch watch) => _requests.Writer.TryWrite(new WatchRequest { CreateRequest = watch.Request });
 
     /// <summary>The server has confirmed the first of the waiting watches.</summary>
     private void Confirm(long number)
@@ -72,7 +72,7 @@ internal sealed class WatchCall
             if (!_coming.TryDequeue(out SharedWatch? watch)) return;
             watch.Number = number;
             _watches[number] = watch;
-            if (_coming.TryPeek(out SharedWatch? next)) AskFor(next);
+            if (_coming.TryPeek(out SharedWatch? next)) RequestCreation(next);
             if (watch.IsOver) Remove(watch);
         }
     }
@@ -126,7 +126,7 @@ internal sealed class WatchCall
         }
 
         _requests.Writer.TryComplete();
-        foreach (SharedWatch watch in left) watch.Told.TryComplete(end);
+        foreach (SharedWatch watch in left) watch.Responses.TryComplete(end);
         _call.Dispose();
     }
 
@@ -135,13 +135,13 @@ internal sealed class WatchCall
     /// keeps the token that it was opened with. If the server no longer knows that token, it would refuse every new
     /// watch, so the call ends.
     /// </summary>
-    private void Notify(WatchResponse told)
+    private void Notify(WatchResponse response)
     {
-        if (told is { Created: true, Canceled: true })
-            throw _connection.Failure(new GrpcStatus(GrpcStatusCode.Unauthenticated, told.CancelReason));
-        if (told.Created) Confirm(told.WatchId);
+        if (response is { Created: true, Canceled: true })
+            throw _connection.Failure(new GrpcStatus(GrpcStatusCode.Unauthenticated, response.CancelReason));
+        if (response.Created) Confirm(response.WatchId);
         SharedWatch? watch;
-        lock (_gate) _watches.TryGetValue(told.WatchId, out watch);
-        watch?.Told.TryWrite(told);
+        lock (_gate) _watches.TryGetValue(response.WatchId, out watch);
+        watch?.Responses.TryWrite(response);
     }
 }

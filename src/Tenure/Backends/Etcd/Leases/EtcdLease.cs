@@ -30,8 +30,8 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
     private readonly List<LeaseShare> _shares = [];
     private readonly LeftKeys _left = new(client, id);
     private readonly SilentKeys _silent = new(client, duration, runtime);
-    private Task<Answer>? _attempt;
-    private Answer _last;
+    private Task<LeaseResult>? _attempt;
+    private LeaseResult _last;
     private long _joined;
     private int _sweepsDue;
     private bool _isGranted;
@@ -59,10 +59,10 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
     /// </summary>
     public async Task<LeaseGrant> KeepAsync(LeaseShare share, CancellationToken cancellationToken)
     {
-        MonotonicTime asked = runtime.Clock.Now;
-        Answer answer = await AskAsync(share, asked).WaitAsync(cancellationToken);
-        TimeSpan age = asked - answer.Sent;
-        return new LeaseGrant(answer.Granted, age > TimeSpan.Zero ? age : TimeSpan.Zero);
+        MonotonicTime requestedAt = runtime.Clock.Now;
+        LeaseResult result = await RequestAsync(share, requestedAt).WaitAsync(cancellationToken);
+        TimeSpan age = requestedAt - result.Sent;
+        return new LeaseGrant(result.Granted, age > TimeSpan.Zero ? age : TimeSpan.Zero);
     }
 
     /// <summary>Whether the last renewal has looked for the key in vain, perhaps before it was written.</summary>
@@ -100,25 +100,25 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             await RevokeAsync(cancellationToken);
         }
-        else if (share.HasStood) await client.DeleteRangeAsync(new DeleteRangeRequest { Key = share.Key }, cancellationToken);
+        else if (share.HasCampaigned) await client.DeleteRangeAsync(new DeleteRangeRequest { Key = share.Key }, cancellationToken);
     }
 
-    private Task<Answer> AskAsync(LeaseShare share, MonotonicTime asked)
+    private Task<LeaseResult> RequestAsync(LeaseShare share, MonotonicTime requestedAt)
     {
         lock (_gate)
         {
             // The clean-up has given up this candidate. So its leadership is over, whatever happens to the lease.
-            if (_isOver || !_shares.Contains(share)) return Task.FromResult(new Answer(asked, TimeSpan.Zero));
-            share.Kept = asked;
+            if (_isOver || !_shares.Contains(share)) return Task.FromResult(new LeaseResult(requestedAt, TimeSpan.Zero));
+            share.Kept = requestedAt;
             if (_attempt is not null) return _attempt;
-            if (_isGranted && asked - _last.Sent < _fresh) return Task.FromResult(_last);
+            if (_isGranted && requestedAt - _last.Sent < _fresh) return Task.FromResult(_last);
             // The attempt starts on a background task, so it cannot end before this assignment.
             return _attempt = runtime.Run(() => AttemptAsync(share));
         }
     }
 
     /// <param name="share">The requesting candidate. A renewal reads its key.</param>
-    private async Task<Answer> AttemptAsync(LeaseShare share)
+    private async Task<LeaseResult> AttemptAsync(LeaseShare share)
     {
         MonotonicTime sent = runtime.Clock.Now;
         try
@@ -126,16 +126,16 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
             (long seconds, bool isKeyMissing) = _isGranted
                 ? await client.KeepAliveAsync(id, share.Key, CancellationToken.None)
                 : (await GrantAsync(share.Key), false);
-            Answer answer = new(sent, TimeSpan.FromSeconds(seconds), isKeyMissing ? share.Key : null);
+            LeaseResult result = new(sent, TimeSpan.FromSeconds(seconds), isKeyMissing ? share.Key : null);
             lock (_gate)
             {
-                _last = answer;
+                _last = result;
                 _isGranted = true;
-                _isOver |= answer.Granted <= TimeSpan.Zero;
+                _isOver |= result.Granted <= TimeSpan.Zero;
             }
 
             _ = runtime.Run(SweepAsync);
-            return answer;
+            return result;
         }
         catch (EtcdException exception) when (exception.Status.Code == GrpcStatusCode.PermissionDenied)
         {
@@ -180,7 +180,7 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
     private void Remove(LeaseShare share)
     {
         _shares.Remove(share);
-        _isAnyLeft |= share.HasStood;
+        _isAnyLeft |= share.HasCampaigned;
     }
 
     /// <summary>
@@ -214,7 +214,7 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
             foreach (LeaseShare silent in _shares.Where(share => now - share.Kept > duration).ToArray())
             {
                 Remove(silent);
-                if (silent.HasStood) _silent.Add(silent.Key);
+                if (silent.HasCampaigned) _silent.Add(silent.Key);
             }
 
             isAnyLeft = _isAnyLeft;
@@ -234,9 +234,9 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
     /// <summary>The keys of the present candidates, and the keys that shall expire.</summary>
     private HashSet<ByteString> Wanted()
     {
-        lock (_gate) return [.. _shares.Where(share => share.HasStood).Select(share => share.Key), .. _silent.All];
+        lock (_gate) return [.. _shares.Where(share => share.HasCampaigned).Select(share => share.Key), .. _silent.All];
     }
 
     /// <summary>The cluster's response to a request, and when that request was sent.</summary>
-    private readonly record struct Answer(MonotonicTime Sent, TimeSpan Granted, ByteString? MissingKey = null);
+    private readonly record struct LeaseResult(MonotonicTime Sent, TimeSpan Granted, ByteString? MissingKey = null);
 }

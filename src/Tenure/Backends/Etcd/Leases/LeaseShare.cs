@@ -18,7 +18,7 @@ internal sealed class LeaseShare(EtcdLease lease, string election, long number, 
     public ByteString Key { get; } = CandidateKey.Create(election, lease.Id, number);
 
     /// <summary>Whether the key may exist. This is set before the key is written.</summary>
-    public bool HasStood { get; set; }
+    public bool HasCampaigned { get; set; }
 
     /// <summary>When the candidate last requested the lease. The lease's lock protects it.</summary>
     public MonotonicTime Kept { get; set; } = joined;

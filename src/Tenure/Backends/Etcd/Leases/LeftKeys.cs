@@ -17,9 +17,9 @@ internal sealed class LeftKeys(EtcdClient client, long lease)
     {
         try
         {
-            LeaseTimeToLiveResponse told = await client.LeaseTimeToLiveAsync(
+            LeaseTimeToLiveResponse response = await client.LeaseTimeToLiveAsync(
                 new LeaseTimeToLiveRequest { ID = lease, Keys = true }, CancellationToken.None);
-            foreach (ByteString key in told.Keys.Except(wanted())) await client.TxnAsync(Deletion(key), CancellationToken.None);
+            foreach (ByteString key in response.Keys.Except(wanted())) await client.TxnAsync(Deletion(key), CancellationToken.None);
         }
         catch (EtcdException)
         {

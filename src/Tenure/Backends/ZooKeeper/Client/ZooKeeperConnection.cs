@@ -84,7 +84,7 @@ internal sealed class ZooKeeperConnection
             socket.Dispose();
             if (exception is ZooKeeperException) throw;
             if (ensemble.Closed.IsCancellationRequested) throw Disposed(name);
-            throw late.IsCancellationRequested ? NoAnswer(name, "connecting", timeout) : Lost(name, exception);
+            throw late.IsCancellationRequested ? NoResponse(name, "connecting", timeout) : Lost(name, exception);
         }
 
         async Task<(Stream, SessionTicket)> ConnectAsync(CancellationToken token)
@@ -104,7 +104,7 @@ internal sealed class ZooKeeperConnection
     {
         using CancellationTokenSource late = new(_timeout, _runtime.Time);
         await using CancellationTokenRegistration alarm = late.Token.UnsafeRegister(
-            _ => Close(NoAnswer(Server, $"{request.Operation} {request.Path}", _timeout)), null);
+            _ => Close(NoResponse(Server, $"{request.Operation} {request.Path}", _timeout)), null);
         PendingRequest pending = new(request);
         await _writing.WaitAsync(CancellationToken.None);
         try
@@ -122,7 +122,7 @@ internal sealed class ZooKeeperConnection
             _writing.Release();
         }
 
-        return await pending.Answer.Task;
+        return await pending.Response.Task;
     }
 
     /// <summary>Closes the connection. The session continues to exist.</summary>
@@ -140,7 +140,7 @@ internal sealed class ZooKeeperConnection
 
         _disposal.Unregister();
         _stream.Dispose();
-        foreach (PendingRequest request in pending) request.Answer.TrySetException(reason);
+        foreach (PendingRequest request in pending) request.Response.TrySetException(reason);
         foreach (TaskCompletionSource watch in watches) watch.TrySetResult();
     }
 
@@ -151,7 +151,7 @@ internal sealed class ZooKeeperConnection
             failed is EndOfStreamException ? "the server closed the connection" : Reason.Of(failed),
             failed);
 
-    private static ZooKeeperException NoAnswer(string server, string what, TimeSpan timeout) =>
+    private static ZooKeeperException NoResponse(string server, string what, TimeSpan timeout) =>
         new(ZooKeeperCode.OperationTimeout, server, $"{what}: no response within {timeout.TotalMilliseconds:0} ms");
 
     private static ZooKeeperException Disposed(string server) =>
@@ -208,7 +208,7 @@ internal sealed class ZooKeeperConnection
             changed = LeavesWatch(pending.Request, code) ? Watch(pending.Request.Path) : Task.CompletedTask;
         }
 
-        pending.Answer.TrySetResult(new ZooKeeperResponse(code, frame, changed));
+        pending.Response.TrySetResult(new ZooKeeperResponse(code, frame, changed));
     }
 
     /// <summary>Whether the server sets a watch. If the znode does not exist, only the request "exists" sets one.</summary>
@@ -235,6 +235,6 @@ internal sealed class ZooKeeperConnection
 
     private sealed record PendingRequest(ZooKeeperRequest Request)
     {
-        public TaskCompletionSource<ZooKeeperResponse> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<ZooKeeperResponse> Response { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -46,11 +46,11 @@ internal sealed class ZooKeeperGreeting(ReloadingTls? tls, Func<(string Scheme, 
             .Buffer(Encoding.UTF8.GetBytes(authData))
             .ToFrame();
         await connection.WriteAsync(frame, cancellationToken);
-        JuteReader answer = await FrameReader.ReadAsync(connection, cancellationToken);
-        if (answer.Int() != AuthXid)
+        JuteReader response = await FrameReader.ReadAsync(connection, cancellationToken);
+        if (response.Int() != AuthXid)
             throw new InvalidDataException("the server did not respond to addauth as expected; it is probably not ZooKeeper");
-        answer.Long(); // zxid
-        if ((ZooKeeperCode)answer.Int() is not ZooKeeperCode.Ok and var refused)
+        response.Long(); // zxid
+        if ((ZooKeeperCode)response.Int() is not ZooKeeperCode.Ok and var refused)
             throw new ZooKeeperException(
                 refused,
                 server,

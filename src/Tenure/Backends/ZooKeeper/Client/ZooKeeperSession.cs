@@ -19,7 +19,7 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
     private volatile bool _isClosing;
     private long _lastZxid;
     private long _openedAt;
-    private long _heardAt;
+    private long _lastContact;
     private int _next = ensemble.AnyServer();
 
     /// <summary>The session's identity. Its timeout is the one that the ensemble granted, as soon as there is one.</summary>
@@ -46,15 +46,15 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
         ZooKeeperRequest request, CancellationToken cancellationToken, ZooKeeperCode expected = ZooKeeperCode.Ok)
     {
         ZooKeeperConnection connection = await ConnectedAsync().WaitAsync(cancellationToken);
-        ZooKeeperResponse answer = await connection.CallAsync(request).WaitAsync(cancellationToken);
-        Interlocked.Exchange(ref _heardAt, ensemble.Clock.Now.Ticks);
-        if (answer.IsOk && request.Operation == ZooKeeperOperation.Multi)
-            answer = answer with { Code = ZooKeeperMulti.ReadCode(answer.Body) };
-        if (answer.IsOk || answer.Code == expected) return answer;
+        ZooKeeperResponse response = await connection.CallAsync(request).WaitAsync(cancellationToken);
+        Interlocked.Exchange(ref _lastContact, ensemble.Clock.Now.Ticks);
+        if (response.IsOk && request.Operation == ZooKeeperOperation.Multi)
+            response = response with { Code = ZooKeeperMulti.ReadCode(response.Body) };
+        if (response.IsOk || response.Code == expected) return response;
 
-        ZooKeeperException refused = ZooKeeperException.Refused(answer.Code, connection.Server, request);
-        if (answer.Code == ZooKeeperCode.SessionExpired) _isExpired = true;
-        if (answer.Code == ZooKeeperCode.SessionMoved) connection.Close(refused);
+        ZooKeeperException refused = ZooKeeperException.Refused(response.Code, connection.Server, request);
+        if (response.Code == ZooKeeperCode.SessionExpired) _isExpired = true;
+        if (response.Code == ZooKeeperCode.SessionMoved) connection.Close(refused);
         throw refused;
     }
 
@@ -131,14 +131,14 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
     {
         DnsEndPoint server = ensemble.Servers[index];
         MonotonicTime opened = ensemble.Clock.Now;
-        if (_ticket.Id != 0 && opened - new MonotonicTime(Interlocked.Read(ref _heardAt)) > _ticket.Timeout) _isGivenUp = true;
+        if (_ticket.Id != 0 && opened - new MonotonicTime(Interlocked.Read(ref _lastContact)) > _ticket.Timeout) _isGivenUp = true;
         if (_isExpired || (_isGivenUp && !_isClosing)) throw ZooKeeperException.Expired($"{server.Host}:{server.Port}", _ticket);
         try
         {
             (ZooKeeperConnection connection, _ticket) = await ZooKeeperConnection.OpenAsync(server, _ticket, _lastZxid, ensemble);
             ensemble.Allowance.Succeeded(ensemble.Clock.Now - opened);
             Interlocked.Exchange(ref _openedAt, opened.Ticks);
-            Interlocked.Exchange(ref _heardAt, opened.Ticks);
+            Interlocked.Exchange(ref _lastContact, opened.Ticks);
             return connection;
         }
         catch (ZooKeeperException exception)
