@@ -5,28 +5,27 @@ namespace Tenure;
 /// candidates that failed together do not retry together. An attempt that went well for longer than the longest pause
 /// resets the interval.
 /// </summary>
-internal sealed class Backoff(TimeSpan longest, ElectionRuntime runtime)
+internal sealed class Backoff(TimeSpan maxPause, ElectionRuntime runtime)
 {
+    /// <summary>A candidate soon notices that the service works again, and does not flood it with requests before.</summary>
+    public static readonly TimeSpan DefaultMaxPause = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan First = TimeSpan.FromMilliseconds(50);
 
-    private TimeSpan _next = First < longest ? First : longest;
+    private TimeSpan _next = First.AtMost(maxPause);
     private long _resumed = runtime.Time.GetTimestamp();
 
-    /// <summary>
-    /// Pauses for at most one second. So a candidate soon notices that the service works again, and does not flood it
-    /// with requests before.
-    /// </summary>
     public Backoff(ElectionRuntime runtime)
-        : this(TimeSpan.FromSeconds(1), runtime)
+        : this(DefaultMaxPause, runtime)
     {
     }
 
     /// <summary>Waits for a random time between half of the present interval and all of it.</summary>
     public async Task PauseAsync(CancellationToken cancellationToken)
     {
-        if (runtime.Time.GetElapsedTime(_resumed) > longest) Reset();
+        if (runtime.Time.GetElapsedTime(_resumed) > maxPause) Reset();
         TimeSpan pause = _next * (0.5 + (runtime.Random.NextDouble() / 2));
-        _next = _next * 2 < longest ? _next * 2 : longest;
+        _next = (_next * 2).AtMost(maxPause);
         await Task.Delay(pause, runtime.Time, cancellationToken);
         _resumed = runtime.Time.GetTimestamp();
     }
@@ -35,5 +34,5 @@ internal sealed class Backoff(TimeSpan longest, ElectionRuntime runtime)
     public void Begin() => _resumed = runtime.Time.GetTimestamp();
 
     /// <summary>Resets the interval after a successful attempt.</summary>
-    public void Reset() => _next = First < longest ? First : longest;
+    public void Reset() => _next = First.AtMost(maxPause);
 }

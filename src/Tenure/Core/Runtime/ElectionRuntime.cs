@@ -16,7 +16,7 @@ namespace Tenure;
 /// <param name="time">The clock for all deadlines and pauses.</param>
 /// <param name="tasks">Runs background tasks and their continuations.</param>
 /// <param name="random">Draws pauses and lease ids.</param>
-internal class ElectionRuntime(TimeProvider time, TaskScheduler tasks, Random random)
+internal partial class ElectionRuntime(TimeProvider time, TaskScheduler tasks, Random random)
 {
     private const TaskCreationOptions ForOthersCode =
         TaskCreationOptions.DenyChildAttach | TaskCreationOptions.HideScheduler | TaskCreationOptions.RunContinuationsAsynchronously;

@@ -1,0 +1,74 @@
+namespace Tenure;
+
+// Delays, timeouts and retries. The framework's own overloads use the thread pool and the machine's clock by default.
+internal partial class ElectionRuntime
+{
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) => Task.Delay(delay, Time, cancellationToken);
+
+    /// <summary>Returns false if the token was cancelled.</summary>
+    public async Task<bool> TryDelayAsync(TimeSpan delay, CancellationToken cancellationToken)
+    {
+        await DelayAsync(delay, cancellationToken).SuppressThrowing();
+        return !cancellationToken.IsCancellationRequested;
+    }
+
+    /// <summary>Returns when one of the tokens is cancelled.</summary>
+    public async Task WaitForCancellationAsync(CancellationToken first, CancellationToken second)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(first, second);
+        await DelayAsync(Timeout.InfiniteTimeSpan, either.Token).SuppressThrowing();
+    }
+
+    /// <summary>Limits several calls together, or a call that must have ended before the caller continues.</summary>
+    public TimeoutScope StartTimeout(TimeSpan timeout, CancellationToken cancellationToken) => new(timeout, Time, cancellationToken);
+
+    /// <summary>Limits one call, whether or not it observes its token.</summary>
+    /// <exception cref="TimeoutException">The time is over.</exception>
+    public async Task<T> WithTimeoutAsync<T>(
+        TimeSpan timeout, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+    {
+        using TimeoutScope scope = StartTimeout(timeout, cancellationToken);
+        try
+        {
+            return await call(scope.Token).WaitAsync(scope.Token);
+        }
+        catch (Exception) when (scope.IsExpired)
+        {
+            throw new TimeoutException(FormattableString.Invariant($"no response within {timeout.TotalSeconds:0.###} s"));
+        }
+    }
+
+    /// <summary>Returns the first result. Transient errors are retried with a <see cref="Backoff"/>, and others are thrown.</summary>
+    public async Task<T> RetryAsync<T>(
+        Func<CancellationToken, Task<T>> attempt, RetryPolicy policy, CancellationToken cancellationToken)
+    {
+        long began = Time.GetTimestamp();
+        Backoff backoff = new(policy.MaxPause, this);
+        while (true)
+        {
+            try
+            {
+                return await attempt(cancellationToken);
+            }
+            catch (LeaderElectionException exception) when (exception.IsTransient && Time.GetElapsedTime(began) < policy.MaxTime)
+            {
+                policy.OnRetry?.Invoke(exception);
+            }
+
+            await backoff.PauseAsync(cancellationToken);
+        }
+    }
+
+    /// <inheritdoc cref="RetryAsync{T}"/>
+    public Task RetryAsync(Func<CancellationToken, Task> attempt, RetryPolicy policy, CancellationToken cancellationToken)
+    {
+        return RetryAsync<bool>(AttemptAsync, policy, cancellationToken);
+
+        async Task<bool> AttemptAsync(CancellationToken token)
+        {
+            await attempt(token);
+            return true;
+        }
+    }
+}
