@@ -57,12 +57,7 @@ public static class EmbeddedElection
             .. ((IServiceOptions)node.Options).ProblemsOf(PreferenceElection.LongestName(name, options), options),
         ];
         if (problems.Length > 0) throw new OptionsValidationException(name, typeof(EmbeddedOptions), problems);
-        ILogger logger = (loggerFactory ?? NullLoggerFactory.Instance).CreateLogger<LeaderElection>();
-        return LeaderElection.Connect(
-            name,
-            options,
-            (election, candidate) => node.Candidate(election, candidate, isOwned && election == name && candidate == options),
-            ElectionRuntime.Of(timeProvider),
-            logger);
+        ElectionContext own = ElectionContext.Create(name, options, timeProvider, loggerFactory);
+        return LeaderElection.Connect(own, context => node.Candidate(context.Name, context.Options, isOwned && context == own));
     }
 }

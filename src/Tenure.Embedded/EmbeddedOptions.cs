@@ -1,5 +1,4 @@
 using System.Globalization;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Tenure.Embedded;
 using Tenure.Protocols.Leases;
@@ -96,7 +95,7 @@ public sealed class EmbeddedOptions : IServiceOptions
             .. Peers.OrderBy(peer => peer.Key, StringComparer.Ordinal).Select(peer => $"{peer.Key}={peer.Value}"),
         ]);
 
-    IElectionBackend IServiceOptions.Connect(string election, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger) =>
+    IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
         throw new InvalidOperationException("The elections of a process share a node; create them with the node.");
 
     IEnumerable<string> IServiceOptions.Problems()

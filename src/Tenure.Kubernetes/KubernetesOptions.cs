@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Kubernetes;
 using Tenure.Kubernetes.Configuration;
 using Tenure.Leases;
@@ -57,13 +56,8 @@ public sealed class KubernetesOptions : IServiceOptions
     /// <summary>The environment variables and files of this machine. Tests replace them.</summary>
     internal Machine Machine { get; set; } = Machine.Own;
 
-    IElectionBackend IServiceOptions.Connect(string election, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger) =>
-        new LeaseElectionBackend<LeaseSnapshot>(
-            election,
-            new KubernetesLeaseStore(election, options, this, runtime, logger),
-            options.LeaseDuration,
-            runtime,
-            logger);
+    IElectionBackend IServiceOptions.Connect(ElectionContext context) => new LeaseElectionBackend<LeaseSnapshot>(
+        context, new KubernetesLeaseStore(context.Name, context.Options, this, context.Runtime, context.Logger));
 
     IEnumerable<string> IServiceOptions.Problems()
     {

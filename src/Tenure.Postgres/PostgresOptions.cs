@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Npgsql;
 using Tenure.Leases;
 using Tenure.Postgres;
@@ -109,11 +108,11 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
 
     void IRotatingCredentials<PostgresOptions>.Follow(Func<PostgresOptions> latest) => Latest = latest;
 
-    IElectionBackend IServiceOptions.Connect(string election, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger)
+    IElectionBackend IServiceOptions.Connect(ElectionContext context)
     {
-        ElectionClient client = new(election, this, runtime.Time, logger);
-        PostgresLeaseStore store = new(election, client, this, options, runtime, logger);
-        return new LeaseElectionBackend<ElectionRow>(election, store, options.LeaseDuration, runtime, logger);
+        ElectionClient client = new(context.Name, this, context.Runtime.Time, context.Logger);
+        PostgresLeaseStore store = new(context.Name, client, this, context.Options, context.Runtime, context.Logger);
+        return new LeaseElectionBackend<ElectionRow>(context, store);
     }
 
     IEnumerable<string> IServiceOptions.GroupProblems()

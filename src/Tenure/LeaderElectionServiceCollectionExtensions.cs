@@ -129,13 +129,17 @@ public static class LeaderElectionServiceCollectionExtensions
         }
 
         if (backend is InMemoryElectionBackend) runtime = ElectionRuntime.Of(provider.GetService<TimeProvider>());
-        IElectionBackend? preference = options.Preference == Preference.None ? null : Connect(PreferenceElection.NameOf(name), options);
-        return new LeaderElection(
-            name, options, backend, runtime, provider.GetRequiredService<ILogger<LeaderElection>>(), preference, connect: Connect);
-
-        IElectionBackend Connect(string election, LeaderElectionOptions candidate) =>
-            provider.GetRequiredKeyedService<BackendFactory>(name)(election, candidate);
+        return LeaderElection.Connect(
+            new(name, options, runtime, provider.GetRequiredService<ILogger<LeaderElection>>()),
+            context => provider.GetRequiredKeyedService<BackendFactory>(name)(context),
+            backend);
     }
+
+    internal static ElectionContext ContextOf(this IServiceProvider provider, string name) => new(
+        name,
+        provider.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>().Get(name),
+        provider.GetRequiredService<ElectionRuntime>(),
+        provider.GetRequiredService<ILogger<LeaderElection>>());
 
     private static TService Single<TService>(IServiceProvider provider, IServiceCollection services)
         where TService : class

@@ -27,12 +27,12 @@ internal sealed class StoreCoordinator : ICoordinator
     public LeaderElection CreateCandidate(string election, LeaderElectionOptions options, TimeProvider time)
     {
         ElectionRuntime runtime = ElectionRuntime.Of(time);
-        return LeaderElection.Connect(election, options, Connect, runtime, NullLogger.Instance);
+        return LeaderElection.Connect(new(election, options, runtime, NullLogger.Instance), Connect);
 
-        IElectionBackend Connect(string name, LeaderElectionOptions candidate)
+        IElectionBackend Connect(ElectionContext context)
         {
             EtcdCluster connections = _nodes[options.CandidateId.Split('@')[0].Split(' ')[^1]].ConnectToStore(runtime);
-            return connections.Candidate(name, candidate, owned: connections);
+            return connections.Candidate(context.Name, context.Options, owned: connections);
         }
     }
 

@@ -9,7 +9,7 @@ public abstract partial class ElectionContract
         ICoordinator coordinator = await CoordinatorAsync();
         TimeSpan lease = 2 * Deadline;
         LeaderElection a = Candidate(coordinator, "a", lease), b = Candidate(coordinator, "b", lease);
-        if (!b.Backend.NeedsBeacon) return; // This backend notices a crash by itself.
+        if (b.Backend.Capabilities.DetectsCrashes) return;
         Leadership first = await CampaignAsync(a);
         LeaderInfo leader = new("a", first.Token.Number);
         Task<Leadership> campaign = await QueueAsync(coordinator, b);

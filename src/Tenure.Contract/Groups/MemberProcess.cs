@@ -23,16 +23,16 @@ internal sealed class MemberProcess : IDisposable
         string group, string id, Func<string, string, LeaderElection> createCandidate, GroupOptions options, GroupWork work)
     {
         LeaderElection own = createCandidate(group, id);
-        _election = new LeaderElection(group, own.Options, own.Backend, own.Runtime, NullLogger.Instance, connect: Connect);
+        _election = new LeaderElection(new(group, own.Options, own.Runtime, NullLogger.Instance), own.Backend, connect: Connect);
         Group = new PartitionGroup(_election);
         Running = new GroupRunner(_election, options, work, Group).RunAsync(_stopping.Token);
 
-        IElectionBackend Connect(string election, LeaderElectionOptions candidate)
+        IElectionBackend Connect(ElectionContext context)
         {
             lock (_candidates)
             {
                 if (_isKilled) throw new LeaderElectionException("the member was killed", isTransient: true);
-                _candidates.Add(createCandidate(election, candidate.CandidateId));
+                _candidates.Add(createCandidate(context.Name, context.Options.CandidateId));
                 return _candidates[^1].Backend;
             }
         }

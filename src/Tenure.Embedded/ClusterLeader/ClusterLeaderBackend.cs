@@ -8,7 +8,7 @@ namespace Tenure.Embedded;
 /// <summary>One candidate's access to an election that the cluster's leader decides.</summary>
 /// <param name="isOwned">Whether the node is disposed of with the candidate.</param>
 internal sealed class ClusterLeaderBackend(string election, string candidateId, EmbeddedNode node, bool isOwned, ElectionRuntime runtime)
-    : IElectionBackend, IWarmUpBackend
+    : IElectionBackend
 {
     private readonly CancellationTokenSource _disposed = new();
     private long _campaigns;
@@ -19,9 +19,8 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
     /// <summary>How long a release waits until another member leads. The handover continues after that.</summary>
     public TimeSpan WaitTimeout => 2 * node.Options.ElectionTimeout;
 
-    bool IElectionBackend.NeedsBeacon => false;
-
-    bool IElectionBackend.HasGroups => false;
+    BackendCapabilities IElectionBackend.Capabilities =>
+        new() { DetectsCrashes = true, IsSingleElection = true, WarmUpAsync = ClusterWarmUp.RunAsync };
 
     public IElectionSession OpenSession() =>
         new ClusterLeaderSession(new CampaignId(Interlocked.Increment(ref _campaigns)), election, candidateId, this, runtime);
@@ -59,8 +58,6 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
         _disposed.Cancel();
         if (isOwned) node.Dispose();
     }
-
-    public Task WarmUpAsync() => ClusterWarmUp.RunAsync();
 
     /// <summary>Returns the member, and starts it if necessary.</summary>
     public async Task<RunningNode> RunningAsync(CancellationToken cancellationToken)

@@ -18,8 +18,8 @@ public static class EmbeddedLeaderElectionBuilderExtensions
         builder.Services.TryAddSingleton<EmbeddedNodes>();
         builder.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, EmbeddedNodesService>());
         builder.Services.AddSingleton(new EmbeddedElectionName(builder.Name));
-        return builder.Use(configure, (provider, election, embedded, options) =>
-            provider.GetRequiredService<EmbeddedNodes>().Of(embedded).Candidate(election, options));
+        return builder.Use(configure, (provider, context, embedded) =>
+            provider.GetRequiredService<EmbeddedNodes>().Of(embedded).Candidate(context.Name, context.Options));
     }
 
     /// <summary>

@@ -37,11 +37,10 @@ internal abstract class RecordProcess
             WaitIfMissing = world.Scenario.Loss == DataLoss.Deletion && (world.HasLostData || Random.Chance(500)),
         };
         WaitsIfMissing = settings.WaitIfMissing;
-        Election = LeaderElection.Connect(ElectionName, options, Connect, runtime, NullLogger.Instance);
+        Election = LeaderElection.Connect(new(ElectionName, options, runtime, NullLogger.Instance), Connect);
         Tasks.Start(ReportFailureAsync);
 
-        IElectionBackend Connect(string election, LeaderElectionOptions candidate) =>
-            RecordLeaseStore.Connect(election, Open, settings, candidate, runtime, NullLogger.Instance);
+        IElectionBackend Connect(ElectionContext context) => RecordLeaseStore.Connect(context, Open, settings);
 
         SimulatedRecord Open(string record) => new(world, world.Store.Open(record), this);
     }

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Tenure.Groups;
 
@@ -85,19 +84,18 @@ public sealed class LeaderElectionBuilder
     {
         ArgumentNullException.ThrowIfNull(connect);
         // Without a backend, the election would work on this machine alone, so null must be an error.
-        return UseBuiltInBackend((provider, election, options) => new CustomBackend(
-            connect(provider, election, options)
+        return UseBuiltInBackend((provider, context) => new CustomBackend(
+            connect(provider, context.Name, context.Options)
                 ?? throw new InvalidOperationException($"Election '{Name}': the function given to {nameof(UseBackend)} returned null."),
-            provider.GetRequiredService<ElectionRuntime>()));
+            context.Runtime));
     }
 
     /// <summary>Uses a backend of the library, which runs on the library's own threads.</summary>
-    internal LeaderElectionBuilder UseBuiltInBackend(Func<IServiceProvider, string, LeaderElectionOptions, IElectionBackend> connect)
+    internal LeaderElectionBuilder UseBuiltInBackend(Func<IServiceProvider, ElectionContext, IElectionBackend> connect)
     {
         string name = Name;
-        Services.AddKeyedSingleton<BackendFactory>(name, (provider, _) => (election, options) => connect(provider, election, options));
-        Services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredKeyedService<BackendFactory>(name)(
-            name, provider.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>().Get(name)));
+        Services.AddKeyedSingleton<BackendFactory>(name, (provider, _) => context => connect(provider, context));
+        Services.AddKeyedSingleton(name, (provider, _) => connect(provider, provider.ContextOf(name)));
         return this;
     }
 
@@ -107,8 +105,7 @@ public sealed class LeaderElectionBuilder
         Action<TOptions> configure)
         where TOptions : class, IServiceOptions
     {
-        return Use(configure, (provider, election, service, options) => service.Connect(
-            election, options, provider.GetRequiredService<ElectionRuntime>(), provider.GetRequiredService<ILogger<LeaderElection>>()));
+        return Use(configure, (_, context, service) => service.Connect(context));
     }
 
     /// <inheritdoc cref="Use{TOptions}(Action{TOptions})"/>
@@ -116,7 +113,7 @@ public sealed class LeaderElectionBuilder
     /// <param name="connect">Connects the candidate to the service. It gets valid options.</param>
     internal LeaderElectionBuilder Use<[DynamicallyAccessedMembers(
         DynamicallyAccessedMemberTypes.PublicParameterlessConstructor)] TOptions>(
-        Action<TOptions> configure, Func<IServiceProvider, string, TOptions, LeaderElectionOptions, IElectionBackend> connect)
+        Action<TOptions> configure, Func<IServiceProvider, ElectionContext, TOptions, IElectionBackend> connect)
         where TOptions : class, IServiceOptions
     {
         string name = Name;
@@ -130,11 +127,11 @@ public sealed class LeaderElectionBuilder
         });
         Services.AddSingleton<IValidateOptions<TOptions>>(provider => new ServiceOptionsValidator<TOptions>(
             name, IsGroup, provider.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>()));
-        return UseBuiltInBackend((provider, election, options) =>
+        return UseBuiltInBackend((provider, context) =>
         {
             TOptions service = provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(name);
             (service as IRotatingCredentials<TOptions>)?.Follow(Latest<TOptions>(provider));
-            return connect(provider, election, service, options);
+            return connect(provider, context, service);
         });
     }
 

@@ -10,7 +10,7 @@ public sealed class LeadershipTests : IDisposable
     private readonly LeaderElectionOptions _options = new() { CandidateId = "a" };
     private readonly LeaderElection _election;
 
-    public LeadershipTests() => _election = new LeaderElection("work", _options, _backend, ElectionRuntime.Of(_time), NullLogger.Instance);
+    public LeadershipTests() => _election = new LeaderElection(new("work", _options, ElectionRuntime.Of(_time), NullLogger.Instance), _backend);
 
     public void Dispose() => _election.Dispose();
 
@@ -314,7 +314,7 @@ public sealed class LeadershipTests : IDisposable
     public async Task A_campaign_that_was_granted_nothing_has_nothing_to_give_back()
     {
         LineLog log = new();
-        using LeaderElection election = new("work", _options, _backend, ElectionRuntime.Of(_time), log);
+        using LeaderElection election = new(new("work", _options, ElectionRuntime.Of(_time), log), _backend);
         _backend.IsTaken = true;
         _backend.ReleaseFailure = MemoryBackend.Unreachable;
         using CancellationTokenSource cancelled = new();

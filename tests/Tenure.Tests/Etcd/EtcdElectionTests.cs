@@ -34,7 +34,7 @@ public sealed class EtcdElectionTests(EtcdElectionTests.SharedCluster shared)
         await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync();
         EtcdOptions options = new() { Endpoints = { cluster.Members[0].ClientUrl } };
         using EtcdCluster connected = new(options);
-        var candidate = (IWarmUpBackend)connected.Candidate("work", new LeaderElectionOptions());
+        var candidate = connected.Candidate("work", new LeaderElectionOptions());
 
         await candidate.WarmUpAsync();
 

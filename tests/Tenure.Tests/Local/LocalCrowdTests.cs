@@ -65,7 +65,7 @@ public sealed class LocalCrowdTests : IDisposable
         ElectionRuntime runtime = ElectionRuntime.Of(TimeProvider.System);
         ElectionFolder folder = new(_temp["elections"], "work", _files);
         LocalElectionBackend backend = new(options, folder, MachineClock.Instance, runtime, NullLogger.Instance);
-        return new LeaderElection("work", options, backend, runtime, NullLogger.Instance);
+        return new LeaderElection(new("work", options, runtime, NullLogger.Instance), backend);
     }
 
     private int OpenLeases() =>

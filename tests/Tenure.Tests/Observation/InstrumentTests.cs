@@ -21,11 +21,7 @@ public sealed class InstrumentTests : IDisposable
     public InstrumentTests()
     {
         _election = new LeaderElection(
-            "work",
-            new LeaderElectionOptions { CandidateId = "a" },
-            _backend,
-            ElectionRuntime.Of(_time),
-            NullLogger.Instance);
+            new("work", new LeaderElectionOptions { CandidateId = "a" }, ElectionRuntime.Of(_time), NullLogger.Instance), _backend);
         _listener.InstrumentPublished = (instrument, listener) =>
         {
             if (instrument.Meter.Name == TenureDiagnostics.MeterName) listener.EnableMeasurementEvents(instrument);
@@ -184,7 +180,7 @@ public sealed class InstrumentTests : IDisposable
         };
         ActivitySource.AddActivityListener(listener);
 
-        await WarmUp.RunAsync();
+        await InMemoryWarmUp.RunAsync();
 
         _measured.ShouldBeEmpty();
         begun.ShouldBeEmpty();

@@ -73,7 +73,7 @@ public sealed class LedgerTests : IDisposable
         MemoryBackend backend = new();
         using (ILoggerFactory loggers = Loggers())
         using (LeaderElection election = new(
-            "work", new LeaderElectionOptions(), backend, ElectionRuntime.Of(time), loggers.CreateLogger<LeaderElection>()))
+            new("work", new LeaderElectionOptions(), ElectionRuntime.Of(time), loggers.CreateLogger<LeaderElection>()), backend))
         {
             await using Leadership leadership = await election.CampaignAsync();
             time.Pause(TimeSpan.FromSeconds(8));

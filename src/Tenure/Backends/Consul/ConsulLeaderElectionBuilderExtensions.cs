@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Logging;
 using Tenure;
 using Tenure.Consul;
 
@@ -23,13 +22,11 @@ public static class ConsulLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder UseConsul(this LeaderElectionBuilder builder, Action<ConsulOptions> configure)
     {
         builder.Services.TryAddSingleton<HostConnections<ConsulAgents>>();
-        return builder.Use(configure, (provider, election, consul, options) =>
+        return builder.Use(configure, (provider, context, consul) =>
         {
-            ElectionRuntime runtime = provider.GetRequiredService<ElectionRuntime>();
-            ILogger logger = provider.GetRequiredService<ILogger<LeaderElection>>();
             ConsulAgents agents = provider.GetRequiredService<HostConnections<ConsulAgents>>()
-                .Of(consul.Identity, () => new ConsulAgents(consul, runtime.Time));
-            return ConsulLeaseStore.Connect(election, options, consul, runtime, logger, agents);
+                .Of(consul.Identity, () => new ConsulAgents(consul, context.Runtime.Time));
+            return ConsulLeaseStore.Connect(context, consul, agents);
         });
     }
 

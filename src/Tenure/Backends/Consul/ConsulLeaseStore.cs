@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Leases;
 
 namespace Tenure.Consul;
@@ -20,17 +19,10 @@ internal sealed class ConsulLeaseStore(
 
     /// <param name="consul">Valid options.</param>
     /// <param name="shared">Connections that other elections use too; null for connections of its own.</param>
-    public static IElectionBackend Connect(
-        string election,
-        LeaderElectionOptions options,
-        ConsulOptions consul,
-        ElectionRuntime runtime,
-        ILogger logger,
-        ConsulAgents? shared = null)
+    public static IElectionBackend Connect(ElectionContext context, ConsulOptions consul, ConsulAgents? shared = null)
     {
-        ConsulClient client = new(consul, ElectionKey.NameOf(consul.KeyPrefix, election), runtime, shared);
-        ConsulLeaseStore store = new(election, client, consul, options);
-        return new LeaseElectionBackend<KeySnapshot>(election, store, options.LeaseDuration, runtime, logger);
+        ConsulClient client = new(consul, ElectionKey.NameOf(consul.KeyPrefix, context.Name), context.Runtime, shared);
+        return new LeaseElectionBackend<KeySnapshot>(context, new ConsulLeaseStore(context.Name, client, consul, context.Options));
     }
 
     public Task<KeySnapshot> BeginAttemptAsync(CancellationToken cancellationToken) =>

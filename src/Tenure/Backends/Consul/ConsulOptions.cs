@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Connections;
 using Tenure.Consul;
 
@@ -108,8 +107,7 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
 
     void IRotatingCredentials<ConsulOptions>.Follow(Func<ConsulOptions> latest) => Latest = latest;
 
-    IElectionBackend IServiceOptions.Connect(string election, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger) =>
-        ConsulLeaseStore.Connect(election, options, this, runtime, logger);
+    IElectionBackend IServiceOptions.Connect(ElectionContext context) => ConsulLeaseStore.Connect(context, this);
 
     IEnumerable<string> IServiceOptions.Problems()
     {

@@ -56,5 +56,5 @@ public sealed class EtcdCluster : IDisposable
 
     /// <inheritdoc cref="LeaderElection.CreateEtcd(string, EtcdCluster, LeaderElectionOptions?)"/>
     internal LeaderElection CreateElection(string name, LeaderElectionOptions options) =>
-        LeaderElection.Connect(name, options, (election, candidate) => Candidate(election, candidate), _runtime, _logger);
+        LeaderElection.Connect(new(name, options, _runtime, _logger), context => Candidate(context.Name, context.Options));
 }

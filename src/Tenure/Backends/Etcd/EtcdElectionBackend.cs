@@ -13,11 +13,12 @@ internal sealed class EtcdElectionBackend(
     EtcdLeases leases,
     ElectionRuntime runtime,
     ILogger logger,
-    IDisposable? owned = null) : IDeposingBackend, IWarmUpBackend
+    IDisposable? owned = null) : IElectionBackend
 {
     private readonly CandidateLife _life = new(runtime);
 
-    bool IElectionBackend.HasQueue => true;
+    BackendCapabilities IElectionBackend.Capabilities =>
+        new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = WarmUpAsync };
 
     public IElectionSession OpenSession()
     {
@@ -83,7 +84,7 @@ internal sealed class EtcdElectionBackend(
     /// </summary>
     public async Task WarmUpAsync()
     {
-        await WarmUp.RunAsync();
+        await InMemoryWarmUp.RunAsync();
         LeaseShare lease = new EtcdLeases(client, runtime, logger).Join(election, options.LeaseDuration);
         await lease.KeepAsync(CancellationToken.None);
         await lease.LeaveAsync(CancellationToken.None);

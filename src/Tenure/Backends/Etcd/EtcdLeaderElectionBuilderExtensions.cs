@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Logging;
 using Tenure;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -22,13 +21,11 @@ public static class EtcdLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder UseEtcd(this LeaderElectionBuilder builder, Action<EtcdOptions> configure)
     {
         builder.Services.TryAddSingleton<HostConnections<EtcdCluster>>();
-        return builder.Use(configure, (provider, election, etcd, options) =>
+        return builder.Use(configure, (provider, context, etcd) =>
         {
-            ElectionRuntime runtime = provider.GetRequiredService<ElectionRuntime>();
-            ILogger logger = provider.GetRequiredService<ILogger<LeaderElection>>();
             return provider.GetRequiredService<HostConnections<EtcdCluster>>()
-                .Of(etcd.Identity, () => new EtcdCluster(etcd, runtime, logger))
-                .Candidate(election, options);
+                .Of(etcd.Identity, () => new EtcdCluster(etcd, context.Runtime, context.Logger))
+                .Candidate(context.Name, context.Options);
         });
     }
 

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Tenure.Connections;
 
@@ -78,10 +77,10 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
 
     void IRotatingCredentials<EtcdOptions>.Follow(Func<EtcdOptions> latest) => Latest = latest;
 
-    IElectionBackend IServiceOptions.Connect(string election, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger)
+    IElectionBackend IServiceOptions.Connect(ElectionContext context)
     {
-        EtcdCluster cluster = new(this, runtime, logger);
-        return cluster.Candidate(election, options, owned: cluster);
+        EtcdCluster cluster = new(this, context.Runtime, context.Logger);
+        return cluster.Candidate(context.Name, context.Options, owned: cluster);
     }
 
     IEnumerable<string> IServiceOptions.Problems()

@@ -14,8 +14,8 @@ public static class InMemoryLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder UseInMemory(this LeaderElectionBuilder builder)
     {
         builder.Services.TryAddSingleton(provider => new InMemoryElections(provider.GetService<TimeProvider>()));
-        return builder.UseBuiltInBackend((provider, election, options) =>
-            new InMemoryElectionBackend(provider.GetRequiredService<InMemoryElections>().Of(election), options));
+        return builder.UseBuiltInBackend((provider, context) =>
+            new InMemoryElectionBackend(provider.GetRequiredService<InMemoryElections>().Of(context.Name), context.Options));
     }
 
     /// <summary>

@@ -7,11 +7,12 @@ namespace Tenure.Local;
 /// <summary>One candidate's access to an election in a directory.</summary>
 internal sealed class LocalElectionBackend(
     LeaderElectionOptions options, ElectionFolder folder, MachineClock clock, ElectionRuntime runtime, ILogger logger)
-    : IDeposingBackend, IWarmUpBackend
+    : IElectionBackend
 {
     private bool _isClosed;
 
-    bool IElectionBackend.NeedsBeacon => false;
+    BackendCapabilities IElectionBackend.Capabilities =>
+        new() { DetectsCrashes = true, LeaseEndsWithProcess = true, DeposeAsync = DeposeAsync, WarmUpAsync = WarmUpAsync };
 
     public IElectionSession OpenSession() => new LocalElectionSession(folder, options, clock, runtime, ThrowIfClosed);
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Microsoft.Extensions.Logging;
 using Tenure.Local;
 
 namespace Tenure;
@@ -33,13 +32,13 @@ public sealed class LocalOptions : IServiceOptions
         Setting.Switch(nameof(OnlyThisMachine), value => OnlyThisMachine = value),
     ];
 
-    IElectionBackend IServiceOptions.Connect(string election, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger) =>
+    IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
         new LocalElectionBackend(
-            options,
-            new ElectionFolder(Path.GetFullPath(Directory), election, DurableFiles.Instance, OnlyThisMachine),
+            context.Options,
+            new ElectionFolder(Path.GetFullPath(Directory), context.Name, DurableFiles.Instance, OnlyThisMachine),
             MachineClock.Instance,
-            runtime,
-            logger);
+            context.Runtime,
+            context.Logger);
 
     IEnumerable<string> IServiceOptions.Problems()
     {

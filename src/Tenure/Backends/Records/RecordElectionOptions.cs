@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Records;
 
 namespace Tenure;
@@ -60,7 +59,5 @@ public class RecordElectionOptions : IServiceOptions
             yield return "The election's name must be valid Unicode.";
     }
 
-    IElectionBackend IServiceOptions.Connect(
-        string election, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger) =>
-        RecordLeaseStore.Connect(election, Records!, this, options, runtime, logger);
+    IElectionBackend IServiceOptions.Connect(ElectionContext context) => RecordLeaseStore.Connect(context, Records!, this);
 }

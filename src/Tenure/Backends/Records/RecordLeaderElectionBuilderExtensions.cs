@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.Logging;
 using Tenure;
 using Tenure.Records;
 
@@ -37,13 +36,8 @@ public static class RecordLeaderElectionBuilderExtensions
         where TOptions : RecordElectionOptions, new()
     {
         ArgumentNullException.ThrowIfNull(records);
-        return builder.Use(configure ?? (_ => { }), (services, election, settings, options) => RecordLeaseStore.Connect(
-            election,
-            name => records(services, settings, name),
-            settings,
-            options,
-            services.GetRequiredService<ElectionRuntime>(),
-            services.GetRequiredService<ILogger<LeaderElection>>()));
+        return builder.Use(configure ?? (_ => { }), (services, context, settings) =>
+            RecordLeaseStore.Connect(context, name => records(services, settings, name), settings));
     }
 
     /// <summary>Uses a record for the election, with options from a configuration.</summary>

@@ -6,7 +6,7 @@ using Tenure.ZooKeeper.Client;
 namespace Tenure.ZooKeeper;
 
 /// <summary>One candidate's access to an election on ZooKeeper.</summary>
-internal sealed class ZooKeeperElectionBackend : IDeposingBackend, IWarmUpBackend
+internal sealed class ZooKeeperElectionBackend : IElectionBackend
 {
     /// <summary>How many times a read of the leader tries all servers before it fails.</summary>
     private const int Rounds = 2;
@@ -52,7 +52,8 @@ internal sealed class ZooKeeperElectionBackend : IDeposingBackend, IWarmUpBacken
         }
     }
 
-    bool IElectionBackend.HasQueue => true;
+    BackendCapabilities IElectionBackend.Capabilities =>
+        new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = InMemoryWarmUp.RunAsync };
 
     public IElectionSession OpenSession() => new ZooKeeperElectionSession(
         _election, _options.CandidateId, _options.LeaseDuration, _paths, _access, _ensemble, NewBackoff());
@@ -80,8 +81,6 @@ internal sealed class ZooKeeperElectionBackend : IDeposingBackend, IWarmUpBacken
     /// <summary>The name of a znode contains the id of its campaign, so a late request deletes no other one.</summary>
     public async Task<bool> TryEvictAsync(LeaderInfo leader, CancellationToken cancellationToken) =>
         await PollAsync(cancellationToken) is var seen && seen.Leader == leader && await TryDeleteAsync(seen, cancellationToken);
-
-    public Task WarmUpAsync() => WarmUp.RunAsync();
 
     public IVersionedObject OpenRecord(string key) =>
         new ZooKeeperRecord(() => Reader, _paths.Record(key), _access, _ensemble.Runtime);

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Connections;
 using Tenure.ZooKeeper;
 
@@ -73,8 +72,8 @@ public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<Zoo
 
     void IRotatingCredentials<ZooKeeperOptions>.Follow(Func<ZooKeeperOptions> latest) => Latest = latest;
 
-    IElectionBackend IServiceOptions.Connect(string election, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger) =>
-        new ZooKeeperElectionBackend(election, options, this, runtime, logger);
+    IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
+        new ZooKeeperElectionBackend(context.Name, context.Options, this, context.Runtime, context.Logger);
 
     IEnumerable<string> IServiceOptions.Problems()
     {

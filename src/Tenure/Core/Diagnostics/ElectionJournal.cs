@@ -1,26 +1,26 @@
 using System.Diagnostics;
-using Microsoft.Extensions.Logging;
 using Tenure.Groups;
 
 namespace Tenure;
 
 /// <summary>Reports what happens to one candidate to the log, the metrics, and the health check.</summary>
-internal sealed class ElectionJournal(
-    string election, LeaderElectionOptions options, ILogger logger, Instruments instruments, ElectionRuntime runtime)
+internal sealed class ElectionJournal(ElectionContext context)
 {
-    private readonly BackgroundLog _log = new(logger, runtime);
-    private readonly string _candidate = options.CandidateId;
+    private readonly BackgroundLog _log = new(context.Logger, context.Runtime);
+    private readonly string _candidate = context.Options.CandidateId;
     private volatile bool _isHosted;
 
-    public Instruments Instruments => instruments;
+    public ElectionContext Context => context;
+
+    public Instruments Instruments => context.Instruments;
 
     /// <summary>The tags of the counters. Only a host's elections have one, because their number is fixed at its startup.</summary>
     public KeyValuePair<string, object?>[] Tags { get; private set; } = [];
 
     /// <summary>Where fences log their verdicts on this candidate's tokens.</summary>
-    public WriteJournal Writes => LazyInitializer.EnsureInitialized(ref field, () => new WriteJournal(logger, runtime, Refused));
+    public WriteJournal Writes => LazyInitializer.EnsureInitialized(ref field, () => new WriteJournal(context.Logger, context.Runtime, Refused));
 
-    private StarvationLog Starvation => LazyInitializer.EnsureInitialized(ref field, () => new StarvationLog(election, _log, runtime));
+    private StarvationLog Starvation => LazyInitializer.EnsureInitialized(ref field, () => new StarvationLog(context.Name, _log, context.Runtime));
 
     /// <summary>Whether the candidate belongs to a host, and has not been disposed of.</summary>
     public bool IsHosted => _isHosted;
@@ -32,7 +32,7 @@ internal sealed class ElectionJournal(
     public bool RetriesRefusals => _isHosted && Health.HasReachedService;
 
     /// <summary>The candidate's state, for a health check.</summary>
-    public ElectionHealth Health { get; } = new(options, runtime.Time);
+    public ElectionHealth Health { get; } = new(context.Options, context.Runtime.Time);
 
     /// <summary>
     /// A leader whose lease is valid has no successor. If a fence knows a higher number, that number comes from another
@@ -44,37 +44,37 @@ internal sealed class ElectionJournal(
 
     public void JoinHost()
     {
-        (Tags, _isHosted) = ([new(TenureDiagnostics.ElectionTag, election)], true);
-        instruments.HostedElections[Health] = election;
+        (Tags, _isHosted) = ([new(TenureDiagnostics.ElectionTag, context.Name)], true);
+        context.Instruments.HostedElections[Health] = context.Name;
     }
 
     public void LeaveHost()
     {
         _isHosted = false;
-        instruments.HostedElections.TryRemove(Health, out _);
+        context.Instruments.HostedElections.TryRemove(Health, out _);
     }
 
     /// <summary>Starts an activity for a trace. Returns null if nobody listens.</summary>
-    public Activity? Begin(string activity) => instruments.Activities?.StartActivity(activity)
-        ?.SetTag(TenureDiagnostics.ElectionTag, election)
+    public Activity? Begin(string activity) => context.Instruments.Activities?.StartActivity(activity)
+        ?.SetTag(TenureDiagnostics.ElectionTag, context.Name)
         .SetTag(TenureDiagnostics.CandidateTag, _candidate);
 
     /// <summary>Logs the start, so that nobody thinks that a waiting candidate hangs.</summary>
     public void CampaignBegan()
     {
-        _log.Write(log => log.Standing(election, _candidate));
+        _log.Write(log => log.Standing(context.Name, _candidate));
         Health.CampaignBegan();
     }
 
     public void CampaignEnded() => Health.CampaignEnded();
 
-    public void Waiting(LeaderInfo leader) => _log.Write(log => log.Waiting(election, _candidate, leader.CandidateId, leader.TokenNumber));
+    public void Waiting(LeaderInfo leader) => _log.Write(log => log.Waiting(context.Name, _candidate, leader.CandidateId, leader.TokenNumber));
 
     public void CampaignFailed(Exception exception, bool isFatal)
     {
-        if (isFatal) _log.Write(log => log.CampaignGivenUp(election, exception.Message));
-        else _log.Write(log => log.CampaignFailed(election, exception.Message));
-        instruments.CampaignFailures.Add(1, Tags);
+        if (isFatal) _log.Write(log => log.CampaignGivenUp(context.Name, exception.Message));
+        else _log.Write(log => log.CampaignFailed(context.Name, exception.Message));
+        context.Instruments.CampaignFailures.Add(1, Tags);
         Health.RequestFailed(exception.Message, isFatal);
     }
 
@@ -83,9 +83,9 @@ internal sealed class ElectionJournal(
 
     public void Elected(Leadership leadership, TimeSpan took)
     {
-        _log.Write(log => log.Elected(election, _candidate, leadership.Token.Number));
-        instruments.TimeToLead.Record(took.TotalSeconds);
-        instruments.Leaderships.Add(1, Tags);
+        _log.Write(log => log.Elected(context.Name, _candidate, leadership.Token.Number));
+        context.Instruments.TimeToLead.Record(took.TotalSeconds);
+        context.Instruments.Leaderships.Add(1, Tags);
         Health.Leads(leadership);
     }
 
@@ -93,16 +93,16 @@ internal sealed class ElectionJournal(
     /// <param name="isLate">Whether so little was left that the next failure could have ended the leadership.</param>
     public void Extended(long token, TimeSpan left, bool isLate)
     {
-        if (isLate) _log.Write(log => log.RenewalLate(election, token, left));
-        instruments.RemainingAtRenewal.Record(left.TotalSeconds);
+        if (isLate) _log.Write(log => log.RenewalLate(context.Name, token, left));
+        context.Instruments.RemainingAtRenewal.Record(left.TotalSeconds);
     }
 
     /// <summary>The leader did not do what was due, for this time. It may have stalled for longer.</summary>
-    public void Paused(long token, TimeSpan pause) => _log.Write(log => log.StoodStill(election, token, pause));
+    public void Paused(long token, TimeSpan pause) => _log.Write(log => log.StoodStill(context.Name, token, pause));
 
     public void Renewed(TimeSpan took, bool isGone)
     {
-        instruments.RenewalDuration.Record(
+        context.Instruments.RenewalDuration.Record(
             took.TotalSeconds,
             new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, isGone ? "gone" : "renewed"));
         Health.RequestSucceeded();
@@ -110,21 +110,21 @@ internal sealed class ElectionJournal(
 
     public void RenewalFailed(TimeSpan took, Exception exception)
     {
-        _log.Write(log => log.RenewalFailed(election, exception.Message));
+        _log.Write(log => log.RenewalFailed(context.Name, exception.Message));
         Starvation.Check();
-        instruments.RenewalDuration.Record(took.TotalSeconds, new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, "failed"));
+        context.Instruments.RenewalDuration.Record(took.TotalSeconds, new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, "failed"));
         Health.RequestFailed(exception.Message, isFatal: false);
     }
 
     public void LeadershipEnded(long token, LossReason reason, string? failure)
     {
-        if (reason == LossReason.Resigned) _log.Write(log => log.Resigning(election, token));
-        else if (failure == ElectionProblem.OtherKind) _log.Write(log => log.YieldsToGroup(election, token));
-        else if (reason == LossReason.HandedOver) _log.Write(log => log.HandingOver(election, token));
-        else _log.Write(log => log.Lost(election, token, reason));
+        if (reason == LossReason.Resigned) _log.Write(log => log.Resigning(context.Name, token));
+        else if (failure == ElectionProblem.OtherKind) _log.Write(log => log.YieldsToGroup(context.Name, token));
+        else if (reason == LossReason.HandedOver) _log.Write(log => log.HandingOver(context.Name, token));
+        else _log.Write(log => log.Lost(context.Name, token, reason));
         if (reason == LossReason.DeadlinePassed) Starvation.Check();
-        instruments.Leaderships.Add(-1, Tags);
-        instruments.Losses.Add(
+        context.Instruments.Leaderships.Add(-1, Tags);
+        context.Instruments.Losses.Add(
             1,
             [.. Tags, new(TenureDiagnostics.ReasonTag, reason == LossReason.Resigned && failure is not null ? failure : TagOf(reason))]);
     }
@@ -134,13 +134,13 @@ internal sealed class ElectionJournal(
 
     public void WorkStalled(long token, TimeSpan timeout)
     {
-        _log.Write(log => log.WorkStalled(election, token, timeout));
+        _log.Write(log => log.WorkStalled(context.Name, token, timeout));
         Health.WorkFailed($"the work reported no progress for {timeout}", timeout);
     }
 
     public void WorkStillRuns(long token, TimeSpan grace)
     {
-        _log.Write(log => log.WorkStillRuns(election, token, grace));
+        _log.Write(log => log.WorkStillRuns(context.Name, token, grace));
         Health.WorkHangs($"the work of token {token} was cancelled, but is still running");
     }
 
@@ -150,22 +150,22 @@ internal sealed class ElectionJournal(
         if (Health.Leadership?.Token != token || problem == FenceProblem.LeaseEnded) return;
         Health.TokenRefused(problem == FenceProblem.WrongScope
             ? $"a fence for the election '{fence.Scope}' refuses the token"
-            : $"a fence refuses the token {token.Number}. {RefusalAdvice(election, fence)}");
+            : $"a fence refuses the token {token.Number}. {RefusalAdvice(context.Name, fence)}");
     }
 
     /// <summary>Another candidate could lead before this candidate's work had ended.</summary>
     public void Overlapped(long token, LossReason? reason)
     {
         // If the leadership was taken away, the line about the loss has already reported this.
-        if (!reason.IsTakenAway()) _log.Write(log => log.Overlapped(election, token));
-        instruments.Overlaps.Add(1, Tags);
+        if (!reason.IsTakenAway()) _log.Write(log => log.Overlapped(context.Name, token));
+        context.Instruments.Overlaps.Add(1, Tags);
     }
 
-    public void DrainTimedOut(long token, TimeSpan limit) => _log.Write(log => log.DrainTimedOut(election, token, limit));
+    public void DrainTimedOut(long token, TimeSpan limit) => _log.Write(log => log.DrainTimedOut(context.Name, token, limit));
 
-    public void LostCallbackThrew(long token, Exception callback) => _log.Write(log => log.LostCallbackThrew(election, token, callback));
+    public void LostCallbackThrew(long token, Exception callback) => _log.Write(log => log.LostCallbackThrew(context.Name, token, callback));
 
-    public void ReleaseFailed(Exception exception) => _log.Write(log => log.ReleaseFailed(election, exception.Message));
+    public void ReleaseFailed(Exception exception) => _log.Write(log => log.ReleaseFailed(context.Name, exception.Message));
 
     private static string TagOf(LossReason reason) => reason switch
     {

@@ -6,7 +6,7 @@ namespace Tenure;
 /// service can be reached. Once a caller has queried the leader, the monitor also observes the election, so that it
 /// learns of a change at once.
 /// </summary>
-internal sealed class LeaderMonitor(IElectionBackend backend, LeaderElectionOptions options, ElectionHealth health, ElectionRuntime runtime)
+internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend backend, ElectionHealth health)
     : ILeaderStatus, IDisposable
 {
     /// <summary>Most campaigns without a rival have won by then, and need no poll.</summary>
@@ -29,27 +29,27 @@ internal sealed class LeaderMonitor(IElectionBackend backend, LeaderElectionOpti
             if (health.Leadership is { Token: var own }) return new LeaderInfo(own.Holder, own.Number);
             // The service lists this candidate until it has released its lease, or until the lease has expired.
             return _last is { Leader: { } leader } last && leader.TokenNumber != health.LastToken
-                && Age(last) < options.LeaseDuration ? leader : null;
+                && Age(last) < context.Options.LeaseDuration ? leader : null;
         }
     }
 
     public void StartPolling()
     {
-        if (Interlocked.Exchange(ref _isPolling, 1) == 0) _ = runtime.Run(PollAsync);
+        if (Interlocked.Exchange(ref _isPolling, 1) == 0) _ = context.Runtime.Run(PollAsync);
     }
 
     public ILeaderStatus StartObserving()
     {
         StartPolling();
-        if (Interlocked.Exchange(ref _isObserving, 1) == 0) _ = runtime.Run(ObserveAsync);
+        if (Interlocked.Exchange(ref _isObserving, 1) == 0) _ = context.Runtime.Run(ObserveAsync);
         return this;
     }
 
-    public void Dispose() => _ = runtime.CancelAsync(_disposed);
+    public void Dispose() => _ = context.Runtime.CancelAsync(_disposed);
 
     private async Task PollAsync()
     {
-        TimeSpan interval = options.Terms.RenewEvery;
+        TimeSpan interval = context.Options.Terms.RenewEvery;
         for (TimeSpan delay = interval < FirstPoll ? interval : FirstPoll; await IsRunningAfterAsync(delay); delay = interval)
         {
             // After a campaign was given up, only a poll can show that its error is over.
@@ -60,7 +60,7 @@ internal sealed class LeaderMonitor(IElectionBackend backend, LeaderElectionOpti
 
     private async Task PollOnceAsync()
     {
-        using CancellationTokenSource timeout = new(options.LeaseDuration, runtime.Time);
+        using CancellationTokenSource timeout = new(context.Options.LeaseDuration, context.Runtime.Time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _disposed.Token);
         Report? before = _last;
         try
@@ -68,14 +68,14 @@ internal sealed class LeaderMonitor(IElectionBackend backend, LeaderElectionOpti
             LeaderInfo? leader = await backend.GetLeaderAsync(either.Token).WaitAsync(either.Token);
             health.PollSucceeded(leader);
             // What the observer has reported since the request was sent may be newer than the response.
-            Interlocked.CompareExchange(ref _last, new Report(leader, runtime.Time.GetTimestamp()), before);
+            Interlocked.CompareExchange(ref _last, new Report(leader, context.Runtime.Time.GetTimestamp()), before);
             if (leader is not null) LeaderPolled?.Invoke(leader);
         }
         catch (Exception exception)
         {
             if (!IsLeader)
                 health.PollFailed(timeout.IsCancellationRequested
-                    ? $"no response within {options.LeaseDuration.TotalSeconds:0.###} s"
+                    ? $"no response within {context.Options.LeaseDuration.TotalSeconds:0.###} s"
                     : exception.Message);
         }
     }
@@ -87,24 +87,24 @@ internal sealed class LeaderMonitor(IElectionBackend backend, LeaderElectionOpti
             try
             {
                 await foreach (LeaderInfo? leader in backend.ObserveAsync(_disposed.Token))
-                    _last = new Report(leader, runtime.Time.GetTimestamp());
+                    _last = new Report(leader, context.Runtime.Time.GetTimestamp());
             }
             catch (Exception)
             {
                 // The polls report the error, and keep the leader current in the meantime.
             }
         }
-        while (await IsRunningAfterAsync(options.RetryDelay));
+        while (await IsRunningAfterAsync(context.Options.RetryDelay));
     }
 
     private async Task<bool> IsRunningAfterAsync(TimeSpan delay)
     {
-        await Task.Delay(delay, runtime.Time, _disposed.Token)
+        await Task.Delay(delay, context.Runtime.Time, _disposed.Token)
             .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         return !_disposed.IsCancellationRequested;
     }
 
-    private TimeSpan Age(Report report) => runtime.Time.GetElapsedTime(report.At);
+    private TimeSpan Age(Report report) => context.Runtime.Time.GetElapsedTime(report.At);
 
     /// <summary>A class, so that two equal reports differ.</summary>
     private sealed class Report(LeaderInfo? leader, long at)

@@ -1,4 +1,4 @@
 namespace Tenure;
 
-/// <summary>Connects a candidate with these options to an election at one service.</summary>
-internal delegate IElectionBackend BackendFactory(string election, LeaderElectionOptions options);
+/// <summary>Connects a candidate to an election at one service.</summary>
+internal delegate IElectionBackend BackendFactory(ElectionContext context);

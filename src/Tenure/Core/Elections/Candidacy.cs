@@ -40,24 +40,18 @@ internal sealed class Candidacy : ILeadershipOwner
     private Exception? _fatal;
     private bool _isStalled;
 
-    public Candidacy(
-        string election,
-        LeaderElectionOptions options,
-        IElectionBackend backend,
-        ElapsedClock clock,
-        ElectionRuntime runtime,
-        ElectionJournal journal)
+    public Candidacy(ElectionContext context, IElectionBackend backend, ElectionJournal journal)
     {
-        _election = election;
-        _options = options;
+        _election = context.Name;
+        _options = context.Options;
         _backend = backend;
-        _clock = clock;
-        _runtime = runtime;
+        _clock = context.Runtime.Clock;
+        _runtime = context.Runtime;
         _journal = journal;
-        _backoff = new Backoff(options.RetryDelay, runtime);
-        _holder = new LeaseHolder(options.Terms);
-        _began = clock.Now;
-        _timer = clock.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _backoff = new Backoff(context.Options.RetryDelay, context.Runtime);
+        _holder = new LeaseHolder(context.Options.Terms);
+        _began = _clock.Now;
+        _timer = _clock.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     private delegate void Event(MonotonicTime now, List<LeaseEffect> effects);

@@ -40,7 +40,7 @@ internal sealed partial class DepositionNotice(LeaderElection election)
     /// <summary>Returns true when no deposed leader's work can run; false at the cancellation, or if notices cannot be read.</summary>
     public async Task<bool> TryWaitAsync(CancellationToken cancellationToken)
     {
-        if (election.Backend is not IDeposingBackend) return false;
+        if (election.Backend.Capabilities.DeposeAsync is null) return false;
         using CancellationTokenSource expired = new(election.Options.LeaseDuration, election.Runtime.Time);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(expired.Token, cancellationToken);
         VersionedContent? notice = null;

@@ -1,5 +1,3 @@
-using Tenure.Leases;
-
 namespace Tenure;
 
 /// <summary>
@@ -8,17 +6,7 @@ namespace Tenure;
 /// </summary>
 public interface IElectionBackend : IDisposable
 {
-    /// <summary>Null if the backend never waits for a missing lease.</summary>
-    internal IMissingLeaseWait? MissingLease => null;
-
-    /// <summary>False if the backend itself notices at once that the leader's process has ended.</summary>
-    internal bool NeedsBeacon => true;
-
-    /// <summary>Whether waiting candidates win in the order of their arrival.</summary>
-    internal bool HasQueue => false;
-
-    /// <summary>False if the service has records, but cannot hold the seats of a group.</summary>
-    internal bool HasGroups => true;
+    internal BackendCapabilities Capabilities => BackendCapabilities.Default;
 
     /// <summary>Creates a new campaign with its own lease. It sends nothing yet.</summary>
     IElectionSession OpenSession();

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Tenure;
 
 /// <summary>
@@ -12,12 +10,7 @@ namespace Tenure;
 /// </summary>
 /// <param name="campaign">Runs one campaign for the election itself.</param>
 internal sealed class PreferenceElection(
-    string election,
-    LeaderElectionOptions options,
-    IElectionBackend backend,
-    ElectionRuntime runtime,
-    ILogger logger,
-    Func<CancellationToken, ValueTask<Leadership>> campaign) : IDisposable
+    ElectionContext context, IElectionBackend backend, Func<CancellationToken, ValueTask<Leadership>> campaign) : IDisposable
 {
     private const long NoRequest = 0;
 
@@ -27,7 +20,11 @@ internal sealed class PreferenceElection(
     private const ConfigureAwaitOptions HoweverItEnds =
         ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing;
 
-    private readonly ElectionJournal _journal = new(NameOf(election), options, new DetailLog(logger), Instruments.Disabled, runtime);
+    private readonly ElectionJournal _journal = new(
+        new ElectionContext(NameOf(context.Name), context.Options.WithoutTokensAbove(), context.Runtime, new DetailLog(context.Logger))
+        {
+            Instruments = Instruments.Disabled,
+        });
 
     /// <summary>The last request that made this candidate hand over.</summary>
     private long _granted;
@@ -36,7 +33,7 @@ internal sealed class PreferenceElection(
     private long _expired;
 
     /// <summary>The preference election delays no victory for longer than this.</summary>
-    private TimeSpan WaitTimeout => options.Terms.RenewEvery;
+    private TimeSpan WaitTimeout => context.Options.Terms.RenewEvery;
 
     /// <summary>The name of an election's preference election, which is itself an election.</summary>
     public static string NameOf(string election) => election + ".preferred";
@@ -53,7 +50,7 @@ internal sealed class PreferenceElection(
     {
         while (true)
         {
-            Leadership leadership = options.Preference == Preference.Preferred
+            Leadership leadership = context.Options.Preference == Preference.Preferred
                 ? await CampaignAsPreferredAsync(cancellationToken)
                 : await CampaignAsStandbyAsync(cancellationToken);
             if (leadership.Remaining > TimeSpan.Zero && !cancellationToken.IsCancellationRequested) return leadership;
@@ -69,7 +66,7 @@ internal sealed class PreferenceElection(
     private async Task<Leadership> CampaignAsPreferredAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task request = runtime.Run(() => RequestAsync(waiting.Token));
+        Task request = context.Runtime.Run(() => RequestAsync(waiting.Token));
         try
         {
             return await campaign(cancellationToken);
@@ -77,8 +74,8 @@ internal sealed class PreferenceElection(
         finally
         {
             // Remove the request before anybody learns of the victory. Otherwise standbys would hand over to nobody.
-            await runtime.CancelAsync(waiting);
-            await request.WaitAsync(WaitTimeout, runtime.Time, CancellationToken.None).ConfigureAwait(HoweverItEnds);
+            await context.Runtime.CancelAsync(waiting);
+            await request.WaitAsync(WaitTimeout, context.Runtime.Time, CancellationToken.None).ConfigureAwait(HoweverItEnds);
         }
     }
 
@@ -88,14 +85,14 @@ internal sealed class PreferenceElection(
     /// </summary>
     private async Task RequestAsync(CancellationToken leave)
     {
-        Backoff backoff = new(options.RetryDelay, runtime);
+        Backoff backoff = new(context.Options.RetryDelay, context.Runtime);
         while (true)
         {
-            Candidacy candidacy = new(NameOf(election), options.WithoutTokensAbove(), backend, runtime.Clock, runtime, _journal);
+            Candidacy candidacy = new(_journal.Context, backend, _journal);
             await using (Leadership request = await candidacy.RunAsync(leave))
             {
                 using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(request.Lost, leave);
-                await Task.Delay(Timeout.InfiniteTimeSpan, runtime.Time, over.Token).ConfigureAwait(HoweverItEnds);
+                await Task.Delay(Timeout.InfiniteTimeSpan, context.Runtime.Time, over.Token).ConfigureAwait(HoweverItEnds);
             }
 
             await backoff.PauseAsync(leave);
@@ -110,7 +107,7 @@ internal sealed class PreferenceElection(
             Leadership leadership = await campaign(cancellationToken);
             if (await WaitForRequestAsync(_ => true, WaitTimeout, cancellationToken) is not { } request || !IsPending(request))
             {
-                _ = runtime.Run(() => WatchAsync(leadership));
+                _ = context.Runtime.Run(() => WatchAsync(leadership));
                 return leadership;
             }
 
@@ -125,7 +122,7 @@ internal sealed class PreferenceElection(
     {
         long granted = Volatile.Read(ref _granted);
         if (!IsPending(granted)) return;
-        bool isWithdrawn = await WaitForRequestAsync(request => request != granted, options.LeaseDuration, cancellationToken) is not null;
+        bool isWithdrawn = await WaitForRequestAsync(request => request != granted, context.Options.LeaseDuration, cancellationToken) is not null;
         cancellationToken.ThrowIfCancellationRequested();
         if (!isWithdrawn) Volatile.Write(ref _expired, granted);
     }
@@ -149,7 +146,7 @@ internal sealed class PreferenceElection(
     /// </summary>
     private async Task<long?> WaitForRequestAsync(Predicate<long> isAwaited, TimeSpan longest, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource late = new(longest, runtime.Time);
+        using CancellationTokenSource late = new(longest, context.Runtime.Time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         try
         {
@@ -165,7 +162,7 @@ internal sealed class PreferenceElection(
         }
         catch (LeaderElectionException exception)
         {
-            logger.BoardUnseen(election, exception.Message);
+            context.Logger.BoardUnseen(context.Name, exception.Message);
         }
 
         return null;

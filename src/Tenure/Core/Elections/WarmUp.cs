@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging.Abstractions;
-using Tenure.InMemory;
 
 namespace Tenure;
 
@@ -24,18 +23,10 @@ internal static class WarmUp
     /// Starts the warm-up in the background, once in a process, some time after its first campaign began. Native code
     /// needs none.
     /// </summary>
-    /// <param name="backend">Null to run only the code that all backends share.</param>
-    public static void Schedule(IWarmUpBackend? backend)
+    public static void Schedule(Func<Task> warmUp)
     {
         if (RuntimeFeature.IsDynamicCodeCompiled && Interlocked.Exchange(ref _isScheduled, 1) == 0)
-            _ = RunLaterAsync(backend);
-    }
-
-    /// <summary>Runs a takeover in memory. This covers the code that all backends share.</summary>
-    public static Task RunAsync()
-    {
-        InMemoryElection election = new(MachineTime.Instance);
-        return RunAsync((options, _) => new InMemoryElectionBackend(election, options));
+            _ = RunLaterAsync(warmUp);
     }
 
     /// <summary>Runs a takeover between two candidates of an election that nobody else knows.</summary>
@@ -58,17 +49,17 @@ internal static class WarmUp
         {
             LeaderElectionOptions options = new() { CandidateId = name, LeaseDuration = Lease };
             ElectionRuntime runtime = ElectionRuntime.Of(time: null);
-            return new LeaderElection(
-                "warm-up", options, open(options, runtime), runtime, NullLogger.Instance, instruments: Instruments.Disabled);
+            ElectionContext context = new("warm-up", options, runtime, NullLogger.Instance) { Instruments = Instruments.Disabled };
+            return new LeaderElection(context, open(options, runtime));
         }
     }
 
-    private static async Task RunLaterAsync(IWarmUpBackend? backend)
+    private static async Task RunLaterAsync(Func<Task> warmUp)
     {
         await Task.Delay(Later);
         try
         {
-            await (backend?.WarmUpAsync() ?? RunAsync());
+            await warmUp();
         }
         catch (Exception)
         {

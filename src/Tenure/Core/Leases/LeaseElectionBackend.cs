@@ -1,21 +1,19 @@
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.Logging;
 
 namespace Tenure.Leases;
 
 /// <summary>The election loop for every store that has one lease for each election, and no queue.</summary>
-internal sealed class LeaseElectionBackend<T>(
-    string election, ILeaseStore<T> store, TimeSpan duration, ElectionRuntime runtime, ILogger logger)
-    : IDeposingBackend
+internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseStore<T> store) : IElectionBackend
     where T : class, ILeaseSnapshot
 {
     /// <summary>Is cancelled and replaced after each eviction.</summary>
     private CancellationTokenSource _evicted = new();
 
-    IMissingLeaseWait? IElectionBackend.MissingLease => store as IMissingLeaseWait;
+    BackendCapabilities IElectionBackend.Capabilities =>
+        new() { MissingLease = store as IMissingLeaseWait, DeposeAsync = DeposeAsync };
 
     public IElectionSession OpenSession() =>
-        new LeaseSession<T>(store, CreateReader, () => Volatile.Read(ref _evicted).Token, duration, runtime);
+        new LeaseSession<T>(store, CreateReader, () => Volatile.Read(ref _evicted).Token, context.Options.LeaseDuration, context.Runtime);
 
     public async Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) =>
         LeaderIn(await store.ReadAsync(cancellationToken));
@@ -56,7 +54,7 @@ internal sealed class LeaseElectionBackend<T>(
         T snapshot = await store.ReadAsync(cancellationToken);
         if (LeaderIn(snapshot) is not { } leader) return null;
         string? acquired = snapshot.AcquireTime;
-        Backoff backoff = new(runtime);
+        Backoff backoff = new(context.Runtime);
         while (LeaderIn(snapshot) == leader && snapshot.AcquireTime == acquired
             && !await store.TryDeposeAsync(snapshot, cancellationToken))
         {
@@ -69,13 +67,13 @@ internal sealed class LeaseElectionBackend<T>(
 
     public async Task<bool> TryEvictAsync(LeaderInfo leader, CancellationToken cancellationToken)
     {
-        for (Backoff backoff = new(runtime); ; await backoff.PauseAsync(cancellationToken))
+        for (Backoff backoff = new(context.Runtime); ; await backoff.PauseAsync(cancellationToken))
         {
             T snapshot = await store.ReadAsync(cancellationToken);
             bool leads = LeaderIn(snapshot) == leader;
             if (leads && !await store.TryEvictAsync(snapshot, cancellationToken)) continue;
             // A waiting campaign would otherwise find the free lease only with its next poll, or after its jitter.
-            if (leads || snapshot.Leader is null) _ = runtime.CancelWorkAsync(Interlocked.Exchange(ref _evicted, new()));
+            if (leads || snapshot.Leader is null) _ = context.Runtime.CancelWorkAsync(Interlocked.Exchange(ref _evicted, new()));
             return leads;
         }
     }
@@ -84,7 +82,7 @@ internal sealed class LeaseElectionBackend<T>(
 
     public void Dispose() => store.Dispose();
 
-    private LeaseReader<T> CreateReader() => new(store, new ReadRetry(election, runtime, logger), runtime);
+    private LeaseReader<T> CreateReader() => new(store, new ReadRetry(context.Name, context.Runtime, context.Logger), context.Runtime);
 
     private LeaderInfo? LeaderIn(T snapshot)
     {

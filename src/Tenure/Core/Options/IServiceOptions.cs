@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Tenure;
 
 /// <summary>
@@ -24,5 +22,5 @@ internal interface IServiceOptions
     IEnumerable<string> GroupProblems() => [];
 
     /// <summary>Connects one candidate to the service. The options are valid, and nothing is sent yet.</summary>
-    IElectionBackend Connect(string election, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger);
+    IElectionBackend Connect(ElectionContext context);
 }

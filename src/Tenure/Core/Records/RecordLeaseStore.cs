@@ -45,16 +45,10 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     public TimeSpan ReleaseTime => TimeSpan.FromSeconds(3);
 
     /// <summary>Creates the backend of one candidate. The options are valid, and nothing is sent yet.</summary>
-    public static IElectionBackend Connect(
-        string election,
-        Func<string, IVersionedObject> records,
-        RecordElectionOptions settings,
-        LeaderElectionOptions options,
-        ElectionRuntime runtime,
-        ILogger logger)
+    public static IElectionBackend Connect(ElectionContext context, Func<string, IVersionedObject> records, RecordElectionOptions settings)
     {
-        RecordLeaseStore store = new(election, records, settings, options, runtime, logger);
-        return new LeaseElectionBackend<RecordSnapshot>(election, store, options.LeaseDuration, runtime, logger);
+        RecordLeaseStore store = new(context.Name, records, settings, context.Options, context.Runtime, context.Logger);
+        return new LeaseElectionBackend<RecordSnapshot>(context, store);
     }
 
     public async Task<RecordSnapshot> BeginAttemptAsync(CancellationToken cancellationToken)

@@ -68,7 +68,7 @@ internal sealed class GroupExclusion(LeaderElection election)
     /// </summary>
     private async Task<StoredGroup?> ReadAsync(TimeSpan retryFor, CancellationToken cancellationToken)
     {
-        if (!election.Backend.HasGroups) return null;
+        if (election.Backend.Capabilities.IsSingleElection) return null;
         long began = _runtime.Time.GetTimestamp();
         for (Backoff backoff = new(_runtime); ; await backoff.PauseAsync(cancellationToken))
         {

@@ -1,5 +1,3 @@
-using Tenure.Local;
-
 namespace Tenure.Groups;
 
 /// <summary>The pauses when a name goes from a leader to a group, or back.</summary>
@@ -16,5 +14,5 @@ internal static class KindChange
     /// files that separate such commands are not shared between the kinds.
     /// </summary>
     public static TimeSpan PauseAfterCrash(LeaderElection election) =>
-        election.Backend is LocalElectionBackend ? election.Options.LeaseDuration : TimeSpan.Zero;
+        election.Backend.Capabilities.LeaseEndsWithProcess ? election.Options.LeaseDuration : TimeSpan.Zero;
 }

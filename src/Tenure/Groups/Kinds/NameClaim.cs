@@ -36,7 +36,7 @@ internal sealed class NameClaim : IAsyncDisposable
     {
         (_candidate, _journal, _runtime) = (election.Claimant, journal, election.Runtime);
         // Where a lease expires by the reader's clock, the campaign must share that timer. Elsewhere, this saves a connection.
-        _reader = (election.Backend.HasQueue ? election : _candidate).Backend;
+        _reader = (election.Backend.Capabilities.HasQueue ? election : _candidate).Backend;
     }
 
     /// <summary>Is cancelled when a leader or a job has won the name.</summary>
@@ -49,7 +49,7 @@ internal sealed class NameClaim : IAsyncDisposable
     /// <param name="stopping">Ends the wait.</param>
     public async Task BeginAsync(bool hasRecord, CancellationToken stopping)
     {
-        if (hasRecord && _candidate.Backend.MissingLease is { } missing) missing.WaitsIfMissing = false;
+        if (hasRecord && _candidate.Backend.Capabilities.MissingLease is { } missing) missing.WaitsIfMissing = false;
         for (LeaderInfo? leader = await ReadAsync(stopping); IsOtherKind(leader); leader = await _reader.GetLeaderAsync(stopping))
         {
             _journal.WaitsForLeader(leader!);
@@ -136,7 +136,7 @@ internal sealed class NameClaim : IAsyncDisposable
                     _ = _runtime.CancelWorkAsync(_lost);
                     Withdraw();
                 }
-                else if (leader is null || _reader.HasQueue || leader.CandidateId == _candidate.Options.CandidateId) Campaign();
+                else if (leader is null || _reader.Capabilities.HasQueue || leader.CandidateId == _candidate.Options.CandidateId) Campaign();
                 else Withdraw();
             }
         }

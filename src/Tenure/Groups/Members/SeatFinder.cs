@@ -43,7 +43,7 @@ internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, Gr
     private async Task<Seat?> TryWinAsync(byte number, StoredGroup seen, TimeSpan timeout, CancellationToken stopping)
     {
         LeaderElection candidate = election.OpenSeat(number, isOwn: true);
-        if (candidate.Backend.MissingLease is { WaitsIfMissing: true } missing)
+        if (candidate.Backend.Capabilities.MissingLease is { WaitsIfMissing: true } missing)
         {
             // Without the record, the store may have lost its data, and any other seat would have to wait as long. With the
             // record, the first member has waited, and a seat that is not listed has no partitions.

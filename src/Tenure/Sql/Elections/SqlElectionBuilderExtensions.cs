@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.Logging;
 using Tenure;
 using Tenure.Sql;
 
@@ -79,14 +78,10 @@ public static class SqlElectionBuilderExtensions
         Action<SqlElectionOptions>? configure)
     {
         builder.Services.AddKeyedSingleton(builder.Name, (services, _) => connection(services));
-        return builder.Use(configure ?? (_ => { }), (services, election, sql, options) =>
+        return builder.Use(configure ?? (_ => { }), (services, context, sql) =>
         {
             IServiceOptions connected = sql.For(services.GetRequiredKeyedService<ReservedConnection>(builder.Name));
-            return connected.Connect(
-                election,
-                options,
-                services.GetRequiredService<ElectionRuntime>(),
-                services.GetRequiredService<ILogger<LeaderElection>>());
+            return connected.Connect(context);
         });
     }
 }

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Sql;
 
 namespace Tenure;
@@ -64,7 +63,6 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
             yield return $"{nameof(Dialect)}: {dialect} is not a value of {nameof(SqlDialect)}.";
     }
 
-    IElectionBackend IServiceOptions.Connect(
-        string election, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger) =>
-        Tenure.Records.RecordLeaseStore.Connect(election, Opener(election), this, options, runtime, logger);
+    IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
+        Tenure.Records.RecordLeaseStore.Connect(context, Opener(context.Name), this);
 }

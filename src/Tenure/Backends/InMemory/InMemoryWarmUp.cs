@@ -1,0 +1,13 @@
+using Tenure.InMemory;
+
+namespace Tenure;
+
+/// <summary>A <see cref="WarmUp"/> of the code that all backends share.</summary>
+internal static class InMemoryWarmUp
+{
+    public static Task RunAsync()
+    {
+        InMemoryElection election = new(MachineTime.Instance);
+        return WarmUp.RunAsync((options, _) => new InMemoryElectionBackend(election, options));
+    }
+}

@@ -1,0 +1,29 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Tenure;
+
+/// <summary>What all parts of one candidate share: its backend, its campaigns and its work.</summary>
+internal sealed class ElectionContext(string name, LeaderElectionOptions options, ElectionRuntime runtime, ILogger logger)
+{
+    /// <summary>The election's name.</summary>
+    public string Name => name;
+
+    public LeaderElectionOptions Options => options;
+
+    public ElectionRuntime Runtime => runtime;
+
+    /// <summary>The user's logger, which may block or throw.</summary>
+    public ILogger Logger => logger;
+
+    public Instruments Instruments { get; init; } = Instruments.Default;
+
+    /// <summary>Creates the context of a candidate without a host.</summary>
+    public static ElectionContext Create(
+        string name, LeaderElectionOptions options, TimeProvider? timeProvider, ILoggerFactory? loggerFactory) =>
+        new(name, options, ElectionRuntime.Of(timeProvider), (loggerFactory ?? NullLoggerFactory.Instance).CreateLogger<LeaderElection>());
+
+    /// <summary>Returns the context of this candidate in another election at the same service.</summary>
+    public ElectionContext For(string election, LeaderElectionOptions? otherOptions = null) =>
+        new(election, otherOptions ?? options, runtime, logger);
+}

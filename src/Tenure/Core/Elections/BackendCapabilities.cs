@@ -1,0 +1,37 @@
+using Tenure.Leases;
+
+namespace Tenure;
+
+/// <summary>How one of the library's backends differs from what <see cref="IElectionBackend"/> requires.</summary>
+internal sealed record BackendCapabilities
+{
+    /// <summary>The capabilities of a backend that a user wrote.</summary>
+    public static BackendCapabilities Default { get; } = new();
+
+    /// <summary>Whether the backend itself notices at once that the leader's process has ended, and so needs no beacon.</summary>
+    public bool DetectsCrashes { get; init; }
+
+    /// <summary>Whether the operating system ends a lease with its process, although child processes may still rely on it.</summary>
+    public bool LeaseEndsWithProcess { get; init; }
+
+    /// <summary>Whether waiting candidates win in the order of their arrival.</summary>
+    public bool HasQueue { get; init; }
+
+    /// <summary>Whether the service can hold only one election.</summary>
+    public bool IsSingleElection { get; init; }
+
+    /// <summary>Null if the backend never waits for a missing lease.</summary>
+    public IMissingLeaseWait? MissingLease { get; init; }
+
+    /// <summary>
+    /// Ends the present leadership, as the service's own tools would, and returns the leader; null if nobody leads. The
+    /// next candidate may lead before the former leader learns of it, so the resource needs a fence.
+    /// </summary>
+    public Func<CancellationToken, Task<LeaderInfo?>>? DeposeAsync { get; init; }
+
+    /// <summary>
+    /// Runs the code of a takeover once, without any effect on the election or its observers. Null unless a
+    /// <see cref="WarmUp"/> is measured to pay: see ADR 15.
+    /// </summary>
+    public Func<Task>? WarmUpAsync { get; init; }
+}
