@@ -23,7 +23,7 @@ internal static class CertificateChains
     /// <param name="trusted">The trusted certificates. Null means the system's trusted certificates.</param>
     public static X509ChainPolicy Policy(X509Certificate2Collection? trusted) => new()
     {
-        // Go asks no server whether a certificate was revoked. By default the framework would, and would wait for any
+        // Go does not check whether a certificate was revoked. By default the framework would, and would wait for any
         // address that the certificate names.
         RevocationMode = X509RevocationMode.NoCheck,
         DisableCertificateDownloads = true,

@@ -27,7 +27,7 @@ internal sealed class PathSearch(
 
     /// <summary>
     /// The extensions that may be critical: those that are checked here, those that restrict nothing, and those about
-    /// policies, of which no caller asks for one. RFC 5280 requires authorities to mark some of the latter as critical.
+    /// policies, of which no caller requires one. RFC 5280 requires authorities to mark some of the latter as critical.
     /// </summary>
     private static readonly string[] KnownExtensions =
     [

@@ -35,7 +35,7 @@ internal static class RetriedRefusals
 
     private static bool Includes(ITypeSymbol caught) => caught.Is("System.IO", "IOException") || caught.Is("Tenure", "FenceException");
 
-    /// <summary>Whether a filter or a handler asks for the kind of a fence's exception, or for the code of an I/O error.</summary>
+    /// <summary>Whether a filter or a handler checks the kind of a fence's exception, or for the code of an I/O error.</summary>
     private static bool TellsApart(IOperation handling) => handling.Descendants().Any(part => part switch
     {
         IIsTypeOperation test => test.TypeOperand.IsA("Tenure", "FenceException"),

@@ -39,7 +39,7 @@ internal static class UnfencedWrites
 
     private static bool HasRoom(IOperation operation) => Room.For(Symbols.IsFencingToken, operation) is not null;
 
-    /// <summary>The fencing token that a function around the write accepts and uses for nothing, or only tells people about.</summary>
+    /// <summary>The fencing token that a function around the write accepts and uses for nothing, or only reports.</summary>
     private static IParameterSymbol? ForgottenToken(IOperation write, Body body) =>
         write.Ancestors().Select(Calls.Function).Append(body.Owner as IMethodSymbol)
             .SelectMany(function => function?.Parameters ?? []).FirstOrDefault(parameter => parameter.Type.IsFencingToken()) is { } token

@@ -60,7 +60,7 @@ public sealed class VersionedBlob : IVersionedObject
         exception is not RequestFailedException { Status: >= 400 and < 500 and not (408 or 429) };
 
     /// <summary>
-    /// The status alone does not tell: a blob that somebody has leased is answered with 412, too, and that does not
+    /// The status alone is not enough: a blob that somebody has leased gets 412, too, and that does not
     /// change when the caller reads the blob again.
     /// </summary>
     private static bool IsRefusal(string? code) =>

@@ -107,7 +107,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     public Task Completion => _loop.Completion;
 
     /// <summary>
-    /// Completes when the cluster knows this member's URLs for clients, and has told this member so. From then on the member
+    /// Completes when the cluster knows this member's URLs for clients, and has confirmed that to this member. From then on the member
     /// serves clients. The result is false if the node stopped before.
     /// </summary>
     public Task<bool> Published { get; private set; } = Task.FromResult(false);
@@ -175,7 +175,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         command = Root.Access.Address(command);
         // A member that cannot read an entry of its log has to stop. All members have read the alarms and users that exist.
         bool isNew = (command is AlarmCommand && Root.Alarms.IsEmpty) || (command is AccessCommand && Root.Access.IsEmpty);
-        // CORRUPT cannot wait until a member that is down has told its version.
+        // CORRUPT cannot wait until a member that is down has reported its version.
         bool isUrgent = command is AlarmCommand { Alarm.Kind: AlarmKind.Corrupt }
             && _network?.AnyIsOlderThan(PeerVersions.WithAlarms) == false;
         if (isNew && !isUrgent && _network?.AllKnow(PeerVersions.WithAlarms) == false) throw new NodeException(NodeFailure.MembersTooOld);
@@ -326,7 +326,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         await request.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Tells all members the URLs of this one for clients. It retries until a leader accepts them.</summary>
+    /// <summary>Sends all members the URLs of this one for clients. It retries until a leader accepts them.</summary>
     /// <param name="choosesQuota">Whether the member joins. It knows the size of its data only now, when it has caught up.</param>
     private async Task<bool> PublishAttributesAsync(bool choosesQuota)
     {

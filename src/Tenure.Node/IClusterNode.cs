@@ -25,7 +25,7 @@ internal interface IClusterNode
 
     /// <summary>
     /// Every watcher that must see a change up to this revision has been woken. A published root has never forgotten a
-    /// later revision. The only exception is a root from a snapshot, and all watchers are told about that one.
+    /// later revision. The only exception is a root from a snapshot, and all watchers are notified about that one.
     /// </summary>
     Revision WokenThrough { get; }
 
@@ -73,7 +73,7 @@ internal interface IClusterNode
     /// <param name="range">The keys that are watched.</param>
     /// <param name="watcher">Who watches them.</param>
     /// <param name="seesPast">Whether the watcher also needs earlier changes. In that case it is first woken when this
-    /// member has applied everything that any member had confirmed, or when there is no leader to ask. Otherwise a
+    /// member has applied everything that any member had confirmed, or when there is no leader to query. Otherwise a
     /// member that is behind could show changes that the cluster has already forgotten.</param>
     IDisposable Watch(KeyRange range, IWatcher watcher, bool seesPast = false);
 }

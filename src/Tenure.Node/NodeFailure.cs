@@ -1,11 +1,11 @@
 namespace Tenure.Node;
 
 /// <summary>
-/// Why a node could not answer a valid request. Members send each other these numbers, so the numbers never change.
+/// Why a node could not serve a valid request. Members send each other these numbers, so the numbers never change.
 /// </summary>
 internal enum NodeFailure : byte
 {
-    /// <summary>No quorum answered in time. If the request was a proposal, it may still be applied later, or never.</summary>
+    /// <summary>No quorum responded in time. If the request was a proposal, it may still be applied later, or never.</summary>
     TimedOut = 1,
 
     /// <summary>Too many requests are already waiting.</summary>

@@ -46,7 +46,7 @@ internal sealed record NodeOptions
 
     /// <summary>
     /// Whether a leader counts as dead before its timeout if its connection has closed and its port refuses new ones.
-    /// If this is off, members always hold back their votes for a shortest election timeout after they heard a leader.
+    /// If this is off, members always hold back their votes for a shortest election timeout after their last contact with a leader.
     /// </summary>
     public bool ActOnRefusedConnections { get; init; } = true;
 
@@ -66,7 +66,7 @@ internal sealed record NodeOptions
 
     /// <summary>
     /// The first snapshot of a member with an empty directory. Nothing is applied. In a new cluster it contains all
-    /// members. A member that joins knows nobody, so it does not campaign before the log tells it the members.
+    /// members. A member that joins knows nobody, so it does not campaign before the log gives it the members.
     /// </summary>
     public NodeSnapshot ToFirstSnapshot() =>
         new(LogPosition.Start, MemberTable.OfFirst(IsJoining ? [] : Members).ToBytes(), StoreRoot.Empty);

@@ -83,7 +83,7 @@ public sealed class VersionedS3Object : IVersionedObject
             or "ExpiredToken" or "TokenRefreshRequired" or "ThrottlingException" or "KMS.ThrottlingException";
 
     /// <summary>
-    /// S3 answers 412 to another version, 404 to a deleted object, and 409 while somebody else writes or deletes it.
+    /// S3 responds with 412 to another version, 404 to a deleted object, and 409 while somebody else writes or deletes it.
     /// </summary>
     private static bool IsRefusal(string code) => code is "PreconditionFailed" or "NoSuchKey" or "ConditionalRequestConflict";
 }

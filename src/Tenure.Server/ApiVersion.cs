@@ -3,7 +3,7 @@ namespace Tenure.Server;
 /// <summary>
 /// The version of etcd's API that this server offers. Clients use it to decide which features they may use and trust.
 /// For example, Kubernetes trusts requested progress reports of watches only from 3.4.31 and 3.5.13 on, and then reads
-/// lists from its own cache. The client library of etcd 3.7 can be told to refuse servers before 3.6.
+/// lists from its own cache. The client library of etcd 3.7 can be configured to refuse servers before 3.6.
 /// </summary>
 internal static class ApiVersion
 {

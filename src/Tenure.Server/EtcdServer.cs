@@ -101,7 +101,7 @@ internal sealed class EtcdServer : IAsyncDisposable
     public Task StopAsync() => _host.StopAsync();
 
     /// <summary>
-    /// Goes on serving a node that has stopped. Its clients are told to use another member, and the health pages tell why.
+    /// Goes on serving a node that has stopped. Its clients are instructed to use another member, and the health pages show why.
     /// </summary>
     public Task OutliveNodeAsync() => _host.EndLongCallsAsync();
 

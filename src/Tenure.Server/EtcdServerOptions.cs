@@ -34,7 +34,7 @@ internal sealed record EtcdServerOptions
     /// <summary>Returns the certificates of all ports, for the metrics.</summary>
     public Func<IEnumerable<CertificateInUse>> Certificates { get; init; } = () => [];
 
-    /// <summary>How this member asks the others at their client URLs, for the dashboard.</summary>
+    /// <summary>How this member queries the others at their client URLs, for the dashboard.</summary>
     public PeerStreams OtherMembers { get; init; } = PeerStreams.Plain;
 
     /// <summary>The most open calls on one connection. Further calls wait at the client.</summary>
@@ -59,7 +59,7 @@ internal sealed record EtcdServerOptions
     public TimeSpan ElectionTimeoutMax { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
-    /// How often a quiet watch gets a progress report, if it asked for them. The default is etcd's ten minutes.
+    /// How often a quiet watch gets a progress report, if it requested them. The default is etcd's ten minutes.
     /// </summary>
     public TimeSpan WatchProgressInterval { get; init; } = TimeSpan.FromMinutes(10);
 

@@ -78,7 +78,7 @@ internal static class MethodTable
         ];
     }
 
-    /// <param name="progressInterval">How often a quiet watch gets a progress message, if its client asked for them.</param>
+    /// <param name="progressInterval">How often a quiet watch gets a progress message, if its client requested them.</param>
     public static GrpcMethod Watch(IClusterNode node, TimeSpan progressInterval, TimeProvider time) =>
         new BidirectionalMethod<WatchRequest, IMessage>(
             EtcdMethods.Watch,

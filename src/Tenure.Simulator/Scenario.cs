@@ -173,7 +173,7 @@ internal sealed record Scenario
     private static RaftOptions WithByteLimit(RaftOptions options) => options with { MaxInflightBytes = 4L * options.MaxAppendBytes };
 
     /// <summary>
-    /// Options with which a leader answers reads by its own clock. Everything that excludes this is off, and everything
+    /// Options with which a leader serves reads by its own clock. Everything that excludes this is off, and everything
     /// that it needs is on.
     /// </summary>
     private static RaftOptions WithLeaseReads(RaftOptions options) =>

@@ -3,7 +3,7 @@ namespace Tenure.Store;
 /// <summary>Evaluates the comparisons of a transaction.</summary>
 internal static class ComparisonEvaluation
 {
-    /// <summary>The version that stands for a missing key in comparisons.</summary>
+    /// <summary>The version that represents a missing key in comparisons.</summary>
     private static readonly KeyValue Missing = KeyValue.Tombstone(Bytes.Empty, Revision.None);
 
     /// <summary>Whether the comparison holds for every key of its range.</summary>

@@ -2,7 +2,7 @@ namespace Tenure.Store;
 
 /// <summary>
 /// A read that has not been evaluated: the keys as they were at its place in the command, and the query. Applying an
-/// entry only creates this, so a read costs nothing on the members that nobody asked, or in a replay. The query's
+/// entry only creates this, so a read costs nothing on the members that nobody queried, or in a replay. The query's
 /// revision has been checked, so evaluating it cannot fail. Any thread may evaluate it, any number of times.
 /// </summary>
 /// <param name="Keyspace">The keys. Their tree must be frozen.</param>

@@ -2,7 +2,7 @@ namespace Tenure.Store;
 
 /// <summary>
 /// A set of keys that grows by whole ranges. A transaction may have tens of thousands of deletes and puts, so neither
-/// may look at all of the others.
+/// may scan all of the others.
 /// </summary>
 internal sealed class KeyRangeSet
 {

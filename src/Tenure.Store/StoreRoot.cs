@@ -128,7 +128,7 @@ internal sealed class StoreRoot
     /// <summary>Why the reader may not use the lease, or null.</summary>
     public StoreError? RefuseLease(LeaseId lease) => Rights.RefuseLease(lease, _leases);
 
-    /// <summary>Why the reader may not ask for the command now, or null. The store decides again when it applies the command.</summary>
+    /// <summary>Why the reader may not request the command now, or null. The store decides again when it applies the command.</summary>
     public StoreError? Refuse(Command command) => Rights.Refuse(command, _leases);
 
     /// <summary>
@@ -142,8 +142,8 @@ internal sealed class StoreRoot
 
     /// <summary>
     /// Returns the events in <paramref name="range"/> from revision <paramref name="from"/> on. The scan ends when it has found
-    /// <paramref name="maxEvents"/> events or looked at <see cref="ChangeScan.MaxEventsLookedAt"/>. It never splits a revision:
-    /// one that alone exceeds a limit is still returned whole. A watcher asks again from <see cref="ChangesResult.Next"/>.
+    /// <paramref name="maxEvents"/> events or scanned <see cref="ChangeScan.MaxEventsLookedAt"/>. It never splits a revision:
+    /// one that alone exceeds a limit is still returned whole. A watcher continues from <see cref="ChangesResult.Next"/>.
     /// </summary>
     public ChangesResult Changes(Revision from, KeyRange range, int maxEvents)
     {

@@ -21,7 +21,7 @@ internal static class Calls
             ? method.Name.Substring(0, method.Name.Length - "Async".Length)
             : method.Name;
 
-    /// <summary>Whether the operation only helps to tell people something.</summary>
+    /// <summary>Whether the operation only helps to produce a message for people.</summary>
     public static bool IsSaid(IOperation operation) =>
         operation.Ancestors().Any(outer => outer is IInvocationOperation call && Resources.IsTalk(call.TargetMethod));
 

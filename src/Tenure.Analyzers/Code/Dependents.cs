@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Tenure.Analyzers;
 
-/// <summary>Tells which expressions depend on some source, directly or through variables.</summary>
+/// <summary>Determines which expressions depend on some source, directly or through variables.</summary>
 internal sealed class Dependents
 {
     private readonly HashSet<ISymbol> _variables = new(SymbolEqualityComparer.Default);

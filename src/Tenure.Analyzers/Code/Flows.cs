@@ -63,7 +63,7 @@ internal sealed class Flows
         return null;
     }
 
-    /// <summary>What stands before the question mark in <c>client?.Headers</c>.</summary>
+    /// <summary>What comes before the question mark in <c>client?.Headers</c>.</summary>
     private static IOperation? Accessed(IOperation instance)
     {
         for (IOperation inner = instance; inner.Parent is { } outer; inner = outer)
@@ -150,7 +150,7 @@ internal sealed class Flows
                     new Flow([.. values.Where(value => value.Type.IsFencingToken())], given.OriginalDefinition) { Member = given.Name });
         }
 
-        // What a write sends belongs to this write, and not to the next one on the same connection. Who asks for a
+        // What a write sends belongs to this write, and not to the next one on the same connection. Whoever requests a
         // token, as a fence does, uses it at once and does not keep it for others.
         if (WriteKind.Of(call) is not null || Resources.LeavesUnfenced(call.TargetMethod)) return;
         bool isFence = call.TargetMethod.Parameters.Any(parameter => parameter.Type.IsFencingToken())

@@ -2,7 +2,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Tenure.Analyzers;
 
-/// <summary>Tells apart what a token does to the objects that it is passed to.</summary>
+/// <summary>Distinguishes what a token does to the objects that it is passed to.</summary>
 internal static class Resources
 {
     /// <summary>
@@ -39,7 +39,7 @@ internal static class Resources
         || type.IsA("Microsoft.Extensions.DependencyInjection", "IServiceScope")
         || type?.Name.EndsWith("Factory", StringComparison.Ordinal) == true;
 
-    /// <summary>Whether the method only tells people what happens.</summary>
+    /// <summary>Whether the method only reports what happens.</summary>
     public static bool IsTalk(IMethodSymbol method) =>
         method.ContainingType.Is("System", "Console")
         || method.ContainingNamespace?.ToDisplayString() is "Microsoft.Extensions.Logging" or "System.Diagnostics" or "Serilog" or "NLog";

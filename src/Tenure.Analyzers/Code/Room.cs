@@ -28,7 +28,7 @@ internal sealed class Room(int position, string parameter)
                 .FirstOrDefault(parameter => parameter is not null);
         if (place is null) return null;
 
-        // The receiver of an extension method is its first argument, but it does not stand among the others.
+        // The receiver of an extension method is its first argument, but it is not among the others.
         bool isReduced = method.IsExtensionMethod
             && call.Arguments.Any(argument => argument.Parameter?.Ordinal == 0 && argument.Syntax is not ArgumentSyntax);
         return new Room(place.Ordinal - (isReduced ? 1 : 0), place.Name);

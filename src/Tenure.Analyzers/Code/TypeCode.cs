@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Tenure.Analyzers;
 
-/// <summary>The code of one type, and what the rules ask about it.</summary>
+/// <summary>The code of one type, and what the rules need to know about it.</summary>
 internal sealed class TypeCode
 {
     private readonly Lazy<Flows> _flows;

@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis;
 namespace Tenure.Analyzers;
 
 /// <summary>
-/// Splits names and texts into words: <c>_tempFile</c> and <c>/tmp/my-file.log</c> each have a telling one.
+/// Splits names and texts into words: <c>_tempFile</c> and <c>/tmp/my-file.log</c> each have a significant one.
 /// </summary>
 internal static class Words
 {

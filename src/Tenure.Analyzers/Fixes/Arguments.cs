@@ -8,7 +8,7 @@ namespace Tenure.Analyzers;
 internal static class Arguments
 {
     /// <summary>
-    /// Adds the argument at its place. If an optional argument before it is missing, the new one stands at the end,
+    /// Adds the argument at its place. If an optional argument before it is missing, the new one goes at the end,
     /// with the name of its parameter.
     /// </summary>
     public static InvocationExpressionSyntax With(this InvocationExpressionSyntax call, string argument, Room room)

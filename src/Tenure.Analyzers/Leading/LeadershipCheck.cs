@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Tenure.Analyzers;
 
-/// <summary>Understands conditions that ask whether this process leads.</summary>
+/// <summary>Understands conditions that check whether this process leads.</summary>
 internal static class LeadershipCheck
 {
     private static readonly Regex LeaderName = new(
@@ -24,7 +24,7 @@ internal static class LeadershipCheck
         After(conditions.LeftOperand, result) is var left and not Standing.Unknown ? left : After(conditions.RightOperand, result);
 
     /// <summary>
-    /// Whether the program leads if the condition is true; null if the condition asks something else.
+    /// Whether the program leads if the condition is true; null if the condition checks something else.
     /// </summary>
     private static bool? Leads(IOperation check) => check switch
     {
@@ -75,7 +75,7 @@ internal static class LeadershipCheck
         part is IPropertyReferenceOperation { Property: { Name: "Remaining", ContainingType: var type } } && type.IsLeadership());
 
     /// <summary>
-    /// Whether the name says that it tells who leads, and it is a member of a class that has a leadership.
+    /// Whether the name says that it reports who leads, and it is a member of a class that has a leadership.
     /// </summary>
     private static bool IsLeader(ISymbol member) =>
         LeaderName.IsMatch(member.Name)

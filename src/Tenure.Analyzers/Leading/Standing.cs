@@ -1,6 +1,6 @@
 namespace Tenure.Analyzers;
 
-/// <summary>What a program believes about its leadership at some place in its code.</summary>
+/// <summary>What a program assumes about its leadership at some place in its code.</summary>
 internal enum Standing
 {
     /// <summary>The code does not say. It may run in every process.</summary>
@@ -9,7 +9,7 @@ internal enum Standing
     /// <summary>The program has a leadership in hand.</summary>
     Leads,
 
-    /// <summary>The program has just asked whether it still leads.</summary>
+    /// <summary>The program has just checked whether it still leads.</summary>
     Checked,
 
     /// <summary>The program has resigned, or has found out that it does not lead.</summary>

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Tenure.Analyzers;
 
-/// <summary>Recognises the signals that tell a program that it does not lead any more.</summary>
+/// <summary>Recognises the signals that show a program that it does not lead any more.</summary>
 internal static class Signals
 {
     /// <summary>
@@ -25,7 +25,7 @@ internal static class Signals
         part is IPropertyReferenceOperation { Property.Name: "IsCancellationRequested" });
 
     /// <summary>
-    /// Whether the code can notice the loss here: it uses some cancellation token, asks the leadership, or gives it to
+    /// Whether the code can notice the loss here: it uses some cancellation token, checks the leadership, or gives it to
     /// other code.
     /// </summary>
     public static bool Notices(this IOperation operation) => operation switch

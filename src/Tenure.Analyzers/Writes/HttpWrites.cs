@@ -14,7 +14,7 @@ internal sealed class HttpWrites : WriteKind
 
     private static readonly HashSet<string> Methods = ["Post", "Put", "Patch", "Delete"];
 
-    /// <summary>Addresses at which a POST signs in, asks a question or reports figures.</summary>
+    /// <summary>Addresses at which a POST signs in, runs a query or reports figures.</summary>
     private static readonly HashSet<string> Harmless =
     [
         "auth", "oauth", "login", "signin", "token", "search", "query", "graphql", "log", "logs", "metrics", "telemetry", "traces",

@@ -54,7 +54,7 @@ internal sealed class ConsulVariables(Func<string, string?> variable)
         consul.TlsServerName = variable("CONSUL_TLS_SERVER_NAME");
     }
 
-    /// <summary>Changes an address to https. A variable that asks for TLS has priority over an address with http.</summary>
+    /// <summary>Changes an address to https. A variable that requires TLS has priority over an address with http.</summary>
     private static string Secure(string address)
     {
         if (address.StartsWith("unix:", StringComparison.OrdinalIgnoreCase))

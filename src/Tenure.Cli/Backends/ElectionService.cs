@@ -52,7 +52,7 @@ internal abstract class ElectionService(string name, params Option[] where)
     public virtual string Place(ParseResult parsed) => $"on {Name} at {string.Join(", ", Address(parsed))}";
 
     /// <summary>
-    /// Asks the service's members for the reason of an outage. Null if only the address that was used does not respond.
+    /// Queries the service's members for the reason of an outage. Null if only the address that was used does not respond.
     /// </summary>
     public virtual Task<string?> OutageAsync(ParseResult parsed, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
 

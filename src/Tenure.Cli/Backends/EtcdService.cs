@@ -26,7 +26,7 @@ internal sealed class EtcdService(Option<string[]> endpoints) : ElectionService<
     };
 
     /// <summary>
-    /// Asks the members for the reason of an outage. These requests have no password, so there is no response if the
+    /// Queries the members for the reason of an outage. These requests have no password, so there is no response if the
     /// cluster needs one.
     /// </summary>
     public override async Task<string?> OutageAsync(ParseResult parsed, CancellationToken cancellationToken)

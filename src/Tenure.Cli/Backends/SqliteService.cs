@@ -8,7 +8,7 @@ namespace Tenure.Cli.Backends;
 /// <summary>Elections in a SQLite file. The command uses the system's SQLite library, so it stays one file.</summary>
 internal sealed class SqliteService() : SqlService("sqlite", "Data Source=elections.db")
 {
-    /// <summary>The provider asks for libsqlite3.so, which only a development package has.</summary>
+    /// <summary>The provider loads libsqlite3.so, which only a development package has.</summary>
     private static readonly string Library =
         OperatingSystem.IsWindows() ? "winsqlite3" : OperatingSystem.IsMacOS() ? "libsqlite3.dylib" : "libsqlite3.so.0";
 

@@ -67,7 +67,7 @@ internal sealed class SourceMember(MemberClient client) : IDisposable
         }
     }
 
-    /// <summary>Whether the cluster has users. One that does not tell us has some.</summary>
+    /// <summary>Whether the cluster has users. One that refuses to say has some.</summary>
     public async Task<bool> HasUsersAsync(CancellationToken cancellationToken)
     {
         try

@@ -137,7 +137,7 @@ internal sealed class StoreCopy : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks for the durations of new leases, and returns the ids of all.</summary>
+    /// <summary>Requests the durations of new leases, and returns the ids of all.</summary>
     private async Task<IReadOnlyCollection<long>> ReadLeasesAsync(CancellationToken cancellationToken)
     {
         LeaseLeasesResponse all = await _source.CallAsync(

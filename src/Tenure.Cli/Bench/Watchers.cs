@@ -4,7 +4,7 @@ using Tenure.Wire.Protos;
 
 namespace Tenure.Cli.Bench;
 
-/// <summary>The watches that stand during a load. They are spread over the keys and over the members, and count their events.</summary>
+/// <summary>The watches that are open during a load. They are spread over the keys and over the members, and count their events.</summary>
 internal sealed class Watchers : IAsyncDisposable
 {
     private static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(200);

@@ -34,7 +34,7 @@ internal sealed class ClusterClient : IDisposable
         Etcd = EtcdClient.Connect(OptionsOf(logsIn), ElectionRuntime.Of(TimeProvider.System), NullLogger.Instance);
     }
 
-    /// <summary>The URLs of the members that are asked.</summary>
+    /// <summary>The URLs of the members that are queried.</summary>
     public IReadOnlyList<string> Endpoints { get; }
 
     /// <summary>The client for single calls. Any member may respond.</summary>

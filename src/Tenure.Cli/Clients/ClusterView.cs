@@ -50,7 +50,7 @@ internal sealed record ClusterView(IReadOnlyList<MemberView> Members)
     public MemberView? Leader => Members.Where(member => member.IsLeader).MaxBy(member => member.Answer.Status!.RaftTerm);
 
     /// <summary>
-    /// An error text if so few members answer that none of them can lead, and those that answer know no leader;
+    /// An error text if so few members respond that none of them can lead, and those that respond know no leader;
     /// otherwise null.
     /// </summary>
     public string? LostQuorum
@@ -78,7 +78,7 @@ internal sealed record ClusterView(IReadOnlyList<MemberView> Members)
         var known = members.Select(member =>
             new MemberView(member.ID, member.Name, Best(member, byMember, answers), !member.IsLearner) { PeerUrls = member.PeerURLs });
 
-        // If no member could list the members, we show the URLs that were asked.
+        // If no member could list the members, we show the URLs that were queried.
         var unlisted = answers
             .Where(answer => members.All(member => !IsAbout(answer, member)))
             .Select(answer => new MemberView(answer.Status?.Header.MemberId ?? 0, "", answer));

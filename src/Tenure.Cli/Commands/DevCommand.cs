@@ -77,7 +77,7 @@ internal static class DevCommand
 
     /// <summary>
     /// Refuses ports that are in use. Members know each other by their ports. If the members of another cluster use
-    /// these ports, they would treat ours as their own members that have lost their data, and tell the user how to
+    /// these ports, they would treat ours as their own members that have lost their data, and advise the user how to
     /// remove them.
     /// </summary>
     private static void MustBeFree(int[] ports)

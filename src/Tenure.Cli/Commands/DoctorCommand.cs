@@ -7,7 +7,7 @@ using Tenure.Cli.Parsing;
 
 namespace Tenure.Cli.Commands;
 
-/// <summary>Looks at a cluster of etcd or <c>tenure serve</c>, and reports what will hurt.</summary>
+/// <summary>Examines a cluster of etcd or <c>tenure serve</c>, and reports what will hurt.</summary>
 internal static class DoctorCommand
 {
     private const int DefaultLimit = 30;

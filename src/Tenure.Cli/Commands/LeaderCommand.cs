@@ -74,7 +74,7 @@ internal static class LeaderCommand
         }
     }
 
-    /// <summary>Says so if a whole cluster does not respond. The failure itself blames only the last member that was asked.</summary>
+    /// <summary>Says so if a whole cluster does not respond. The failure itself blames only the last member that was queried.</summary>
     public static async Task<Exception> ExplainAsync(
         LeaderElectionException failure, string name, ElectionService service, ParseResult parsed, CancellationToken cancellationToken) =>
         await service.OutageAsync(parsed, cancellationToken) is { } outage

@@ -5,7 +5,7 @@ using Tenure.Cli.Parsing;
 
 namespace Tenure.Cli.Commands;
 
-/// <summary>Asks the questions of the guide (docs/guide), and shows the responses.</summary>
+/// <summary>Asks the questions of the guide (docs/guide), and shows their solutions.</summary>
 internal static class LearnCommand
 {
     public static Command Create()

@@ -7,7 +7,7 @@ using Tenure.Wire.Protos;
 
 namespace Tenure.Cli.Commands;
 
-/// <summary>Lists the members that the answering member knows.</summary>
+/// <summary>Lists the members that the responding member knows.</summary>
 internal static class MemberListCommand
 {
     public static Command Create()

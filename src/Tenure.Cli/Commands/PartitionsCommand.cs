@@ -113,7 +113,7 @@ internal static class PartitionsCommand
         }
     }
 
-    /// <summary>Returns null if the user has asked for no change.</summary>
+    /// <summary>Returns null if the user has requested no change.</summary>
     private static async Task<string?> ChangeAsync(ParseResult parsed, GroupClient client, CancellationToken cancellationToken) =>
         parsed.GetValue(Drain) is { } drained ? await client.DrainAsync(drained, cancellationToken)
         : parsed.GetValue(Resume) is { } resumed ? await client.ResumeAsync(resumed, cancellationToken)

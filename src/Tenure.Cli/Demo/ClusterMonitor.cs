@@ -5,7 +5,7 @@ using Tenure.Cli.Serve;
 namespace Tenure.Cli.Demo;
 
 /// <summary>
-/// Asks every node, again and again, which node leads the cluster, and records what changes. A node answers from its
+/// Polls every node for the cluster's leader, and records what changes. A node responds from its
 /// own knowledge, even while it is cut off.
 /// </summary>
 internal sealed class ClusterMonitor(IReadOnlyList<LocalNode> nodes, Chronicle chronicle, TimeProvider time) : IAsyncDisposable
@@ -53,8 +53,8 @@ internal sealed class ClusterMonitor(IReadOnlyList<LocalNode> nodes, Chronicle c
         (await client.Etcd.MemberListAsync(_stop.Token)).Members.ToDictionary(member => member.ID, member => member.Name);
 
     /// <summary>
-    /// Whether a leader has itself said that it leads. The monitor may ask a follower first. It reports that the
-    /// follower follows only after the leader has said that it leads.
+    /// Whether a leader has itself reported that it leads. The monitor may poll a follower first. It reports that the
+    /// follower follows only after the leader has reported that it leads.
     /// </summary>
     private bool IsKnown(string node, string? leader, ulong term) =>
         leader == node || chronicle.All.OfType<Elected>().Any(elected => elected.Node == leader && elected.Term == term);

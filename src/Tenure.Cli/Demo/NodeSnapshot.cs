@@ -2,8 +2,8 @@ using Tenure.Cli.Demo.Events;
 
 namespace Tenure.Cli.Demo;
 
-/// <summary>What a node last said about the cluster's leader.</summary>
-/// <param name="Process">The process that said it. After a kill the node has a new process, and what the old one said
+/// <summary>What a node last reported about the cluster's leader.</summary>
+/// <param name="Process">The process that reported it. After a kill the node has a new process, and what the old one reported
 /// no longer counts.</param>
 /// <param name="Leader">The node that this node takes for the leader, or null.</param>
 internal readonly record struct NodeSnapshot(int? Process, string? Leader, ulong Term)

@@ -20,11 +20,11 @@ internal sealed record ClusterSnapshot(IReadOnlyList<MemberSnapshot> Members)
 
     public IReadOnlyList<FoundCertificate> Certificates { get; init; } = [];
 
-    /// <summary>How many more voters may fail; negative if fewer than a majority answer.</summary>
+    /// <summary>How many more voters may fail; negative if fewer than a majority respond.</summary>
     public int SpareVoters => Voters.Count(member => member.View.IsReachable) - ((Voters.Count() / 2) + 1);
 
     /// <summary>
-    /// Whether too few voters answer, and no quorum stands behind those that do. Otherwise the silent ones may only be out
+    /// Whether too few voters respond, and no quorum backs those that do. Otherwise the silent ones may only be out
     /// of this machine's reach. A leader's own word proves nothing, because it notices the loss only after a while.
     /// </summary>
     public bool HasLostMajority => Voters.Any() && SpareVoters < 0
@@ -40,7 +40,7 @@ internal sealed record ClusterSnapshot(IReadOnlyList<MemberSnapshot> Members)
     /// <summary>The slowest read that a quorum confirmed; zero if there was none.</summary>
     public TimeSpan SlowestRead => Answering.Select(member => member.QuorumReads.Value?.Slowest ?? TimeSpan.Zero).DefaultIfEmpty().Max();
 
-    /// <summary>The longest election timeout of the members, or the default of etcd and Tenure if no member tells it.</summary>
+    /// <summary>The longest election timeout of the members, or the default of etcd and Tenure if no member reports it.</summary>
     public TimeSpan ElectionTimeout =>
         Answering.Select(member => member.Timing.ElectionTimeout).DefaultIfEmpty(ServerTiming.Default.ElectionTimeout).Max();
 
@@ -86,7 +86,7 @@ internal sealed record MemberSnapshot(MemberView View)
 internal readonly record struct Look<T>(T? Value, string? Problem)
     where T : class
 {
-    /// <summary>Whether the member answered, but the user lacks a permission.</summary>
+    /// <summary>Whether the member responded, but the user lacks a permission.</summary>
     public bool IsDenied { get; init; }
 
     public static Look<T> Found(T value) => new(value, null);

@@ -8,7 +8,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.Cli.Doctor;
 
 /// <summary>
-/// Looks at a cluster. What fails or does not end in time is missing in the result, with the reason, and everything else
+/// Examines a cluster. What fails or does not end in time is missing in the result, with the reason, and everything else
 /// is there.
 /// </summary>
 /// <param name="options">Valid options.</param>
@@ -73,7 +73,7 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
         foreach (MemberProbe probe in _probes) probe.Dispose();
     }
 
-    /// <summary>Finds the members, and asks each of them for its status.</summary>
+    /// <summary>Finds the members, and queries each of them for its status.</summary>
     private async Task<ClusterView> ViewAsync()
     {
         MemberResponse[] named = await AskAllAsync(

@@ -38,7 +38,7 @@ internal sealed record Finding(Severity Severity, string Seen)
     /// <summary>What the operator can do.</summary>
     public string? Advice { get; init; }
 
-    /// <summary>A page that tells more.</summary>
+    /// <summary>A page with details.</summary>
     public string? Reference { get; init; }
 
     public static Finding Ok(string seen) => new(Severity.Ok, seen);

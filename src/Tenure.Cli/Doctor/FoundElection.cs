@@ -14,7 +14,7 @@ internal sealed record FoundElection(string Name, KeyValue Leader, IReadOnlyList
     /// <summary>Finds the elections among keys.</summary>
     /// <param name="keys">The keys, without their values.</param>
     /// <param name="isLease">
-    /// Whether the cluster gave this number to a lease. It tells a candidate's key that has lost its lease from a key that is
+    /// Whether the cluster gave this number to a lease. It distinguishes a candidate's key that has lost its lease from a key that is
     /// named after something else.
     /// </param>
     public static IReadOnlyList<FoundElection> Among(IReadOnlyList<KeyValue> keys, Func<long, bool> isLease)

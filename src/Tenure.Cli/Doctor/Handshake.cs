@@ -12,7 +12,7 @@ internal static class Handshake
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns no certificate if the URL has no TLS, or if the server does not get that far.</summary>
-    /// <param name="own">What to present if the server asks for a certificate.</param>
+    /// <param name="own">What to present if the server requests a certificate.</param>
     public static async Task<IReadOnlyList<X509Certificate2>> CertificatesAsync(
         string url, SslStreamCertificateContext? own, CancellationToken cancellationToken)
     {

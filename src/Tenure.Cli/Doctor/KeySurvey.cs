@@ -14,7 +14,7 @@ internal sealed class KeySurvey(MemberClient member, StatusResponse status)
 
     /// <summary>
     /// To find the keys with the most writes, the member reads all keys with their values, and keeps them in memory
-    /// until it has sorted them. So we ask for this only up to these limits.
+    /// until it has sorted them. So we request this only up to these limits.
     /// </summary>
     public const long MaxSortedKeys = 100_000;
 
@@ -29,7 +29,7 @@ internal sealed class KeySurvey(MemberClient member, StatusResponse status)
     public async Task<KeySnapshot> ReadAsync(CancellationToken cancellationToken)
     {
         RangeRequest page = new() { Key = All, RangeEnd = All, Limit = MaxKeys, KeysOnly = true, Serializable = true };
-        // etcd 3.7 answers from its index, which knows no leases, unless it needs the values. Without an order, it sorts only this page.
+        // etcd 3.7 serves this from its index, which knows no leases, unless it needs the values. Without an order, it sorts only this page.
         page.SortTarget = RangeRequest.Types.SortTarget.Value;
         RangeResponse first = await member.RangeAsync(page, cancellationToken);
         if (first.Count > MaxSortedKeys)

@@ -2,7 +2,7 @@ namespace Tenure.Cli.Doctor;
 
 /// <summary>
 /// Knows whether a cluster gave a number to a lease, also after that lease has ended. etcd makes these numbers of three parts:
-/// the last bits of the id of the member that was asked, the time at which that member had started, and a counter.
+/// the last bits of the id of the member that got the request, the time at which that member had started, and a counter.
 /// </summary>
 internal static class LeaseIds
 {

@@ -5,7 +5,7 @@ using Tenure.Wire.Protos;
 
 namespace Tenure.Cli.Doctor;
 
-/// <summary>Counts the leases, and asks for the durations of some.</summary>
+/// <summary>Counts the leases, and requests the durations of some.</summary>
 /// <param name="member">Any member. It knows all leases.</param>
 /// <param name="leader">The cluster's leader, which alone knows the durations. Null if nobody leads.</param>
 internal sealed class LeaseSurvey(MemberClient member, MemberClient? leader)

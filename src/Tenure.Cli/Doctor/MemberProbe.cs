@@ -49,7 +49,7 @@ internal sealed class MemberProbe(Uri url, SslClientAuthenticationOptions? secur
     }
 
     /// <summary>Measures small reads.</summary>
-    /// <param name="isLocal">Whether the member answers alone, without asking a quorum.</param>
+    /// <param name="isLocal">Whether the member responds alone, without consulting a quorum.</param>
     public Task<RoundTrips> ReadsAsync(bool isLocal, CancellationToken cancellationToken) => MeasureAsync(
         Reads,
         () => Client.RangeAsync(new() { Key = Probed, CountOnly = true, Serializable = isLocal }, cancellationToken));

@@ -4,7 +4,7 @@ using Tenure.Connections;
 namespace Tenure.Cli.Doctor;
 
 /// <summary>
-/// The pages that etcd and Tenure serve over HTTP/1.1 on the client port. Each response also tells the server's time.
+/// The pages that etcd and Tenure serve over HTTP/1.1 on the client port. Each response also contains the server's time.
 /// </summary>
 internal sealed class ServerPages : IDisposable
 {

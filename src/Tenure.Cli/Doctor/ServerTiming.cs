@@ -1,7 +1,7 @@
 namespace Tenure.Cli.Doctor;
 
 /// <summary>A member's heartbeat interval and election timeout.</summary>
-/// <param name="IsTold">Whether the member has told both. Otherwise one is the default.</param>
+/// <param name="IsTold">Whether the member has reported both. Otherwise one is the default.</param>
 internal sealed record ServerTiming(TimeSpan Heartbeat, TimeSpan ElectionTimeout, bool IsTold)
 {
     /// <summary>The defaults of etcd.</summary>

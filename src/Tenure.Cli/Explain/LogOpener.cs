@@ -8,7 +8,7 @@ namespace Tenure.Cli.Explain;
 /// <summary>Reads the files of an incident: plain or compressed with gzip, in UTF-8 or UTF-16.</summary>
 internal static class LogOpener
 {
-    /// <summary>So many bytes tell a text from other files, and UTF-16 from UTF-8.</summary>
+    /// <summary>So many bytes distinguish a text from other files, and UTF-16 from UTF-8.</summary>
     private const int Sample = 4096;
 
     /// <summary>So much is read at a time. It is searched while the processor still has it in its cache.</summary>

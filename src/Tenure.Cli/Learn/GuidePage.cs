@@ -5,7 +5,7 @@ namespace Tenure.Cli.Learn;
 
 /// <summary>
 /// What <c>tenure learn</c> needs of a page of the guide (docs/guide). The page is the only place where the question, its
-/// answer and the command are written: the question is the summary of the page's <c>details</c>, the response is the text
+/// solution and the command are written: the question is the summary of the page's <c>details</c>, the solution is the text
 /// inside, and the command is the page's only block that is marked <c>sh</c>.
 /// </summary>
 /// <param name="File">The page's file name.</param>

@@ -6,7 +6,7 @@ namespace Tenure.Cli.Learn;
 /// <summary>The person at the terminal, who types lines.</summary>
 internal sealed class Typist
 {
-    /// <summary>More lines than anybody types before one is asked for. Of more lines, only the newest stay.</summary>
+    /// <summary>More lines than anybody types before one is requested. Of more lines, only the newest stay.</summary>
     private const int MaxWaiting = 16;
 
     private readonly Channel<string> _lines = Channel.CreateBounded<string>(

@@ -30,7 +30,7 @@ internal static class CommonOptions
         Description = "Write one JSON object per line.",
     };
 
-    /// <summary>The file for the events that tell later who led when, and why that changed.</summary>
+    /// <summary>The file for the events that show later who led when, and why that changed.</summary>
     public static Option<string?> Ledger() => new("--ledger")
     {
         Description = $"Append each event to this file, as one line of JSON; by default ${LedgerVariable}. "

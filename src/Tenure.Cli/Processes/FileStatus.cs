@@ -19,7 +19,7 @@ internal readonly partial struct FileStatus
 
     public bool BelongsToRoot => _user == 0;
 
-    /// <summary>Follows symbolic links. Returns null if there is no such file, or if the system cannot tell.</summary>
+    /// <summary>Follows symbolic links. Returns null if there is no such file, or if the system does not report it.</summary>
     public static FileStatus? Of(string path)
     {
         try

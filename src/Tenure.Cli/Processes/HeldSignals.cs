@@ -39,7 +39,7 @@ internal static partial class HeldSignals
     }
 
     /// <summary>
-    /// Waits for the next of the signals, and tells its sender. The sender is 0 if it is outside this container. macOS
+    /// Waits for the next of the signals, and returns its sender. The sender is 0 if it is outside this container. macOS
     /// does not report the sender, so there we assume that it is the parent.
     /// </summary>
     public static Signal Take(IReadOnlyCollection<Signal> signals, out int sender)

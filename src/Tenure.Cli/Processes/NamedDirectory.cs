@@ -8,7 +8,7 @@ namespace Tenure.Cli.Processes;
 internal static class NamedDirectory
 {
     /// <summary>
-    /// Returns the directory's full path. If the directory does not exist, this method creates it and tells the
+    /// Returns the directory's full path. If the directory does not exist, this method creates it and notifies the
     /// operator, who may have mistyped the name.
     /// </summary>
     public static string Provide(string what, string path)

@@ -13,7 +13,7 @@ internal static class GroupDeadline
     public static readonly TimeSpan KillMargin = TimeSpan.FromMilliseconds(150);
 
     /// <summary>
-    /// How long we wait for a former leader's command before we tell the user. After a crash, the command ends within
+    /// How long we wait for a former leader's command before we notify the user. After a crash, the command ends within
     /// milliseconds.
     /// </summary>
     public static readonly TimeSpan SayAfter = TimeSpan.FromSeconds(1);

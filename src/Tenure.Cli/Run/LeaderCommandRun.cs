@@ -10,7 +10,7 @@ namespace Tenure.Cli.Run;
 [UnsupportedOSPlatform("windows")]
 internal sealed class LeaderCommandRun(Leadership leadership, GuardedCommand command, TimeProvider time, ILogger logger)
 {
-    /// <summary>The timestamp at which the run was told to end; 0 until then.</summary>
+    /// <summary>The timestamp at which the run was signalled to end; 0 until then.</summary>
     private long _ending;
 
     /// <summary>

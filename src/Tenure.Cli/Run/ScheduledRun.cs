@@ -6,7 +6,7 @@ using Tenure.Jobs;
 
 namespace Tenure.Cli.Run;
 
-/// <summary><c>tenure run --schedule</c>: stands for election until it is stopped, and runs the job's ticks while it leads.</summary>
+/// <summary><c>tenure run --schedule</c>: campaigns until it is stopped, and runs the job's ticks while it leads.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions schedule, ILoggerFactory loggers)
 {

@@ -1,6 +1,6 @@
 namespace Tenure.Cli.Run;
 
-/// <summary>Tells the user of a waiting candidate who leads at the moment.</summary>
+/// <summary>Shows the user of a waiting candidate who leads at the moment.</summary>
 internal static class StandbyNotice
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);

@@ -3,7 +3,7 @@ using Tenure.Cli.Output;
 
 namespace Tenure.Cli.Run;
 
-/// <summary>Tells the operator about processes of a command that <c>tenure run</c> may not signal, as after <c>sudo</c>.</summary>
+/// <summary>Notifies the operator about processes of a command that <c>tenure run</c> may not signal, as after <c>sudo</c>.</summary>
 internal sealed class UnstoppableNotice(string scope)
 {
     private const string Advice = "start tenure run as the command's user, or as root with CAP_KILL";

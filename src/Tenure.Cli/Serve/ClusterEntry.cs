@@ -7,7 +7,7 @@ namespace Tenure.Cli.Serve;
 
 /// <summary>
 /// Finds out which member of which cluster a node is. A member that has run before reads this from its directory. A
-/// member of a new cluster calculates it, and a member that joins asks the running members.
+/// member of a new cluster calculates it, and a member that joins queries the running members.
 /// </summary>
 internal static class ClusterEntry
 {

@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 
 namespace Tenure.Cli.Serve;
 
-/// <summary>Reads etcd's configuration file, in YAML or JSON, as the flags that it stands for.</summary>
+/// <summary>Reads etcd's configuration file, in YAML or JSON, as the flags that it represents.</summary>
 internal static class ConfigFile
 {
     public const string Flag = "--config-file";

@@ -2,7 +2,7 @@ using Tenure.Node.Disk;
 
 namespace Tenure.Cli.Serve;
 
-/// <summary>Empty files in a data directory, by which one command tells the next start what has happened.</summary>
+/// <summary>Empty files in a data directory, by which one command records for the next start what has happened.</summary>
 internal static class DirectoryMarks
 {
     /// <summary>A restore has begun. It renames the file to <see cref="Restored"/> when it is complete.</summary>

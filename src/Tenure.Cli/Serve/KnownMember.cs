@@ -7,7 +7,7 @@ using Tenure.Node.Members;
 namespace Tenure.Cli.Serve;
 
 /// <summary>
-/// A member that has run before. Its directory tells which member it is, and the cluster tells who the other members
+/// A member that has run before. Its directory records which member it is, and the cluster reports who the other members
 /// are. As in etcd, the flags for the first start no longer count.
 /// </summary>
 internal static class KnownMember
@@ -30,7 +30,7 @@ internal static class KnownMember
     }
 
     /// <summary>
-    /// As soon as a quorum answers, warns of members that are in the flags but not in the cluster, or the other way
+    /// As soon as a quorum responds, warns of members that are in the flags but not in the cluster, or the other way
     /// round.
     /// </summary>
     public static async Task WarnOfOthersAsync(ClusterNode node, IReadOnlyList<InitialMember> named, CancellationToken cancellationToken)

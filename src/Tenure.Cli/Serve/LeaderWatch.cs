@@ -2,7 +2,7 @@ using Tenure.Cli.Clients;
 
 namespace Tenure.Cli.Serve;
 
-/// <summary>Asks the members of a local cluster again and again who leads it, and reports each new leader.</summary>
+/// <summary>Polls the members of a local cluster for its leader, and reports each new leader.</summary>
 internal static class LeaderWatch
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);

@@ -135,8 +135,8 @@ internal static class NodeHost
     }
 
     /// <summary>
-    /// Tells systemd when the member is ready. That is when the member has joined the cluster, as with etcd: before that it
-    /// cannot answer a client.
+    /// Notifies systemd when the member is ready. That is when the member has joined the cluster, as with etcd: before that it
+    /// cannot serve a client.
     /// </summary>
     private static async Task NotifyWhenReadyAsync(ClusterNode node, string serves)
     {

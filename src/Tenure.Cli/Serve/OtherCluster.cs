@@ -36,7 +36,7 @@ internal static class OtherCluster
     }
 
     /// <summary>
-    /// Repeats that check until the restored cluster has a majority, because the old members may answer only later.
+    /// Repeats that check until the restored cluster has a majority, because the old members may respond only later.
     /// </summary>
     /// <exception cref="CommandFailedException">The other cluster runs.</exception>
     public static async Task WatchAsync(ClusterNode node, NodeOptions options, ServeSettings settings, CancellationToken cancellationToken)
@@ -58,7 +58,7 @@ internal static class OtherCluster
     }
 
     /// <summary>
-    /// Finds out whether a member that was told to stop belongs to a cluster that a forced start has replaced.
+    /// Finds out whether a member that was instructed to stop belongs to a cluster that a forced start has replaced.
     /// </summary>
     /// <exception cref="CommandFailedException">It does.</exception>
     public static async Task RefuseIfReplacedAsync(

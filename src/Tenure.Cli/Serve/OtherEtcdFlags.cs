@@ -4,7 +4,7 @@ namespace Tenure.Cli.Serve;
 
 /// <summary>
 /// The flags of etcd's server, from 3.4 to 3.6, that this server does not support. Some of them matter: a server that
-/// ignored them could be open to strangers, or store or join something else. The server refuses these flags. For the
+/// ignored them could be open to unauthenticated clients, or store or join something else. The server refuses these flags. For the
 /// others, it warns that they have no effect.
 /// </summary>
 internal static class OtherEtcdFlags
@@ -84,7 +84,7 @@ internal static class OtherEtcdFlags
     public static string? Refusal(string flag, string value) =>
         Relied.TryGetValue(flag, out (string Reason, string Harmless) rule) && !IsHarmless(value, rule.Harmless) ? rule.Reason : null;
 
-    /// <summary>Whether an allowed setting asks for something that this server does not do.</summary>
+    /// <summary>Whether an allowed setting requires something that this server does not do.</summary>
     public static bool IsWithoutEffect(string flag, string value) =>
         !Relied.ContainsKey(flag) && !AsHere.GetValueOrDefault(flag, []).Any(same => IsHarmless(value, same));
 

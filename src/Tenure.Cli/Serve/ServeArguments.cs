@@ -20,7 +20,7 @@ internal sealed class ServeArguments
     /// <param name="variables">The variables whose names begin with ETCD_.</param>
     /// <param name="served">The flags that this server supports.</param>
     /// <param name="others">The flags that only etcd supports.</param>
-    /// <exception cref="CommandFailedException">A variable is not valid, or a setting asks for a protection that this
+    /// <exception cref="CommandFailedException">A variable is not valid, or a setting requires a protection that this
     /// server does not have.</exception>
     private ServeArguments(
         ParseResult typed,
@@ -41,7 +41,7 @@ internal sealed class ServeArguments
     }
 
     /// <summary>Takes the flags and variables or, as etcd does, only the configuration file if one is named.</summary>
-    /// <exception cref="CommandFailedException">A setting is not valid, or asks for a protection that this server does not
+    /// <exception cref="CommandFailedException">A setting is not valid, or requires a protection that this server does not
     /// have.</exception>
     public static ServeArguments Of(
         ParseResult typed,

@@ -174,7 +174,7 @@ internal sealed class ServeOptions
 
     /// <param name="typed">The command line.</param>
     /// <param name="variables">The variables whose names begin with ETCD_.</param>
-    /// <exception cref="CommandFailedException">A variable is not valid, or a setting asks for something that this
+    /// <exception cref="CommandFailedException">A variable is not valid, or a setting requires something that this
     /// server cannot do.</exception>
     public ServeSettings Read(ParseResult typed, IReadOnlyDictionary<string, string> variables)
     {

@@ -43,7 +43,7 @@ internal sealed record ServeSettings
 
     public string Token => GivenToken ?? "tenure-cluster";
 
-    /// <summary>Whether the cluster already exists. The member then asks the cluster for its id.</summary>
+    /// <summary>Whether the cluster already exists. The member then queries the cluster for its id.</summary>
     public required bool IsJoining { get; init; }
 
     public required bool ForcesNewCluster { get; init; }
@@ -112,7 +112,7 @@ internal sealed record ServeSettings
         return ToNodeOptions(identity, members);
     }
 
-    /// <summary>Does the same for a member that joins a cluster. The cluster has already told the member its id.</summary>
+    /// <summary>Does the same for a member that joins a cluster. The cluster has already sent the member its id.</summary>
     /// <exception cref="CommandFailedException">The settings contradict each other.</exception>
     public NodeOptions ToNodeOptions(LogIdentity identity) => ToNodeOptions(identity, [ToMember(identity.Member, Self(), isSelf: true)]);
 

@@ -4,7 +4,7 @@ using Tenure.Cli.Output;
 
 namespace Tenure.Cli.Serve;
 
-/// <summary>Reports this process's state to systemd, if the unit asks for it (<c>Type=notify</c>). See sd_notify(3).</summary>
+/// <summary>Reports this process's state to systemd, if the unit requests it (<c>Type=notify</c>). See sd_notify(3).</summary>
 internal static class ServiceManager
 {
     private const string Variable = "NOTIFY_SOCKET";

@@ -9,7 +9,7 @@ namespace Tenure.Cli.Serve;
 /// <param name="IsAuto">Whether the member makes the certificate itself.</param>
 internal sealed record PortTls(TlsSettings Settings, bool IsAuto)
 {
-    /// <summary>Whether any setting asks for TLS.</summary>
+    /// <summary>Whether any setting requires TLS.</summary>
     public bool IsAsked => IsAuto
         || Settings
             is not { CertificateFile: null, NeedsCertificate: false, RevocationFile: null, AllowedHosts.Count: 0, AllowedNames.Count: 0 };
@@ -45,7 +45,7 @@ internal sealed record TlsChoice(PortTls Clients, PortTls Peers, int Years)
                 + "that this machine trusts";
     }
 
-    /// <summary>Reads all files, and makes certificates where the settings ask for that.</summary>
+    /// <summary>Reads all files, and makes certificates where the settings require that.</summary>
     /// <exception cref="CommandFailedException">A file cannot be used. The message names the file and the rule.</exception>
     public OpenedTls Open(ServeSettings settings, ILogger logger)
     {

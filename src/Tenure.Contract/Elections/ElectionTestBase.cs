@@ -13,7 +13,7 @@ public abstract class ElectionTestBase : IAsyncLifetime
     /// <summary>The name of an election that no other test uses.</summary>
     protected string Election { get; } = $"contract-{Guid.NewGuid():n}";
 
-    /// <summary>The election in which preferred candidates stand while they wait.</summary>
+    /// <summary>The election in which preferred candidates campaign while they wait.</summary>
     protected string Board => Election + ".preferred";
 
     /// <summary>The shortest lease that works reliably on a busy machine.</summary>

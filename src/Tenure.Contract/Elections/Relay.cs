@@ -53,7 +53,7 @@ public sealed class Relay : IDisposable
         }
     }
 
-    /// <summary>From now on, requests pass and answers are held back.</summary>
+    /// <summary>From now on, requests pass and responses are held back.</summary>
     public void HoldAnswers()
     {
         lock (_gate) _answersPass = Held(_answersPass);
@@ -67,7 +67,7 @@ public sealed class Relay : IDisposable
 
     /// <summary>
     /// Holds back all responses from this one on, counted from 1 over all connections. The task completes when that
-    /// answer arrives at the relay, so the server has executed the request.
+    /// response arrives at the relay, so the server has executed the request.
     /// </summary>
     public Task HoldFromAsync(int answer)
     {

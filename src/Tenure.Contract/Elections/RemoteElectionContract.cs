@@ -24,12 +24,12 @@ public abstract partial class RemoteElectionContract : PreferenceContract
 
     /// <summary>
     /// How many requests each waiting candidate may send when another one becomes the leader. The limit is less than
-    /// one, unless the service can only wake all candidates and each must ask what has happened.
+    /// one, unless the service can only wake all candidates and each must read what has happened.
     /// </summary>
     protected virtual double QuestionsPerWaiting => 1;
 
     /// <summary>
-    /// Whether the service tells waiting candidates of a change. Where they have to poll, nobody counts their requests.
+    /// Whether the service notifies waiting candidates of a change. Where they have to poll, nobody counts their requests.
     /// </summary>
     protected virtual bool HearsOfChanges => true;
 

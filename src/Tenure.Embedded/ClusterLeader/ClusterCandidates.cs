@@ -9,7 +9,7 @@ namespace Tenure.Embedded;
 
 /// <summary>
 /// Drives one <see cref="CandidateSeat"/> for the campaigns of this process. Each event becomes one step of the seat,
-/// and steps run one at a time. A loop executes what the seat asks for.
+/// and steps run one at a time. A loop executes what the seat requests.
 /// </summary>
 internal sealed class ClusterCandidates : IAsyncDisposable
 {
@@ -34,13 +34,13 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     }
 
     /// <summary>
-    /// Completes with the next change of the role, the term or the candidates. Read this property before you look at
+    /// Completes with the next change of the role, the term or the candidates. Read this property before you inspect
     /// them, so that you miss no change.
     /// </summary>
     public Task Changed => _changed.Next;
 
     /// <summary>
-    /// How long the cluster elects nobody else after a quorum has heard this member lead. The members of the quorum
+    /// How long the cluster elects nobody else after a quorum has acknowledged this member as leader. The members of the quorum
     /// give no vote in that time.
     /// </summary>
     public TimeSpan Lease => _options.ShortestElectionTimeout;
@@ -135,7 +135,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     }
 
     /// <summary>
-    /// Executes what the seat asks for. Returns false if the seat asks for nothing more until something changes.
+    /// Executes what the seat requests. Returns false if the seat requests nothing more until something changes.
     /// </summary>
     private async Task<bool> CarryOutAsync(CandidateTask? task)
     {

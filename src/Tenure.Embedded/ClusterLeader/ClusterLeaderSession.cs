@@ -7,7 +7,7 @@ namespace Tenure.Embedded;
 
 /// <summary>
 /// One campaign for the leadership of the cluster itself. Its lease is the followers' promise to elect nobody else for
-/// a time after they heard the leader.
+/// a time after their last contact with the leader.
 /// </summary>
 internal sealed class ClusterLeaderSession(
     CampaignId campaign, string election, string candidateId, ClusterLeaderBackend backend, ElectionRuntime runtime) : IElectionSession
@@ -106,8 +106,8 @@ internal sealed class ClusterLeaderSession(
     }
 
     /// <summary>
-    /// Asks a quorum to confirm that this member leads, and returns the time of the lease. The members that answer
-    /// elect nobody else for that time after they heard the leader. They heard it after the call began, so the caller
+    /// Respond a quorum to confirm that this member leads, and returns the time of the lease. The members that answer
+    /// elect nobody else for that time after their last contact with the leader. That contact was after the call began, so the caller
     /// can count from there. Returns zero if this member does not lead in that term.
     /// </summary>
     private async Task<TimeSpan> ConfirmAsync(RunningNode running, Term term, CancellationToken cancellationToken)

@@ -44,7 +44,7 @@ internal sealed class Membership
     /// <summary>
     /// Refuses a member that has lost its log. An empty directory may mean that the log was lost. If the other members
     /// have seen this member before, it must not return, because it could break its earlier promises. If no member
-    /// answers, the cluster is treated as new.
+    /// responds, the cluster is treated as new.
     /// </summary>
     /// <exception cref="NodeStartException">The member has run before.</exception>
     public async Task RefuseIfForgottenAsync(TimeProvider time, CancellationToken cancellationToken)

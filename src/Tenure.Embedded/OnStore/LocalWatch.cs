@@ -7,7 +7,7 @@ namespace Tenure.Embedded;
 
 /// <summary>
 /// One watch on the node of this process. It creates each response when the caller reads it. The watch stays open if the
-/// node loses the other members, because there is no other node to ask, and no lease is renewed through this node in
+/// node loses the other members, because there is no other node to try, and no lease is renewed through this node in
 /// that time.
 /// </summary>
 internal sealed class LocalWatch(LocalChannel channel, WatchCreateRequest request) : IEtcdWatch

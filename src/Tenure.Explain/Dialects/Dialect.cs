@@ -29,7 +29,7 @@ internal sealed class Dialect(string? cluster, string[] signs)
     /// <summary>Finds the process that wrote a line, where each line names it.</summary>
     public Func<Entry, string?> Speaker { get; init; } = _ => null;
 
-    /// <summary>Turns the number or the description of a member into its name; null if it stands for nobody.</summary>
+    /// <summary>Turns the number or the description of a member into its name; null if it represents nobody.</summary>
     public Func<string, string?> Peer { get; init; } = id => id;
 
     /// <summary>Returns the events of a sentence whose meaning depends on its values, or on the lines before it.</summary>

@@ -90,7 +90,7 @@ internal static class PatroniDialect
             Leading when sentence.Has("starting after demotion") && !sentence.History.HasEnded =>
                 [found with { Kind = Lost }, found with { Kind = Led }],
             Lost when sentence.Has("DCS") && sentence.History.Last?.Kind != Lost => [found with { Kind = RenewalFailed }, found],
-            // Patroni logs nothing when it is stopped, so a closed port does not tell a crash from a handover.
+            // Patroni logs nothing when it is stopped, so a closed port does not distinguish a crash from a handover.
             PeerClosed or PeerRefused => [found with { Kind = Routine }],
             _ => [found],
         };

@@ -132,7 +132,7 @@ internal static class PlainDialect
         };
     }
 
-    /// <summary>Whether a write was accepted or refused; null if the line tells neither.</summary>
+    /// <summary>Whether a write was accepted or refused; null if the line shows neither.</summary>
     private static EventKind? Fate(Entry entry)
     {
         string words = PlainWords.NoWrite().Replace(entry.Message, " ");

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Tenure.Explain.Dialects;
 
-/// <summary>The words with which applications tell of leaderships, pauses and writes.</summary>
+/// <summary>The words with which applications describe leaderships, pauses and writes.</summary>
 internal static partial class PlainWords
 {
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace;
@@ -10,7 +10,7 @@ internal static partial class PlainWords
     /// <summary>What a leader has or is.</summary>
     private const string Right = @"(?:lease|lock|leadership|leader\ role|mastership|mutex|election)";
 
-    /// <summary>A role, but not in such words as "primary address", "master branch" or "leader board".</summary>
+    /// <summary>A role, but not in such words as "primary address", "master branch" or "leaderboard".</summary>
     private const string Role =
         @"(?:leader|(?:primary|master)(?!\ (?!(?:of|for|with|in|at|on|as|and|after|because|now|again|anymore|is|elected|node|server|instance
         |lock|lease|term|epoch|token)\b)[a-z]+(?![\w=:-])))
@@ -22,7 +22,7 @@ internal static partial class PlainWords
             |was|were|has|have|had|been|and|then|probably|apparently|warn|warning|info|error)\b)
         (?-i:[A-Z]?[a-z]{3,})(?:\ \d+)?(?:\ (?:is|was|has\ been))?\ )";
 
-    /// <summary>The name of a lock, and the words that may stand between it and what is said of it.</summary>
+    /// <summary>The name of a lock, and the words that may come between it and what is said of it.</summary>
     private const string Is = @"(?:\ (?:of\ |for\ |on\ )?['""]?[\w./:-]+['""]?)??(?:\ (?:is|was|has|been|successfully))*\ ";
 
     /// <summary>The name of an election: <c>'billing'</c>, <c>billing</c>, or behind a preposition also <c>shard 3</c>.</summary>
@@ -80,7 +80,7 @@ internal static partial class PlainWords
         Options)]
     public static partial Regex NamesNothing();
 
-    /// <summary>Words that turn a sentence on a leadership into its opposite, or into a wish.</summary>
+    /// <summary>Words that turn a sentence on a leadership into its opposite, or into an intention.</summary>
     [GeneratedRegex(@"
         \b(?:not|never|no|cannot|failed|unable|false|without|if|until|would|will|waiting|trying|attempting)\b|n't\b", Options)]
     public static partial Regex Denies();

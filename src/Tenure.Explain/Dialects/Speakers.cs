@@ -6,7 +6,7 @@ namespace Tenure.Explain.Dialects;
 /// <summary>Finds out which process a line of an application is about.</summary>
 internal static partial class Speakers
 {
-    /// <summary>Words that stand before a verb and name nobody.</summary>
+    /// <summary>Words that come before a verb and name nobody.</summary>
     private static readonly HashSet<string> Nobody = new(StringComparer.OrdinalIgnoreCase)
     {
         "a", "an", "and", "am", "are", "as", "be", "been", "by", "candidate", "client", "debug", "election", "error",
@@ -52,7 +52,7 @@ internal static partial class Speakers
     /// <summary>Names such as billing.leader and com.acme.Job belong to parts of a program.</summary>
     private static bool IsLogger(string word) => word.Contains('.', StringComparison.Ordinal) && !word.Any(char.IsAsciiDigit);
 
-    /// <remarks>A level, a process number and signs may stand before the name.</remarks>
+    /// <remarks>A level, a process number and signs may come before the name.</remarks>
     [GeneratedRegex(
         @"^(?>[A-Z],\ |\#?\d+\]?\ |[\W\d]+|(?:TRACE|DEBUG|INFO|NOTICE|WARN(?:ING)?|ERROR|FATAL|CRIT(?:ICAL)?)\b)*"
         + @"(?:(?<name>[A-Za-z][\w.-]*)(?=\ {2,}|:\ |\ \||\t|\ >))",

@@ -12,13 +12,13 @@ internal enum EventKind
     /// <summary>A process begins.</summary>
     Started,
 
-    /// <summary>A process was told to end, and ends in order.</summary>
+    /// <summary>A process was signalled to end, and ends in order.</summary>
     Stopping,
 
     /// <summary>A process ends because of an error, or was killed.</summary>
     Crashed,
 
-    /// <summary>A process stands for election, because it sees no leader.</summary>
+    /// <summary>A process campaigns, because it sees no leader.</summary>
     Stood,
 
     /// <summary>Somebody votes for this process.</summary>

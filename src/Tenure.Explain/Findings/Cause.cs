@@ -6,7 +6,7 @@ internal enum Cause
     /// <summary>The logs cannot show it.</summary>
     Unknown,
 
-    /// <summary>The leader gave way in order: it resigned, was told to stop, or handed over.</summary>
+    /// <summary>The leader stepped down in order: it resigned, was signalled to stop, or handed over.</summary>
     Handover,
 
     /// <summary>The process exited without handing over.</summary>

@@ -6,7 +6,7 @@ namespace Tenure.Explain.Findings;
 /// <param name="LeadershipPeriod">The leadership.</param>
 /// <param name="Verdict">Why it ended.</param>
 /// <param name="Gap">How long nobody led, as far as the logs show; null if nobody followed.</param>
-/// <param name="Timeout">How long a leader may be silent before it is replaced; null if no line tells.</param>
+/// <param name="Timeout">How long a leader may be silent before it is replaced; null if no line shows it.</param>
 internal sealed record Change(LeadershipPeriod LeadershipPeriod, Verdict Verdict, TimeSpan? Gap, TimeSpan? Timeout = null)
 {
     /// <summary>The tick of a job whose run did not finish, because this leadership ended.</summary>

@@ -4,7 +4,7 @@ using Tenure.Explain.Logs;
 namespace Tenure.Explain.Findings;
 
 /// <summary>
-/// Tells the logs of several clusters apart. Members of one cluster name each other by ids that no other cluster has. Where
+/// Separates the logs of several clusters. Members of one cluster name each other by ids that no other cluster has. Where
 /// logs have no such ids, they belong together unless they contradict each other: each term begins only once.
 /// </summary>
 internal static class ClusterSorter
@@ -67,7 +67,7 @@ internal static class ClusterSorter
         return hasFolder ? $"{system} in {cluster[0].File.Folder()}" : $"{system} of {cluster[0].File.Stem()}";
     }
 
-    /// <summary>What a log tells about the cluster of its writer.</summary>
+    /// <summary>What a log reveals about the cluster of its writer.</summary>
     private sealed class Member
     {
         /// <summary>Clocks of one cluster do not differ by so much.</summary>
@@ -80,7 +80,7 @@ internal static class ClusterSorter
         {
             File = file;
             LogEvent[] events = [.. file.Events.Where(found => found.Election is { } election && Clusters.Has(election))];
-            // A command that waits for a leadership also logs that it was told to stop.
+            // A command that waits for a leadership also logs that it was signalled to stop.
             Kind = events.Where(found => found.Kind != EventKind.Stopping).Select(found => found.Election).FirstOrDefault();
             Cluster = events.Select(found => found.Cluster).FirstOrDefault(id => id is not null);
             _ids = [.. events.SelectMany(found => new[] { found.Who, found.Other, found.Speaker }).OfType<string>().Where(IsId)];

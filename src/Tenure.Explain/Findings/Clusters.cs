@@ -15,7 +15,7 @@ internal static class Clusters
 
     private static readonly string[] All = [Etcd, Tenure, ZooKeeper, Raft, Kafka, Elasticsearch];
 
-    /// <summary>Whether this is the election of a cluster. If there are several, more words behind the name tell which.</summary>
+    /// <summary>Whether this is the election of a cluster. If there are several, more words behind the name say which.</summary>
     public static bool Has(string election) => All.Any(name => Is(election, name));
 
     /// <summary>The term of a new cluster's first leader. Some programs use term 1 for the initial list of members.</summary>

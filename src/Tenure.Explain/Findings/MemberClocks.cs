@@ -29,7 +29,7 @@ internal sealed class MemberClocks
         while (BestGuess() is { } guess) _shifts[guess.Member] = guess.Shift;
     }
 
-    /// <summary>Tells the reader which times are not those of the logs.</summary>
+    /// <summary>Shows the reader which times are not those of the logs.</summary>
     public IEnumerable<string> Notes => _shifts.Select(shift =>
         $"The clock of {shift.Key} is about {Words.Of(shift.Value.Duration())} "
         + $"{(shift.Value > TimeSpan.Zero ? "behind" : "ahead of")} that of other members, "

@@ -38,7 +38,7 @@ internal static class Names
         return names;
     }
 
-    /// <summary>Warns of logs in which several members of etcd write, while no wrapper tells them apart.</summary>
+    /// <summary>Warns of logs in which several members of etcd write, while no wrapper distinguishes them.</summary>
     public static IEnumerable<string> Doubts(IEnumerable<LogFile> files) => files.Where(HasSeveralMembers)
         .Select(file => $"'{file.Name}' has lines of several members, and does not say who wrote which. So names and "
             + "causes may be wrong. Give each member's log as a file of its own, or use kubectl logs --prefix.");
@@ -80,6 +80,6 @@ internal static class Names
         return members;
     }
 
-    /// <summary>Returns what stands behind the scheme, without quotes and brackets.</summary>
+    /// <summary>Returns what follows the scheme, without quotes and brackets.</summary>
     private static string Host(string address) => address.Trim('[', ']', '"', ' ', '/').Split("//")[^1];
 }

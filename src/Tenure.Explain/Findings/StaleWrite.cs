@@ -19,7 +19,7 @@ internal enum WriteFate
 /// <param name="Fate">What became of it.</param>
 /// <param name="Who">The former leader; null if the logs do not name it.</param>
 /// <param name="Number">The write's token; null if it had none.</param>
-/// <param name="Highest">The highest token at that time; null if no line tells it.</param>
+/// <param name="Highest">The highest token at that time; null if no line shows it.</param>
 /// <param name="Proof">The lines that prove it.</param>
 internal sealed record StaleWrite(WriteFate Fate, string? Who, long? Number, long? Highest, IReadOnlyList<LogEvent> Proof)
 {

@@ -175,7 +175,7 @@ internal sealed class TimelineBuilder(Chronicle chronicle)
         }
     }
 
-    /// <summary>Whether a vote may tell who leads. If that one's log is there, its own word counts.</summary>
+    /// <summary>Whether a vote may show who leads. If that one's log is there, its own word counts.</summary>
     private string? Elected(LogEvent found) =>
         _votes.TryGetValue(found.Speaker!, out string? candidate) && !chronicle.Pulses.ContainsKey(candidate) ? candidate : null;
 

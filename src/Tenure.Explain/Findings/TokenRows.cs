@@ -3,7 +3,7 @@ using Tenure.Explain.Events;
 namespace Tenure.Explain.Findings;
 
 /// <summary>
-/// Tells elections apart that no line names. The tokens of one election only rise. So if a log has a new leader with a lower
+/// Separates elections that no line names. The tokens of one election only rise. So if a log has a new leader with a lower
 /// token than before, there may be two rows of tokens, and each row is an election.
 /// </summary>
 internal sealed class TokenRows
@@ -38,7 +38,7 @@ internal sealed class TokenRows
         if (_rows.Count(row => row.Count > 1) < 2) _rows.Clear();
     }
 
-    /// <summary>Whether there are several elections, and they can be told apart.</summary>
+    /// <summary>Whether there are several elections, and they can be distinguished.</summary>
     private bool AreApart => _rows.Count > 0;
 
     /// <summary>Two leaders, of which the later one has a lower token. Null if the tokens of each log only rise.</summary>

@@ -18,7 +18,7 @@ internal sealed partial class WriteAudit(Chronicle chronicle, IReadOnlyList<Lead
     /// <summary>Whether the logs are of one election, so that all tokens can be compared.</summary>
     private readonly bool _isOne = periods.Select(period => period.Election).Distinct().Count() <= 1;
 
-    /// <summary>Whether writes have tokens here, although not every line tells them.</summary>
+    /// <summary>Whether writes have tokens here, although not every line shows them.</summary>
     private readonly bool _hasTokens = chronicle.Of(EventKind.WriteAccepted).Any(write => write.Number is not null);
 
     public IReadOnlyList<StaleWrite> Find() =>
@@ -94,7 +94,7 @@ internal sealed partial class WriteAudit(Chronicle chronicle, IReadOnlyList<Lead
 
     /// <summary>
     /// Tenure's fences count their writes, and log the sum a second later, or after a pause. So such a line does not
-    /// tell when the write was. It counts only if more of them keep coming.
+    /// show when the write was. It counts only if more of them keep coming.
     /// </summary>
     private static bool IsCountedLate(LogEvent write, LogEvent higher) =>
         !write.IsPlain && (write.Time < higher.Time || write.Until - write.Time < Late);
@@ -122,10 +122,10 @@ internal sealed partial class WriteAudit(Chronicle chronicle, IReadOnlyList<Lead
     private static bool HadEnded(LeadershipPeriod period, LogEvent write) => period.Ends.Any(end =>
         end.Speaker == period.Who && end.Until < write.Until && (end.Kind == EventKind.Resigned || write.Until - end.Until > Late));
 
-    /// <summary>The election to which a write belongs; null if there are several, and nothing tells which it is.</summary>
+    /// <summary>The election to which a write belongs; null if there are several, and nothing shows which it is.</summary>
     private string? Election(LogEvent write) => write.Election ?? (_isOne ? "" : Holder(write)?.Election);
 
-    /// <summary>The leadership in which the writer believed. In different elections, several can have the same token.</summary>
+    /// <summary>The leadership that the writer assumed it held. In different elections, several can have the same token.</summary>
     private LeadershipPeriod? Holder(LogEvent write)
     {
         if (write.Number is not { } token) return _byName[write.Who ?? write.Speaker!].LastOrDefault(period => period.From <= write.Until);

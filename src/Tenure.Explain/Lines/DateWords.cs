@@ -35,6 +35,6 @@ internal static class DateWords
 
     public static bool IsWeekday(ReadOnlySpan<char> word) => KnownWeekdays.Contains(word);
 
-    /// <summary>Whether this letter stands behind the number of a month, as in Chinese, Japanese and Korean.</summary>
+    /// <summary>Whether this letter comes behind the number of a month, as in Chinese, Japanese and Korean.</summary>
     public static bool IsMonthSign(ReadOnlySpan<char> word) => word is "月" or "월";
 }

@@ -2,7 +2,7 @@ namespace Tenure.Explain.Lines;
 
 /// <summary>One message of a log, without the wrappers that other programs put around it.</summary>
 /// <param name="Line">The line that has the message.</param>
-/// <param name="Stamp">When it was written, as far as the line tells.</param>
+/// <param name="Stamp">When it was written, as far as the line shows.</param>
 /// <param name="Speaker">Who wrote it, if a wrapper names a pod, a container or a host.</param>
 /// <param name="Message">The text behind the time.</param>
 /// <param name="Fields">The values of a structured log, by name in small letters. The text may have others.</param>

@@ -2,7 +2,7 @@ namespace Tenure.Explain.Lines;
 
 /// <summary>
 /// Splits a log into lines, and counts them. Most lines of a log have nothing to do with an election. So it searches many
-/// lines at once for the words that matter, which is faster than a look at each line.
+/// lines at once for the words that matter, which is faster than inspecting each line.
 /// </summary>
 /// <param name="marks">The words. A line without any of them does not matter.</param>
 /// <param name="read">Gets each line.</param>

@@ -23,7 +23,7 @@ internal static partial class Pairs
     [GeneratedRegex("""\G(?:(?<=:) )?(?:"(?:[^"\\]|\\.)*"?|[^\s,}]*)""", RegexOptions.CultureInvariant)]
     private static partial Regex Value();
 
-    /// <remarks>Values end at a space or a closing mark, unless they stand in quotes.</remarks>
+    /// <remarks>Values end at a space or a closing mark, unless they are in quotes.</remarks>
     [GeneratedRegex(
         """(?<name>[A-Za-z][\w.-]{0,60})"?(?:=|: ?|\s#)(?<value>"(?:[^"\\]|\\.)*"|'[^']*'|[^\s,;(){}\[\]"']+)""",
         RegexOptions.CultureInvariant)]

@@ -29,7 +29,7 @@ internal static partial class ShortStamps
     [GeneratedRegex(@"^\[?(?:1[4-9]|2[01])[0-9]{8}(?:\.[0-9]+|(?:[0-9]{3}){0,3})(?=[\s\]])")]
     private static partial Regex SinceEpoch();
 
-    /// <summary>What stands before an hour with one digit: nothing, or a date.</summary>
+    /// <summary>What comes before an hour with one digit: nothing, or a date.</summary>
     [GeneratedRegex(@"^\[?(?:(?:[A-Z][a-z]{2} )?[0-9][0-9/., -]{0,10} )?(?=[0-9]:[0-9]{2}:[0-9]{2})")]
     private static partial Regex ShortHour();
 

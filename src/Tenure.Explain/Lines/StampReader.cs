@@ -8,7 +8,7 @@ namespace Tenure.Explain.Lines;
 /// </summary>
 internal static class StampReader
 {
-    /// <summary>How far into a line its time may begin: a level, a thread or a name can stand before it.</summary>
+    /// <summary>How far into a line its time may begin: a level, a thread or a name can come before it.</summary>
     public const int Reach = 96;
 
     /// <summary>The length of a time of day with seconds.</summary>
@@ -79,7 +79,7 @@ internal static class StampReader
         return at;
     }
 
-    /// <summary>.NET writes a duration like a time of day. The word before it tells them apart.</summary>
+    /// <summary>.NET writes a duration like a time of day. The word before it distinguishes them.</summary>
     private static bool IsDuration(ReadOnlySpan<char> before)
     {
         ReadOnlySpan<char> words = before.TrimEnd(' ');

@@ -2,7 +2,7 @@ namespace Tenure.Explain.Lines;
 
 /// <summary>
 /// The night in which summer time began or ended. Local times without a zone then leave out an hour, or have one twice. Only
-/// the order of the lines tells that.
+/// the order of the lines shows that.
 /// </summary>
 /// <param name="Hour">The beginning of the hour that is missing, or that occurs twice, by the clock of the log.</param>
 /// <param name="IsEnd">Whether summer time ended, so that the clocks went back.</param>

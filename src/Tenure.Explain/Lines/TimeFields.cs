@@ -11,7 +11,7 @@ internal static class TimeFields
 
     private static readonly string[] Quoted = [.. Names.Select(name => $"\"{name}\"")];
 
-    /// <summary>Finds the time of a JSON line, wherever it stands.</summary>
+    /// <summary>Finds the time of a JSON line, wherever it is.</summary>
     public static Stamp? In(ReadOnlySpan<char> line)
     {
         foreach (string name in Quoted)

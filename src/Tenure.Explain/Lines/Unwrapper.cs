@@ -15,7 +15,7 @@ internal static partial class Unwrapper
     /// <summary>No real line has more wrappers around each other.</summary>
     private const int Deepest = 8;
 
-    /// <summary>Returns who wrote a line, if its prefix tells.</summary>
+    /// <summary>Returns who wrote a line, if its prefix shows that.</summary>
     public static string? Writer(ReadOnlySpan<char> line) =>
         MayNameWriter(line) && Prefix().Match(line.ToString()) is { Success: true } prefix ? prefix.Groups["name"].Value : null;
 
@@ -43,8 +43,8 @@ internal static partial class Unwrapper
     /// <summary>Reads a line.</summary>
     /// <param name="line">The line, as evidence.</param>
     /// <param name="text">All of its text.</param>
-    /// <param name="outer">The time that a wrapper tells.</param>
-    /// <param name="speaker">The writer that a wrapper tells.</param>
+    /// <param name="outer">The time that a wrapper reports.</param>
+    /// <param name="speaker">The writer that a wrapper reports.</param>
     /// <param name="depth">How many wrappers are already off.</param>
     public static Entry Read(LogLine line, string text, Stamp? outer, string? speaker, int depth = 0)
     {

@@ -73,7 +73,7 @@ internal sealed partial class LogFile
 
     public bool HasTimes => Pulses.Count > 0;
 
-    /// <summary>Whether the log tells in which order things happened, by its times or by its tokens.</summary>
+    /// <summary>Whether the log shows in which order things happened, by its times or by its tokens.</summary>
     public bool IsOrdered => Events.Any() || HasTimes;
 
     /// <summary>Whether the log says in which zone its times are.</summary>
@@ -102,7 +102,7 @@ internal sealed partial class LogFile
     public string NameOf(string writer) => writer.Length > 0 ? _servers.GetValueOrDefault(writer, writer) : Owner;
 
     /// <summary>
-    /// Tells the logs of several machines apart, if they have the same name in different folders. The files of a
+    /// Separates the logs of several machines, if they have the same name in different folders. The files of a
     /// rotated log get one owner, whose name may be in the oldest only.
     /// </summary>
     public static void Distinguish(IReadOnlyList<LogFile> files)

@@ -4,7 +4,7 @@ namespace Tenure.Explain.Logs;
 
 /// <summary>
 /// Puts the events of a log without times in order. Consoles often print none, but tokens rise with each leader. So the
-/// highest number that a log has mentioned tells how far it has come.
+/// highest number that a log has mentioned shows how far it has come.
 /// </summary>
 internal static class TokenClock
 {

@@ -1,7 +1,7 @@
 namespace Tenure.Node.Integrity;
 
 /// <summary>
-/// When members compare the hashes of their stores. A member always responds when its leader asks for a hash.
+/// When members compare the hashes of their stores. A member always responds when its leader requests a hash.
 /// </summary>
 internal sealed record HashCheckOptions
 {
@@ -10,7 +10,7 @@ internal sealed record HashCheckOptions
     /// <summary>The defaults of <c>tenure serve</c>.</summary>
     public static readonly HashCheckOptions Default = new() { AtStart = true, Interval = TimeSpan.FromMinutes(5) };
 
-    /// <summary>Whether the member asks for a comparison when it has started.</summary>
+    /// <summary>Whether the member requests a comparison when it has started.</summary>
     public bool AtStart { get; init; }
 
     /// <summary>Whether a member that fails that comparison stops. It then raises no alarm, as in etcd.</summary>

@@ -6,7 +6,7 @@ using Tenure.Store;
 namespace Tenure.Node.Integrity;
 
 /// <summary>
-/// The leader's part: it begins a <see cref="HashComparison"/> when one is due or a member asks for one, and ends it.
+/// The leader's part: it begins a <see cref="HashComparison"/> when one is due or a member requests one, and ends it.
 /// Each comparison is about the leader's last entry, which no member can have passed when the request is sent.
 /// </summary>
 /// <param name="send">Sends a frame to a member, which may be this one.</param>
@@ -21,7 +21,7 @@ internal sealed class HashCoordinator(
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The members that have asked for a comparison, and have not responded to one since.</summary>
+    /// <summary>The members that have requested a comparison, and have not responded to one since.</summary>
     private readonly HashSet<NodeId> _requesters = [];
 
     private HashComparison? _open;

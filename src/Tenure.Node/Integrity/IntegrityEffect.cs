@@ -4,7 +4,7 @@ using Tenure.Store;
 
 namespace Tenure.Node.Integrity;
 
-/// <summary>What the integrity checks ask of the driver, or report to it.</summary>
+/// <summary>What the integrity checks request from the driver, or report to it.</summary>
 internal abstract record IntegrityEffect;
 
 /// <summary>The driver must hash this root outside the loop, and pass in <see cref="HashComputed"/>.</summary>

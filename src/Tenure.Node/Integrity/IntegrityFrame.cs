@@ -9,7 +9,7 @@ internal abstract record IntegrityFrame : PeerFrame
     public override ushort MinVersion => PeerVersions.WithIntegrityChecks;
 }
 
-/// <summary>The leader tells a follower that its log has lost entries.</summary>
+/// <summary>The leader notifies a follower that its log has lost entries.</summary>
 /// <param name="Acknowledged">The last entry that the follower had acknowledged.</param>
 /// <param name="Committed">The leader's last committed entry.</param>
 internal sealed record LogLostFrame(LogIndex Acknowledged, LogPosition Committed) : IntegrityFrame;
@@ -18,7 +18,7 @@ internal sealed record LogLostFrame(LogIndex Acknowledged, LogPosition Committed
 internal sealed record CheckRequestFrame : IntegrityFrame;
 
 /// <summary>
-/// The leader of a term asks for the hash that the store has when exactly this entry has been applied.
+/// The leader of a term requests the hash that the store has when exactly this entry has been applied.
 /// </summary>
 internal sealed record HashRequestFrame(Term Term, LogIndex Index) : IntegrityFrame;
 
@@ -26,7 +26,7 @@ internal sealed record HashRequestFrame(Term Term, LogIndex Index) : IntegrityFr
 /// <param name="StopsIfDifferent">Whether the member would stop, so that no alarm is needed.</param>
 internal sealed record HashResponseFrame(HashRequestFrame Request, LogIndex Applied, ulong Hash, bool StopsIfDifferent) : IntegrityFrame;
 
-/// <summary>The leader tells a member the result of a comparison.</summary>
+/// <summary>The leader sends a member the result of a comparison.</summary>
 internal sealed record HashResultFrame(HashResult Result, LogIndex Index) : IntegrityFrame;
 
 /// <summary>How a member's hash compares with the others. Members send each other these numbers.</summary>

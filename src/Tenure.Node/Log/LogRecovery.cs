@@ -128,7 +128,7 @@ internal static class LogRecovery
     /// Writes and syncs the newest frame again. A process may read data that is not on the disk yet. The previous
     /// process may have been killed before its last sync, or that sync may have failed. After a failed sync, the kernel
     /// treats the data as written. No later frame proves that the newest one is durable, so we must make sure before we
-    /// tell anybody about it. A crash during this does not change the frame.
+    /// notify anybody about it. A crash during this does not change the frame.
     /// </summary>
     private static void MakeDurable(IDiskFile file, int newest, ReadOnlySpan<byte> frame)
     {

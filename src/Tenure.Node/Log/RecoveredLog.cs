@@ -72,7 +72,7 @@ internal sealed class RecoveredLog(LogPosition snapshot = default)
 
     /// <summary>
     /// Makes the log continue after the snapshot. If the log contains the snapshot's last entry, all later entries stay,
-    /// because others may have been told that they are here (Ongaro's dissertation, §5). Otherwise the log is behind
+    /// because others may have been notified that they are here (Ongaro's dissertation, §5). Otherwise the log is behind
     /// the cluster or differs from it, and is removed completely. Returns false if entries between the snapshot and the
     /// log are missing.
     /// </summary>

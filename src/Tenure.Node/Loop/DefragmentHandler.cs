@@ -3,7 +3,7 @@ using Tenure.Protocols;
 namespace Tenure.Node.Loop;
 
 /// <summary>
-/// Frees what compactions have made invisible: always in memory, and for clients who ask for it also on the disk, by a
+/// Frees what compactions have made invisible: always in memory, and for clients who request it also on the disk, by a
 /// snapshot that replaces the log before it. It works in small steps, so that the member goes on with everything else.
 /// </summary>
 internal sealed class DefragmentHandler(SnapshotHandler snapshots)

@@ -4,8 +4,8 @@ using Tenure.Protocols.Raft;
 namespace Tenure.Node.Loop;
 
 /// <summary>
-/// Tells a client that this member still leads. The round must have been confirmed in the term in which the client
-/// asked. A round that another leader confirmed for this member proves nothing.
+/// Confirms to a client that this member still leads. The round must have been confirmed in the term in which the client
+/// sent its request. A round that another leader confirmed for this member proves nothing.
 /// </summary>
 internal sealed class LeadershipConfirmation(ClientLeadership question, RaftNode raft) : Confirmation
 {

@@ -8,13 +8,13 @@ namespace Tenure.Node.Loop;
 
 /// <summary>
 /// Handles questions about leases, from clients of this member and from other members for their clients. The leader
-/// answers them after a quorum has confirmed that it leads. Any other member forwards a question, and repeats it until
+/// responds to them after a quorum has confirmed that it leads. Any other member forwards a question, and repeats it until
 /// there is a response.
 /// </summary>
 internal sealed class LeaseHandler(Grantor grantor, ReadHandler reads, Outbox outbox)
 {
     /// <summary>
-    /// The most unanswered questions. A further one is refused, and the client is notified that there are too many
+    /// The maximum number of pending questions. A further one is refused, and the client is notified that there are too many
     /// requests.
     /// </summary>
     private const int Capacity = 16_384;
@@ -41,7 +41,7 @@ internal sealed class LeaseHandler(Grantor grantor, ReadHandler reads, Outbox ou
         foreach (ClientLeaseQuestion question in _open.Values) Route(question, self, leader);
     }
 
-    /// <summary>Another member asks. If this member no longer leads when it could respond, it does not respond.</summary>
+    /// <summary>A request of another member. If this member no longer leads when it could respond, it does not respond.</summary>
     public void AskedBy(NodeId member, LeaseQuestionFrame question) => reads.Add(new Answering(
         grantor,
         question.Kind,
@@ -88,12 +88,12 @@ internal sealed class LeaseHandler(Grantor grantor, ReadHandler reads, Outbox ou
     {
         public override void Confirmed(MonotonicTime now)
         {
-            // This member has lost the leadership. The other member will ask the new leader.
+            // This member has lost the leadership. The other member will turn to the new leader.
             if (!grantor.IsActive) return;
             answer(kind == LeaseQuestionKind.KeepAlive ? grantor.KeepAlive(lease, now) : grantor.TimeToLive(lease, now));
         }
 
-        /// <summary>Nothing to do, because the member that asked has its own deadline.</summary>
+        /// <summary>Nothing to do, because the requesting member has its own deadline.</summary>
         public override void Failed(NodeFailure failure)
         {
         }

@@ -10,13 +10,13 @@ namespace Tenure.Node.Loop;
 
 /// <summary>
 /// Handles changes of the membership, from clients of this member and from other members for their clients. The leader
-/// checks the caller's rights and etcd's rules, and begins the change. The member that asked sees in its own applied
+/// checks the caller's rights and etcd's rules, and begins the change. The requesting member sees in its own applied
 /// configuration when the change is complete, and repeats its request until then.
 /// </summary>
 internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, Outbox outbox)
 {
     /// <summary>
-    /// The most unanswered requests. A further one is refused, and the client is notified that there are too many requests.
+    /// The maximum number of pending requests. A further one is refused, and the client is notified that there are too many requests.
     /// </summary>
     private const int Capacity = 256;
 
@@ -48,7 +48,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
         }
     }
 
-    /// <summary>Another member asks for its client. If there is no response yet, it will ask again.</summary>
+    /// <summary>Another member forwards its client's request. If there is no response yet, it will retry.</summary>
     public void AskedBy(NodeId member, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
     {
         if (Judge(member, question, raft, members, now, effects) is { } verdict)
@@ -57,12 +57,12 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
 
     public void Answered(MembershipResponseFrame answer) => Answered(answer.Number, new Verdict(answer.Refusal, answer.Begun));
 
-    /// <summary>Answers all requests that are complete in the applied configuration.</summary>
+    /// <summary>Responds to all requests that are complete in the applied configuration.</summary>
     public void Applied(LogIndex through, MemberTable members)
     {
         foreach (ClientMemberChange request in _open.Values.ToArray())
         {
-            // Another leader may have removed the entry from the log. In that case we ask for the change again.
+            // Another leader may have removed the entry from the log. In that case we request the change again.
             if (!(request.Begun <= through) || !IsDone(request.Change, members.Configuration)) continue;
             _open.Remove(request.Number);
             request.Succeed(members.Members);
@@ -97,7 +97,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     }
 
     /// <summary>
-    /// Decides about a request. Returns null if this member cannot answer now, for example because a new leader must
+    /// Decides about a request. Returns null if this member cannot respond now, for example because a new leader must
     /// first learn what the last one began.
     /// </summary>
     private Verdict? Judge(NodeId asker, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)

@@ -54,8 +54,8 @@ internal sealed class NodeCore
     /// <param name="storage">What the recovery has found.</param>
     /// <param name="seed">Decides every random choice.</param>
     /// <param name="now">When the node starts.</param>
-    /// <param name="maxProposalBytes">The most memory for unanswered proposals.</param>
-    /// <param name="hashChecks">When members compare hashes; by default only when another leader asks.</param>
+    /// <param name="maxProposalBytes">The memory limit for pending proposals.</param>
+    /// <param name="hashChecks">When members compare hashes; by default only when another leader requests it.</param>
     public NodeCore(
         RaftOptions options,
         SnapshotPolicy policy,
@@ -333,7 +333,7 @@ internal sealed class NodeCore
 
     /// <summary>
     /// Handles requests and frames whose time is over. This has its own schedule, because the protocol has no deadline
-    /// in a follower that hears its leader.
+    /// in a follower that is in contact with its leader.
     /// </summary>
     private void LookForOverdue(MonotonicTime now)
     {
@@ -376,7 +376,7 @@ internal sealed class NodeCore
         _handedThrough = _raft.LastPosition.Index;
     }
 
-    /// <summary>Executes what the protocol asked for. Returns true if this may have created more work.</summary>
+    /// <summary>Executes what the protocol requested. Returns true if this may have created more work.</summary>
     private bool CarryOut(MonotonicTime now)
     {
         bool isNews = _effects.RoleChanges.Count > 0 || _effects.Committed.Count > 0 || _effects.Reads.Count > 0

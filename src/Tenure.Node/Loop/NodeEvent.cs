@@ -84,7 +84,7 @@ internal sealed record ClientProposal(ulong Number, ReadOnlyMemory<byte> Envelop
     public Term HandedIn { get; set; }
 }
 
-/// <summary>Asks for a root that is at least as new as the request.</summary>
+/// <summary>Requests a root that is at least as new as the request.</summary>
 internal sealed record ClientRead : ClientRequest<StoreRoot>
 {
     /// <summary>Whether the member's own root will do if there is no quorum: see <see cref="ReadFallback"/>.</summary>
@@ -92,12 +92,12 @@ internal sealed record ClientRead : ClientRequest<StoreRoot>
 }
 
 /// <summary>
-/// Asks for the term in which this member leads, which a quorum must confirm after the request. The response is null if
+/// Requests the term in which this member leads, which a quorum must confirm after the request. The response is null if
 /// it does not lead.
 /// </summary>
 internal sealed record ClientLeadership : ClientRequest<Term?>;
 
-/// <summary>Asks about a lease. The response is null if the lease does not exist.</summary>
+/// <summary>Queries a lease. The response is null if the lease does not exist.</summary>
 internal sealed record ClientLeaseQuestion(ulong Number, LeaseQuestionKind Kind, LeaseId Lease) : ClientRequest<Leases.LeaseResponse?>;
 
 /// <summary>Asks to move the leadership to this member. With a term, it fails in any other term.</summary>
@@ -118,6 +118,6 @@ internal sealed record ClientMemberChange(ulong Number, ConfigurationChange Chan
     /// <summary>The entry with which a leader began the change; null if no leader has confirmed one.</summary>
     public LogIndex? Begun { get; set; }
 
-    /// <summary>Whether a leader was asked before. It may have begun the change and then failed before it answered.</summary>
+    /// <summary>Whether a leader got the request before. It may have begun the change and then failed before it responded.</summary>
     public bool WasAsked { get; set; }
 }

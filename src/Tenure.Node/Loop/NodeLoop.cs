@@ -318,7 +318,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
         new(_clusterId, Core.Id, Core.Role, Core.Term, Core.Leader, Core.Commit, Core.Applied, _log.Bytes);
 
     /// <summary>
-    /// The work of the loop's own thread. It runs a batch when one is due or when another thread asks for it, and
+    /// The work of the loop's own thread. It runs a batch when one is due or when another thread requests it, and
     /// finishes when the node stops.
     /// </summary>
     private void Keep()

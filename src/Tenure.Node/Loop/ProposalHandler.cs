@@ -10,12 +10,12 @@ namespace Tenure.Node.Loop;
 /// the second case the proposal is lost, because terms never fall along the log. It is then sent again, so a client
 /// need not repeat its request because a leader has died.
 /// </summary>
-/// <param name="maxBytes">When the unanswered proposals take so much memory, further large ones are refused. Without a quorum
+/// <param name="maxBytes">When the pending proposals take so much memory, further large ones are refused. Without a quorum
 /// they stay until their time is up, also if their clients have left.</param>
 internal sealed class ProposalHandler(long maxBytes)
 {
     /// <summary>
-    /// The most unanswered proposals. A further one is refused, and the client is notified that there are too many
+    /// The maximum number of pending proposals. A further one is refused, and the client is notified that there are too many
     /// requests.
     /// </summary>
     public const int Capacity = 16_384;
@@ -32,18 +32,18 @@ internal sealed class ProposalHandler(long maxBytes)
     private readonly Queue<ClientProposal> _ready = new();
     private readonly Dictionary<ulong, ClientProposal> _handed = [];
 
-    /// <summary>All unanswered proposals, by their numbers.</summary>
+    /// <summary>All pending proposals, by their numbers.</summary>
     private readonly Dictionary<ulong, ClientProposal> _open = [];
 
     /// <summary>
-    /// The numbers by age, so that a timeout looks only at the oldest. Those of answered proposals are skipped. They may stay
+    /// The numbers by age, so that a timeout checks only the oldest. Those of completed proposals are skipped. They may stay
     /// for seconds behind a lost one, so they must not keep their envelopes.
     /// </summary>
     private readonly Queue<ulong> _byAge = new();
 
     private Term _appliedTerm;
 
-    /// <summary>The length of all unanswered proposals.</summary>
+    /// <summary>The length of all pending proposals.</summary>
     private long _bytes;
 
     /// <summary>The length of those that a leader got.</summary>
@@ -118,7 +118,7 @@ internal sealed class ProposalHandler(long maxBytes)
 
     /// <summary>
     /// A snapshot has replaced all entries up to one of this term. It may contain the proposals that were sent until
-    /// then, or they may be lost. Nobody here can find out, so they are neither answered with a success nor sent again.
+    /// then, or they may be lost. Nobody here can find out, so they are neither reported as a success nor sent again.
     /// </summary>
     public void Restored(Term term)
     {

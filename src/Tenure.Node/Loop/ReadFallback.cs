@@ -4,8 +4,8 @@ using Tenure.Protocols.Raft;
 namespace Tenure.Node.Loop;
 
 /// <summary>
-/// Answers reads that may go without a quorum, when there is none (ADR 19). Until then they wait for a confirmation like
-/// any other read. Only a member that has been current since its start answers from its own state: any other one may
+/// Serves reads that may go without a quorum, when there is none (ADR 19). Until then they wait for a confirmation like
+/// any other read. Only a member that has been current since its start responds from its own state: any other one may
 /// have missed that users were enabled, or that a password has changed.
 /// </summary>
 /// <param name="started">When the member started, and so since when it has had no leader.</param>

@@ -70,7 +70,7 @@ internal sealed class ReadHandler(ulong lastRound)
             return;
         }
 
-        // A new leader may answer what the old one could not, so these confirmations join the next round.
+        // A new leader may confirm what the old one could not, so these confirmations join the next round.
         _isHeldBack = true;
         _inRound.AddRange(_gathering);
         _gathering.Clear();

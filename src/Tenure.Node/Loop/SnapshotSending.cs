@@ -15,7 +15,7 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
     private const int PartsUnderWay = 4;
 
     /// <summary>
-    /// After this many timeouts without progress, the transfer is given up, and the protocol asks for it again.
+    /// After this many timeouts without progress, the transfer is given up, and the protocol requests it again.
     /// </summary>
     private const int MaxStalls = 20;
     private const int MaxRestarts = 3;
@@ -79,7 +79,7 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         AskForParts(stream);
     }
 
-    /// <summary>Parts or answers were lost. Continues with what the receiver certainly has.</summary>
+    /// <summary>Parts or responses were lost. Continues with what the receiver certainly has.</summary>
     public void LookForOverdue(MonotonicTime now)
     {
         foreach (Stream stream in _streams.Values.Where(stream => stream.Deadline <= now).ToArray())
@@ -94,7 +94,7 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
     /// <summary>Stops, because another member leads now, or nobody.</summary>
     public void Stop() => _streams.Clear();
 
-    /// <summary>Gives up the transfers of snapshots that end before this index. The protocol then asks for a newer one.</summary>
+    /// <summary>Gives up the transfers of snapshots that end before this index. The protocol then requests a newer one.</summary>
     public void StopBefore(LogIndex index)
     {
         foreach (Stream stream in _streams.Values.Where(stream => stream.Snapshot.Index < index).ToArray())

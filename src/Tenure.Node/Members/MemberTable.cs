@@ -7,7 +7,7 @@ namespace Tenure.Node.Members;
 /// <summary>
 /// The members of the cluster, as far as this member has applied them. The protocol's configuration contains the
 /// members and their peer URLs. Each member publishes its name and its client URLs through the log. Removed members are
-/// remembered, so that they can be told. A table never changes, and every thread may read it. Each change creates a new
+/// remembered, so that they can be notified. A table never changes, and every thread may read it. Each change creates a new
 /// one.
 /// </summary>
 internal sealed class MemberTable

@@ -5,7 +5,7 @@ using Tenure.Protocols.Raft;
 namespace Tenure.Node.Observation;
 
 /// <summary>
-/// Notes what happens to a member, for its log, for metrics and for whoever asks later. The loop calls it on the path of
+/// Notes what happens to a member, for its log, for metrics and for later queries. The loop calls it on the path of
 /// every write, so it only counts there.
 /// </summary>
 internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogger logger)

@@ -43,13 +43,13 @@ internal static class Discovery
         return answer;
     }
 
-    /// <summary>Asks the member at a peer URL. Returns null if no member with this version answers.</summary>
+    /// <summary>Queries the member at a peer URL. Returns null if no member with this version responds.</summary>
     /// <param name="failed">Called with the reason why there is no response.</param>
     public static async Task<(ulong ClusterId, MemberTable Members)?> AskAsync(
         Uri peerUrl, PeerStreams streams, TimeProvider time, CancellationToken cancellationToken, Action<string>? failed = null) =>
         (await TimeAsync(peerUrl, streams, time, failed, cancellationToken))?.Answer;
 
-    /// <summary>Returns how long the member took to answer on a new connection; null if it does not respond.</summary>
+    /// <summary>Returns how long the member took to respond on a new connection; null if it does not respond.</summary>
     public static async Task<TimeSpan?> PingAsync(
         Uri peerUrl, PeerStreams streams, TimeProvider time, CancellationToken cancellationToken) =>
         (await TimeAsync(peerUrl, streams, time, failed: null, cancellationToken))?.Duration;

@@ -6,7 +6,7 @@ namespace Tenure.Node.Peers;
 /// <summary>
 /// The first bytes on a connection between members. The caller sends magic (4), the version that it wants to use (2),
 /// the length of its own peer URL (2), the cluster's id (8), its own id (8), the id of the other member (8), and its
-/// URL. All numbers are little-endian. The other side answers with magic (4), the newest version that it knows (2) and
+/// URL. All numbers are little-endian. The other side responds with magic (4), the newest version that it knows (2) and
 /// a verdict (2). If that version is older, the caller connects again and uses it. This format never changes, because
 /// members of all versions must understand it.
 /// </summary>

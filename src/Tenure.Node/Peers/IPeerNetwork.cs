@@ -9,7 +9,7 @@ namespace Tenure.Node.Peers;
 internal interface IPeerNetwork
 {
     /// <summary>
-    /// Accepts a frame to send, or drops it. It never blocks and never throws. A sender that needs a response must ask
+    /// Accepts a frame to send, or drops it. It never blocks and never throws. A sender that needs a response must send
     /// again.
     /// </summary>
     void Send(NodeId to, PeerFrame frame);

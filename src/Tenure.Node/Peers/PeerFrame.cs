@@ -3,7 +3,7 @@ using Tenure.Store;
 
 namespace Tenure.Node.Peers;
 
-/// <summary>The frames between members. Any frame may be lost, so a sender that needs a response must ask again.</summary>
+/// <summary>The frames between members. Any frame may be lost, so a sender that needs a response must retry.</summary>
 internal abstract record PeerFrame
 {
     /// <summary>The first version of the members' protocol with this frame. It is not sent to older members.</summary>
@@ -35,7 +35,7 @@ internal sealed record TimingFrame(Term Term, TimeSpan HeartbeatInterval, TimeSp
 /// </param>
 internal sealed record ProposalFrame(Term Term, ReadOnlyMemory<byte>[] Envelopes) : PeerFrame;
 
-/// <summary>A question about a lease. Only the leader can answer it, because only the leader's clock counts for leases.</summary>
+/// <summary>A question about a lease. Only the leader can respond to it, because only the leader's clock counts for leases.</summary>
 internal sealed record LeaseQuestionFrame(ulong Question, LeaseQuestionKind Kind, long Lease) : PeerFrame;
 
 /// <param name="Remaining">The remaining time of the lease in whole seconds, rounded down; -1 if the lease does not
@@ -52,8 +52,8 @@ internal sealed record SnapshotPartFrame(LogPosition Snapshot, long Offset, long
 internal sealed record SnapshotPartResponseFrame(LogPosition Snapshot, long Next) : PeerFrame;
 
 /// <summary>A request to the leader to change the membership.</summary>
-/// <param name="IsRepeated">Whether a leader was asked before.</param>
-/// <param name="Caller">Who asks; null from a member before <see cref="PeerVersions.WithCallers"/>.</param>
+/// <param name="IsRepeated">Whether a leader got the request before.</param>
+/// <param name="Caller">The caller; null from a member before <see cref="PeerVersions.WithCallers"/>.</param>
 internal sealed record MembershipFrame(ulong Number, ConfigurationChange Change, bool IsRepeated, Caller? Caller = null) : PeerFrame;
 
 /// <param name="Refusal">The reason for a refusal; null if the change has begun.</param>

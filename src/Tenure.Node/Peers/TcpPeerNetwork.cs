@@ -309,7 +309,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     private ValueTask ArrivedAsync(NodeId peer, PeerFrame frame, CancellationToken cancellationToken) =>
         _isCut ? ValueTask.CompletedTask : _sink.FrameArrivedAsync(peer, frame, cancellationToken);
 
-    /// <summary>Answers the hello. Returns null if the connection is not from a member.</summary>
+    /// <summary>Responds to the hello. Returns null if the connection is not from a member.</summary>
     private async Task<(PeerAddress Peer, ushort Version)?> WelcomeAsync(Stream stream, EndPoint? remote, CancellationToken deadline)
     {
         byte[] words = new byte[Handshake.HelloSize];

@@ -50,7 +50,7 @@ internal static class NewCluster
 
     /// <summary>
     /// Makes a member the only one of a new cluster, with the data in its directory. The old cluster's id counts as
-    /// removed, so all its members are told to stop, also those that this member never knew.
+    /// removed, so all its members are instructed to stop, also those that this member never knew.
     /// </summary>
     /// <param name="origin">A random number. It makes the cluster differ from others that began with the same
     /// data.</param>

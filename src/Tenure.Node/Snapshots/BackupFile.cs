@@ -5,7 +5,7 @@ namespace Tenure.Node.Snapshots;
 
 /// <summary>
 /// The format of a backup: a header, the store in pieces as in a snapshot, and a SHA-256 of all that. Zeros in the last
-/// piece make the length before the digest a multiple of 512, because etcd's client looks at the length to see whether there
+/// piece make the length before the digest a multiple of 512, because etcd's client checks the length to see whether there
 /// is a digest.
 /// </summary>
 internal static class BackupFile

@@ -12,11 +12,11 @@ internal interface IWatcher
     void Wake(WakeUp wakeUp);
 }
 
-/// <summary>Tells a watcher that it must look for changes.</summary>
+/// <summary>Notifies a watcher that it must look for changes.</summary>
 /// <param name="Since">Since the watcher was last woken, no change before this revision concerned it. If the watcher
 /// had seen everything before, it may continue from here. Compactions in the meantime do not matter to it.</param>
 /// <param name="Root">A root with all changes since then, even if the newest root has forgotten some of them when the
-/// watcher looks.</param>
+/// watcher checks.</param>
 internal sealed record WakeUp(Revision Since, StoreRoot Root)
 {
     /// <summary>

@@ -7,7 +7,7 @@ namespace Tenure.Node.Watches;
 /// the stream has room for them. Only the driver of the stream may use this class, except for <see cref="Wake"/>.
 /// </summary>
 /// <param name="id">The client's id for the watch.</param>
-/// <param name="queue">Called when the stream must look at this watch. It is called only once until the stream has
+/// <param name="queue">Called when the stream must check this watch. It is called only once until the stream has
 /// taken the watch from its queue.</param>
 internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Action<KeyWatch> queue) : IWatcher
 {
@@ -50,7 +50,7 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
         Queue();
     }
 
-    /// <summary>Asks the stream to look at this watch soon, even without a change.</summary>
+    /// <summary>Asks the stream to check this watch soon, even without a change.</summary>
     public void Queue()
     {
         if (Interlocked.Exchange(ref _isQueued, 1) == 0) queue(this);
@@ -63,7 +63,7 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
     /// Marks the beginning of a read. Later changes wake the watch again. Returns the root of the wake-up, if the watch may
     /// fall back on it after a compaction.
     /// </summary>
-    /// <param name="node">The node. First we ask how far it has woken all watchers, then we take the wake-up, and only
+    /// <param name="node">The node. First we read how far it has woken all watchers, then we take the wake-up, and only
     /// then may the caller read its root. In another order, a change in between could be missed without waking the watch.</param>
     public StoreRoot? BeginPoll(IClusterNode node)
     {
@@ -79,7 +79,7 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
     }
 
     /// <summary>Everything before <paramref name="next"/> was read.</summary>
-    /// <param name="newest">The revision of the newest root at this look.</param>
+    /// <param name="newest">The revision of the newest root at this check.</param>
     public void Looked(Revision next, Revision newest)
     {
         Next = next;

@@ -5,7 +5,7 @@ namespace Tenure.Node.Watches;
 /// <summary>The messages from a stream of watches to its client.</summary>
 internal abstract record WatchResult;
 
-/// <summary>The watch exists. It shows changes up to this revision only if the client asked for earlier changes.</summary>
+/// <summary>The watch exists. It shows changes up to this revision only if the client requested earlier changes.</summary>
 internal sealed record WatchCreated(long Watch, Revision At) : WatchResult;
 
 internal sealed record WatchRefused(WatchRefusal Reason, Revision At) : WatchResult;
@@ -44,7 +44,7 @@ internal sealed record WatchCompacted(long Watch, Revision CompactRevision) : Wa
 internal sealed record WatchChanges(long Watch, Revision Through, IEnumerable<WatchEvent> Events, bool TakesParts) : WatchResult;
 
 /// <param name="Change">The new version of the key.</param>
-/// <param name="Previous">The version before, if the watch asks for it and it is known.</param>
+/// <param name="Previous">The version before, if the watch requests it and it is known.</param>
 internal readonly record struct WatchEvent(KeyValue Change, KeyValue? Previous);
 
 /// <summary>The watch has seen everything up to this revision. Without a watch, this is true for the whole stream.</summary>

@@ -32,13 +32,13 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     private readonly SortedDictionary<long, KeyWatch> _watches = [];
 
     /// <summary>
-    /// The watches to look at. Each is in the queue only once, so the queue is not longer than the number of watches.
+    /// The watches to check. Each is in the queue only once, so the queue is not longer than the number of watches.
     /// </summary>
     private readonly ConcurrentQueue<KeyWatch> _woken = new();
 
     private long _nextId;
 
-    /// <summary>Whether the client asked for progress and still waits for the response, because a watch was not ready.</summary>
+    /// <summary>Whether the client requested progress and still waits for the response, because a watch was not ready.</summary>
     private bool _owesProgress;
 
     /// <summary>The memory that the watches take, in bytes.</summary>
@@ -85,8 +85,8 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     /// <summary>
     /// Reports the progress of the whole stream. First, every watch is brought up to that revision, because the client
     /// assumes that it has seen everything before. If a watch has not begun yet, the response waits for it. There is no
-    /// answer while a watch wants to begin after the next revision. Its client would go on from the reported revision
-    /// after a broken connection, and get older changes than it asked for.
+    /// response while a watch wants to begin after the next revision. Its client would go on from the reported revision
+    /// after a broken connection, and get older changes than it requested.
     /// </summary>
     /// <remarks>
     /// All watches read the same root. If one sent a later change, the client would go back to the reported revision, and
@@ -131,7 +131,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         foreach (WatchResult answer in AnswerProgress()) yield return answer;
     }
 
-    /// <summary>Reports its progress to each quiet watch that asked for it.</summary>
+    /// <summary>Reports its progress to each quiet watch that requested it.</summary>
     public IEnumerable<WatchResult> ReportProgress()
     {
         foreach (KeyWatch watch in _watches.Values.Where(watch => watch.Request.WantsProgress && watch.HasBegun).ToArray())

@@ -3,7 +3,7 @@ using System.Net;
 namespace Tenure.Server.Access;
 
 /// <summary>
-/// Lets only a few callers work at once. Their machines take turns, so a machine that asks without a pause delays each of
+/// Lets only a few callers work at once. Their machines take turns, so a machine that calls without a pause delays each of
 /// the others by one turn only. If too many wait, the machine with the longest queue loses its newest place.
 /// </summary>
 internal sealed class FairTurns(int atOnce, int maxWaiting)

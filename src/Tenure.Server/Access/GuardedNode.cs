@@ -7,7 +7,7 @@ using Tenure.Store;
 namespace Tenure.Server.Access;
 
 /// <summary>
-/// The node as the present caller may use it. The services have no other node, so none of them can forget to ask for
+/// The node as the present caller may use it. The services have no other node, so none of them can forget to request
 /// a permission. The server itself uses the real one.
 /// </summary>
 /// <remarks>

@@ -7,7 +7,7 @@ namespace Tenure.Server.Access;
 internal static class LocalReads
 {
     /// <summary>
-    /// Returns a root whose rules may decide about a read. The member first asks for newer ones if its own are old, or if
+    /// Returns a root whose rules may decide about a read. The member first requests newer ones if its own are old, or if
     /// they refuse the caller, who may have just got the permission at another member.
     /// </summary>
     public static ValueTask<StoreRoot> ReadLocalAsync(this IClusterNode node, KeyRange range, CancellationToken cancellationToken) =>

@@ -33,7 +33,7 @@ internal sealed class Passwords
 
     /// <summary>
     /// The passwords that were right before, by their slow hashes. They are hashed, too, with a key that this process does
-    /// not tell, so that a thousand clients of one user can log in at once.
+    /// not reveal it, so that a thousand clients of one user can log in at once.
     /// </summary>
     private readonly ConcurrentDictionary<Secret, byte[]> _right = new();
 
@@ -42,7 +42,7 @@ internal sealed class Passwords
 
     /// <summary>
     /// Who has tried a password that was not the remembered one, and has not waited for a slow hash since. Their next try
-    /// needs one. Otherwise they could guess without any hash: only the right password would be answered at once.
+    /// needs one. Otherwise they could guess without any hash: only the right password would get a response at once.
     /// </summary>
     private readonly ConcurrentDictionary<(Secret? Stored, IPAddress Machine), bool> _owing = new();
 
@@ -60,7 +60,7 @@ internal sealed class Passwords
     /// <param name="stored">What is stored of the right password; null if the user is unknown or has none.</param>
     public async ValueTask<bool?> VerifyAsync(Secret? stored, string user, string password, CancellationToken cancellationToken)
     {
-        // Without the name, unknown users would share their wrong passwords, and the quick response would tell them from known ones.
+        // Without the name, unknown users would share their wrong passwords, and the quick response would distinguish them from known ones.
         byte[] quick = HMACSHA256.HashData(_key, Encoding.UTF8.GetBytes($"{user.Length} {user}{password}"));
         (Secret?, string) login = (stored, Convert.ToHexString(quick));
         (Secret?, IPAddress) guesser = (stored, CallIdentity.Machine);

@@ -84,7 +84,7 @@ internal sealed class OpenCalls : IDuplexPipe
         lock (_gate) _open.Remove(frame.Stream);
     }
 
-    /// <summary>Tells the limit of all clients how many calls there are now. Returns how many more than before.</summary>
+    /// <summary>Informs the limit of all clients how many calls there are now. Returns how many more than before.</summary>
     private int Report()
     {
         int more;
@@ -98,10 +98,10 @@ internal sealed class OpenCalls : IDuplexPipe
         return more;
     }
 
-    /// <summary>Looks at bytes before Kestrel gets them, so no call can end before it was counted.</summary>
+    /// <summary>Inspects bytes before Kestrel gets them, so no call can end before it was counted.</summary>
     private sealed class Received(PipeReader inner, FrameHeads frames, OpenCalls calls) : PipeReader
     {
-        /// <summary>What was looked at, and is not consumed yet.</summary>
+        /// <summary>What was inspected, and is not consumed yet.</summary>
         private ReadOnlySequence<byte> _seen;
 
         private long _seenLength;

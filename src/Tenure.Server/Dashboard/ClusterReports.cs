@@ -6,18 +6,18 @@ using Tenure.Protocols.Raft;
 namespace Tenure.Server.Dashboard;
 
 /// <summary>
-/// Collects the reports of all members, at most once in a second however many people look at the dashboard, and not at
+/// Collects the reports of all members, at most once in a second however many people view the dashboard, and not at
 /// all while nobody does. It needs no leader.
 /// </summary>
 internal sealed class ClusterReports : IDisposable
 {
-    /// <summary>A little less than a second, so that a page that asks every second always gets news.</summary>
+    /// <summary>A little less than a second, so that a page that polls every second always gets news.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(900);
 
     /// <summary>A member that takes longer counts as silent.</summary>
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMilliseconds(800);
 
-    /// <summary>How long the first look at the dashboard waits for the other members. After that it shows what is known.</summary>
+    /// <summary>How long the first view of the dashboard waits for the other members. After that it shows what is known.</summary>
     private static readonly TimeSpan FirstTimeout = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);

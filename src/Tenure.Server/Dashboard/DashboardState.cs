@@ -5,9 +5,9 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Server.Dashboard;
 
 /// <summary>Everything that the page shows. The page knows these names.</summary>
-/// <param name="Self">The member that was asked.</param>
-/// <param name="LostAt">Since when no member that answers knows a leader; null if one of them does.</param>
-/// <param name="ElectionsSince">Since when the histories of the elections are complete; null if the cluster has not answered
+/// <param name="Self">The member that was queried.</param>
+/// <param name="LostAt">Since when no member that responds knows a leader; null if one of them does.</param>
+/// <param name="ElectionsSince">Since when the histories of the elections are complete; null if the cluster has not responded
 /// since the member's start.</param>
 /// <param name="RefusedSince">Since when the list of refused writes is complete; null if nobody knows.</param>
 /// <param name="HasUsers">Whether users are enabled. Then the page shows no elections, jobs or groups: it has no login.</param>
@@ -40,7 +40,7 @@ internal sealed record MemberRow(
 internal sealed record ElectionPage(int Total, int Found, IReadOnlyList<ElectionRow> Rows);
 
 /// <param name="Remaining">How many seconds the leader's lease still lasts; null if nobody knows now.</param>
-/// <param name="History">The earlier leaders, newest first, if the page asked for them.</param>
+/// <param name="History">The earlier leaders, newest first, if the page requested them.</param>
 internal sealed record ElectionRow(
     string Name,
     string? Holder,

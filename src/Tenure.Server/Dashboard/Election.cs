@@ -2,7 +2,7 @@ using Tenure.Store;
 
 namespace Tenure.Server.Dashboard;
 
-/// <summary>One election: who stands, who leads, and who has led.</summary>
+/// <summary>One election: who campaigns, who leads, and who has led.</summary>
 internal sealed class Election(string name)
 {
     /// <summary>The candidates by their create revisions, and so in the order in which they will lead.</summary>

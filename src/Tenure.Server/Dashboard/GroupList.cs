@@ -3,7 +3,7 @@ using Tenure.Store;
 
 namespace Tenure.Server.Dashboard;
 
-/// <summary>Finds the groups of partitions in the store. It works only when a page asks. Any thread may use it.</summary>
+/// <summary>Finds the groups of partitions in the store. It works only when a page is requested. Any thread may use it.</summary>
 internal sealed class GroupList
 {
     /// <summary>A group takes the room of this many rows in the page's limit, because it has a table of its own.</summary>

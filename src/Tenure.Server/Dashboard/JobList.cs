@@ -3,7 +3,7 @@ using Tenure.Store;
 
 namespace Tenure.Server.Dashboard;
 
-/// <summary>Finds the scheduled jobs in the store. It works only when a page asks. Any thread may use it.</summary>
+/// <summary>Finds the scheduled jobs in the store. It works only when a page is requested. Any thread may use it.</summary>
 internal sealed class JobList
 {
     /// <summary>So many records are searched for jobs and groups. The page says when there are more.</summary>

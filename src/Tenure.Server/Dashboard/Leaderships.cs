@@ -14,7 +14,7 @@ internal static class Leaderships
     private static readonly TimeSpan Near = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The causes from the most to the least telling. Several members note an election, and some of them only learn of its
+    /// The causes from the most to the least informative. Several members note an election, and some of them only learn of its
     /// term.
     /// </summary>
     private static readonly RoleCause[] Telling =
@@ -23,7 +23,7 @@ internal static class Leaderships
         RoleCause.Started, RoleCause.ElectionUndecided, RoleCause.HigherTerm,
     ];
 
-    /// <summary>Returns the leaderships that the reports tell of, newest first.</summary>
+    /// <summary>Returns the leaderships that the reports mention, newest first.</summary>
     public static IReadOnlyList<ClusterLeadership> Of(IReadOnlyCollection<MemberReport> reports, int max)
     {
         (string Member, RoleEntry Entry)[] notes = [.. reports.SelectMany(report => report.Roles.Select(entry => (report.Id, entry)))];
@@ -44,7 +44,7 @@ internal static class Leaderships
         return [.. Enumerable.Reverse(all).Take(max)];
     }
 
-    /// <summary>Returns since when no member that answers knows a leader; null if one of them does.</summary>
+    /// <summary>Returns since when no member that responds knows a leader; null if one of them does.</summary>
     public static DateTimeOffset? LostAt(IEnumerable<MemberReport> answers)
     {
         MemberReport[] all = [.. answers];
@@ -57,7 +57,7 @@ internal static class Leaderships
         });
     }
 
-    /// <summary>Returns the most telling cause that anybody noted between the begin of one leadership and the begin of the next.</summary>
+    /// <summary>Returns the most informative cause that anybody noted between the begin of one leadership and the begin of the next.</summary>
     private static RoleCause CauseOf(IEnumerable<RoleEntry> notes, ClusterLeadership? before, RoleEntry begin)
     {
         HashSet<RoleCause> noted = [.. notes

@@ -6,7 +6,7 @@ using Tenure.Store;
 namespace Tenure.Server.Dashboard;
 
 /// <summary>
-/// Knows how long leases still last. Only the cluster's leader knows this, so it is asked for each lease that a page shows,
+/// Knows how long leases still last. Only the cluster's leader knows this, so it is queried for each lease that a page shows,
 /// every few seconds however many pages show it. In between, the time is counted down here.
 /// </summary>
 internal sealed class LeaseTimes(ClusterNode node, TimeProvider time)

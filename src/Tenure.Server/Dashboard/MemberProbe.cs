@@ -8,10 +8,10 @@ using Tenure.Node.Peers;
 
 namespace Tenure.Server.Dashboard;
 
-/// <summary>Asks one other member for its report, and remembers the last response.</summary>
+/// <summary>Queries one other member for its report, and remembers the last response.</summary>
 internal sealed class MemberProbe(HttpClient http, TimeProvider time)
 {
-    /// <summary>After this time, the last response says nothing about the present. That happens when nobody looked for a while.</summary>
+    /// <summary>After this time, the last response says nothing about the present. That happens when nobody polled for a while.</summary>
     private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(3);
 
     private static readonly HttpRequestOptionsKey<bool> IsSecure = new("tls");
@@ -26,7 +26,7 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
     /// <summary>The difference between our clock and the member's, and how long the question took that measured it.</summary>
     private (TimeSpan Difference, TimeSpan Trip) _clock = (TimeSpan.Zero, TimeSpan.MaxValue);
 
-    /// <summary>The member's last report, with its times by our own clock; null if it has never answered.</summary>
+    /// <summary>The member's last report, with its times by our own clock; null if it has never responded.</summary>
     public MemberReport? Report { get; private set; }
 
     /// <summary>Whether it is known how the member does now.</summary>
@@ -35,7 +35,7 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
     /// <summary>Why the report is old or missing; null if it is new.</summary>
     public string? Problem => IsFresh ? _problem : "has not responded yet";
 
-    /// <summary>Whether the member gives no response at all. One of an older version answers that it does not know the question.</summary>
+    /// <summary>Whether the member gives no response at all. One of an older version responds that it does not know the question.</summary>
     public bool IsSilent => IsFresh && _problem is not null and not Older;
 
     /// <summary>
@@ -58,7 +58,7 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
         }
     }
 
-    /// <summary>Asks again, if the last question is long enough ago.</summary>
+    /// <summary>Polls again, if the last request is long enough ago.</summary>
     /// <returns>A task that ends with the response, or without one.</returns>
     public Task Ask(Member member, TimeSpan interval)
     {
@@ -101,7 +101,7 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
 
     /// <summary>
     /// The member read its clock between the question and the response, and most likely in the middle. So the quickest response
-    /// tells the difference best. It stays until another response contradicts it, because times must not flicker.
+    /// estimates the difference best. It stays until another response contradicts it, because times must not flicker.
     /// </summary>
     private void CompareClocks(TimeSpan trip, DateTimeOffset theirs)
     {

@@ -4,7 +4,7 @@ using Tenure.Protocols.Raft;
 
 namespace Tenure.Server.Dashboard;
 
-/// <summary>What a member says about itself. The member that somebody asks collects the reports of all.</summary>
+/// <summary>What a member says about itself. The member that somebody queries collects the reports of all.</summary>
 /// <param name="Id">The member's id in hexadecimal, as everywhere on the dashboard.</param>
 /// <param name="Now">The time by the member's own clock, with which the times in the report can be corrected.</param>
 /// <param name="WatchedSince">Since when the member knows all refused writes; null if it does not watch yet.</param>

@@ -28,7 +28,7 @@ internal sealed class PageFile
     }
 
     /// <summary>
-    /// Answers browsers. Everybody else gets etcd's response, because some programs find out in this way what they talk
+    /// Responds to browsers. Everybody else gets etcd's response, because some programs find out in this way what they talk
     /// to.
     /// </summary>
     public Task AnswerAsync(HttpContext http)

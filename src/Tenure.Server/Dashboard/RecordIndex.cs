@@ -3,7 +3,7 @@ using Tenure.Wire.Etcd;
 
 namespace Tenure.Server.Dashboard;
 
-/// <summary>Finds the records of one kind in the store. It works only when a page asks. Any thread may use it.</summary>
+/// <summary>Finds the records of one kind in the store. It works only when a page is requested. Any thread may use it.</summary>
 /// <param name="key">The key that these records have in their elections.</param>
 /// <param name="summarize">Is called only after a change. The quota does not count its results, so they must be small.</param>
 internal sealed class RecordIndex<TSummary>(string key, Func<Bytes, TSummary> summarize)

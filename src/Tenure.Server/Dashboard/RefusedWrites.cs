@@ -25,7 +25,7 @@ internal sealed class RefusedWrites(ClusterNode node, TimeProvider time)
         lock (_gate) return [.. _writers.Values.OrderByDescending(writer => writer.Last)];
     }
 
-    /// <summary>Looks at a transaction whose comparisons failed. The node's loop calls this, so it must be quick.</summary>
+    /// <summary>Inspects a transaction whose comparisons failed. The node's loop calls this, so it must be quick.</summary>
     public void Look(TransactionCommand refused)
     {
         foreach (Comparison comparison in refused.Comparisons)

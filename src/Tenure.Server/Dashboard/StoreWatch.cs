@@ -5,7 +5,7 @@ namespace Tenure.Server.Dashboard;
 
 /// <summary>
 /// Follows the elections in the store, so that their history is there when somebody opens the dashboard after an
-/// incident. It looks at the changes a few times in a second, and costs the writers nothing.
+/// incident. It polls the changes a few times in a second, and costs the writers nothing.
 /// </summary>
 internal sealed class StoreWatch : IAsyncDisposable
 {

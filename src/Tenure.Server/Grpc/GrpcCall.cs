@@ -35,12 +35,12 @@ internal sealed class GrpcCall(IFeatureCollection features, GrpcTraffic traffic)
     public override RequestStream<T> Requests<T>() =>
         new GrpcRequestStream<T>(Features.GetRequiredFeature<IRequestBodyPipeFeature>().Reader, Features, Share, traffic);
 
-    /// <summary>Answers a request that is no gRPC call.</summary>
+    /// <summary>Responds to a request that is no gRPC call.</summary>
     public Task PassToAsync(HttpApplication pages) => pages.ProcessRequestAsync(pages.CreateContext(Features));
 
     public void Begin() => _response.Headers.ContentType = GrpcHeaders.ContentType;
 
-    /// <summary>Answers a client that does not use gRPC.</summary>
+    /// <summary>Responds to a client that does not use gRPC.</summary>
     public void RefuseHttp(int httpStatus) => _response.StatusCode = httpStatus;
 
     /// <summary>

@@ -16,7 +16,7 @@ internal abstract class GrpcMethod(string path, string? jsonPath)
     /// </summary>
     public abstract bool IsLasting { get; }
 
-    /// <summary>Whether there may be more than one request or answer.</summary>
+    /// <summary>Whether there may be more than one request or response.</summary>
     public abstract bool IsStream { get; }
 
     /// <summary>The kind of method in the words of gRPC's metrics.</summary>

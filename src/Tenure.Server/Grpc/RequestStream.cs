@@ -19,7 +19,7 @@ internal abstract class RequestStream<T>
     /// <summary>Reads the message of a call that has exactly one.</summary>
     public abstract ValueTask<Incoming<T>> ReadOnlyMessageAsync(CancellationToken cancellationToken);
 
-    /// <summary>Notes how much memory the watches take that the messages have asked for.</summary>
+    /// <summary>Notes how much memory the watches take that the messages have requested.</summary>
     public virtual void KeepWatches(long bytes)
     {
         // A call from inside the process has no limit.

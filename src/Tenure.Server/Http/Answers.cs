@@ -4,7 +4,7 @@ using Tenure.Server.Connections;
 
 namespace Tenure.Server.Http;
 
-/// <summary>Sends answers that are text.</summary>
+/// <summary>Sends responses that are text.</summary>
 internal static class Answers
 {
     public static Task AnswerNotFoundAsync(this HttpContext http) =>

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Tenure.Server.Http;
 
-/// <summary>Looks at the first bytes of a connection without consuming them.</summary>
+/// <summary>Inspects the first bytes of a connection without consuming them.</summary>
 internal static class FirstBytes
 {
     /// <summary>A connection that does not say within this time what it speaks is closed.</summary>

@@ -27,7 +27,7 @@ internal sealed class JsonCall(HttpContext http, int maxBytes) : HttpCall(http.F
     /// <exception cref="ClientGoneException">The client has lost its connection.</exception>
     public async Task EndAsync(GrpcStatus status)
     {
-        // Only a broken connection can tell the client that the text of a message is incomplete.
+        // Only a broken connection can signal to the client that the text of a message is incomplete.
         if (http.RequestAborted.IsCancellationRequested || status == CallLifetime.Cancelled || IsInsideMessage)
             throw new ClientGoneException();
         if (http.Response.HasStarted)

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace Tenure.Server.Http;
 
-/// <summary>The decrypted side of a TLS connection, and what its handshake told about the client.</summary>
+/// <summary>The decrypted side of a TLS connection, and what its handshake revealed about the client.</summary>
 internal sealed class TlsConnection(SslStream stream) : IDuplexPipe, ITlsConnectionFeature, ITlsApplicationProtocolFeature, IAsyncDisposable
 {
     private const int BufferSize = 16 << 10;

@@ -11,7 +11,7 @@ namespace Tenure.Server.Http;
 
 /// <summary>
 /// Decrypts connections before <see cref="HttpMiddleware"/> sees them. Kestrel's own TLS needs the host of a web application,
-/// and would not read certificates anew. The first byte of a connection tells whether it begins with a TLS handshake.
+/// and would not read certificates anew. The first byte of a connection shows whether it begins with a TLS handshake.
 /// </summary>
 /// <param name="isPlainAllowed">Whether the same port also serves connections without TLS.</param>
 internal sealed class TlsMiddleware(TlsPort tls, bool isPlainAllowed, TimeProvider time, ILogger logger)

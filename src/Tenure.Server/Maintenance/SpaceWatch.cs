@@ -4,7 +4,7 @@ using Tenure.Node;
 namespace Tenure.Server.Maintenance;
 
 /// <summary>
-/// Checks the size of this member's data once a second. Other members accept writes without asking for this member's quota,
+/// Checks the size of this member's data once a second. Other members accept writes without checking this member's quota,
 /// which may be lower than theirs.
 /// </summary>
 internal sealed class SpaceWatch : IAsyncDisposable

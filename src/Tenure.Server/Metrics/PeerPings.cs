@@ -6,7 +6,7 @@ using Tenure.Protocols.Raft;
 
 namespace Tenure.Server.Metrics;
 
-/// <summary>Measures every few seconds, as etcd does, how long the other members take to answer a small question.</summary>
+/// <summary>Measures every few seconds, as etcd does, how long the other members take to respond to a small request.</summary>
 internal sealed class PeerPings : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);

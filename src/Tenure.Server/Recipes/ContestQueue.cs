@@ -65,7 +65,7 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
     }
 
     /// <summary>
-    /// Waits until the place is the first. Ok means that this is so, that the place was still valid at the last answer
+    /// Waits until the place is the first. Ok means that this is so, that the place was still valid at the last response
     /// of the cluster, and that no other call can withdraw it.
     /// </summary>
     private async ValueTask<GrpcStatus> WaitForTurnAsync(
@@ -81,7 +81,7 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
 
             await WaitForEndAsync(Place.Of(predecessor), place, cancellationToken);
             // The participant before this one has gone, but there may be another one. Our own lease may also have
-            // ended. So ask the cluster about both.
+            // ended. So query the cluster about both.
             root = await node.ReadAsync(cancellationToken);
         }
 

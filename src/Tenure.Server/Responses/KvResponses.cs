@@ -8,7 +8,7 @@ using Tenure.Wire.Protos;
 
 namespace Tenure.Server.Responses;
 
-/// <summary>Evaluates the reads of a result on the member that was asked, and limits the length of responses.</summary>
+/// <summary>Evaluates the reads of a result on the member that got the request, and limits the length of responses.</summary>
 /// <param name="maxLength">The longest response to a read, unless the store is larger.</param>
 internal sealed class KvResponses(IClusterNode node, ScanRunner scans, long maxLength)
 {

@@ -6,7 +6,7 @@ using static Tenure.Wire.Protos.HealthCheckResponse.Types;
 namespace Tenure.Server.Services;
 
 /// <summary>
-/// gRPC's own health checks, as etcd answers them: a member that answers is healthy, whether it has a leader or not.
+/// gRPC's own health checks, as etcd serves them: a member that responds is healthy, whether it has a leader or not.
 /// Only the server as a whole has a status. <see cref="Http.HealthPages"/> say more.
 /// </summary>
 internal static class HealthService

@@ -12,7 +12,7 @@ namespace Tenure.Server.Services;
 
 /// <summary>
 /// Grants, renews and revokes leases. The store contains the leases. Only the leader knows their remaining time, and is
-/// asked for it.
+/// requested it.
 /// </summary>
 internal sealed class LeaseService(IClusterNode node, Proposals proposals, ResponseHeaders headers, LeaseTerms terms, ScanRunner scans)
 {

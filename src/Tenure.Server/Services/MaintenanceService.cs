@@ -12,7 +12,7 @@ using Tenure.Wire.Protos;
 
 namespace Tenure.Server.Services;
 
-/// <summary>Answers an operator's requests to this member.</summary>
+/// <summary>Responds to an operator's requests to this member.</summary>
 /// <param name="quota">The quota of this member; null in a process without one.</param>
 internal sealed class MaintenanceService(
     IClusterNode node, Proposals proposals, ResponseHeaders headers, SpaceQuota? quota, ScanRunner scans)

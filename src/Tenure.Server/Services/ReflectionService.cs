@@ -8,7 +8,7 @@ using Question = Tenure.Wire.Protos.Reflection.ServerReflectionRequest.MessageRe
 namespace Tenure.Server.Services;
 
 /// <summary>
-/// Tells clients such as grpcurl which services there are, and sends the definitions of their messages. So they need no
+/// Shows clients such as grpcurl which services there are, and sends the definitions of their messages. So they need no
 /// files of their own.
 /// </summary>
 /// <param name="paths">The paths of all methods that the server has.</param>
@@ -62,7 +62,7 @@ internal sealed class ReflectionService(IEnumerable<string> paths)
         _ => File(null, "extension"),
     };
 
-    /// <summary>Answers with a file and its imports, so that the client need not ask for each of them.</summary>
+    /// <summary>Responds with a file and its imports, so that the client need not request each of them.</summary>
     private static ServerReflectionResponse File(FileDescriptor? file, string what) => file is null
         ? new()
         {

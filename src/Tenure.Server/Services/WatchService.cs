@@ -8,7 +8,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.Server.Services;
 
 /// <summary>Sends changes of keys as they happen.</summary>
-/// <param name="progressInterval">How often a quiet watch gets a progress report, if it asked for them.</param>
+/// <param name="progressInterval">How often a quiet watch gets a progress report, if it requested them.</param>
 internal sealed class WatchService(IClusterNode node, ResponseHeaders headers, TimeSpan progressInterval, TimeProvider time)
 {
     public async ValueTask<GrpcStatus> WatchAsync(

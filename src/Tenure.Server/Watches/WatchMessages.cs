@@ -35,7 +35,7 @@ internal static class WatchMessages
         };
 
     /// <summary>
-    /// Converts a response into one or more messages. It is divided only if the client has said that it can join the
+    /// Converts a response into one or more messages. It is divided only if the client has declared that it can join the
     /// parts. This is needed because the previous values of one transaction may be a hundred times as large as a
     /// request.
     /// </summary>

@@ -25,7 +25,7 @@ internal sealed class WatchSession(
     public async ValueTask<GrpcStatus> RunAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        // One signal is enough, however many changes there are before the loop looks.
+        // One signal is enough, however many changes there are before the loop checks.
         Channel<bool> news = Channel.CreateBounded<bool>(
             new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
         using WatchStream stream = new(node, () => news.Writer.TryWrite(true));
@@ -99,7 +99,7 @@ internal sealed class WatchSession(
     }
 
     /// <summary>
-    /// Sends answers. Each is created only after the previous one was written, so a slow client causes little work.
+    /// Sends responses. Each is created only after the previous one was written, so a slow client causes little work.
     /// </summary>
     private async ValueTask SendAsync(IEnumerable<WatchResult> answers, CancellationToken ended)
     {

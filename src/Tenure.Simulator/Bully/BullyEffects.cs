@@ -32,7 +32,7 @@ internal enum BullyRole : byte
     /// <summary>Knows that a higher process lives, and waits for a coordinator to announce itself.</summary>
     Yielding,
 
-    /// <summary>Believes that no higher process lives.</summary>
+    /// <summary>Assumes that no higher process lives.</summary>
     Coordinator,
 }
 

@@ -2,7 +2,7 @@ using Tenure.Protocols.Raft;
 
 namespace Tenure.Simulator.Bully;
 
-/// <summary>The messages between processes. No message tells how old it is.</summary>
+/// <summary>The messages between processes. No message shows how old it is.</summary>
 /// <param name="From">The sender.</param>
 /// <param name="To">The receiver.</param>
 internal abstract record BullyMessage(NodeId From, NodeId To);

@@ -6,9 +6,9 @@ namespace Tenure.Simulator.Bully;
 // How the protocol works.
 //
 // Every process has an id that all others know. The living process with the highest id is the coordinator. A process
-// that no longer hears the coordinator asks all processes with higher ids whether they live (election). Each living one
-// answers (answer), and asks those with still higher ids. A process that gets no response in time is the highest that
-// lives. It tells all lower ones that it is the coordinator (coordinator), and repeats this, so that others can notice
+// that no longer gets messages from the coordinator asks all processes with higher ids whether they live (election). Each living one
+// responds (<see cref="Answer"/>), and asks those with still higher ids. A process that gets no response in time is the highest that
+// lives. It notifies all lower ones that it is the coordinator (coordinator), and repeats this, so that others can notice
 // its silence. A process that got a response waits for this message, and asks again if it does not come. A process that
 // starts or comes back asks at once. If it is the highest, it takes over from the present coordinator. This gave the
 // algorithm its name.
@@ -18,7 +18,7 @@ namespace Tenure.Simulator.Bully;
 //
 // Limits and conditions:
 // - The paper assumes that no message is lost and that no living process ever pauses. If this is not true, there can be
-//   two coordinators: one on each side of a partition, or a paused one that still believes that it is the coordinator
+//   two coordinators: one on each side of a partition, or a paused one that still considers itself the coordinator
 //   when it continues.
 // - There are no terms, and nothing is durable. So a resource cannot distinguish the requests of an old coordinator
 //   from those of a new one.
@@ -98,7 +98,7 @@ internal sealed record BullyNode
     }
 
     /// <summary>
-    /// Answers an election message. A coordinator does not start a new election. It repeats its announcement, because
+    /// Responds to an election message. A coordinator does not start a new election. It repeats its announcement, because
     /// the sender has missed it.
     /// </summary>
     private void AnswerElection(NodeId asker, MonotonicTime now, BullyEffects effects)

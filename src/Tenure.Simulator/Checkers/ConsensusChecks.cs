@@ -57,7 +57,7 @@ internal sealed class ConsensusChecks
     /// <summary>A member has sent a vote.</summary>
     public void Voted(ulong member, ulong term, ulong candidate) => _durability.Voted(member, term, candidate);
 
-    /// <summary>A member has told its leader that its log matches up to this index.</summary>
+    /// <summary>A member has reported to its leader that its log matches up to this index.</summary>
     public void Acknowledged(ulong member, ulong index) => _durability.Acknowledged(member, index, LogOf(member).TermAt(index));
 
     /// <summary>Whether a member's log contains this entry, or a snapshot that replaces it.</summary>

@@ -27,7 +27,7 @@ internal sealed class Durability
         if (index >= promises.AcknowledgedIndex) (promises.AcknowledgedIndex, promises.AcknowledgedTerm) = (index, term);
     }
 
-    /// <summary>A member cuts off its log, because a later leader asked for it. The entries there were never committed.</summary>
+    /// <summary>A member cuts off its log, because a later leader requested it. The entries there were never committed.</summary>
     public void Truncated(ulong member, ulong from, ObservedLog log)
     {
         Promises promises = Of(member);

@@ -3,7 +3,7 @@ using Tenure.Simulator.World;
 namespace Tenure.Simulator.Checkers;
 
 /// <summary>
-/// Checks that no two candidates of an election believe at the same moment that they lead, as long as clocks stay
+/// Checks that no two candidates of an election consider themselves leader at the same moment, as long as clocks stay
 /// within ρ. All moments are in true time, and the simulator calculates them from each candidate's own clock.
 /// </summary>
 internal sealed class HolderOverlap
@@ -14,16 +14,16 @@ internal sealed class HolderOverlap
     private bool _areClocksTrue = true;
 
     /// <summary>
-    /// A clock of a candidate or a member has left the limit. Leases and beliefs that depend on it no longer count.
+    /// A clock of a candidate or a member has left the limit. Leases and claims to lead that depend on it no longer count.
     /// </summary>
     public void ClocksLeaveTheBound() => _areClocksTrue = false;
 
-    /// <summary>A candidate begins a new leadership. Its earlier beliefs no longer count.</summary>
+    /// <summary>A candidate begins a new leadership. Its earlier claims to lead no longer count.</summary>
     public void Begins(string election, string holder) => _believedUntil.Remove((election, holder));
 
     /// <summary>
     /// A candidate considers itself leader, until the given moment in true time. If that moment has passed, the
-    /// candidate no longer believes it.
+    /// candidate no longer considers itself leader.
     /// </summary>
     public Violation? ConsidersItselfLeader(string election, string holder, TimeSpan now, TimeSpan until)
     {

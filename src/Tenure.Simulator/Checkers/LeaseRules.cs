@@ -3,7 +3,7 @@ using Tenure.Simulator.World;
 namespace Tenure.Simulator.Checkers;
 
 /// <summary>
-/// Checks leases. No lease may end too early after its holder was told that it was renewed. No lease may live on if
+/// Checks leases. No lease may end too early after its holder was notified that it was renewed. No lease may live on if
 /// nobody renews it. An ended lease must stay ended. All times are true times, with an allowance for the drift of
 /// clocks.
 /// </summary>
@@ -39,7 +39,7 @@ internal sealed class LeaseRules(int driftPpm, TimeSpan electionTimeout, TimeSpa
     }
 
     /// <summary>
-    /// A holder heard that its lease was granted or renewed. It had asked for this at <paramref name="asked"/>.
+    /// A holder learned that its lease was granted or renewed. It had requested this at <paramref name="asked"/>.
     /// </summary>
     public Violation? Renewed(long lease, TimeSpan timeToLive, TimeSpan asked, TimeSpan now)
     {
@@ -58,7 +58,7 @@ internal sealed class LeaseRules(int driftPpm, TimeSpan electionTimeout, TimeSpa
     }
 
     /// <summary>
-    /// A holder asks for its lease, or for the lease's renewal. Even if the holder never gets a response, the cluster may carry
+    /// A holder requests its lease, or for the lease's renewal. Even if the holder never gets a response, the cluster may carry
     /// out the request until <paramref name="until"/>.
     /// </summary>
     public void Asked(long lease, TimeSpan timeToLive, TimeSpan asked, TimeSpan until)
@@ -75,7 +75,7 @@ internal sealed class LeaseRules(int driftPpm, TimeSpan electionTimeout, TimeSpa
     }
 
     /// <summary>
-    /// A holder was told that its lease no longer exists. This may happen before its end is applied, but not too early.
+    /// A holder was notified that its lease no longer exists. This may happen before its end is applied, but not too early.
     /// </summary>
     public Violation? Gone(long lease, TimeSpan now) =>
         !_areClocksTrue || !_leases.TryGetValue(lease, out LeaseLife? life) || life.IsReturned || now >= life.NotBefore

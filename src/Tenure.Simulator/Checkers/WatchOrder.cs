@@ -48,7 +48,7 @@ internal sealed class WatchOrder
         return null;
     }
 
-    /// <summary>A watch was told that it has seen everything up to a revision.</summary>
+    /// <summary>A watch was notified that it has seen everything up to a revision.</summary>
     public Violation? Progressed(string watch, long revision)
     {
         Watched watched = _watches[watch];

@@ -16,7 +16,7 @@ internal sealed class CandidateProcess
 
     private const string File = "result";
 
-    /// <summary>The library writes its log in the background. Only the log tells that a key was left to expire.</summary>
+    /// <summary>The library writes its log in the background. Only the log shows that a key was left to expire.</summary>
     private static readonly TimeSpan TimeForTheLog = TimeSpan.FromMilliseconds(500);
 
     private readonly SimulatedWorld _world;
@@ -176,7 +176,7 @@ internal sealed class CandidateProcess
             // A stopped process holds the lock, and this leadership has ended before the lock was released.
         }
 
-        // Half of the processes are still working when they resign, and are told to stop.
+        // Half of the processes are still working when they resign, and are signalled to stop.
         if (_random.Chance(500)) _isWorking = false;
         long failures = _log.Troubles;
         await leadership.ResignAsync();
@@ -184,7 +184,7 @@ internal sealed class CandidateProcess
         if (failures == _log.Troubles) _world.Observations.Publish(new ContestLeft(Election, _name, leadership.Token.Number));
     }
 
-    /// <summary>Tells the work to stop. The callback returns when the work has stopped, at once or after a while.</summary>
+    /// <summary>Signals the work to stop. The callback returns when the work has stopped, at once or after a while.</summary>
     private void StopWork()
     {
         _isWorking &= _random.Chance(500);
@@ -220,7 +220,7 @@ internal sealed class CandidateProcess
 
     /// <summary>
     /// A process that works considers itself leader, until the last deadline that it got, by its own clock. Work that
-    /// was not told to stop continues, whatever the library says later.
+    /// was not signalled to stop continues, whatever the library says later.
     /// </summary>
     private void Observe()
     {

@@ -12,14 +12,14 @@ internal sealed record OperationInvoked(KeyValueOperation Operation) : Observati
 internal sealed record OperationConcluded(KeyValueOperation Operation, bool HadNoEffect) : Observation;
 
 /// <summary>
-/// A client asks for a lease or its renewal. Even without a response, the request may be executed until a moment.
+/// A client requests a lease or its renewal. Even without a response, the request may be executed until a moment.
 /// </summary>
 internal sealed record LeaseAsked(string Client, long Lease, TimeSpan TimeToLive, TimeSpan Until) : Observation;
 
-/// <summary>A client heard that its lease was granted or renewed. It had asked for this at <paramref name="Asked"/>.</summary>
+/// <summary>A client learned that its lease was granted or renewed. It had requested this at <paramref name="Asked"/>.</summary>
 internal sealed record LeaseRenewed(string Client, long Lease, TimeSpan TimeToLive, TimeSpan Asked) : Observation;
 
-/// <summary>A client was told that its lease no longer exists.</summary>
+/// <summary>A client was notified that its lease no longer exists.</summary>
 internal sealed record LeaseGone(string Client, long Lease) : Observation;
 
 /// <summary>A client gives its lease back.</summary>
@@ -64,8 +64,8 @@ internal sealed record FencedTokenShown(string Resource, long Token) : Observati
 /// <summary>A fenced resource refused a token.</summary>
 internal sealed record FencedWriteRefused(string Resource, long Token, string Holder) : Observation;
 
-/// <summary>The server told a client that it has won a contest, with this create revision of its key.</summary>
+/// <summary>The server notified a client that it has won a contest, with this create revision of its key.</summary>
 internal sealed record ContestWon(string Contest, string Client, long CreateRevision) : Observation;
 
-/// <summary>The server told a client that it has left a contest.</summary>
+/// <summary>The server notified a client that it has left a contest.</summary>
 internal sealed record ContestLeft(string Contest, string Client, long CreateRevision) : Observation;

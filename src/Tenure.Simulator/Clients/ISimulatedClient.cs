@@ -13,7 +13,7 @@ internal interface ISimulatedClient
 
     /// <summary>
     /// Since when the client has waited for a response that the cluster must give; null if it is not waiting. It repeats
-    /// its request, so a healthy cluster answers soon.
+    /// its request, so a healthy cluster responds soon.
     /// </summary>
     TimeSpan? WaitingSince { get; }
 

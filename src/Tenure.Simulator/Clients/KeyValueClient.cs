@@ -6,7 +6,7 @@ namespace Tenure.Simulator.Clients;
 
 /// <summary>
 /// Puts, gets, deletes and compares keys that other clients use, too. It sends one request at a time, and records the
-/// answers. Each value that it puts is unique.
+/// responses. Each value that it puts is unique.
 /// </summary>
 internal sealed class KeyValueClient(SimulatedWorld world, string name, MemberCaller caller, RandomStream random) : ISimulatedClient
 {

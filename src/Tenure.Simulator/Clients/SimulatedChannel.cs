@@ -35,7 +35,7 @@ internal sealed class SimulatedChannel(ClientTransport transport, NodeMachine me
         dropped.Cancel();
     }
 
-    /// <summary>The process has died. The kernel tells the server that its connections are closed.</summary>
+    /// <summary>The process has died. The kernel notifies the server that its connections are closed.</summary>
     public void Dispose()
     {
         foreach (ApiCall call in _open.ToArray()) End(call);

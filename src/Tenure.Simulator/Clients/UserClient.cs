@@ -98,7 +98,7 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
         Pause();
     }
 
-    /// <summary>Asks any member, also one that has just started, is joining, or is cut off.</summary>
+    /// <summary>Calls any member, also one that has just started, is joining, or is cut off.</summary>
     private void Ask(UserRequest request)
     {
         NodeMachine member = random.Pick(world.Machines);

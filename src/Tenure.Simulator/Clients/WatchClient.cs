@@ -8,7 +8,7 @@ namespace Tenure.Simulator.Clients;
 
 /// <summary>
 /// Watches the keys with a prefix. If a connection breaks or nothing arrives any more, it continues where it was.
-/// Sometimes it asks for its progress, or starts again, even with changes that it has already seen.
+/// Sometimes it requests its progress, or starts again, even with changes that it has already seen.
 /// </summary>
 internal sealed class WatchClient(SimulatedWorld world, ClientTransport transport, string name, string prefix, RandomStream random)
     : ISimulatedClient
@@ -24,7 +24,7 @@ internal sealed class WatchClient(SimulatedWorld world, ClientTransport transpor
 
     public string Name => name;
 
-    /// <summary>It asks for its progress so often that it should always get a message soon.</summary>
+    /// <summary>It requests its progress so often that it should always get a message soon.</summary>
     public TimeSpan? WaitingSince => _heard;
 
     public void Start()

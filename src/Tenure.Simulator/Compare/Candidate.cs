@@ -7,7 +7,7 @@ internal abstract class Candidate(Arena arena, int number) : Host(arena, number)
     public const int Nobody = -1;
 
     /// <summary>
-    /// Whether the process would act as the leader if it ran now. A paused process still has the belief with which it
+    /// Whether the process would act as the leader if it ran now. A paused process still has the view with which it
     /// will continue.
     /// </summary>
     public bool ConsidersItselfLeader => IsAlive && IsConvinced;

@@ -7,7 +7,7 @@ namespace Tenure.Simulator.Compare;
 
 /// <summary>
 /// One of the members with the leases. The real Raft node replicates the book, and the real grantor decides on the
-/// leader when leases end. As in production, a quorum must confirm the leader before it answers a renewal or ends a
+/// leader when leases end. As in production, a quorum must confirm the leader before it acknowledges a renewal or ends a
 /// lease.
 /// </summary>
 internal sealed class LeaseCoordinator(

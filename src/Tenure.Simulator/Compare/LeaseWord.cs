@@ -23,5 +23,5 @@ internal sealed record LeaseAnswered(LeaseRequest Request, bool IsAlive) : Lease
 /// <param name="Leader">The number of the coordinator that leads; negative if it is not known.</param>
 internal sealed record AskElsewhere(LeaseRequest Request, int Leader) : LeaseWord(Request.Candidate, Request.Campaign);
 
-/// <summary>Tells every candidate who is the first now.</summary>
+/// <summary>Notifies every candidate of who is first now.</summary>
 internal sealed record FirstIs(int Candidate, long Campaign, LeaseEntry First) : LeaseWord(Candidate, Campaign);

@@ -146,7 +146,7 @@ internal sealed record Transfer(TimeSpan At, Victim Victim) : MemberFault(At, Ti
 }
 
 /// <summary>
-/// An operator moves the leadership to the victim, and back to the old leader. Answers to the old leader's first
+/// An operator moves the leadership to the victim, and back to the old leader. Responses to the old leader's first
 /// leadership then reach it in its second.
 /// </summary>
 internal sealed record TransferAndReturn(TimeSpan At, TimeSpan Length, Victim Victim) : MemberFault(At, Length, Victim)

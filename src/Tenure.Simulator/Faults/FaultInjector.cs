@@ -169,7 +169,7 @@ internal sealed class FaultInjector(SimulatedWorld world, IReadOnlyList<ISimulat
     }
 
     /// <summary>
-    /// Hands the leadership over. An operator's tools ask the leader. Without a leader the request fails, and nobody
+    /// Hands the leadership over. An operator's tools call the leader. Without a leader the request fails, and nobody
     /// repeats it.
     /// </summary>
     private Action? HandOver(NodeMachine victim)

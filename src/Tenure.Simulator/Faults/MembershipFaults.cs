@@ -7,7 +7,7 @@ using Tenure.Simulator.World;
 namespace Tenure.Simulator.Faults;
 
 /// <summary>
-/// Operators that change the members while the cluster has other problems. They ask the leader, and repeat their
+/// Operators that change the members while the cluster has other problems. They call the leader, and repeat their
 /// request until they know the result, as with the real command.
 /// </summary>
 internal static class MembershipFaults

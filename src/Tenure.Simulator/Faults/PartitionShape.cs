@@ -8,10 +8,10 @@ internal enum PartitionShape : byte
     /// <summary>The victim is on the smaller side, which is as large as possible without a quorum.</summary>
     Minority,
 
-    /// <summary>Nobody hears the victim.</summary>
+    /// <summary>Nobody receives from the victim.</summary>
     OneWayOut,
 
-    /// <summary>The victim hears nobody.</summary>
+    /// <summary>The victim receives from nobody.</summary>
     OneWayIn,
 
     /// <summary>Two sides that are connected only through the victim.</summary>

@@ -20,7 +20,7 @@ internal sealed class KeyValueOperation(string client, TimeSpan invoked, KeyValu
     /// </summary>
     public TimeSpan Returned { get; set; } = TimeSpan.MaxValue;
 
-    /// <summary>The response. It is null if the client got none, or one that does not tell the result.</summary>
+    /// <summary>The response. It is null if the client got none, or one that does not show the result.</summary>
     public KeyValueResponse? Answer { get; set; }
 
     public override string ToString() => $"{Client} {Request}{(Answer is null ? "" : $" at revision {Answer.Revision}")}";

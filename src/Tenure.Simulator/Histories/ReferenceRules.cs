@@ -12,7 +12,7 @@ internal sealed class ReferenceRules
 
     private bool _isEnabled;
 
-    /// <param name="caller">Who asks; null if the command does not say.</param>
+    /// <param name="caller">The caller; null if the command does not say.</param>
     /// <param name="keys">What the caller would read or change; null for what no user may do.</param>
     public bool Allows(Caller? caller, IEnumerable<string>? keys)
     {

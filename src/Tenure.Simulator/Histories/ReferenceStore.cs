@@ -16,7 +16,7 @@ internal sealed class ReferenceStore
 
     public long Revision { get; private set; } = 1;
 
-    /// <summary>Whether the caller may ask for a command, and no alarm forbids it.</summary>
+    /// <summary>Whether the caller may request a command, and no alarm forbids it.</summary>
     public bool Allows(Caller? caller, Command command) => _rules.Allows(caller, KeysOf(command)) && !(_isFull && NeedsSpace(command));
 
     /// <summary>The revision of a key's last change, 0 if there is no such key, and null if the caller may not read it.</summary>

@@ -23,7 +23,7 @@ internal sealed record WatchCall(byte[] Bytes) : ApiCall
     public WatchRequest? Request { get; }
 }
 
-/// <summary>Asks for the progress of a stream of watches.</summary>
+/// <summary>Requests the progress of a stream of watches.</summary>
 internal sealed record ProgressCall(WatchCall Watch) : ApiCall;
 
 /// <summary>Ends a call. The client sends this, or its machine does so after the process has died. There is no response.</summary>

@@ -9,7 +9,7 @@ namespace Tenure.Simulator.Hosts;
 
 /// <summary>
 /// Reports what a member does. It sees the same as a driver: writes, frames, changes of the role, the last applied
-/// entry, and the store's root. It knows the applied entries from the writes, and does not ask the member.
+/// entry, and the store's root. It knows the applied entries from the writes, and does not query the member.
 /// </summary>
 internal sealed class NodeWitness
 {

@@ -7,7 +7,7 @@ namespace Tenure.Simulator.Hosts;
 
 /// <summary>
 /// Checks that the cluster makes progress. After the faults there must be a leader within three election timeouts, or a
-/// little later if votes are split or lost. Every member with a good disk must run, and answer writes and linearizable
+/// little later if votes are split or lost. Every member with a good disk must run, and serve writes and linearizable
 /// reads. The same is true for a quorum that stays connected during a partition.
 /// </summary>
 internal sealed class ProgressDemand(SimulatedWorld world, Scenario scenario)
@@ -18,7 +18,7 @@ internal sealed class ProgressDemand(SimulatedWorld world, Scenario scenario)
     private const int MaxSplitVotes = 3;
 
     /// <summary>
-    /// All vote requests and answers of a quorum of three, including pre-votes. Nobody repeats them within an election.
+    /// All vote requests and responses of a quorum of three, including pre-votes. Nobody repeats them within an election.
     /// </summary>
     private const int MessagesOfAnElection = 8;
 

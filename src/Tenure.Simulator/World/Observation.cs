@@ -80,7 +80,7 @@ internal sealed record FrameSent(NodeId Node, NodeId To, PeerFrame Frame) : Node
 
 internal sealed record FrameArrived(NodeId Node, NodeId From, PeerFrame Frame) : NodeObservation(Node);
 
-/// <summary>The connection that a member has dialed loses everything from now on, and nothing tells the member.</summary>
+/// <summary>The connection that a member has dialed loses everything from now on, and nothing notifies the member.</summary>
 internal sealed record ConnectionDied(NodeId Node, NodeId Peer) : NodeObservation(Node);
 
 internal sealed record DeadConnectionClosed(NodeId Node, NodeId Peer) : NodeObservation(Node);

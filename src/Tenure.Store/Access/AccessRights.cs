@@ -54,7 +54,7 @@ internal sealed class AccessRights
     public StoreError? RefuseLease(LeaseId lease, in LeaseView leases)
     {
         if (_isUnlimited || _stranger is not null || lease == LeaseId.None) return RefuseStranger();
-        // Each put asks this, so one key stands for all others of its permission. Else filling a lease would be quadratic.
+        // Each put checks this, so one key represents all others of its permission. Else filling a lease would be quadratic.
         for (Bytes? next = Bytes.Empty; next is { } from && leases.FirstKeyOf(lease, from) is { } key;)
         {
             if (!KeySet.Contain(_writable, key, out next)) return StoreError.PermissionDenied;

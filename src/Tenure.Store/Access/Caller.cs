@@ -1,6 +1,6 @@
 namespace Tenure.Store;
 
-/// <summary>Who asks for something while users are enabled. Commands carry it in the log.</summary>
+/// <summary>Who requests something while users are enabled. Commands carry it in the log.</summary>
 /// <param name="User">The user's name. It is empty for the callers that are no users.</param>
 /// <param name="KnownAt">The revision of the <see cref="AccessRules"/> at which the user has proven who it is. If its
 /// password has changed since, the proof no longer counts.</param>

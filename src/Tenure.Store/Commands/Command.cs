@@ -113,10 +113,10 @@ internal enum AccessAction : byte
     RevokePermission = 11,
 }
 
-/// <summary>A command with the one who asked for it. The store checks its rights when it applies the command.</summary>
+/// <summary>A command with the one who requested it. The store checks its rights when it applies the command.</summary>
 internal sealed record CallerCommand(Caller Caller, Command Command) : Command;
 
 /// <summary>
-/// Ends a lease and deletes its keys in one revision. A client asks for this, or the leader has seen the lease expire.
+/// Ends a lease and deletes its keys in one revision. A client requests this, or the leader has seen the lease expire.
 /// </summary>
 internal sealed record LeaseRevokeCommand(LeaseId Lease) : Command;

@@ -11,11 +11,11 @@ internal abstract record CommandResult(Revision Revision)
     public virtual CommandResult Evaluated() => this;
 }
 
-/// <param name="Previous">The previous version, if the command asked for it and there was one.</param>
+/// <param name="Previous">The previous version, if the command requested it and there was one.</param>
 internal sealed record PutResult(Revision Revision, KeyValue? Previous) : CommandResult(Revision);
 
 /// <param name="Deleted">How many keys were deleted.</param>
-/// <param name="Previous">The deleted versions in key order, if the command asked for them; otherwise empty.</param>
+/// <param name="Previous">The deleted versions in key order, if the command requested them; otherwise empty.</param>
 internal sealed record DeleteRangeResult(Revision Revision, long Deleted, IReadOnlyList<KeyValue> Previous) : CommandResult(Revision);
 
 /// <param name="More">Whether the limit has left out keys. It is never true if only the count was requested.</param>
@@ -77,7 +77,7 @@ internal enum StoreError : byte
     /// <summary>An alarm says that members disagree about what is stored.</summary>
     Corrupt,
 
-    /// <summary>Users are enabled, but the command does not say who asks. It was sent before they were.</summary>
+    /// <summary>Users are enabled, but the command does not say who the caller is. It was sent before they were.</summary>
     CallerNeeded,
 
     /// <summary>The caller has not said which user it is.</summary>

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Tenure.Store;
 
 /// <summary>
-/// Finds the watchers that a group of changes concerns. It only tells whom to wake. Each watcher then reads the changes
+/// Finds the watchers that a group of changes concerns. It only determines whom to wake. Each watcher then reads the changes
 /// from a root with its own cursor (<see cref="StoreRoot.Changes"/>), so there is no queue here. Only one loop uses
 /// this class.
 /// </summary>

@@ -8,7 +8,7 @@ internal static class EtcdLimits
 
     /// <summary>
     /// The largest message that the server reads: 2 MiB. gRPC itself refuses larger ones. The server may send larger
-    /// messages, except for the parts of a divided watch answer.
+    /// messages, except for the parts of a divided watch response.
     /// </summary>
     public const int MaxMessageLength = 2 * 1024 * 1024;
 }

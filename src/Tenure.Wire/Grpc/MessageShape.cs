@@ -7,7 +7,7 @@ namespace Tenure.Wire.Grpc;
 /// <summary>
 /// The wire type of each field of a message. Our parser ignores a field with another type as if it were unknown. So a
 /// put with a malformed lease would become a put without a lease. etcd refuses such a message, and so does this server.
-/// It looks before the parser does, because two bytes of a message can become a whole object.
+/// It checks the bytes before the parser does, because two bytes of a message can become a whole object.
 /// </summary>
 internal sealed class MessageShape
 {

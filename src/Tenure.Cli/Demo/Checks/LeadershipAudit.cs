@@ -26,7 +26,7 @@ internal static class LeadershipAudit
             .FirstOrDefault();
     }
 
-    /// <summary>Describes the first term in which two nodes said that they led the cluster, or returns null.</summary>
+    /// <summary>Describes the first term in which two nodes reported that they led the cluster, or returns null.</summary>
     public static string? FindTermWithTwoLeaders(IReadOnlyList<DemoEvent> all) => all
         .OfType<Elected>()
         .GroupBy(elected => elected.Term, elected => elected.Node)

@@ -33,7 +33,7 @@ internal abstract record DemoEvent
     public double At { get; init; }
 }
 
-/// <summary>A worker stands for election.</summary>
+/// <summary>A worker campaigns.</summary>
 internal sealed record Campaigning(string Worker) : DemoEvent;
 
 /// <summary>A worker leads.</summary>
@@ -65,7 +65,7 @@ internal sealed record Refused(string Worker, long N, long Presented, long Highe
     public int? Partition { get; init; }
 }
 
-/// <summary>A worker was told that it no longer leads.</summary>
+/// <summary>A worker was notified that it no longer leads.</summary>
 internal sealed record Lost(string Worker, long Token, LossReason Reason) : DemoEvent;
 
 /// <summary>A node says that it leads the cluster.</summary>

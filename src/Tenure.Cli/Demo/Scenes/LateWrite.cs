@@ -47,7 +47,7 @@ internal sealed record LateWrite(WorkerProcess Sleeper, AboutToWrite Before, Lea
         return new LateWrite(sleeper, before, next, woken);
     }
 
-    /// <summary>The library tells the woken worker that it no longer leads.</summary>
+    /// <summary>The library notifies the woken worker that it no longer leads.</summary>
     public async Task CheckLossAsync(Stage stage)
     {
         const string Loss = "the resumed worker's Lost fires";

@@ -8,7 +8,7 @@ using Tenure.Jobs;
 namespace Tenure.Cli.Demo.Workers;
 
 /// <summary>
-/// A worker in a process of its own. It stands for election with the library. While it leads, it appends numbered
+/// A worker in a process of its own. It campaigns with the library. While it leads, it appends numbered
 /// records. It reports its events on standard output.
 /// </summary>
 internal sealed class DemoWorker

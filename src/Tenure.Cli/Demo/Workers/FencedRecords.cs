@@ -1,7 +1,7 @@
 namespace Tenure.Cli.Demo.Workers;
 
 /// <summary>
-/// The records behind a fence. The fence refuses an old leader's record, even if that worker still believes that it
+/// The records behind a fence. The fence refuses an old leader's record, even if that worker still assumes that it
 /// leads.
 /// </summary>
 internal sealed class FencedRecords(FencedDirectory directory) : RecordLog

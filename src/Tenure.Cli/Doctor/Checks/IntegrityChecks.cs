@@ -4,7 +4,7 @@ namespace Tenure.Cli.Doctor.Checks;
 internal static class IntegrityChecks
 {
     /// <summary>Describes the alarm CORRUPT.</summary>
-    /// <param name="id">The member that the alarm names; zero if the leader could not tell which one differs.</param>
+    /// <param name="id">The member that the alarm names; zero if the leader could not determine which one differs.</param>
     public static Finding Corrupt(ClusterSnapshot seen, ulong id)
     {
         MemberSnapshot? member = id == 0 ? null : seen.Members.FirstOrDefault(each => each.View.Id == id);
@@ -41,7 +41,7 @@ internal static class IntegrityChecks
     }
 
     /// <summary>
-    /// Finds members that hear the leader, but lack committed entries, got none during the whole examination, and so
+    /// Finds members that are in contact with the leader, but lack committed entries, got none during the whole examination, and so
     /// failed their linearizable reads.
     /// </summary>
     public static IEnumerable<Finding> Stalled(ClusterSnapshot seen, MemberSnapshot leader)

@@ -16,7 +16,7 @@ internal static class TimingChecks
 
     /// <summary>
     /// The election timeout is long enough for the round trips between the members. A read that a quorum confirms takes
-    /// longer than one that a member answers alone. The difference is the way between the members, because both have
+    /// longer than one that a member serves alone. The difference is the round-trip time between the members, because both have
     /// the same way from here.
     /// </summary>
     public static IEnumerable<Finding> RoundTrips(ClusterSnapshot seen)

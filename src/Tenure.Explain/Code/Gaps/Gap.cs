@@ -12,6 +12,6 @@ internal enum Gap
     /// <summary>The token is sent, and nothing compares it.</summary>
     TokenNotCompared,
 
-    /// <summary>The code asks who leads, or waits to be told, and then writes.</summary>
+    /// <summary>The code checks who leads, or waits to be notified, and then writes.</summary>
     CheckTrusted,
 }

@@ -9,7 +9,7 @@ internal sealed class GapFinder
     /// <summary>We follow a call into functions of the same file, and from there so many calls further.</summary>
     private const int MaxCalls = 3;
 
-    /// <summary>We look at so many writes and calls of each lock. Code with more is generated.</summary>
+    /// <summary>We inspect so many writes and calls of each lock. Code with more is generated.</summary>
     private const int MaxSteps = 500;
 
     private readonly SourceFile _file;

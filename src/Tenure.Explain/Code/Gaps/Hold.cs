@@ -13,7 +13,7 @@ internal enum HoldKind
     /// <summary>The library has called this code, because the process leads.</summary>
     Leadership,
 
-    /// <summary>The code has asked whether the process leads, or has read a flag that is set on a loss.</summary>
+    /// <summary>The code has checked whether the process leads, or has read a flag that is set on a loss.</summary>
     Check,
 }
 

@@ -48,7 +48,7 @@ internal sealed class LockVariables
             ? new Taken(owner, Certainty.Sure)
             : LockTypes(name).Any(Shared.Contains) ? new Taken(null, Certainty.Likely) : null;
 
-    /// <summary>Whether a name asks who leads.</summary>
+    /// <summary>Whether a name is that of a check of who leads.</summary>
     public Taken? Checks(string word) => Find(word, library => library.Checks) is { } owner ? new Taken(owner, Certainty.Sure)
         : Leaders.Contains(Names.Key(word)) ? new Taken(null, Elections.Any(_file.Contains) ? Certainty.Likely : Certainty.Possible) : null;
 

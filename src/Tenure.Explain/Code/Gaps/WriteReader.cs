@@ -133,7 +133,7 @@ internal sealed class WriteReader(SourceFile file, Functions functions, Variable
         return null;
     }
 
-    /// <summary>Whether a call that can also read asks for a change.</summary>
+    /// <summary>Whether a call that can also read requests a change.</summary>
     private bool Changes(Call call, WriteKind kind, SqlText? sql, int function) => (kind, Names.Key(file.Word(call.Name))) switch
     {
         _ when sql is { } statement => statement.Writes,

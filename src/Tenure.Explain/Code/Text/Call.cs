@@ -11,10 +11,10 @@ internal readonly record struct Call(int Name, int Start, int Open, int Close, I
     /// <summary>Longer chains are generated.</summary>
     private const int MaxReceivers = 12;
 
-    /// <summary>So many lexemes may stand between the angle brackets of a type.</summary>
+    /// <summary>So many lexemes may come between the angle brackets of a type.</summary>
     private const int LongestType = 12;
 
-    /// <summary>Words that may stand before a call. After any other word, a name is declared.</summary>
+    /// <summary>Words that may come before a call. After any other word, a name is declared.</summary>
     private static readonly HashSet<string> Before = Names.Set(
         "return await new else in is throw raise yield go defer not and or if elif while with from range case do lambda assert "
         + "select out ref");

@@ -84,7 +84,7 @@ internal sealed class Functions
         return -1;
     }
 
-    /// <summary>Whether a dot stands between the parts of a type's name, before the name of the method.</summary>
+    /// <summary>Whether a dot comes between the parts of a type's name, before the name of the method.</summary>
     private bool IsInType(int at) => _file[at].Is('.') && _file[at + 1].Kind == LexemeKind.Word && !_file[at + 2].Is('(');
 
     private bool IsThrows(int at) => _file.Word(at) is "throws" or "where";

@@ -9,7 +9,7 @@ namespace Tenure.Simulator.Checkers.Linearizability;
 /// with Lowe's cache (2017), as in Porcupine. It works on one part after another (<see cref="HistoryPartition"/>).
 /// </summary>
 /// <remarks>
-/// Answers contain the store's revision, which rises with every change. So they tell the order in which the operations
+/// Responses contain the store's revision, which rises with every change. So they show the order in which the operations
 /// took effect. If this order contradicts real time, no search is needed. The search branches only at operations
 /// without a response. Each of them may have happened before any later response, or not at all, but only if there is an
 /// unused revision for it.

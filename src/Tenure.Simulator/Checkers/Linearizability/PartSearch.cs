@@ -9,7 +9,7 @@ internal sealed class PartSearch
     private readonly KeyValueOperation[] _open;
 
     /// <summary>
-    /// For each answered operation, the earliest return of it and all later ones. An operation that comes before it
+    /// For each completed operation, the earliest return of it and all later ones. An operation that comes before it
     /// must have begun by then.
     /// </summary>
     private readonly TimeSpan[] _mustBeginBy;
@@ -53,7 +53,7 @@ internal sealed class PartSearch
                 Explanation = $"no order of operations explains the response to: {_answered[furthest]}";
             }
 
-            // The stack is used from its end. So the answered operation is tried before all operations with an unknown
+            // The stack is used from its end. So the completed operation is tried before all operations with an unknown
             // result.
             for (int i = _open.Length - 1; i >= 0; i--)
                 if (WithOpen(point, i) is { } before) points.Push(before);
@@ -80,7 +80,7 @@ internal sealed class PartSearch
     }
 
     /// <summary>
-    /// How many more changes are possible between the last answered operation and the next, because of the revisions.
+    /// How many more changes are possible between the last completed operation and the next, because of the revisions.
     /// </summary>
     private long Room(in Point point)
     {
@@ -93,7 +93,7 @@ internal sealed class PartSearch
     /// A state of the search: how many responses are explained, which operations without a response took effect, and the
     /// resulting model.
     /// </summary>
-    /// <param name="Between">How many operations without a response took effect since the last answered one.</param>
+    /// <param name="Between">How many operations without a response took effect since the last completed one.</param>
     private readonly record struct Point(int Answered, Selection Taken, KeyModel Model, int Between);
 
     /// <summary>A set of operations without a response.</summary>

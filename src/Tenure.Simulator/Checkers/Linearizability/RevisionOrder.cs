@@ -3,7 +3,7 @@ using Tenure.Simulator.Histories;
 namespace Tenure.Simulator.Checkers.Linearizability;
 
 /// <summary>
-/// The order of answered operations by their revisions. Each change has its own revision. An operation without a change
+/// The order of completed operations by their revisions. Each change has its own revision. An operation without a change
 /// comes after the change whose revision it saw.
 /// </summary>
 internal static class RevisionOrder

@@ -37,7 +37,7 @@ internal sealed record TimeoutChoice(TimeSpan Heartbeat, TimeSpan MinTimeout, Ti
         return new TimeoutChoice(heartbeat, timings.ElectionTimeoutMin, timings.ElectionTimeoutMax, withoutLeader, CountChanges(timings));
     }
 
-    /// <summary>The machine dies with its process, so no connection is refused, and only silence tells of its end.</summary>
+    /// <summary>The machine dies with its process, so no connection is refused, and only silence reveals its end.</summary>
     private static double AfterDeath(RaftOptions timings, ulong seed)
     {
         var trial = new Trial("raft", Members, seed, timings);

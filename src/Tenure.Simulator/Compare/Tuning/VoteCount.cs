@@ -2,8 +2,8 @@ using Tenure.Protocols.Raft;
 
 namespace Tenure.Simulator.Compare.Tuning;
 
-/// <summary>One attempt of a Raft cluster to elect a leader: a term, and the votes of everybody who stood in it.</summary>
-/// <param name="At">When the first candidate of the term asked for votes.</param>
+/// <summary>One attempt of a Raft cluster to elect a leader: a term, and the votes of everybody who campaigned in it.</summary>
+/// <param name="At">When the first candidate of the term requested votes.</param>
 /// <param name="Votes">The number of votes for each candidate, by the member's number. The first member has number 1.</param>
 /// <param name="Winner">The member that leads in this term; null if nobody got a majority.</param>
 internal sealed record VoteCount(ulong Term, TimeSpan At, IReadOnlyDictionary<int, int> Votes, int? Winner)

@@ -7,7 +7,7 @@ namespace Tenure.Simulator.Search.Leases;
 /// <param name="Steps">How many steps of <see cref="LeaseClocks.Step"/> pass. Within a step, events may happen in any
 /// order.</param>
 /// <param name="Late">How many messages may be on their way when time passes. They may take any number of steps.</param>
-/// <param name="Pauses">How many times a candidate's process is paused, for any time. Otherwise it looks at its clock
+/// <param name="Pauses">How many times a candidate's process is paused, for any time. Otherwise it reads its clock
 /// in every step, as the grantor does.</param>
 /// <param name="Campaigns">How many campaigns the two candidates start together.</param>
 /// <param name="Resignations">How many times a candidate resigns.</param>

@@ -1,7 +1,7 @@
 namespace Tenure.Simulator.Search.Leases;
 
 /// <summary>An event for a candidate or for the grantor.</summary>
-/// <param name="Detail">For Hear and Lose: the number of the message. For Revoke and Return: the lease.</param>
+/// <param name="Detail">For Receive and Lose: the number of the message. For Revoke and Return: the lease.</param>
 internal readonly record struct LeaseEvent(LeaseEventKind Kind, int Detail = 0);
 
 internal enum LeaseEventKind : byte
@@ -12,7 +12,7 @@ internal enum LeaseEventKind : byte
     /// <summary>A message of this side is lost.</summary>
     Lose,
 
-    /// <summary>The candidate looks at its clock, or the grantor looks for expired leases.</summary>
+    /// <summary>The candidate reads its clock, or the grantor looks for expired leases.</summary>
     Look,
 
     /// <summary>The candidate starts a campaign.</summary>
@@ -21,7 +21,7 @@ internal enum LeaseEventKind : byte
     /// <summary>The candidate resigns.</summary>
     Resign,
 
-    /// <summary>The work has ended after it was told to stop.</summary>
+    /// <summary>The work has ended after it was signalled to stop.</summary>
     Drained,
 
     /// <summary>The revocation of an expired lease is committed.</summary>

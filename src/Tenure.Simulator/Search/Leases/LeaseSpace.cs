@@ -6,7 +6,7 @@ namespace Tenure.Simulator.Search.Leases;
 
 /// <summary>
 /// Everything that can happen within the limits between two real lease holders and a real grantor. Their clocks differ
-/// as much as the terms allow. A process that does not look at its clock for some steps is paused.
+/// as much as the terms allow. A process that does not read its clock for some steps is paused.
 /// </summary>
 internal sealed class LeaseSpace : ISearchSpace<LeaseState>
 {
@@ -134,7 +134,7 @@ internal sealed class LeaseSpace : ISearchSpace<LeaseState>
     private int OnTheirWay(LeaseState state) =>
         _candidates.SaidBy(state.First).Length + _candidates.SaidBy(state.Second).Length + _grantors.SaidBy(state.Grantor).Length;
 
-    /// <summary>Lets one step of time pass. Every process that is not paused looks at its clock.</summary>
+    /// <summary>Lets one step of time pass. Every process that is not paused reads its clock.</summary>
     private LeaseState Later(LeaseState state)
     {
         LeaseState later = state with { Step = (byte)(state.Step + 1) };

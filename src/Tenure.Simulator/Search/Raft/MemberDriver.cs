@@ -4,7 +4,7 @@ using Tenure.Protocols.Raft;
 namespace Tenure.Simulator.Search.Raft;
 
 /// <summary>
-/// Executes events at a member as the node's loop does: it calls the real node, and does what the node asks for.
+/// Executes events at a member as the node's loop does: it calls the real node, and does what the node requests.
 /// Everything happens at one moment at which all deadlines have passed. So the search alone decides whether a timeout
 /// happens.
 /// </summary>

@@ -11,12 +11,12 @@ namespace Tenure.Simulator.Search.Raft;
 /// <param name="Writes">How many unfinished writes a member may have. With this number, it gets no event that leads to
 /// another one. With 0 the disk completes each write at once, as in most models of Raft.</param>
 /// <param name="Heartbeats">How many additional heartbeat rounds a leader may start in its term.</param>
-/// <param name="PreVote">Whether members ask for pre-votes. Pre-votes only prevent some campaigns, so more can happen
+/// <param name="PreVote">Whether members request pre-votes. Pre-votes only prevent some campaigns, so more can happen
 /// without them.</param>
 internal sealed record RaftBounds(int Terms, int Timeouts, int Proposals, int Crashes, int Writes, int Heartbeats, bool PreVote)
 {
     /// <summary>
-    /// Whether answers may arrive after the end of their term. In the other searches they are removed, because the code
+    /// Whether responses may arrive after the end of their term. In the other searches they are removed, because the code
     /// ignores them. This search checks that it really does.
     /// </summary>
     public bool KeepsLateResponses { get; init; }

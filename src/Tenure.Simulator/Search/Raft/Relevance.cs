@@ -38,7 +38,7 @@ internal sealed class Relevance(SnapshotTable snapshots, RaftBounds bounds)
     /// <summary>
     /// Whether a request to append, which changes nothing now, will never change anything. This is so if its entries
     /// and its commit index are on the receiver's disk, and there can be no later term in which the old request would
-    /// be answered.
+    /// get a response.
     /// </summary>
     public bool IsKnownForGood(Message message, MemberSnapshot receiver)
     {
