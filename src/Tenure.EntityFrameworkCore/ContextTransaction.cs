@@ -81,8 +81,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         await RequireIntactAsync(async () =>
         {
             await CompleteAsync(transaction, Row.Table.RequireIntact);
-            // A savepoint fails in an aborted transaction, and Npgsql sends it in the commit's round trip.
-            if (Row.Table.Dialect == SqlDialect.PostgreSql) await transaction.SaveAsync("tenure");
+            await Row.Provider.PrepareCommitAsync(transaction);
         });
         await _transaction!.CommitAsync();
         _isCommitted = true;

@@ -118,7 +118,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
             return "it does not use the options of AddDbContext. Give it a constructor that passes "
                 + $"DbContextOptions<{name}> to its base class.";
         if (context is null) return null;
-        return context.Database.IsRelational() && (dialect ?? Providers.DialectOf(context.Database.ProviderName)) is not null
+        return context.Database.IsRelational() && (dialect ?? Providers.DefaultDialect(context.Database.ProviderName)) is not null
             ? null
             : Providers.Unsupported(context.Database.ProviderName);
     }

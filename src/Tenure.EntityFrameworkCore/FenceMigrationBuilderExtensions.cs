@@ -31,7 +31,7 @@ public static class FenceMigrationBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(migrationBuilder);
         SqlDialect dialect = options?.Dialect
-            ?? Providers.DialectOf(migrationBuilder.ActiveProvider)
+            ?? Providers.DefaultDialect(migrationBuilder.ActiveProvider)
             ?? throw new NotSupportedException(
                 $"The fence of the election '{fence.Scope}' cannot be created: {Providers.Unsupported(migrationBuilder.ActiveProvider)}");
         migrationBuilder.Sql(fence.ProvisionScript(dialect));

@@ -17,7 +17,7 @@ public abstract partial class ServerFenceTests<TDatabase>
         await using DbConnection pooled = await Database.OpenAsync(), paused = await Database.OpenAsync();
         await fence.ProvisionAsync(pooled);
         if (keepsSnapshot && Database.Dialect == SqlDialect.MySql) await paused.ExecuteAsync("SET autocommit = 0");
-        FenceRow row = new(scope, FenceTable.Of(Database.Dialect, "tenure_fence", isGroup), paused);
+        FenceRow row = new(scope, SqlProviders.Of(Database.Dialect).Fences("tenure_fence", isGroup), paused);
         List<long> listed;
         await using (await fence.BeginTransactionAsync(pooled, TokenOf(1)))
             listed = await row.HoldersAsync(TokenOf(2), CancellationToken.None);
@@ -35,7 +35,7 @@ public abstract partial class ServerFenceTests<TDatabase>
     public async Task A_termination_whose_check_fails_leaves_the_session_on_the_list()
     {
         await using DbConnection connection = await Database.OpenAsync();
-        FenceRow row = new(Scope, FenceTable.Of(Database.Dialect, "missing_fence"), connection);
+        FenceRow row = new(Scope, SqlProviders.Of(Database.Dialect).Fences("missing_fence"), connection);
 
         (await row.EndAsync([int.MaxValue], Token(2), CancellationToken.None)).ShouldHaveSingleItem();
     }

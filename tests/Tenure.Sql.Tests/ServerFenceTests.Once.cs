@@ -176,7 +176,8 @@ public abstract partial class ServerFenceTests<TDatabase>
         string table = $"old_{Guid.NewGuid():n}";
         SqlFence[] fences = [.. Enumerable.Range(0, 4).Select(job => new SqlFence($"job-{job}", new() { Table = table }))];
         await using DbConnection admin = await Database.OpenAsync();
-        foreach (SqlFence fence in fences) await admin.ExecuteAsync(FenceTable.Of(Database.Dialect, table).Provision(fence.Scope));
+        foreach (SqlFence fence in fences)
+            await admin.ExecuteAsync(SqlProviders.Of(Database.Dialect).Fences(table).Provision(fence.Scope));
 
         bool[] ran = await Task.WhenAll(fences.Select(async fence =>
         {

@@ -180,7 +180,7 @@ public abstract partial class SqlFenceTests<TDatabase>
     /// <summary>Provisions a fence as the versions without ticks did.</summary>
     protected async Task<SqlFence> ProvisionWithoutPositionsAsync(DbConnection connection, string table)
     {
-        await connection.ExecuteAsync(FenceTable.Of(database.Dialect, table).Provision(Scope));
+        await connection.ExecuteAsync(SqlProviders.Of(database.Dialect).Fences(table).Provision(Scope));
         return new SqlFence(Scope, new() { Table = table });
     }
 

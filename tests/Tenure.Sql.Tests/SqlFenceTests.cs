@@ -33,7 +33,8 @@ public abstract partial class SqlFenceTests<TDatabase>(TDatabase database) : ICl
         await using DbConnection connection = await Database.OpenAsync();
         await fence.RaiseAsync(connection, Token(2));
 
-        await new FenceRow(Scope, FenceTable.Of(Database.Dialect, "tenure_fence"), connection).RaiseAsync(Token(1), CancellationToken.None);
+        FenceTable table = SqlProviders.Of(Database.Dialect).Fences("tenure_fence");
+        await new FenceRow(Scope, table, connection).RaiseAsync(Token(1), CancellationToken.None);
 
         (await fence.GetStatusAsync(connection)).Highest.ShouldBe(Token(2));
     }

@@ -9,14 +9,9 @@ namespace Tenure.Cli.Commands;
 /// </summary>
 internal static class FenceSqlCommand
 {
-    private static readonly Dictionary<string, SqlDialect> Dialects = new(StringComparer.OrdinalIgnoreCase)
-    {
-        ["postgres"] = SqlDialect.PostgreSql,
-        ["mariadb"] = SqlDialect.MySql,
-        ["mysql"] = SqlDialect.MySql,
-        ["sqlite"] = SqlDialect.Sqlite,
-        ["sqlserver"] = SqlServer.Dialect,
-    };
+    private static readonly Dictionary<string, SqlDialect> Dialects = SqlProviders.All
+        .SelectMany(provider => provider.CommandLineNames, (provider, name) => (name, provider.Dialect))
+        .ToDictionary(StringComparer.OrdinalIgnoreCase);
 
     private static readonly Argument<SqlDialect> Database = new("DATABASE")
     {
@@ -148,6 +143,7 @@ internal static class FenceSqlCommand
         SqlFenceOptions options = new() { Table = parsed.GetValue(Table)! };
         SqlFence fence = parsed.GetValue(Group) is { } group ? SqlFence.ForGroup(group, options) : new(parsed.GetValue(Scope)!, options);
         if (parsed.GetValue(Highest)) return [fence.HighestTokenQuery(dialect)];
+        SqlGuards guards = SqlProviders.Of(dialect).Guards;
         SqlGuardOptions guard = new()
         {
             AllowInserts = parsed.GetValue(AllowInserts),
@@ -157,7 +153,7 @@ internal static class FenceSqlCommand
         return
         [
             .. guard.OtherWriters.Prepend(fence).Select(writer => writer.ProvisionScript(dialect)),
-            .. (parsed.GetValue(Guard) ?? []).Select(table => SqlGuards.Of(dialect).CreateInClient(fence.GuardOf(table, guard))),
+            .. (parsed.GetValue(Guard) ?? []).Select(table => guards.CreateInClient(fence.GuardOf(table, guard))),
         ];
     }
 }

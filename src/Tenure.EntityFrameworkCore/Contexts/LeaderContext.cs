@@ -51,8 +51,8 @@ internal sealed partial class LeaderContext(
         if (context.Database.CurrentTransaction is null && FencedTransaction.On(context.Database.GetDbConnection()) is not null)
             throw TransactionEnded();
 
-        // SqlClient ignores a transaction that the server has rolled back, so the write would commit by itself.
-        if (Providers.IsSqlServer(context.Database.ProviderName)
+        // The server has rolled the transaction back, and with such a driver the write would commit by itself.
+        if (Providers.Find(context)?.IgnoresEndedTransaction == true
             && context.Database.CurrentTransaction?.GetDbTransaction() is { Connection: null })
         {
             throw TransactionEnded();

@@ -45,8 +45,8 @@ internal static class DatabaseGuards
     public static async Task CheckAsync(DbContext context, DbConnection connection, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        if (Declared(context) is [var first, ..] && GuardsOf(context) is MySqlGuards && MySqlPool.KeepsMarks(connection))
-            throw new UnfitFenceException(FenceProblem.NotProvisioned, $"{first.Table.DisplayName()} is guarded: {MySqlPool.Fix}");
+        if (Declared(context) is [var first, ..] && ProviderOf(context).FindPoolFix(connection) is string fix)
+            throw new UnfitFenceException(FenceProblem.NotProvisioned, $"{first.Table.DisplayName()} is guarded: {fix}");
         if (await DescribeMissingAsync(context, connection, cancellationToken) is { } problem)
             throw new UnfitFenceException(FenceProblem.NotProvisioned, problem);
     }
@@ -65,16 +65,17 @@ internal static class DatabaseGuards
         foreach (GuardedTable guarded in Declared(context))
         {
             TableGuard guard = guarded.InSql(context.GetService<ISqlGenerationHelper>());
-            if (!await GuardsOf(context).ExistsAsync(connection, guard, cancellationToken)) missing.Add(guarded.Table.DisplayName());
+            bool exists = await ProviderOf(context).Guards.ExistsAsync(connection, guard, cancellationToken);
+            if (!exists) missing.Add(guarded.Table.DisplayName());
         }
 
         if (missing.Count == 0) return null;
-        string database = GuardsOf(context) is SqliteGuards ? connection.DataSource : connection.Database;
+        string database = ProviderOf(context).DatabaseName(connection);
         return $"The model of {context.GetType().Name} declares a guard for {string.Join(", ", missing)}, but the database '{database}' "
             + "lacks it. Apply a migration that adds it. If it was dropped or disabled, call Database.CreateGuardsAsync() once.";
     }
 
-    private static SqlGuards GuardsOf(DbContext context) => SqlGuards.Of(GuardedTable.DialectOf(context.Database.ProviderName));
+    private static SqlProvider ProviderOf(DbContext context) => Providers.ForGuards(context.Database.ProviderName);
 
     private static List<GuardedTable> Declared(DbContext context)
     {

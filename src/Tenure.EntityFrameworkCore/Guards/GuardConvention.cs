@@ -15,9 +15,6 @@ internal sealed class GuardConvention(IDbContextOptions options, IDatabaseProvid
     /// <summary>Signals to a declaration, which sees only the model, that the options have this convention.</summary>
     private const string Present = "Tenure:UsesTableGuards";
 
-    /// <summary>SQL Server refuses an OUTPUT clause without INTO on a table with a trigger.</summary>
-    private const string UseOutputClause = "SqlServer:UseSqlOutputClause";
-
     public static void ThrowIfAbsent(IReadOnlyEntityType type, string writer)
     {
         if (type.Model[Present] is not null) return;
@@ -43,11 +40,16 @@ internal sealed class GuardConvention(IDbContextOptions options, IDatabaseProvid
         model.RemoveAnnotation(Present);
         if (!options.Extensions.OfType<RelationalOptionsExtension>().Any() || ModelGuards.Of(model).Count == 0) return;
         GuardOptionsExtension.ThrowIfReplaced(options);
-        if (GuardedTable.DialectOf(provider.Name) != SqlServer.Dialect) return;
+        foreach ((string name, object value) in Providers.ForGuards(provider.Name).GuardedTableAnnotations)
+            AnnotateGuardedTables(model, name, value);
+    }
+
+    private static void AnnotateGuardedTables(IConventionModel model, string name, object value)
+    {
         foreach (IConventionEntityType type in model.GetEntityTypes().Where(type => ModelGuards.DeclarerOf(type) is not null))
         {
-            type.SetAnnotation(UseOutputClause, false);
-            foreach (var fragment in type.GetMappingFragments(StoreObjectType.Table)) fragment.SetAnnotation(UseOutputClause, false);
+            type.SetAnnotation(name, value);
+            foreach (var fragment in type.GetMappingFragments(StoreObjectType.Table)) fragment.SetAnnotation(name, value);
         }
     }
 }

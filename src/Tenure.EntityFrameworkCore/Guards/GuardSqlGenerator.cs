@@ -13,9 +13,9 @@ internal sealed class GuardSqlGenerator(
 {
     private IMigrationsSqlGenerator Wrapped => field ??= GuardOptionsExtension.CreateWrapped<IMigrationsSqlGenerator>(services);
 
-    private SqlDialect Dialect => GuardedTable.DialectOf(provider.Name);
+    private SqlProvider Database => Providers.ForGuards(provider.Name);
 
-    private SqlGuards Guards => SqlGuards.Of(Dialect);
+    private SqlGuards Guards => Database.Guards;
 
     public IReadOnlyList<MigrationCommand> Generate(
         IReadOnlyList<MigrationOperation> operations,
@@ -33,13 +33,13 @@ internal sealed class GuardSqlGenerator(
 
         List<MigrationCommand> commands = [.. Wrapped.Generate(others, model, options)];
         if (others.Any(MayWriteRows)) commands = [.. WithBypass(commands, options)];
-        // MySQL commits each step, so the old guard stays as long as it can.
+        // If each step commits, the old guard stays as long as it can.
         commands.InsertRange(
-            Dialect == SqlDialect.MySql ? commands.Count : 0,
+            Database.CommitsEachSchemaChange ? commands.Count : 0,
             Commands(removed.Select(guarded => Guards.Drop(guarded.InSql(sql).Table)), options));
         IEnumerable<string> creations = added.Union(blocking).Union(destroyed).Select(guarded => Create(guarded.InSql(sql), options));
         commands.InsertRange(
-            PlaceOfCreations(commands, others), Commands([.. GuardedTable.Provision(added, Dialect), .. creations], options));
+            PlaceOfCreations(commands, others), Commands([.. GuardedTable.Provision(added, Database.Dialect), .. creations], options));
         return commands;
     }
 
@@ -56,16 +56,14 @@ internal sealed class GuardSqlGenerator(
     private static bool MayWriteRows(MigrationOperation operation) =>
         operation is InsertDataOperation or UpdateDataOperation or DeleteDataOperation or SqlOperation or AlterColumnOperation;
 
-    /// <summary>PostgreSQL does not change the type of a column that a trigger names.</summary>
     private bool Blocks(GuardedTable guarded, MigrationOperation operation) =>
-        Dialect == SqlDialect.PostgreSql && operation is AlterColumnOperation column && TableOf(column) == guarded.Table
+        Database.TriggersBlockColumnChanges && operation is AlterColumnOperation column && TableOf(column) == guarded.Table
         && guarded.Rule.Writers.Any(writer => writer.Column == column.Name);
 
-    /// <summary>For most changes, SQLite's provider copies a table into a new one, without its triggers.</summary>
     private bool MayDestroy(MigrationOperation operation, GuardedTable guarded) => operation switch
     {
         CreateTableOperation created => TableOf(created) == guarded.Table,
-        ITableMigrationOperation change => Dialect == SqlDialect.Sqlite && change.Table == guarded.Table.Name,
+        ITableMigrationOperation change => Database.RebuildsChangedTables && change.Table == guarded.Table.Name,
         _ => false,
     };
 
@@ -99,14 +97,14 @@ internal sealed class GuardSqlGenerator(
 
     private string Create(TableGuard guard, MigrationsSqlGenerationOptions options)
     {
-        if (Dialect != SqlDialect.MySql || !options.HasFlag(MigrationsSqlGenerationOptions.Idempotent))
-            return options.HasFlag(MigrationsSqlGenerationOptions.Script) ? Guards.CreateInClient(guard) : Guards.Create(guard);
+        if (options.HasFlag(MigrationsSqlGenerationOptions.Idempotent))
+        {
+            // Without a connection, only the provider's options name the server.
+            IEnumerable<string> logged = contextOptions.Extensions.Select(extension => extension.Info.LogFragment);
+            if (Database.IdempotentGuardScript(guard, logged) is string script) return script;
+        }
 
-        // An idempotent script runs each command in a procedure. Without a connection, only the provider's options name the server.
-        return contextOptions.Extensions.Any(each => each.Info.LogFragment.Contains("mariadb", StringComparison.OrdinalIgnoreCase))
-            ? MySqlGuards.CreateInProcedure(guard)
-            : throw new NotSupportedException(
-                $"MySQL cannot create the guard of {guard.Table} in an idempotent script. Leave out --idempotent, or use a bundle.");
+        return options.HasFlag(MigrationsSqlGenerationOptions.Script) ? Guards.CreateInClient(guard) : Guards.Create(guard);
     }
 
     private IReadOnlyList<MigrationCommand> Commands(IEnumerable<string> scripts, MigrationsSqlGenerationOptions options) =>

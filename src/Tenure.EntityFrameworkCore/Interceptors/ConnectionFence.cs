@@ -99,8 +99,8 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         if (change.CurrentState != ConnectionState.Open || !_contexts.TryGetValue(connection, out DbContext? context)) return;
         if (HasNewUser(context)) ReopenCheck.Stop(connection);
         if (FindUnlessDisposed(context) is not { State.IsOpening: false } leader) return;
-        // SqlClient cannot run asynchronous commands in this event.
-        if (Providers.DialectOf(context.Database.ProviderName) is not { } dialect) return;
+        SqlProvider? provider = Providers.Find(context);
+        if (provider is null || !provider.AllowsAsyncInOpenEvent) return;
         // This event has to block, so it does not repeat the host's raise.
         if (leader.Fence.HasRaised(connection, leader.Token) || !leader.NeedsRaise(connection)) return;
         try
@@ -109,7 +109,7 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         }
         catch
         {
-            ReopenBlocker.UndoOpen(connection, dialect);
+            provider.UndoOpen(connection);
             throw;
         }
     }

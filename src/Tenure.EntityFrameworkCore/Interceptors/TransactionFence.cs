@@ -64,7 +64,7 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     private static DbConnection? ConnectionToClose(DbContext? context)
     {
         if (context?.Database.GetDbConnection() is not { } connection || FencedTransaction.On(connection) is null) return null;
-        return Providers.DialectOf(context.Database.ProviderName) == SqlDialect.Sqlite && connection.DataSource is "" ? null : connection;
+        return Providers.Find(context)?.IsTemporary(connection) == true ? null : connection;
     }
 
 #pragma warning disable EF1001 // No interceptor sees every end of SaveChanges, so a flag of our own could be stale.

@@ -32,8 +32,7 @@ internal static partial class Writes
         eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery
             && ChangeOfSchema().IsMatch(command.CommandText);
 
-    private static bool FunctionsCanWrite(DbContext context) =>
-        !Providers.IsSqlServer(context.Database.ProviderName) && Providers.DialectOf(context.Database.ProviderName) != SqlDialect.Sqlite;
+    private static bool FunctionsCanWrite(DbContext context) => Providers.Find(context)?.FunctionsCanWrite ?? true;
 
     [GeneratedRegex(@"\b(search_path|SCHEMA|ROLE|USE)\b", RegexOptions.IgnoreCase)]
     private static partial Regex ChangeOfSchema();

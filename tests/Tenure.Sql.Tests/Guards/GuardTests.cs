@@ -114,7 +114,7 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
     public async Task A_bypass_ends_and_a_guard_can_be_removed()
     {
         await using DbConnection connection = await GuardAsync();
-        SqlGuards guards = SqlGuards.Of(database.Dialect);
+        SqlGuards guards = SqlProviders.Of(database.Dialect).Guards;
         await connection.ExecuteAsync($"{guards.BeginBypass} {Update}; {guards.EndBypass}");
         await ShouldRefuseAsync(connection.ExecuteAsync(Update));
         (await ExistsAsync(connection)).ShouldBeTrue();
@@ -151,7 +151,7 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
 
         (await Should.ThrowAsync<DbException>(connection.ExecuteAsync($"INSERT INTO {table} VALUES (1)"))).Message.ShouldContain(Scope);
         await WriteAsync(connection, fence, FencingToken.Create(fence.Scope, 1, "a"), $"INSERT INTO {table} VALUES (1)");
-        (await SqlGuards.Of(database.Dialect).ExistsAsync(connection, fence.GuardOf(table, new()), default)).ShouldBeTrue();
+        (await SqlProviders.Of(database.Dialect).Guards.ExistsAsync(connection, fence.GuardOf(table, new()), default)).ShouldBeTrue();
     }
 
     protected FencingToken Token(long number) => FencingToken.Create(Scope, number, "a");
@@ -159,7 +159,7 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
     protected Task<int> CountAsync(DbConnection connection) => connection.ExecuteScalarAsync<int>($"SELECT n FROM {Table} WHERE id = 1");
 
     protected Task<bool> ExistsAsync(DbConnection connection) =>
-        SqlGuards.Of(database.Dialect).ExistsAsync(connection, Fence.GuardOf(Table, new()), default);
+        SqlProviders.Of(database.Dialect).Guards.ExistsAsync(connection, Fence.GuardOf(Table, new()), default);
 
     protected static Task WriteAsync(DbConnection connection, SqlFence fence, FencingToken token, string write) =>
         fence.ExecuteAsync(connection, token, (_, transaction, _) => connection.ExecuteAsync(write, transaction: transaction));

@@ -96,8 +96,8 @@ public sealed class SqlServerSyntaxTests
             .GetMethod("CreateException", Hidden, [typeof(SqlErrorCollection), typeof(string)])!
             .Invoke(null, [errors, "16.0"])!;
 
-        $"{new SqlServerFenceTable("t").FailureIn(exception)}".ShouldBe(failure);
-        new SqlServerRecordTable("t").IsPermanent(exception).ShouldBe(isPermanent);
+        $"{SqlServerProvider.Instance.Classify(exception)}".ShouldBe(failure);
+        SqlServerProvider.Instance.IsPermanent(exception).ShouldBe(isPermanent);
     }
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class ProxySqlTests
     [InlineData(true)]
     public void No_request_of_a_raise_begins_with_a_word_that_diverts_it(bool isForGroup)
     {
-        FenceTable table = FenceTable.Of(SqlDialect.MySql, "tenure_fence", isForGroup);
+        FenceTable table = SqlProviders.Of(SqlDialect.MySql).Fences("tenure_fence", isForGroup);
         string?[] requests =
         [
             table.Read, table.Holders, table.Stragglers, table.IdleStragglers, table.End(53), table.KeepSession,

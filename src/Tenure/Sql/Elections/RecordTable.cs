@@ -7,8 +7,10 @@ namespace Tenure.Sql;
 /// A row's key is the SHA-256 of the record's name in hexadecimal, so no collation, padding or limit on keys can merge
 /// two names. Each write is one request that commits by itself, so a paused process holds no lock on a server.
 /// </remarks>
-internal abstract class RecordTable(string name)
+internal abstract class RecordTable(SqlProvider provider, string name)
 {
+    public SqlProvider Provider => provider;
+
     public string Name => name;
 
     /// <summary>Creates the table unless it exists.</summary>
@@ -24,20 +26,8 @@ internal abstract class RecordTable(string name)
     public virtual string Update =>
         $"UPDATE {name} SET version = @version, content = @content WHERE id = @id AND version = @expected";
 
-    public static RecordTable Of(SqlDialect dialect, string name) => dialect switch
-    {
-        SqlDialect.MySql => new MySqlRecordTable(name),
-        SqlDialect.Sqlite => new SqliteRecordTable(name),
-        SqlServer.Dialect => new SqlServerRecordTable(name),
-        _ => throw new ArgumentException(
-            "For an election on PostgreSQL, call UsePostgres or PostgresElection.Create (package Tenure.Postgres)."),
-    };
-
     /// <summary>Returns the value of the parameter <c>@name</c>.</summary>
     public virtual string Encode(string text) => text;
-
-    /// <summary>Returns the value of the parameter <c>@content</c>.</summary>
-    public virtual object Encode(ReadOnlyMemory<byte> content) => content.ToArray();
 
     /// <summary>Runs <see cref="Insert"/> or <see cref="Update"/>, and returns whether it wrote the row.</summary>
     /// <remarks>The version always changes, so a driver may count either matched or changed rows.</remarks>
@@ -46,9 +36,4 @@ internal abstract class RecordTable(string name)
     /// <summary>Returns a warning for each setting with which the database can lose a commit.</summary>
     /// <exception cref="NotSupportedException">The database cannot hold an election.</exception>
     public abstract List<string> Check(Func<string, DbCommand> command);
-
-    public abstract bool IsMissing(DbException exception);
-
-    /// <summary>Whether only an operator can fix the error, such as a wrong password or a missing right.</summary>
-    public abstract bool IsPermanent(DbException exception);
 }

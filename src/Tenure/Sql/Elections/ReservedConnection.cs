@@ -33,7 +33,7 @@ internal sealed class ReservedConnection
     public SqlDialect DetectDialect()
     {
         using DbConnection connection = Create();
-        return FenceTable.DialectOf(connection, nameof(SqlElectionOptions));
+        return SqlProviders.Detect(connection, nameof(SqlElectionOptions)).Dialect;
     }
 
     public IDisposable Reserve()

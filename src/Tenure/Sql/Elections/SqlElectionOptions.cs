@@ -47,7 +47,7 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
     /// <exception cref="ArgumentException">The database is not supported.</exception>
     internal Func<string, IVersionedObject> Opener(string? election)
     {
-        RecordTable table = RecordTable.Of(Dialect ?? Connection!.DetectDialect(), Table);
+        RecordTable table = SqlProviders.Of(Dialect ?? Connection!.DetectDialect()).Records(Table);
         return name => new SqlRecord(name, table, Connection!, this)
         {
             Reservation = name == election ? Connection!.Reserve() : null,

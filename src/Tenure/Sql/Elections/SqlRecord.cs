@@ -25,7 +25,7 @@ internal sealed class SqlRecord(
 
     public Task<string?> TryWriteAsync(
         ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken) =>
-        Run(open => Write(open, table.Encode(content), expected), canRepeat: false, cancellationToken);
+        Run(open => Write(open, table.Provider.ContentParameter(content), expected), canRepeat: false, cancellationToken);
 
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
         Run<IReadOnlyList<string>>(
@@ -33,7 +33,7 @@ internal sealed class SqlRecord(
 
     public bool IsTransient(Exception exception) => exception switch
     {
-        DbException error => !table.IsPermanent(error),
+        DbException error => !table.Provider.IsPermanent(error),
         // The connection string is wrong, the data source is disposed of, or a column has another type.
         ArgumentException or ObjectDisposedException or InvalidCastException => false,
         _ => true,
@@ -56,7 +56,7 @@ internal sealed class SqlRecord(
             using DbDataReader row = command.ExecuteReader();
             return row.Read() ? new VersionedContent(row.GetFieldValue<byte[]>(1), row.GetString(0)) : null;
         }
-        catch (DbException exception) when (table.IsMissing(exception))
+        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable)
         {
             return options.CreateTable ? null : throw NoTable(exception);
         }
@@ -73,7 +73,7 @@ internal sealed class SqlRecord(
         {
             return table.Write(command) ? version : null;
         }
-        catch (DbException exception) when (table.IsMissing(exception))
+        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable)
         {
             if (!options.CreateTable) throw NoTable(exception);
             if (expected is not null) return null;
@@ -93,13 +93,8 @@ internal sealed class SqlRecord(
         DbCommand command = open.CreateCommand();
         command.CommandText = text;
         command.CommandTimeout = (int)Math.Ceiling(options.AttemptTimeout.TotalSeconds);
-        foreach ((string key, object value) in values.Append(("@id", _id)))
-        {
-            DbParameter parameter = command.CreateParameter();
-            (parameter.ParameterName, parameter.Value) = (key, value);
-            command.Parameters.Add(parameter);
-        }
-
+        foreach ((string key, object value) in values) command.AddParameter(key, value);
+        command.AddParameter("@id", _id);
         return command;
     }
 }

@@ -77,7 +77,7 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
                 await row.RaiseAsync(token, cancellationToken);
                 isStored = true;
             }
-            catch (DbException exception) when (row.FailureIn(exception) is FenceError.Locked or FenceError.Conflict)
+            catch (DbException exception) when (row.Classify(exception) is SqlErrorKind.Locked or SqlErrorKind.Conflict)
             {
                 if (Stopwatch.GetElapsedTime(began) >= options.LockTimeout) throw Busy(row, exception);
                 await row.EndAsync(await row.HoldersAsync(token, cancellationToken), token, cancellationToken);

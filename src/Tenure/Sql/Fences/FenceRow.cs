@@ -17,6 +17,8 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
 
     public FenceTable Table => table;
 
+    public SqlProvider Provider => table.Provider;
+
     public string Scope => scope;
 
     public DbConnection Connection => connection;
@@ -32,7 +34,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     /// <summary>Returns the value of the column <c>scope</c>.</summary>
     public static string KeyOf(string scope, bool isGroup) => Uri.EscapeDataString(scope) + (isGroup ? "/" : "");
 
-    public FenceError FailureIn(DbException exception) => table.FailureIn(exception);
+    public SqlErrorKind Classify(DbException exception) => Provider.Classify(exception);
 
     public GroupRows RowsOf(string group) => new(group, table, connection);
 
@@ -57,11 +59,11 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
                 return;
             }
             catch (DbException exception) when (
-                attempt < MaxCreateAttempts && FailureIn(exception) is FenceError.Duplicate or FenceError.Conflict)
+                attempt < MaxCreateAttempts && Classify(exception) is SqlErrorKind.Duplicate or SqlErrorKind.Conflict)
             {
                 conflict = exception;
             }
-            catch (DbException exception) when (conflict is not null && FailureIn(exception) == FenceError.NotIntact)
+            catch (DbException exception) when (conflict is not null && Classify(exception) == SqlErrorKind.NotIntact)
             {
                 // The conflict has aborted a transaction of the caller, who needs to know the cause.
                 ExceptionDispatchInfo.Throw(conflict);
@@ -127,7 +129,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
     public void Check(string statement, FencingToken token)
     {
-        if (table.Dialect == SqlServer.Dialect) SqlClientOpen.TryAllowClose(connection);
+        Provider.AllowCloseInOpenEvent(connection);
         using DbCommand command = Command(statement, transaction: null, token);
         using DbDataReader row = command.ExecuteReader();
         if (!row.Read()) throw NotProvisioned();
@@ -162,7 +164,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
             catch (DbException exception)
             {
                 // The session may have ended, or belong to another user. If it keeps the row, we wait for it.
-                if (!table.CannotEnd(exception)) ending.Add(session);
+                if (!Provider.CannotEndSession(exception)) ending.Add(session);
             }
         }
 
@@ -238,7 +240,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
             bool isSeen = row.FieldCount > 3 && !row.IsDBNull(3) && row.GetInt64(3) == 0;
             return (Status(StoredFence.Of(row), expected), isSeen);
         }
-        catch (DbException exception) when (table.FailureIn(exception) == FenceError.NoTable)
+        catch (DbException exception) when (Classify(exception) == SqlErrorKind.NoTable)
         {
             throw NotProvisioned(exception);
         }
@@ -270,37 +272,28 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     private FenceException Damaged(string what, string rule) => new(
         FenceProblem.Damaged, $"The row of {Subject} in the table {table.Name} {what}. Nothing was written. {rule}");
 
-    private FenceException NotProvisioned(Exception? inner = null) => new(
-        FenceProblem.NotProvisioned,
-        $"The table {table.Name} has no fence for {Subject}. Create one once, by hand: "
-        + (Kind == FenceRowKind.Election
-            ? $"{nameof(SqlFence)}.{nameof(SqlFence.ProvisionAsync)}."
-            : $"{nameof(SqlFence)}.{nameof(SqlFence.ForGroup)}(name).{nameof(SqlFence.ProvisionAsync)}, or tenure fence sql --group.")
-        + (inner is null && table.Dialect == SqlDialect.PostgreSql
-            ? " If it exists, row-level security must let this user select and update it."
-            : ""),
-        inner);
+    private FenceException NotProvisioned(Exception? missingTable = null)
+    {
+        string method = Kind == FenceRowKind.Election
+            ? $"{nameof(SqlFence)}.{nameof(SqlFence.ProvisionAsync)}"
+            : $"{nameof(SqlFence)}.{nameof(SqlFence.ForGroup)}(name).{nameof(SqlFence.ProvisionAsync)}, or tenure fence sql --group";
+        string message = $"The table {table.Name} has no fence for {Subject}. Create one once, by hand: {method}.";
+        if (missingTable is null && Provider.HiddenRowAdvice is not null) message += $" {Provider.HiddenRowAdvice}";
+        return new FenceException(FenceProblem.NotProvisioned, message, missingTable);
+    }
 
     public DbCommand Command(string text, DbTransaction? transaction = null, FencingToken? token = null)
     {
         DbCommand command = connection.CreateCommand();
         command.CommandText = text;
         command.Transaction = transaction ?? open;
-        AddParameter(command, "@scope", KeyOf(scope, Kind == FenceRowKind.Group));
+        command.AddParameter("@scope", KeyOf(scope, Kind == FenceRowKind.Group));
         if (token is not null)
         {
-            AddParameter(command, "@number", token.Number);
-            AddParameter(command, "@token", token.ToString());
+            command.AddParameter("@number", token.Number);
+            command.AddParameter("@token", token.ToString());
         }
 
         return command;
-    }
-
-    public static void AddParameter(DbCommand command, string name, object value)
-    {
-        DbParameter parameter = command.CreateParameter();
-        parameter.ParameterName = name;
-        parameter.Value = value;
-        command.Parameters.Add(parameter);
     }
 }

@@ -2,34 +2,6 @@ using System.Data.Common;
 
 namespace Tenure;
 
-/// <summary>What an error of the database means for a fence.</summary>
-internal enum FenceError
-{
-    /// <summary>Nothing that we can help with.</summary>
-    Other,
-
-    /// <summary>There is no table of fences.</summary>
-    NoTable,
-
-    /// <summary>Another transaction has locked the fence's row, or the whole database.</summary>
-    Locked,
-
-    /// <summary>The row has changed since this transaction began. Another attempt can succeed.</summary>
-    Conflict,
-
-    /// <summary>The transaction was aborted or has ended, so <see cref="FenceTable.CommitIfIntact"/> did not commit.</summary>
-    NotIntact,
-
-    /// <summary>This user lacks a privilege.</summary>
-    Denied,
-
-    /// <summary>The database or the session accepts no writes.</summary>
-    ReadOnly,
-
-    /// <summary>Another session has created the same table at the same time.</summary>
-    Duplicate,
-}
-
 /// <summary>
 /// The table of fences, and all statements on it. Each row has the highest token of one election, as a number and as
 /// text. Names are percent-encoded, as in a token's text. So a name is safe inside a statement, and means the same in
@@ -49,7 +21,7 @@ internal enum FenceError
 /// those with its own token. A refused transaction is marked, too, because it also keeps the row until it ends.
 /// </para>
 /// </remarks>
-internal abstract class FenceTable(SqlDialect dialect, string name)
+internal abstract class FenceTable(SqlProvider provider, string name)
 {
     /// <summary>
     /// The most characters that a percent-encoded scope may have. The databases refuse longer keys.
@@ -59,16 +31,16 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     /// <summary>How long a new leader lets the transactions of the former one finish, in milliseconds.</summary>
     public const int WaitTimeout = 250;
 
-    public SqlDialect Dialect => dialect;
+    public SqlProvider Provider => provider;
 
     public string Name => name;
 
-    /// <summary>Whether the next user of a session inherits its marks: see <see cref="MySqlPool"/>.</summary>
-    public bool PoolKeepsMarks { get; private init; }
+    /// <summary>Whether the statements are made for <see cref="SqlProvider.PoolKeepsMarks"/>.</summary>
+    public bool PoolKeepsMarks { get; init; }
 
-    public PositionTables Positions => field ??= PositionTables.Of(this);
+    public PositionTables Positions => field ??= provider.Positions(name);
 
-    public PartitionStatements Partitions => field ??= PartitionStatements.Of(this);
+    public PartitionStatements Partitions => field ??= provider.Partitions(name);
 
     /// <summary>Creates the table, and the row of an election. What exists stays unchanged.</summary>
     /// <param name="scope">The election, percent-encoded. It is no parameter, so that people can run the text as a script.</param>
@@ -151,9 +123,6 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     /// </summary>
     public virtual string End(long session) => throw new NotSupportedException();
 
-    /// <summary>Whether <see cref="End"/> failed because there is no such session, or no right to end it.</summary>
-    public virtual bool CannotEnd(DbException exception) => true;
-
     /// <summary>A condition that holds if the row has this token, and keeps the row as it is.</summary>
     public abstract string Condition(string scope, FencingToken token);
 
@@ -162,45 +131,14 @@ internal abstract class FenceTable(SqlDialect dialect, string name)
     {
     }
 
-    public abstract FenceError FailureIn(DbException exception);
-
-    public static FenceTable Of(SqlDialect dialect, string name, bool isForGroup = false, bool poolKeepsMarks = false) => dialect switch
-    {
-        SqlDialect.PostgreSql => new PostgresFenceTable(name),
-        SqlDialect.MySql when isForGroup => new MySqlPartitionFenceTable(name) { PoolKeepsMarks = poolKeepsMarks },
-        SqlDialect.MySql => new MySqlFenceTable(name) { PoolKeepsMarks = poolKeepsMarks },
-        SqlServer.Dialect => new SqlServerFenceTable(name),
-        _ => new SqliteFenceTable(name),
-    };
-
     /// <summary>Whether the text can name a table in every database without quotes: <c>table</c> or <c>schema.table</c>.</summary>
     public static bool IsName(string text) =>
         text.Split('.') is { Length: <= 2 } parts
         && parts.All(part =>
             part.Length > 0 && !char.IsAsciiDigit(part[0]) && part.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'));
 
-    /// <param name="connection">A connection, which need not be open.</param>
-    /// <param name="options">The type of the options that can name the dialect instead.</param>
-    public static SqlDialect DialectOf(DbConnection connection, string options) => connection.GetType().Name switch
-    {
-        "NpgsqlConnection" => SqlDialect.PostgreSql,
-        "MySqlConnection" => SqlDialect.MySql,
-        "SqliteConnection" or "SQLiteConnection" => SqlDialect.Sqlite,
-        "SqlConnection" => throw new ArgumentException(
-            $"Support for SQL Server is experimental: to use it, set {options}.Dialect to SqlDialect.SqlServer.",
-            nameof(connection)),
-        string type => throw new ArgumentException(
-            $"A connection of the type {type} does not identify its database: set {options}.Dialect.",
-            nameof(connection)),
-    };
-
     /// <summary>A condition for a row that has this token, and is neither damaged nor of a later version.</summary>
     protected string Has(string scope, FencingToken token) =>
-        $"scope={Literal(scope)} AND token={Literal(token.ToString())} AND number={token.Number} AND format={FenceRow.CurrentFormat}";
-
-    /// <summary>
-    /// Writes percent-encoded text as a constant without @ and %. Tools that rewrite SQL do not know what a string is:
-    /// Dapper would expand a list named <c>orders</c> inside the token <c>report#1@orders-0</c>.
-    /// </summary>
-    protected abstract string Literal(string text);
+        $"scope={provider.Literal(scope)} AND token={provider.Literal(token.ToString())} "
+        + $"AND number={token.Number} AND format={FenceRow.CurrentFormat}";
 }

@@ -35,7 +35,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         try
         {
             if (await BeginAsync(cancellationToken) is not { } transaction) return default!;
-            using ReopenBlocker blocker = new(connection, Row.Table.Dialect, ConnectionLost);
+            using ReopenBlocker blocker = new(connection, Row.Provider, ConnectionLost);
             T result;
             Working.AddOrUpdate(connection, this);
             try
@@ -111,7 +111,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
             await step();
         }
         catch (Exception exception) when (
-            exception is InvalidOperationException || (exception is DbException error && Row.FailureIn(error) == FenceError.NotIntact))
+            exception is InvalidOperationException || (exception is DbException error && Row.Classify(error) == SqlErrorKind.NotIntact))
         {
             throw new FenceException(
                 FenceProblem.TransactionAborted,

@@ -10,24 +10,13 @@ namespace Tenure;
 internal sealed class ReopenBlocker : IDisposable
 {
     private readonly DbConnection _connection;
-    private readonly SqlDialect _dialect;
+    private readonly SqlProvider _provider;
     private readonly Func<Exception> _error;
 
-    public ReopenBlocker(DbConnection connection, SqlDialect dialect, Func<Exception> error)
+    public ReopenBlocker(DbConnection connection, SqlProvider provider, Func<Exception> error)
     {
-        (_connection, _dialect, _error) = (connection, dialect, error);
+        (_connection, _provider, _error) = (connection, provider, error);
         connection.StateChange += OnStateChange;
-    }
-
-    /// <summary>Leaves a connection closed whose <see cref="DbConnection.StateChange"/> handler is about to throw.</summary>
-    /// <remarks>
-    /// Most drivers stay open when a handler throws. Npgsql returns the session to its pool itself, and
-    /// would return it a second time after a call of Close. With multiplexing it has no session, and stays open too.
-    /// </remarks>
-    public static void UndoOpen(DbConnection connection, SqlDialect dialect)
-    {
-        if (dialect == SqlServer.Dialect) SqlClientOpen.Close(connection);
-        else if (dialect != SqlDialect.PostgreSql || PostgresPooler.IsMultiplexed(connection)) connection.Close();
     }
 
     public void Dispose() => _connection.StateChange -= OnStateChange;
@@ -35,7 +24,7 @@ internal sealed class ReopenBlocker : IDisposable
     private void OnStateChange(object sender, StateChangeEventArgs change)
     {
         if (change.CurrentState != ConnectionState.Open) return;
-        UndoOpen(_connection, _dialect);
+        _provider.UndoOpen(_connection);
         throw _error();
     }
 }

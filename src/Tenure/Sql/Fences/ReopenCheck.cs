@@ -1,7 +1,5 @@
 using System.Data;
 using System.Data.Common;
-using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace Tenure;
@@ -24,6 +22,11 @@ namespace Tenure;
 /// </remarks>
 internal sealed class ReopenCheck
 {
+    /// <summary>Runs only behind a pooler. The driver rolls it back when the connection is closed.</summary>
+    private const string BeginReadOnly = "BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY";
+
+    private const string EndReadOnly = "ROLLBACK";
+
     private static readonly ConditionalWeakTable<DbConnection, ReopenCheck> Checks = [];
     private static readonly AsyncLocal<object?> Flow = new();
 
@@ -46,7 +49,7 @@ internal sealed class ReopenCheck
     /// </summary>
     private bool _isFlowKnown;
 
-    /// <summary>Whether the connection is in the transaction of <see cref="PostgresPooler.BeginReadOnly"/>.</summary>
+    /// <summary>Whether the connection is in the transaction of <see cref="BeginReadOnly"/>.</summary>
     private bool _isReadOnly;
 
     /// <summary>Whether a fenced transaction has taken the place of the read-only one.</summary>
@@ -149,22 +152,9 @@ internal sealed class ReopenCheck
 
     private static ReopenCheck? Find(DbConnection connection) => Checks.TryGetValue(connection, out ReopenCheck? check) ? check : null;
 
-    /// <summary>Whether the transaction may have been open, as far as the driver reports.</summary>
-    private static bool WasOpen(DbTransaction transaction)
-    {
-        try
-        {
-            return transaction.Connection is not null;
-        }
-        catch (ObjectDisposedException exception)
-        {
-            return exception.InnerException is not null;
-        }
-    }
-
     private async Task EndReadOnlyAsync()
     {
-        if (Interlocked.Exchange(ref _isReadOnly, false)) await _row.ExecuteAsync(PostgresPooler.EndReadOnly, transaction: null);
+        if (Interlocked.Exchange(ref _isReadOnly, false)) await _row.ExecuteAsync(EndReadOnly, transaction: null);
     }
 
     private void OnStateChange(object sender, StateChangeEventArgs change)
@@ -176,7 +166,7 @@ internal sealed class ReopenCheck
         if (Interlocked.Exchange(ref _transaction, null) is { } transaction)
         {
             _lostTransaction = new(transaction);
-            if (!isOpen && !WasInterrupted(transaction)) Stop(_connection);
+            if (!isOpen && !_row.Provider.WasInterrupted(_connection, transaction)) Stop(_connection);
             // The work uses the connection on a thread that it did not start, so the flow says nothing about who reopens it.
             if (!IsOwnFlow && !IsBorrowed && _isHeld is null) _isFlowKnown = false;
         }
@@ -186,26 +176,26 @@ internal sealed class ReopenCheck
         if (!isOpen || _isOpeningFenced || IsHandedOn) return;
         try
         {
-            if (_row.Table.Dialect == SqlDialect.PostgreSql && PostgresPooler.IsMultiplexed(_connection))
+            if (_row.Provider.IsMultiplexed(_connection))
             {
                 throw GiveUp(
                     $"A connection was lost in a transaction of {_row.Subject}. With Multiplexing, nothing could fence the "
                     + "reopened connection. Retry on a new one, or turn Multiplexing off.");
             }
 
-            if (PostgresPooler.MayServe(_row)) MakeReadOnly();
+            if (_row.Provider.MayBeBehindPooler(_row)) MakeReadOnly();
             else MarkSession();
         }
         catch
         {
-            ReopenBlocker.UndoOpen(_connection, _row.Table.Dialect);
+            _row.Provider.UndoOpen(_connection);
             throw;
         }
     }
 
     private void MarkSession()
     {
-        NpgsqlPool.Exclude(_connection);
+        _row.Provider.ExcludeFromPool(_connection);
         _row.Check(_row.Table.MarkSession!, _token);
     }
 
@@ -219,7 +209,7 @@ internal sealed class ReopenCheck
                 + "could fence the reopened connection. Retry on a new one, or use ExecuteAsync or FenceDbContext.");
         }
 
-        using DbCommand begin = _row.Command(PostgresPooler.BeginReadOnly);
+        using DbCommand begin = _row.Command(BeginReadOnly);
         begin.ExecuteNonQuery();
         _isReadOnly = true;
     }
@@ -229,17 +219,5 @@ internal sealed class ReopenCheck
     {
         if (_token.Hosted is { } hosted && hosted.TryGetTarget(out Leadership? leadership)) leadership.HandOver();
         return new FenceException(FenceProblem.TransactionAborted, message);
-    }
-
-    /// <summary>Whether the session may have ended before the transaction did. A wrong yes costs one query for each reopening.</summary>
-    [UnconditionalSuppressMessage(
-        "Trimming", "IL2075", Justification = "If the property is trimmed, the transaction has the same information.")]
-    private bool WasInterrupted(DbTransaction transaction)
-    {
-        // SqlClient's transaction looks the same after a commit and after a lost session.
-        if (_row.Table.Dialect == SqlServer.Dialect) return true;
-        // Npgsql's transaction throws once it is disposed, which would cost an exception each time a connection is closed.
-        PropertyInfo? fullState = _connection.GetType().GetProperty("FullState");
-        return fullState?.GetValue(_connection) is ConnectionState state ? state != ConnectionState.Closed : WasOpen(transaction);
     }
 }

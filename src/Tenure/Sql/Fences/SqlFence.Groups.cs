@@ -76,7 +76,7 @@ public sealed partial class SqlFence
     /// <summary>Returns a query for the highest token of the election, or of any partition of the group.</summary>
     internal string HighestTokenQuery(SqlDialect dialect)
     {
-        FenceTable table = FenceTable.Of(dialect, _options.Table);
+        FenceTable table = SqlProviders.Of(dialect).Fences(_options.Table);
         (string query, string scope) =
             IsGroup ? (table.Partitions.ReadHighest, GroupRows.PrefixOf(Scope)) : (table.Read, Uri.EscapeDataString(Scope));
         return $"{query.Replace("@scope", $"'{scope}'", StringComparison.Ordinal)};";

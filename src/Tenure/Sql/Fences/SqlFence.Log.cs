@@ -141,7 +141,7 @@ public sealed partial class SqlFence
         {
             throw log.Unusable(user: null, exception);
         }
-        catch (DbException exception) when (row.FailureIn(exception) == FenceError.NotIntact)
+        catch (DbException exception) when (row.Classify(exception) == SqlErrorKind.NotIntact)
         {
             throw new FenceException(
                 FenceProblem.TransactionAborted,

@@ -37,7 +37,7 @@ public sealed partial class SqlFence
         {
             return false;
         }
-        catch (DbException exception) when (row.FailureIn(exception) is FenceError.Denied or FenceError.ReadOnly)
+        catch (DbException exception) when (row.Classify(exception) is SqlErrorKind.Denied or SqlErrorKind.ReadOnly)
         {
             return false;
         }

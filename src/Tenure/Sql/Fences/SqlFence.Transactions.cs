@@ -115,11 +115,11 @@ public sealed partial class SqlFence
             isAccepted = await row.LockAsync(transaction, token, cancellationToken);
             return isAccepted ? transaction : null;
         }
-        catch (DbException exception) when (row.FailureIn(exception) == FenceError.Conflict)
+        catch (DbException exception) when (row.Classify(exception) == SqlErrorKind.Conflict)
         {
             return null;
         }
-        catch (DbException exception) when (row.FailureIn(exception) == FenceError.Locked)
+        catch (DbException exception) when (row.Classify(exception) == SqlErrorKind.Locked)
         {
             throw FenceRaiser.Busy(row, exception);
         }

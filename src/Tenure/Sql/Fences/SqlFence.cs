@@ -163,7 +163,7 @@ public sealed partial class SqlFence
     /// <summary>Returns the statements that <see cref="ProvisionAsync"/> runs, for a migration tool.</summary>
     public string ProvisionScript(SqlDialect dialect)
     {
-        FenceTable table = FenceTable.Of(dialect, _options.Table);
+        FenceTable table = SqlProviders.Of(dialect).Fences(_options.Table);
         return $"{table.Provision(FenceRow.KeyOf(Scope, IsGroup))};\n{table.Positions.Create};";
     }
 
@@ -183,11 +183,13 @@ public sealed partial class SqlFence
 
     private FenceTable Table(DbConnection connection)
     {
-        SqlDialect dialect = _options.Dialect ?? FenceTable.DialectOf(connection, nameof(SqlFenceOptions));
-        bool poolKeepsMarks = dialect == SqlDialect.MySql && MySqlPool.KeepsMarks(connection);
-        return _table is { } known && known.Dialect == dialect && known.PoolKeepsMarks == poolKeepsMarks
-            ? known
-            : _table = FenceTable.Of(dialect, _options.Table, IsGroup, poolKeepsMarks);
+        SqlProvider provider = _options.Dialect is SqlDialect dialect
+            ? SqlProviders.Of(dialect)
+            : SqlProviders.Detect(connection, nameof(SqlFenceOptions));
+        bool poolKeepsMarks = provider.PoolKeepsMarks(connection);
+        FenceTable? last = _table;
+        if (last is not null && last.Provider == provider && last.PoolKeepsMarks == poolKeepsMarks) return last;
+        return _table = provider.Fences(_options.Table, IsGroup, poolKeepsMarks);
     }
 
     private InvalidOperationException NotRaised(FencingToken token) => new(

@@ -1,7 +1,3 @@
-using System.Data.Common;
-using System.Globalization;
-using System.Text;
-
 namespace Tenure;
 
 /// <summary>The table of fences on MariaDB and MySQL.</summary>
@@ -19,7 +15,7 @@ namespace Tenure;
 /// which has other sessions. So the requests of a raise begin with a parenthesis or with <c>DO 0</c> instead.
 /// </para>
 /// </remarks>
-internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
+internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance, name)
 {
     /// <summary>A mark is a hash of the column's bytes, whatever the character set of the connection is.</summary>
     protected const string ScopeParameter = "CONVERT(@scope USING ascii)";
@@ -112,8 +108,6 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
         KILL IF(/*! @tenure_listed */ > 0 AND {session} IN ({MarkOwners(session)}), {session}, 0)
         """;
 
-    public override bool CannotEnd(DbException exception) => ErrorNumber(exception) is 1094 or 1095;
-
     /// <remarks>
     /// The marks are in the WHERE clause, because the databases do not evaluate what EXISTS selects. Without the derived
     /// table and its limit, MariaDB would evaluate the condition again for each row that the statement changes.
@@ -122,24 +116,6 @@ internal class MySqlFenceTable(string name) : FenceTable(SqlDialect.MySql, name)
         $"EXISTS (SELECT 1 FROM (SELECT 1 FROM {Name} WHERE {Has(scope, token)} AND GET_LOCK({Mark("token", "CONNECTION_ID()")}, 0) = 1 "
         + $"AND GET_LOCK({Mark(ConditionScope, "CONNECTION_ID()")}, 0) = 1{AndConditionMarks} "
         + "LIMIT 1 LOCK IN SHARE MODE) AS once)";
-
-    /// <summary>The drivers for MySQL agree only on this way to expose the server's error number.</summary>
-    public static int ErrorNumber(DbException exception) =>
-        Convert.ToInt32(exception.Data["Server Error Code"], CultureInfo.InvariantCulture);
-
-    public override FenceError FailureIn(DbException exception) =>
-        ErrorNumber(exception) switch
-        {
-            1146 => FenceError.NoTable,
-            1205 or 1317 or 1969 or 3024 => FenceError.Locked,
-            1020 or 1213 or 1412 => FenceError.Conflict,
-            1036 or 1290 or 1792 or 1836 or 1874 => FenceError.ReadOnly,
-            1305 => FenceError.NotIntact,
-            1044 or 1142 or 1143 => FenceError.Denied,
-            _ => FenceError.Other,
-        };
-
-    protected override string Literal(string text) => $"_ascii x'{Convert.ToHexString(Encoding.ASCII.GetBytes(text))}'";
 
     /// <summary>Lists the session if it has a mark of the election, in a form that KILL itself can evaluate.</summary>
     protected virtual string MarkOwners(long session) =>

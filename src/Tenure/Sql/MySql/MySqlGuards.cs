@@ -49,9 +49,9 @@ internal sealed class MySqlGuards : SqlGuards
             return await trigger.ReadAsync(cancellationToken) && Unquoted(trigger.GetString(2)).Contains(
                 $"{Unquoted(SqlName.Parse(guard.Table).Text)} FOR EACH ROW", StringComparison.OrdinalIgnoreCase);
         }
-        catch (DbException exception) when (MySqlFenceTable.ErrorNumber(exception) is NoSuchTrigger or NoRightToTriggers)
+        catch (DbException exception) when (MySqlProvider.ErrorNumber(exception) is NoSuchTrigger or NoRightToTriggers)
         {
-            return MySqlFenceTable.ErrorNumber(exception) == NoRightToTriggers;
+            return MySqlProvider.ErrorNumber(exception) == NoRightToTriggers;
         }
 
         static string Unquoted(string text) => string.Concat(text.Split('`', '"'));

@@ -41,7 +41,4 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
     protected override string InsertEntry =>
         $"INSERT INTO {LogName} (scope, number, content) "
         + $"SELECT scope, number, COALESCE(UNHEX(@content), x'') FROM {PositionName} WHERE {IsPosition}";
-
-    /// <remarks>The drivers escape bytes with backslashes, which a server with NO_BACKSLASH_ESCAPES would store.</remarks>
-    public override object Encode(ReadOnlyMemory<byte> content) => Convert.ToHexString(content.Span);
 }

@@ -4,7 +4,7 @@ using System.Text;
 namespace Tenure.Sql;
 
 /// <summary>The table of records on MySQL and MariaDB. Each request commits, because autocommit may be off.</summary>
-internal sealed class MySqlRecordTable(string name) : RecordTable(name)
+internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.Instance, name)
 {
     private const string Commit = MySqlFenceTable.Commit;
 
@@ -28,12 +28,6 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(name)
         """;
 
     public override string Encode(string text) => Convert.ToHexString(Encoding.UTF8.GetBytes(text));
-
-    /// <remarks>
-    /// The drivers insert parameters into the statement, and escape them with backslashes. A server with the mode
-    /// NO_BACKSLASH_ESCAPES would store those. Hexadecimal digits mean the same in every mode and character set.
-    /// </remarks>
-    public override object Encode(ReadOnlyMemory<byte> content) => Convert.ToHexString(content.Span);
 
     /// <remarks>
     /// An administrator's account can write to a read-only replica, and would lead there while another candidate leads
@@ -79,15 +73,6 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(name)
                 + "candidates can then lead for up to a lease. Set it to 1."),
         ];
     }
-
-    public override bool IsMissing(DbException exception) => MySqlFenceTable.ErrorNumber(exception) == 1146;
-
-    /// <remarks>Oracle's driver wraps the error of a failed login.</remarks>
-    public override bool IsPermanent(DbException exception) =>
-        MySqlFenceTable.ErrorNumber(exception.InnerException as DbException ?? exception)
-            is 1044 or 1045 or 1130 or 1142 or 1143 or 1698 // Access is denied.
-            or 1046 or 1049 // There is no such database.
-            or 1054 or 1064 or 1103; // The table has other columns, or a name that the server does not accept.
 
     /// <summary>Returns the variables that this server has, and the table's engine if the table exists.</summary>
     private Dictionary<string, string> Settings(Func<string, DbCommand> command)

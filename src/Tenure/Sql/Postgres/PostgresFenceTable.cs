@@ -1,5 +1,3 @@
-using System.Data.Common;
-
 namespace Tenure;
 
 /// <summary>The table of fences on PostgreSQL.</summary>
@@ -9,7 +7,7 @@ namespace Tenure;
 /// whoever waits. Rows have no such queue for shared locks, so a former leader that writes without a pause could keep
 /// the next one waiting for ever.
 /// </remarks>
-internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.PostgreSql, name)
+internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvider.Instance, name)
 {
     /// <summary>The setting in which a transaction shows its token. Guarded tables check it: see <see cref="PostgresGuards"/>.</summary>
     public const string Shown = "tenure.token";
@@ -140,33 +138,19 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(SqlDialect.Po
         WHERE holder.pid IN ({Holders}) OR holder.pid IN ({Stragglers})
         """;
 
-    public override bool CannotEnd(DbException exception) => FailureIn(exception) == FenceError.Denied;
-
     /// <remarks>
     /// One column costs less than two, and the constants let a prepared statement compute the key of the mark only once.
     /// The functions are not in the WHERE clause, because PostgreSQL may call them there for other rows, too. The inner ones
     /// run before the row is locked, when it may still get another token. The offset keeps the planner from dropping the outer one.
     /// </remarks>
-    public override string Condition(string scope, FencingToken token) =>
-        $"EXISTS(SELECT {SetChecked(Name, Literal(token.ToString()))}"
-        + $"FROM(SELECT num_nulls(set_config('{Shown}',{Literal(token.ToString())},true),"
-        + $"{Mark(Key(Literal(token.ToString()), Literal(scope), $"CAST('{Name}' AS regclass)"))})"
-        + $"FROM {Name} WHERE {Has(scope, token)} FOR SHARE)AS locked OFFSET 0)";
-
-    public override FenceError FailureIn(DbException exception) => exception.SqlState switch
+    public override string Condition(string scope, FencingToken token)
     {
-        "42P01" => FenceError.NoTable,
-        "55P03" => FenceError.Locked,
-        "40001" or "40P01" => FenceError.Conflict,
-        "25P01" or "25P02" or "34000" => FenceError.NotIntact,
-        "25006" => FenceError.ReadOnly,
-        "42501" => FenceError.Denied,
-        "23505" or "42P07" or "42710" => FenceError.Duplicate,
-        _ => FenceError.Other,
-    };
-
-    protected override string Literal(string text) =>
-        $"E'{text.Replace("%", @"\x25", StringComparison.Ordinal).Replace("@", @"\x40", StringComparison.Ordinal)}'";
+        string shown = Provider.Literal(token.ToString());
+        string key = Key(shown, Provider.Literal(scope), $"CAST('{Name}' AS regclass)");
+        return $"EXISTS(SELECT {SetChecked(Name, shown)}"
+            + $"FROM(SELECT num_nulls(set_config('{Shown}',{shown},true),{Mark(key)})"
+            + $"FROM {Name} WHERE {Has(scope, token)} FOR SHARE)AS locked OFFSET 0)";
+    }
 
     /// <summary>Marks the session for a token, in a statement on the fence's row.</summary>
     public static string MarkOf(string token) => Mark(Key(token));

@@ -9,16 +9,9 @@ namespace Tenure;
 /// </summary>
 internal static class PostgresPooler
 {
-    public const string ReadSession = "SELECT pg_backend_pid()";
-
-    /// <summary>Npgsql rolls this back when the connection is closed.</summary>
-    public const string BeginReadOnly = "BEGIN ISOLATION LEVEL READ COMMITTED READ ONLY";
-
-    public const string EndReadOnly = "ROLLBACK";
-
     private static readonly PropertyInfo? ProcessId = Type.GetType("Npgsql.NpgsqlConnection, Npgsql")?.GetProperty("ProcessID");
 
-    /// <summary>Npgsql's multiplexing is a pooler in the client. It allows no <see cref="BeginReadOnly"/>, and no blocking call.</summary>
+    /// <summary>Npgsql's multiplexing is a pooler in the client. It allows no BEGIN in a command, and no blocking call.</summary>
     public static bool IsMultiplexed(DbConnection connection) =>
         new DbConnectionStringBuilder { ConnectionString = connection.ConnectionString }.TryGetValue("Multiplexing", out object? value)
         && bool.TryParse($"{value}", out bool isOn) && isOn;
@@ -26,9 +19,8 @@ internal static class PostgresPooler
     /// <summary>A pooler greets its clients with a session number of its own. If a wrapper hides that number, there may be one.</summary>
     public static bool MayServe(FenceRow row)
     {
-        if (row.Table.Dialect != SqlDialect.PostgreSql) return false;
         if (ProcessId?.DeclaringType != row.Connection.GetType()) return true;
-        using DbCommand command = row.Command(ReadSession);
+        using DbCommand command = row.Command("SELECT pg_backend_pid()");
         return !Equals(command.ExecuteScalar(), ProcessId.GetValue(row.Connection));
     }
 }

@@ -1,17 +1,8 @@
-using System.Data.Common;
-using System.Globalization;
-
 namespace Tenure;
 
-/// <summary>What fences and elections on SQL Server have in common.</summary>
+/// <summary>What the statements of fences and elections on SQL Server have in common.</summary>
 internal static class SqlServer
 {
-#pragma warning disable TEN9001 // The library uses this dialect only where its user has chosen it.
-    public const SqlDialect Dialect = SqlDialect.SqlServer;
-#pragma warning restore TEN9001
-
-    public const int NoTable = 208;
-
     /// <summary>
     /// Lets each statement commit by itself, whatever the server's defaults are and whatever isolation level a pooled
     /// session has kept. The driver sends a batch with parameters through sp_executesql, which restores the settings.
@@ -29,8 +20,4 @@ internal static class SqlServer
             {columns}
         ) END TRY BEGIN CATCH IF ERROR_NUMBER() <> 2714 THROW; END CATCH
         """;
-
-    /// <summary>Both of Microsoft's drivers store the server's error number under this key.</summary>
-    public static int ErrorNumber(DbException exception) =>
-        Convert.ToInt32(exception.Data["HelpLink.EvtID"], CultureInfo.InvariantCulture);
 }

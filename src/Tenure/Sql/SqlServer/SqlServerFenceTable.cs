@@ -1,6 +1,3 @@
-using System.Data.Common;
-using System.Text;
-
 namespace Tenure;
 
 /// <summary>The table of fences on SQL Server. It is not tested against a real server.</summary>
@@ -14,7 +11,7 @@ namespace Tenure;
 /// to the session, as on MySQL: after a deadlock or a rollback by XACT_ABORT, each further statement commits by itself.
 /// </para>
 /// </remarks>
-internal sealed class SqlServerFenceTable(string name) : FenceTable(SqlServer.Dialect, SqlServer.Qualify(name))
+internal sealed class SqlServerFenceTable(string name) : FenceTable(SqlServerProvider.Instance, SqlServer.Qualify(name))
 {
     public const string Collation = "COLLATE Latin1_General_BIN2";
 
@@ -93,20 +90,7 @@ internal sealed class SqlServerFenceTable(string name) : FenceTable(SqlServer.Di
 
     public override string Condition(string scope, FencingToken token) =>
         $"EXISTS (SELECT 1 FROM {Name} WITH (HOLDLOCK, ROWLOCK) "
-        + $"WHERE id={Key(Literal(scope))} AND {Has(scope, token)})";
-
-    public override FenceError FailureIn(DbException exception) => SqlServer.ErrorNumber(exception) switch
-    {
-        SqlServer.NoTable => FenceError.NoTable,
-        3906 => FenceError.ReadOnly,
-        1222 => FenceError.Locked,
-        1205 or 3960 => FenceError.Conflict,
-        229 or 262 or 2760 => FenceError.Denied,
-        _ => FenceError.Other,
-    };
-
-    protected override string Literal(string text) =>
-        $"CONVERT(varchar(max),0x{Convert.ToHexString(Encoding.ASCII.GetBytes(text))})";
+        + $"WHERE id={Key(Provider.Literal(scope))} AND {Has(scope, token)})";
 
     /// <summary>The start of the marks of an election in this table.</summary>
     public string PrefixOf(string scope) =>

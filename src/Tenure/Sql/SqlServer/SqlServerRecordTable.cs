@@ -3,7 +3,7 @@ using System.Data.Common;
 namespace Tenure.Sql;
 
 /// <summary>The table of records on SQL Server. It is not tested against a real server.</summary>
-internal sealed class SqlServerRecordTable(string name) : RecordTable(SqlServer.Qualify(name))
+internal sealed class SqlServerRecordTable(string name) : RecordTable(SqlServerProvider.Instance, SqlServer.Qualify(name))
 {
     /// <summary>The parameter is an nvarchar. Without the cast, the server may scan and lock all rows.</summary>
     private const string IsRow = "id = CAST(@id AS varchar(64))";
@@ -45,11 +45,4 @@ internal sealed class SqlServerRecordTable(string name) : RecordTable(SqlServer.
                 + "Set it to ALLOWED or DISABLED, or use another database.")
             : [];
     }
-
-    public override bool IsMissing(DbException exception) => SqlServer.ErrorNumber(exception) == SqlServer.NoTable;
-
-    /// <remarks>A database that cannot be opened (4060) may be failing over.</remarks>
-    public override bool IsPermanent(DbException exception) => SqlServer.ErrorNumber(exception)
-        is 18456 or 229 or 230 or 262 // Access is denied.
-        or 102 or 156 or 207 or 2760; // The table has other columns, or a name that the server does not accept.
 }

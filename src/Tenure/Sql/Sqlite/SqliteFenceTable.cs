@@ -3,7 +3,7 @@ using System.Data.Common;
 namespace Tenure;
 
 /// <summary>The table of fences on SQLite. One transaction at a time can write, so nothing else needs a lock.</summary>
-internal sealed class SqliteFenceTable(string name) : FenceTable(SqlDialect.Sqlite, name)
+internal sealed class SqliteFenceTable(string name) : FenceTable(SqliteProvider.Instance, name)
 {
     public override string Provision(string scope) => $"""
         CREATE TABLE IF NOT EXISTS {Name} (scope TEXT PRIMARY KEY, format INTEGER NOT NULL, number INTEGER NOT NULL, token TEXT);
@@ -25,20 +25,4 @@ internal sealed class SqliteFenceTable(string name) : FenceTable(SqlDialect.Sqli
 
     public override void Show(DbConnection connection, DbTransaction? transaction, FencingToken token) =>
         SqliteSession.Show(connection, transaction, token);
-
-    /// <summary>
-    /// The drivers for SQLite agree only on the texts, which come from SQLite itself. It reports its locking protocol if a
-    /// process was stopped in the short moment in which it changes the index of the write-ahead log.
-    /// </summary>
-    public override FenceError FailureIn(DbException exception)
-    {
-        if (exception.Message.Contains("is locked", StringComparison.Ordinal)) return FenceError.Locked;
-        if (exception.Message.Contains("locking protocol", StringComparison.Ordinal)) return FenceError.Locked;
-        if (exception.Message.Contains("readonly database", StringComparison.Ordinal)) return FenceError.ReadOnly;
-        if (exception.Message.Contains("no such savepoint", StringComparison.Ordinal)) return FenceError.NotIntact;
-        return exception.Message.Contains("no such table", StringComparison.Ordinal) ? FenceError.NoTable : FenceError.Other;
-    }
-
-    protected override string Literal(string text) =>
-        $"'{text.Replace("%", "'||char(37)||'", StringComparison.Ordinal).Replace("@", "'||char(64)||'", StringComparison.Ordinal)}'";
 }

@@ -4,12 +4,8 @@ using Tenure.Local;
 namespace Tenure.Sql;
 
 /// <summary>The table of records on SQLite.</summary>
-internal sealed class SqliteRecordTable(string name) : RecordTable(name)
+internal sealed class SqliteRecordTable(string name) : RecordTable(SqliteProvider.Instance, name)
 {
-    /// <summary>The drivers agree only on the texts of errors, which come from SQLite itself.</summary>
-    private static readonly string[] TransientErrors =
-        ["is locked", "locking protocol", "disk is full", "disk I/O error", "out of memory"];
-
     public override string Create => $"""
         CREATE TABLE IF NOT EXISTS {Name} (
             id TEXT PRIMARY KEY, name TEXT NOT NULL, version TEXT NOT NULL, content BLOB NOT NULL
@@ -53,10 +49,4 @@ internal sealed class SqliteRecordTable(string name) : RecordTable(name)
             return $"{query.ExecuteScalar()}";
         }
     }
-
-    public override bool IsMissing(DbException exception) =>
-        exception.Message.Contains("no such table", StringComparison.Ordinal);
-
-    public override bool IsPermanent(DbException exception) =>
-        !TransientErrors.Any(text => exception.Message.Contains(text, StringComparison.Ordinal));
 }

@@ -57,7 +57,7 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
             if (_missing.Count > 0) await rows.CreateAsync(_missing, cancellationToken);
             await rows.RaiseAsync(tokens, cancellationToken);
         }
-        catch (DbException exception) when (rows.Own.FailureIn(exception) is FenceError.Locked or FenceError.Conflict)
+        catch (DbException exception) when (rows.Own.Classify(exception) is SqlErrorKind.Locked or SqlErrorKind.Conflict)
         {
             // The rows show what is left to do.
         }
@@ -116,7 +116,7 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
             FencingToken next = _behind[attempt % _behind.Count].Token;
             await rows.RowOf(next.Scope).RaiseAsync(next, cancellationToken);
         }
-        catch (DbException exception) when (rows.Own.FailureIn(exception) is FenceError.Locked or FenceError.Conflict)
+        catch (DbException exception) when (rows.Own.Classify(exception) is SqlErrorKind.Locked or SqlErrorKind.Conflict)
         {
             // The next attempt ends the sessions again.
         }

@@ -97,7 +97,7 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
             await using DbCommand command = Command(statement, tokens);
             await Own.CommitAsync(command, cancellationToken);
         }
-        catch (DbException exception) when (table.FailureIn(exception) == FenceError.Denied)
+        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.Denied)
         {
             throw new FenceException(
                 FenceProblem.Denied,

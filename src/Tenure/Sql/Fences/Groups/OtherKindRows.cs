@@ -15,7 +15,7 @@ internal sealed class OtherKindRows(string name, FenceTable table, DbConnection 
     /// <summary>A partition's token is at least a date in Unix milliseconds. Lower ones belong to elections with a slash.</summary>
     private const long MinPartitionToken = 900_000_000_000;
 
-    private readonly GroupRows _rows = new(name, FenceTable.Of(table.Dialect, table.Name, isForGroup: true), connection);
+    private readonly GroupRows _rows = new(name, table.Provider.Fences(table.Name, isForGroup: true), connection);
 
     /// <summary>If the group's own row shows that a leader has followed this owner, returns a token that refuses the owner.</summary>
     public static FencingToken? LeaderAfter(FencingToken token, FenceStatus own) =>
@@ -40,7 +40,7 @@ internal sealed class OtherKindRows(string name, FenceTable table, DbConnection 
             // Another member may still be ending the sessions for a later claim.
             if (FencingToken.TryParse(stored.Token, out FencingToken? later) && later.Holder == Group && later.Number > claim.Number)
                 claim = later;
-            await TryRaiseAsync(new FenceRow(name, FenceTable.Of(table.Dialect, table.Name), connection), claim, cancellationToken);
+            await TryRaiseAsync(new FenceRow(name, table.Provider.Fences(table.Name), connection), claim, cancellationToken);
         }
 
         FenceStatus own = await _rows.Own.ReadAsync(cancellationToken);

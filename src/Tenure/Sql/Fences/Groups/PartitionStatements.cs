@@ -45,14 +45,6 @@ internal abstract class PartitionStatements(string table)
     /// <summary>The columns and the values of new rows.</summary>
     protected string NewRows => $"(scope, format, number) SELECT scope, {FenceRow.CurrentFormat}, 0 FROM {Wanted}";
 
-    public static PartitionStatements Of(FenceTable fences) => fences switch
-    {
-        PostgresFenceTable => new PostgresPartitionStatements(fences.Name),
-        MySqlFenceTable => new MySqlPartitionStatements(fences.Name),
-        SqlServerFenceTable table => new SqlServerPartitionStatements(table),
-        _ => new SqlitePartitionStatements(fences.Name),
-    };
-
     /// <summary>Sets the value of <c>@batch</c>.</summary>
     public virtual void SetBatch(DbParameter parameter, IEnumerable<FencingToken> tokens) => parameter.Value = Json(tokens);
 

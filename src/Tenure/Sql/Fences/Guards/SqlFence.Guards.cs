@@ -19,7 +19,7 @@ public sealed partial class SqlFence
     /// <exception cref="ArgumentException">A name is not valid, or the options do not fit the fence.</exception>
     /// <exception cref="NotSupportedException">The options name a partition column on SQL Server.</exception>
     public string GuardScript(SqlDialect dialect, string table, SqlGuardOptions options) =>
-        SqlGuards.Of(dialect).Create(GuardOf(table, options));
+        SqlProviders.Of(dialect).Guards.Create(GuardOf(table, options));
 
     /// <summary>Returns a migration that removes the guard of a table, if it has one. The fence stays.</summary>
     /// <param name="dialect">The database.</param>
@@ -28,22 +28,7 @@ public sealed partial class SqlFence
     public static string DropGuardScript(SqlDialect dialect, string table)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(table);
-        return SqlGuards.Of(dialect).Drop(table);
-    }
-
-    /// <summary>Returns <see cref="GuardScript(SqlDialect, string)"/> for PostgreSQL.</summary>
-    /// <param name="table">The table to guard, written as in SQL: <c>orders</c> or <c>app."Orders"</c>.</param>
-    public string PostgresGuard(string table) => GuardScript(SqlDialect.PostgreSql, table);
-
-    /// <summary>Returns the same script with a <see cref="SqlGuardOptions.PartitionColumn"/>.</summary>
-    /// <param name="table">The table to guard, written as in SQL: <c>orders</c> or <c>app."Orders"</c>.</param>
-    /// <param name="partitionColumn">The column with the partition's number or name, also written as in SQL.</param>
-    /// <exception cref="InvalidOperationException">This is not the fence of a group.</exception>
-    public string PostgresGuard(string table, string partitionColumn)
-    {
-        ThrowIfNoGroup();
-        ArgumentException.ThrowIfNullOrWhiteSpace(partitionColumn);
-        return GuardScript(SqlDialect.PostgreSql, table, new SqlGuardOptions { PartitionColumn = partitionColumn });
+        return SqlProviders.Of(dialect).Guards.Drop(table);
     }
 
     internal TableGuard GuardOf(string table, SqlGuardOptions options)

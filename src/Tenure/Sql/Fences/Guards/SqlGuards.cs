@@ -10,15 +10,6 @@ internal abstract class SqlGuards
 
     public abstract string EndBypass { get; }
 
-    public static SqlGuards Of(SqlDialect dialect) => dialect switch
-    {
-        SqlDialect.PostgreSql => new PostgresGuards(),
-        SqlDialect.MySql => new MySqlGuards(),
-        SqlDialect.Sqlite => new SqliteGuards(),
-        SqlServer.Dialect => new SqlServerGuards(),
-        _ => throw new ArgumentOutOfRangeException(nameof(dialect), dialect, $"Use a member of {nameof(SqlDialect)}."),
-    };
-
     /// <summary>Creates the guard, in place of the one that the table has. One command can run the text.</summary>
     public abstract string Create(TableGuard guard);
 

@@ -16,7 +16,7 @@ internal sealed class PositionRows(string scope, FenceRow fence)
         {
             await fence.CreateAsync(_tables.Create, cancellationToken);
         }
-        catch (DbException exception) when (fence.FailureIn(exception) == FenceError.Denied)
+        catch (DbException exception) when (fence.Classify(exception) == SqlErrorKind.Denied)
         {
             // An administrator may have created them.
         }
@@ -62,7 +62,8 @@ internal sealed class PositionRows(string scope, FenceRow fence)
             await using DbCommand command = Command(
                 _tables.Append,
                 transaction,
-                ("@kind", PositionTables.LogKind), ("@first", 1L), ("@step", 1L), ("@content", _tables.Encode(content)));
+                ("@kind", PositionTables.LogKind), ("@first", 1L), ("@step", 1L),
+                ("@content", fence.Provider.ContentParameter(content)));
             return (await ReadPairAsync(command, cancellationToken) ?? throw Unusable(user: null, inner: null)).First;
         }
         catch when (_tables.UndoAppend is { } undo)
@@ -91,7 +92,7 @@ internal sealed class PositionRows(string scope, FenceRow fence)
     }
 
     /// <summary>Whether the tables are missing, or this user lacks a privilege on them.</summary>
-    public bool IsUnusable(DbException exception) => fence.FailureIn(exception) is FenceError.NoTable or FenceError.Denied;
+    public bool IsUnusable(DbException exception) => fence.Classify(exception) is SqlErrorKind.NoTable or SqlErrorKind.Denied;
 
     /// <summary>Returns null if the database has no users. The connection must not be in an aborted transaction.</summary>
     public async Task<string?> ReadUserAsync(CancellationToken cancellationToken)
@@ -140,7 +141,7 @@ internal sealed class PositionRows(string scope, FenceRow fence)
     private DbCommand Command(string text, DbTransaction? transaction, params ReadOnlySpan<(string Name, object Value)> parameters)
     {
         DbCommand command = fence.Command(text, transaction);
-        foreach ((string name, object value) in parameters) FenceRow.AddParameter(command, name, value);
+        foreach ((string name, object value) in parameters) command.AddParameter(name, value);
         return command;
     }
 }

@@ -89,19 +89,8 @@ internal abstract class PositionTables(string fences)
         ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step
         """;
 
-    public static PositionTables Of(FenceTable fences) => fences.Dialect switch
-    {
-        SqlDialect.PostgreSql => new PostgresPositionTables(fences.Name),
-        SqlDialect.MySql => new MySqlPositionTables(fences.Name),
-        SqlServer.Dialect => new SqlServerPositionTables(fences.Name),
-        _ => new SqlitePositionTables(fences.Name),
-    };
-
     public string Grant(string user) =>
         $"GRANT SELECT, INSERT, UPDATE ON {PositionName} TO {user}; GRANT SELECT, INSERT, DELETE ON {LogName} TO {user}";
-
-    /// <summary>Returns the value of the parameter <c>@content</c>.</summary>
-    public virtual object Encode(ReadOnlyMemory<byte> content) => content.ToArray();
 
     private string End(string function) => $"coalesce((SELECT {function}(number) FROM {LogName} WHERE {IsElection}), 0)";
 

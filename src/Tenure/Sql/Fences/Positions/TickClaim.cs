@@ -37,7 +37,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
                 if (!(isStored = await TryStoreAsync(transaction, last, lastId, cancellationToken))) continue;
                 return transaction;
             }
-            catch (DbException exception) when (row.FailureIn(exception) == FenceError.Conflict)
+            catch (DbException exception) when (row.Classify(exception) == SqlErrorKind.Conflict)
             {
                 continue;
             }

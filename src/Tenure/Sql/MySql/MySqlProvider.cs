@@ -1,0 +1,84 @@
+using System.Data.Common;
+using System.Globalization;
+using System.Text;
+using Tenure.Sql;
+
+namespace Tenure;
+
+/// <summary>MySQL and MariaDB, with MySqlConnector or Oracle's driver.</summary>
+internal sealed class MySqlProvider : SqlProvider
+{
+    public static readonly MySqlProvider Instance = new();
+
+    public override SqlDialect Dialect => SqlDialect.MySql;
+
+    public override IReadOnlyList<string> Products => ["MySQL", "MariaDB"];
+
+    public override IReadOnlyList<string> CommandLineNames => ["mariadb", "mysql"];
+
+    public override bool CommitsEachSchemaChange => true;
+
+    public override SqlGuards Guards => new MySqlGuards();
+
+    public override FenceTable Fences(string name, bool isForGroup = false, bool poolKeepsMarks = false) =>
+        isForGroup
+            ? new MySqlPartitionFenceTable(name) { PoolKeepsMarks = poolKeepsMarks }
+            : new MySqlFenceTable(name) { PoolKeepsMarks = poolKeepsMarks };
+
+    public override PartitionStatements Partitions(string fences) => new MySqlPartitionStatements(fences);
+
+    public override PositionTables Positions(string fences) => new MySqlPositionTables(fences);
+
+    public override RecordTable Records(string name) => new MySqlRecordTable(name);
+
+    public override bool MatchesConnection(string typeName) => typeName is "MySqlConnection";
+
+    public override bool MatchesEntityFramework(string providerName) =>
+        providerName.Contains("MySQL", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The drivers for MySQL agree only on this way to expose the server's error number.</summary>
+    public static int ErrorNumber(DbException exception) =>
+        Convert.ToInt32(exception.Data["Server Error Code"], CultureInfo.InvariantCulture);
+
+    public override SqlErrorKind Classify(DbException exception) =>
+        ErrorNumber(exception) switch
+        {
+            1146 => SqlErrorKind.NoTable,
+            1205 or 1317 or 1969 or 3024 => SqlErrorKind.Locked,
+            1020 or 1213 or 1412 => SqlErrorKind.Conflict,
+            1036 or 1290 or 1792 or 1836 or 1874 => SqlErrorKind.ReadOnly,
+            1305 => SqlErrorKind.NotIntact,
+            1044 or 1142 or 1143 => SqlErrorKind.Denied,
+            _ => SqlErrorKind.Other,
+        };
+
+    /// <remarks>Oracle's driver wraps the error of a failed login.</remarks>
+    public override bool IsPermanent(DbException exception) =>
+        ErrorNumber(exception.InnerException as DbException ?? exception)
+            is 1044 or 1045 or 1130 or 1142 or 1143 or 1698 // Access is denied.
+            or 1046 or 1049 // There is no such database.
+            or 1054 or 1064 or 1103; // The table has other columns, or a name that the server does not accept.
+
+    public override bool CannotEndSession(DbException exception) => ErrorNumber(exception) is 1094 or 1095;
+
+    public override string Literal(string text) => $"_ascii x'{Convert.ToHexString(Encoding.ASCII.GetBytes(text))}'";
+
+    /// <remarks>
+    /// The drivers insert parameters into the statement, and escape them with backslashes. A server with the mode
+    /// NO_BACKSLASH_ESCAPES would store those. Hexadecimal digits mean the same in every mode and character set.
+    /// </remarks>
+    public override object ContentParameter(ReadOnlyMemory<byte> content) => Convert.ToHexString(content.Span);
+
+    public override string? FindPoolFix(DbConnection connection) =>
+        MySqlPool.KeepsMarks(connection) ? MySqlPool.Fix : null;
+
+    /// <remarks>The script runs each command in a procedure, where only MariaDB can create a trigger.</remarks>
+    public override string IdempotentGuardScript(TableGuard guard, IEnumerable<string> contextOptions)
+    {
+        bool isMariaDb = contextOptions.Any(option => option.Contains("mariadb", StringComparison.OrdinalIgnoreCase));
+        if (isMariaDb) return MySqlGuards.CreateInProcedure(guard);
+        throw new NotSupportedException(
+            $"MySQL cannot create the guard of {guard.Table} in an idempotent script. "
+            + "Leave out --idempotent, or use a bundle.");
+    }
+}

@@ -1,0 +1,85 @@
+using System.Data;
+using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
+using Tenure.Sql;
+
+namespace Tenure;
+
+/// <summary>PostgreSQL, with Npgsql.</summary>
+internal sealed class PostgresProvider : SqlProvider
+{
+    public static readonly PostgresProvider Instance = new();
+
+    public override SqlDialect Dialect => SqlDialect.PostgreSql;
+
+    public override IReadOnlyList<string> Products => ["PostgreSQL"];
+
+    public override IReadOnlyList<string> CommandLineNames => ["postgres"];
+
+    public override string HiddenRowAdvice =>
+        "If it exists, row-level security must let this user select and update it.";
+
+    public override bool TriggersBlockColumnChanges => true;
+
+    public override SqlGuards Guards => new PostgresGuards();
+
+    public override FenceTable Fences(string name, bool isForGroup = false, bool poolKeepsMarks = false) =>
+        new PostgresFenceTable(name);
+
+    public override PartitionStatements Partitions(string fences) => new PostgresPartitionStatements(fences);
+
+    public override PositionTables Positions(string fences) => new PostgresPositionTables(fences);
+
+    public override RecordTable Records(string name) => throw new ArgumentException(
+        "For an election on PostgreSQL, call UsePostgres or PostgresElection.Create (package Tenure.Postgres).");
+
+    public override bool MatchesConnection(string typeName) => typeName is "NpgsqlConnection";
+
+    public override bool MatchesEntityFramework(string providerName) =>
+        providerName.Contains("PostgreSQL", StringComparison.OrdinalIgnoreCase);
+
+    public override SqlErrorKind Classify(DbException exception) => exception.SqlState switch
+    {
+        "42P01" => SqlErrorKind.NoTable,
+        "55P03" => SqlErrorKind.Locked,
+        "40001" or "40P01" => SqlErrorKind.Conflict,
+        "25P01" or "25P02" or "34000" => SqlErrorKind.NotIntact,
+        "25006" => SqlErrorKind.ReadOnly,
+        "42501" => SqlErrorKind.Denied,
+        "23505" or "42P07" or "42710" => SqlErrorKind.Duplicate,
+        _ => SqlErrorKind.Other,
+    };
+
+    public override string Literal(string text) =>
+        $"E'{text.Replace("%", @"\x25", StringComparison.Ordinal).Replace("@", @"\x40", StringComparison.Ordinal)}'";
+
+    public override bool CannotEndSession(DbException exception) => Classify(exception) == SqlErrorKind.Denied;
+
+    public override bool IsMultiplexed(DbConnection connection) => PostgresPooler.IsMultiplexed(connection);
+
+    public override bool MayBeBehindPooler(FenceRow row) => PostgresPooler.MayServe(row);
+
+    public override void ExcludeFromPool(DbConnection connection) => NpgsqlPool.Exclude(connection);
+
+    /// <remarks>
+    /// Npgsql returns the session to its pool itself, and would return it a second time after a call of Close. With
+    /// multiplexing it has no session, and stays open.
+    /// </remarks>
+    public override void UndoOpen(DbConnection connection)
+    {
+        if (IsMultiplexed(connection)) connection.Close();
+    }
+
+    /// <remarks>
+    /// Npgsql's transaction throws once it is disposed, which would cost an exception each time a connection is closed.
+    /// </remarks>
+    [UnconditionalSuppressMessage(
+        "Trimming", "IL2075", Justification = "If the property is trimmed, the transaction has the same information.")]
+    public override bool WasInterrupted(DbConnection connection, DbTransaction transaction) =>
+        connection.GetType().GetProperty("FullState")?.GetValue(connection) is ConnectionState state
+            ? state != ConnectionState.Closed
+            : base.WasInterrupted(connection, transaction);
+
+    /// <remarks>A savepoint fails in an aborted transaction, and Npgsql sends it in the commit's round trip.</remarks>
+    public override Task PrepareCommitAsync(DbTransaction transaction) => transaction.SaveAsync("tenure");
+}

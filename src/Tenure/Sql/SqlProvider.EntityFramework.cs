@@ -1,0 +1,29 @@
+namespace Tenure;
+
+// What Tenure.EntityFrameworkCore needs for queries, models and migrations.
+internal abstract partial class SqlProvider
+{
+    /// <summary>Whether a SELECT can write by calling a stored function.</summary>
+    public virtual bool FunctionsCanWrite => true;
+
+    /// <summary>Whether each step of a migration commits by itself.</summary>
+    public virtual bool CommitsEachSchemaChange => false;
+
+    /// <summary>Whether the type of a column cannot be changed while a trigger names it.</summary>
+    public virtual bool TriggersBlockColumnChanges => false;
+
+    /// <summary>Whether a migration may change a table by copying it into a new one, without its triggers.</summary>
+    public virtual bool RebuildsChangedTables => false;
+
+    /// <summary>The annotations that EF Core needs to write to a table with a trigger.</summary>
+    public virtual IReadOnlyList<(string Name, object Value)> GuardedTableAnnotations => [];
+
+    /// <param name="providerName">The name of EF Core's provider. Several vendors may offer one.</param>
+    public abstract bool MatchesEntityFramework(string providerName);
+
+    /// <summary>Returns the guard for an idempotent script; null if that needs no special form.</summary>
+    /// <param name="guard">The guard to create.</param>
+    /// <param name="contextOptions">The context's options as EF Core logs them, which may name the server.</param>
+    /// <exception cref="NotSupportedException">The server cannot create a guard in such a script.</exception>
+    public virtual string? IdempotentGuardScript(TableGuard guard, IEnumerable<string> contextOptions) => null;
+}

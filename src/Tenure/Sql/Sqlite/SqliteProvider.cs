@@ -1,0 +1,63 @@
+using System.Data.Common;
+using Tenure.Sql;
+
+namespace Tenure;
+
+/// <summary>SQLite. Its drivers agree only on the texts of errors, which come from SQLite itself.</summary>
+internal sealed class SqliteProvider : SqlProvider
+{
+    public static readonly SqliteProvider Instance = new();
+
+    public override SqlDialect Dialect => SqlDialect.Sqlite;
+
+    public override IReadOnlyList<string> Products => ["SQLite"];
+
+    public override IReadOnlyList<string> CommandLineNames => ["sqlite"];
+
+    public override bool FunctionsCanWrite => false;
+
+    public override bool RebuildsChangedTables => true;
+
+    public override SqlGuards Guards => new SqliteGuards();
+
+    public override FenceTable Fences(string name, bool isForGroup = false, bool poolKeepsMarks = false) =>
+        new SqliteFenceTable(name);
+
+    public override PartitionStatements Partitions(string fences) => new SqlitePartitionStatements(fences);
+
+    public override PositionTables Positions(string fences) => new SqlitePositionTables(fences);
+
+    public override RecordTable Records(string name) => new SqliteRecordTable(name);
+
+    public override bool MatchesConnection(string typeName) => typeName is "SqliteConnection" or "SQLiteConnection";
+
+    public override bool MatchesEntityFramework(string providerName) =>
+        providerName.Contains("SQLite", StringComparison.OrdinalIgnoreCase);
+
+    /// <remarks>
+    /// SQLite reports its locking protocol if a process was stopped in the short moment in which it changes the index
+    /// of the write-ahead log.
+    /// </remarks>
+    public override SqlErrorKind Classify(DbException exception)
+    {
+        if (MentionsAny(exception, "is locked", "locking protocol")) return SqlErrorKind.Locked;
+        if (MentionsAny(exception, "readonly database")) return SqlErrorKind.ReadOnly;
+        if (MentionsAny(exception, "no such savepoint")) return SqlErrorKind.NotIntact;
+        if (MentionsAny(exception, "no such table")) return SqlErrorKind.NoTable;
+        return SqlErrorKind.Other;
+    }
+
+    public override bool IsPermanent(DbException exception) =>
+        Classify(exception) != SqlErrorKind.Locked
+        && !MentionsAny(exception, "disk is full", "disk I/O error", "out of memory");
+
+    public override string Literal(string text) =>
+        $"'{text.Replace("%", "'||char(37)||'", StringComparison.Ordinal).Replace("@", "'||char(64)||'", StringComparison.Ordinal)}'";
+
+    public override string DatabaseName(DbConnection connection) => connection.DataSource;
+
+    public override bool IsTemporary(DbConnection connection) => connection.DataSource is "";
+
+    private static bool MentionsAny(DbException exception, params string[] texts) =>
+        texts.Any(text => exception.Message.Contains(text, StringComparison.Ordinal));
+}
