@@ -13,7 +13,7 @@ internal static class RetriedRefusals
         from attempt in Operations(code).OfType<ITryOperation>()
         let clause = attempt.Catches.FirstOrDefault(
             clause => Includes(clause.ExceptionType) || clause.ExceptionType.Is("Tenure", "FenceRefusedException"))
-        where clause is not null && Includes(clause.ExceptionType) && !TellsApart(clause)
+        where clause is not null && Includes(clause.ExceptionType) && !Distinguishes(clause)
         where attempt.Body.Descendants().Any(part => MayBeRefused(part, code))
         where (attempt.LoopAround() is not null && !Leaves(clause.Handler))
             || clause.Handler.Descendants().Any(part => MayBeRefused(part, code))
@@ -24,7 +24,7 @@ internal static class RetriedRefusals
     private static IEnumerable<Diagnostic> Policies(TypeCode code) =>
         from call in Operations(code).OfType<IInvocationOperation>()
         where call.TargetMethod is { Name: "Handle" or "Or", TypeArguments: { Length: 1 } handled } && Includes(handled[0]) && IsPolly(call)
-        where !call.Arguments.Any(TellsApart)
+        where !call.Arguments.Any(Distinguishes)
             && Operations(code).Any(run => IsPolly(run) && run.Descendants().Any(part => MayBeRefused(part, code)))
         select Diagnostic.Create(Rules.RefusalRetried, call.Syntax.GetLocation(), call.TargetMethod.TypeArguments[0].Name);
 
@@ -36,7 +36,7 @@ internal static class RetriedRefusals
     private static bool Includes(ITypeSymbol caught) => caught.Is("System.IO", "IOException") || caught.Is("Tenure", "FenceException");
 
     /// <summary>Whether a filter or a handler checks the kind of a fence's exception, or for the code of an I/O error.</summary>
-    private static bool TellsApart(IOperation handling) => handling.Descendants().Any(part => part switch
+    private static bool Distinguishes(IOperation handling) => handling.Descendants().Any(part => part switch
     {
         IIsTypeOperation test => test.TypeOperand.IsA("Tenure", "FenceException"),
         IPatternOperation pattern => pattern.NarrowedType.IsA("Tenure", "FenceException"),

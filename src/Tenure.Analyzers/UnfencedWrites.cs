@@ -15,12 +15,12 @@ internal static class UnfencedWrites
         foreach (IOperation write in body.Operations.Where(operation => WriteKind.Of(operation) is not null || HasRoom(operation)))
         {
             // Where the code leads is quickly found. To follow its values takes longer.
-            Standing standing = code.Leader.At(write, body.Owner);
-            IParameterSymbol? forgotten = standing == Standing.Unknown ? ForgottenToken(write, body) : null;
-            if (standing == Standing.Over || (standing == Standing.Unknown && forgotten is null) || !IsUnfenced(write, code)) continue;
+            LeaderState leaderState = code.Leader.At(write, body.Owner);
+            IParameterSymbol? forgotten = leaderState == LeaderState.Unknown ? ForgottenToken(write, body) : null;
+            if (leaderState == LeaderState.Over || (leaderState == LeaderState.Unknown && forgotten is null) || !IsUnfenced(write, code)) continue;
             if (forgotten is not null) forgetful.Add((forgotten, write));
             else yield return Diagnostic.Create(
-                standing == Standing.Checked ? Rules.CheckedWrite : Rules.UnfencedWrite,
+                leaderState == LeaderState.Checked ? Rules.CheckedWrite : Rules.UnfencedWrite,
                 write.Syntax.GetLocation(),
                 Calls.Name(write));
         }
@@ -43,7 +43,7 @@ internal static class UnfencedWrites
     private static IParameterSymbol? ForgottenToken(IOperation write, Body body) =>
         write.Ancestors().Select(Calls.Function).Append(body.Owner as IMethodSymbol)
             .SelectMany(function => function?.Parameters ?? []).FirstOrDefault(parameter => parameter.Type.IsFencingToken()) is { } token
-        && !body.Operations.Any(operation => SymbolEqualityComparer.Default.Equals(operation.Named(), token) && !Calls.IsSaid(operation))
+        && !body.Operations.Any(operation => SymbolEqualityComparer.Default.Equals(operation.Named(), token) && !Calls.IsPartOfMessage(operation))
             ? token
             : null;
 }

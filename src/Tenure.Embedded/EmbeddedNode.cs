@@ -116,7 +116,7 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
 
     private async Task<RunningNode> RunAsync()
     {
-        Membership membership = new(_options);
+        MemberSetup membership = new(_options);
         try
         {
             await membership.RefuseIfForgottenAsync(_time, CancellationToken.None);

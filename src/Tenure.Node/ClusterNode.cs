@@ -225,10 +225,10 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     }
 
     public ValueTask<LeaseResponse?> KeepAliveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        AskAsync(LeaseQuestionKind.KeepAlive, lease, cancellationToken);
+        QueryLeaseAsync(LeaseQuestionKind.KeepAlive, lease, cancellationToken);
 
     public ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        AskAsync(LeaseQuestionKind.TimeToLive, lease, cancellationToken);
+        QueryLeaseAsync(LeaseQuestionKind.TimeToLive, lease, cancellationToken);
 
     public ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken) =>
         MoveLeaderAsync(target, term: null, cancellationToken);
@@ -380,7 +380,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         }
     }
 
-    private async ValueTask<LeaseResponse?> AskAsync(LeaseQuestionKind kind, LeaseId lease, CancellationToken cancellationToken)
+    private async ValueTask<LeaseResponse?> QueryLeaseAsync(LeaseQuestionKind kind, LeaseId lease, CancellationToken cancellationToken)
     {
         var question = new ClientLeaseQuestion(NextNumber(), kind, lease);
         await PostAsync(question, cancellationToken);
@@ -390,7 +390,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     private ulong NextNumber()
     {
         ulong number = Interlocked.Increment(ref _lastNumber);
-        return number == Envelope.Unanswered ? Interlocked.Increment(ref _lastNumber) : number;
+        return number == Envelope.NoResponse ? Interlocked.Increment(ref _lastNumber) : number;
     }
 
     private async ValueTask PostAsync(NodeEvent happened, CancellationToken cancellationToken)

@@ -28,14 +28,14 @@ internal sealed class DirectApi(IClusterNode node, TimeSpan longestElectionTimeo
     /// it is the server itself, because its process has all data anyway.
     /// </summary>
     /// <exception cref="KeyNotFoundException">The method does not exist.</exception>
-    public async Task<(GrpcStatus Status, byte[] Answer)> CallAsync(
+    public async Task<(GrpcStatus Status, byte[] Response)> CallAsync(
         string path, byte[] request, CancellationToken cancellationToken, Caller? caller = null)
     {
         new CallIdentity(IPAddress.None, _ => caller ?? Caller.Server).Enter();
         DirectCall call = new(request) { Cancellation = cancellationToken };
         try
         {
-            return (await _methods[path].RunAsync(call), call.Answered);
+            return (await _methods[path].RunAsync(call), call.Response);
         }
         catch (Exception exception) when (Failures.ToStatus(exception) is { } status)
         {
@@ -49,5 +49,5 @@ internal sealed class DirectApi(IClusterNode node, TimeSpan longestElectionTimeo
     /// </summary>
     public WatchStream Watch(Action news) => new(node, news);
 
-    public WatchResponse ToMessage(WatchResult answer) => WatchMessages.ToMessage(answer, _headers);
+    public WatchResponse ToMessage(WatchResult response) => WatchMessages.ToMessage(response, _headers);
 }

@@ -98,10 +98,10 @@ internal static class MethodTable
             new UnaryMethod<HealthCheckRequest, HealthCheckResponse>(EtcdMethods.HealthCheck, null, HealthService.CheckAsync),
             new ServerStreamingMethod<HealthCheckRequest, HealthCheckResponse>(EtcdMethods.HealthWatch, null, HealthService.WatchAsync),
             new BidirectionalMethod<ServerReflectionRequest, ServerReflectionResponse>(
-                EtcdMethods.Reflection, null, reflection.AnswerAsync),
+                EtcdMethods.Reflection, null, reflection.RespondAsync),
             // The messages of both versions have the same bytes.
             new BidirectionalMethod<ServerReflectionRequest, ServerReflectionResponse>(
-                EtcdMethods.ReflectionAlpha, null, reflection.AnswerAsync),
+                EtcdMethods.ReflectionAlpha, null, reflection.RespondAsync),
         ];
     }
 

@@ -44,7 +44,7 @@ internal sealed record Scenario
     public RaftOptions Options => Nodes.RaftOptions(Nodes.Members[0].Id);
 
     /// <summary>The longest election timeout that a member can have.</summary>
-    public TimeSpan LongestTimeout => Options.Tuning?.Ceiling ?? Options.ElectionTimeoutMax;
+    public TimeSpan LongestTimeout => Options.Tuning?.Max ?? Options.ElectionTimeoutMax;
 
     /// <summary>Whether a quorum that stays connected during a partition must keep a leader, with these options.</summary>
     public bool LeadsThroughPartitions => Options is { PreVote: true, CheckQuorum: true };

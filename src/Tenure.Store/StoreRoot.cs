@@ -108,7 +108,7 @@ internal sealed class StoreRoot
     /// <summary>Returns the same as <see cref="Leases"/>, one by one.</summary>
     public IEnumerable<Lease> ScanLeases()
     {
-        Demand(Rights.RefuseStranger());
+        Demand(Rights.RefuseUnauthenticated());
         return _leases.Scan();
     }
 
@@ -142,7 +142,7 @@ internal sealed class StoreRoot
 
     /// <summary>
     /// Returns the events in <paramref name="range"/> from revision <paramref name="from"/> on. The scan ends when it has found
-    /// <paramref name="maxEvents"/> events or scanned <see cref="ChangeScan.MaxEventsLookedAt"/>. It never splits a revision:
+    /// <paramref name="maxEvents"/> events or scanned <see cref="ChangeScan.MaxEventsScanned"/>. It never splits a revision:
     /// one that alone exceeds a limit is still returned whole. A watcher continues from <see cref="ChangesResult.Next"/>.
     /// </summary>
     public ChangesResult Changes(Revision from, KeyRange range, int maxEvents)

@@ -38,6 +38,6 @@ public sealed class ClusterLeaderThreadPoolTests : ThreadPoolContract
         isElected.ShouldBeTrue();
 
         ClusterNode Start(string name) =>
-            ClusterNode.Start(new Membership(set.OptionsOf(name)).ToNodeOptions(), TimeProvider.System, NullLogger.Instance);
+            ClusterNode.Start(new MemberSetup(set.OptionsOf(name)).ToNodeOptions(), TimeProvider.System, NullLogger.Instance);
     }
 }

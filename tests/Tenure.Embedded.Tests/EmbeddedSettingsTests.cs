@@ -17,7 +17,7 @@ public sealed class EmbeddedSettingsTests : SettingsSuite<EmbeddedOptions>
             AutoElectionTimeout = true,
         };
 
-        new Membership(options).ToNodeOptions().Tuning!.Floor.ShouldBe(options.ElectionTimeout);
+        new MemberSetup(options).ToNodeOptions().Tuning!.Min.ShouldBe(options.ElectionTimeout);
     }
 
     protected override void Use(LeaderElectionBuilder election, IConfiguration section) => election.UseEmbedded(section);

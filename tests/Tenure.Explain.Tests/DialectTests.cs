@@ -35,7 +35,7 @@ public sealed class DialectTests
     [Theory]
     [InlineData(Klog + "\"Failed to update lease\" err=\"Put /leases/node-1: i/o timeout\"", "")]
     [InlineData(Klog + "\"error received after stop sequence was engaged\" err=\"leader election lost\"", "Stopping")]
-    [InlineData(Klog + "successfully acquired lease a/b\n" + Klog + "attempting to acquire leader lease a/c...", "Led; Stood")]
+    [InlineData(Klog + "successfully acquired lease a/b\n" + Klog + "attempting to acquire leader lease a/c...", "Led; Campaigned")]
     [InlineData(Klog + "new leader elected: p1\n" + Klog + "successfully acquired lease a/b", "Seen p1; Named p1; Led")]
     [InlineData(Klog + "successfully acquired lease a/b\n" + Klog + "\"New leader elected\" identity=\"p1\"", "Led; Named p1")]
     [InlineData(Journal + "8e9e05c52164694d became follower at term 7", "Followed 8e9e05c52164694d 7")]
@@ -52,8 +52,8 @@ public sealed class DialectTests
 
     [Theory]
     [InlineData(Hclog + "nomad.raft: election won: term=4 tally=2", "Led 4")]
-    [InlineData(Hclog + "storage.raft: entering candidate state: node=\"Node at v1:8201 [Candidate]\" term=4", "Named v1:8201; Stood 4")]
-    [InlineData(Hclog + "raft: heartbeat timeout reached, starting election: last-leader-addr= last-leader-id=", "Stood")]
+    [InlineData(Hclog + "storage.raft: entering candidate state: node=\"Node at v1:8201 [Candidate]\" term=4", "Named v1:8201; Campaigned 4")]
+    [InlineData(Hclog + "raft: heartbeat timeout reached, starting election: last-leader-addr= last-leader-id=", "Campaigned")]
     [InlineData(Hclog + "raft: heartbeat timeout reached, starting election: last-leader=c2:8300", "NoLeader c2:8300")]
     [InlineData("2019/03/04 08:41:17 [WARN] raft: Heartbeat timeout from \"c2:8300\" reached, starting election", "NoLeader c2:8300")]
     [InlineData("2019/03/04 08:41:17 [INFO] raft: Node at c1:8300 [Leader] entering Leader state", "Named c1:8300; Led")]
@@ -79,7 +79,7 @@ public sealed class DialectTests
 
     [Theory]
     [InlineData(Patroni + "INFO: Lock owner: pg-1; I am pg-1", "Leading pg-1")]
-    [InlineData(Patroni + "INFO: Lock owner: None; I am pg-1", "Stood; Leaderless")]
+    [InlineData(Patroni + "INFO: Lock owner: None; I am pg-1", "Campaigned; Leaderless")]
     [InlineData(Patroni + "INFO: no action. I am (pg-2), a secondary, and following a leader (pg-1)", "Seen pg-1")]
     [InlineData(Patroni + "INFO: no action. I am (pg-1), the leader with the lock", "Leading")]
     [InlineData(Patroni + "INFO: demoted self because DCS is not accessible and i was a leader", "RenewalFailed; Lost")]

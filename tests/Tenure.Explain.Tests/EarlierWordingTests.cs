@@ -7,7 +7,7 @@ namespace Tenure.Explain.Tests;
 public sealed class EarlierWordingTests
 {
     [Theory]
-    [InlineData("Election 'r': 'a' {0}", "stands for election", "is campaigning", "Stood")]
+    [InlineData("Election 'r': 'a' {0}", "stands for election", "is campaigning", "Campaigned")]
     [InlineData(
         "Election 'r': the leader's work has {0}; resigning the leadership with token 4",
         "ended",

@@ -40,12 +40,12 @@ public class WatchTests
     public void A_watcher_of_a_quiet_key_looks_at_the_log_in_bounded_pieces_and_finds_the_one_change()
     {
         var machine = new StoreMachine();
-        for (int i = 0; i < ChangeScan.MaxEventsLookedAt + 10; i++) machine.Apply(Put("noisy"));
+        for (int i = 0; i < ChangeScan.MaxEventsScanned + 10; i++) machine.Apply(Put("noisy"));
         machine.Apply(Put("quiet"));
         KeyRange quiet = KeyRange.Single("quiet".B());
         ChangesResult first = machine.Root.Changes(new(1), quiet, 10);
         first.Groups.ShouldBeEmpty();
-        first.Next.ShouldBe(new Revision(ChangeScan.MaxEventsLookedAt + 2));
+        first.Next.ShouldBe(new Revision(ChangeScan.MaxEventsScanned + 2));
         machine.Root.Changes(first.Next, quiet, 10).Groups.ShouldHaveSingleItem();
     }
 

@@ -22,7 +22,7 @@ internal static class Calls
             : method.Name;
 
     /// <summary>Whether the operation only helps to produce a message for people.</summary>
-    public static bool IsSaid(IOperation operation) =>
+    public static bool IsPartOfMessage(IOperation operation) =>
         operation.Ancestors().Any(outer => outer is IInvocationOperation call && Resources.IsTalk(call.TargetMethod));
 
     /// <summary>The lambda or local function that the operation declares; null if it is something else.</summary>

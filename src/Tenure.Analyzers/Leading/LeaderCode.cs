@@ -10,56 +10,56 @@ namespace Tenure.Analyzers;
 /// </summary>
 internal sealed class LeaderCode(IReadOnlyCollection<Body> bodies, Registrations registrations)
 {
-    private readonly Dictionary<ISymbol, Standing> _methods = new(SymbolEqualityComparer.Default);
+    private readonly Dictionary<ISymbol, LeaderState> _methods = new(SymbolEqualityComparer.Default);
 
     /// <summary>Whether the operation puts a fence in front of an endpoint.</summary>
     public static bool RequiresToken(IOperation operation) =>
         operation is IInvocationOperation { TargetMethod.Name: "RequireFencingToken" };
 
-    public Standing At(IOperation place, ISymbol owner)
+    public LeaderState At(IOperation place, ISymbol owner)
     {
         for (IOperation inner = place; inner.Parent is { } outer; inner = outer)
         {
-            if (Inside(outer, inner) is var standing and not Standing.Unknown) return standing;
+            if (Inside(outer, inner) is var leaderState and not LeaderState.Unknown) return leaderState;
         }
 
-        return owner is IMethodSymbol method ? In(method) : Standing.Unknown;
+        return owner is IMethodSymbol method ? In(method) : LeaderState.Unknown;
     }
 
-    private Standing Inside(IOperation outer, IOperation inner) => outer switch
+    private LeaderState Inside(IOperation outer, IOperation inner) => outer switch
     {
         IConditionalOperation choice when inner != choice.Condition =>
             LeadershipCheck.After(choice.Condition, result: inner == choice.WhenTrue),
         // `while (!lost.IsCancellationRequested)` is how one writes such a loop, and no attempt to protect a write.
         IWhileLoopOperation { Condition: { } condition } loop when inner == loop.Body && !condition.MentionsCancellation() =>
             LeadershipCheck.After(condition, result: true),
-        IUsingOperation usage when inner == usage.Body && usage.Locals.Any(Symbols.HoldsLeadership) => Standing.Leads,
+        IUsingOperation usage when inner == usage.Body && usage.Locals.Any(Symbols.HoldsLeadership) => LeaderState.Leads,
         IBlockOperation block => After(block.Operations.TakeWhile(statement => statement != inner)),
-        IAnonymousFunctionOperation { Symbol: var function } when function.Parameters.Any(Symbols.HoldsLeadership) => Standing.Leads,
-        IAnonymousFunctionOperation endpoint when IgnoresItsToken(endpoint) => Standing.Leads,
+        IAnonymousFunctionOperation { Symbol: var function } when function.Parameters.Any(Symbols.HoldsLeadership) => LeaderState.Leads,
+        IAnonymousFunctionOperation endpoint when IgnoresItsToken(endpoint) => LeaderState.Leads,
         ILocalFunctionOperation { Symbol: var function } => In(function),
-        _ => Standing.Unknown,
+        _ => LeaderState.Unknown,
     };
 
     /// <summary>Whether the lambda is an endpoint that serves only leaders, and makes no use of the request's token.</summary>
     private static bool IgnoresItsToken(IAnonymousFunctionOperation lambda) =>
         lambda.Ancestors().TakeWhile(outer => outer is not IBlockOperation).Any(RequiresToken)
-        && !lambda.Descendants().Any(part => part.Type.IsFencingToken() && !Calls.IsSaid(part));
+        && !lambda.Descendants().Any(part => part.Type.IsFencingToken() && !Calls.IsPartOfMessage(part));
 
-    private static Standing After(IEnumerable<IOperation> statements) =>
-        statements.Reverse().Select(After).FirstOrDefault(standing => standing != Standing.Unknown);
+    private static LeaderState After(IEnumerable<IOperation> statements) =>
+        statements.Reverse().Select(After).FirstOrDefault(leaderState => leaderState != LeaderState.Unknown);
 
-    private static Standing After(IOperation statement) => statement switch
+    private static LeaderState After(IOperation statement) => statement switch
     {
         IUsingDeclarationOperation declaration => After(declaration.DeclarationGroup),
         IVariableDeclarationGroupOperation group =>
-            group.Declarations.SelectMany(declaration => declaration.Declarators).Any(Wins) ? Standing.Leads : Standing.Unknown,
+            group.Declarations.SelectMany(declaration => declaration.Declarators).Any(Wins) ? LeaderState.Leads : LeaderState.Unknown,
         IExpressionStatementOperation { Operation: ISimpleAssignmentOperation assignment } when assignment.Target.Type.IsLeadership() =>
-            assignment.Value.IsNull() ? Standing.Over : Standing.Leads,
-        IExpressionStatementOperation { Operation: var expression } => Resigns(expression) ? Standing.Over : Standing.Unknown,
+            assignment.Value.IsNull() ? LeaderState.Over : LeaderState.Leads,
+        IExpressionStatementOperation { Operation: var expression } => Resigns(expression) ? LeaderState.Over : LeaderState.Unknown,
         IConditionalOperation { WhenFalse: null } choice when Leaves(choice.WhenTrue) =>
             LeadershipCheck.After(choice.Condition, result: false),
-        _ => Standing.Unknown,
+        _ => LeaderState.Unknown,
     };
 
     private static bool Wins(IVariableDeclaratorOperation declarator) =>
@@ -78,11 +78,11 @@ internal sealed class LeaderCode(IReadOnlyCollection<Body> bodies, Registrations
     };
 
     /// <summary>What holds in the whole method.</summary>
-    private Standing In(IMethodSymbol method)
+    private LeaderState In(IMethodSymbol method)
     {
-        if (_methods.TryGetValue(method, out Standing known)) return known;
-        _methods[method] = Standing.Unknown; // Methods that call each other say nothing about each other.
-        return _methods[method] = Leads(method) ? Standing.Leads : Standing.Unknown;
+        if (_methods.TryGetValue(method, out LeaderState known)) return known;
+        _methods[method] = LeaderState.Unknown; // Methods that call each other say nothing about each other.
+        return _methods[method] = Leads(method) ? LeaderState.Leads : LeaderState.Unknown;
     }
 
     private bool Leads(IMethodSymbol method) =>
@@ -117,13 +117,13 @@ internal sealed class LeaderCode(IReadOnlyCollection<Body> bodies, Registrations
     /// <summary>Whether in this type only the leader's code calls the method. Many are public just for their tests.</summary>
     private bool IsLeadersOwn(IMethodSymbol method)
     {
-        Standing[] callers = [..
+        LeaderState[] callers = [..
             from body in bodies
             where !SymbolEqualityComparer.Default.Equals(body.Owner, method)
             from operation in body.Operations
             where operation is IInvocationOperation or IMethodReferenceOperation
                 && SymbolEqualityComparer.Default.Equals(operation.Named(), method)
             select At(operation, body.Owner)];
-        return callers.Length > 0 && callers.All(caller => caller is Standing.Leads or Standing.Checked);
+        return callers.Length > 0 && callers.All(caller => caller is LeaderState.Leads or LeaderState.Checked);
     }
 }

@@ -12,16 +12,16 @@ internal static class LeadershipCheck
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
 
     /// <summary>What a program knows if the condition has this result.</summary>
-    public static Standing After(IOperation condition, bool result) => condition.Plain() switch
+    public static LeaderState After(IOperation condition, bool result) => condition.Plain() switch
     {
         IUnaryOperation { OperatorKind: UnaryOperatorKind.Not } not => After(not.Operand, !result),
-        IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalAnd } both => result ? Either(both, result) : Standing.Unknown,
-        IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalOr } either => result ? Standing.Unknown : Either(either, result),
-        var check => Leads(check) is { } leads ? (leads == result ? Standing.Checked : Standing.Over) : Standing.Unknown,
+        IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalAnd } both => result ? Either(both, result) : LeaderState.Unknown,
+        IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalOr } either => result ? LeaderState.Unknown : Either(either, result),
+        var check => Leads(check) is { } leads ? (leads == result ? LeaderState.Checked : LeaderState.Over) : LeaderState.Unknown,
     };
 
-    private static Standing Either(IBinaryOperation conditions, bool result) =>
-        After(conditions.LeftOperand, result) is var left and not Standing.Unknown ? left : After(conditions.RightOperand, result);
+    private static LeaderState Either(IBinaryOperation conditions, bool result) =>
+        After(conditions.LeftOperand, result) is var left and not LeaderState.Unknown ? left : After(conditions.RightOperand, result);
 
     /// <summary>
     /// Whether the program leads if the condition is true; null if the condition checks something else.

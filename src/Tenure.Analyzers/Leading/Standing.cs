@@ -1,7 +1,7 @@
 namespace Tenure.Analyzers;
 
 /// <summary>What a program assumes about its leadership at some place in its code.</summary>
-internal enum Standing
+internal enum LeaderState
 {
     /// <summary>The code does not say. It may run in every process.</summary>
     Unknown,

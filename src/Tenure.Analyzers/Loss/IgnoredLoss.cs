@@ -13,7 +13,7 @@ internal static class IgnoredLoss
         from body in code.Bodies
         where !body.Operations.Any(Signals.Notices)
         let calls = body.Operations.Where(
-            operation => IsDeaf(operation) && code.Leader.At(operation, body.Owner) is Standing.Leads or Standing.Checked).ToArray()
+            operation => IsDeaf(operation) && code.Leader.At(operation, body.Owner) is LeaderState.Leads or LeaderState.Checked).ToArray()
         where calls.Length > 0
         select Diagnostic.Create(
             Rules.LossIgnored,

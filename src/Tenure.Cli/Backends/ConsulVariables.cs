@@ -18,9 +18,9 @@ internal sealed class ConsulVariables(Func<string, string?> variable)
         RefuseOtherPlace("CONSUL_NAMESPACE");
         RefuseOtherPlace("CONSUL_PARTITION");
         ConsulOptions consul = new() { Token = Token() };
-        bool isTlsAsked = Flag("CONSUL_HTTP_SSL") == true;
+        bool isTlsRequired = Flag("CONSUL_HTTP_SSL") == true;
         foreach (string address in addresses ?? [DefaultAddress])
-            consul.Addresses.Add(isTlsAsked ? Secure(address) : address);
+            consul.Addresses.Add(isTlsRequired ? Secure(address) : address);
         if (variable("CONSUL_HTTP_AUTH")?.Split(':', 2) is [var user, .. var rest])
             (consul.UserName, consul.Password) = (user, rest.FirstOrDefault() ?? "");
         // Without encryption, Consul's command ignores the other TLS variables, too.

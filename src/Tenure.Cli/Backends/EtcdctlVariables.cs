@@ -58,12 +58,12 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
             CertificateFile = Text("ETCDCTL_CERT"),
             KeyFile = Text("ETCDCTL_KEY"),
         };
-        string? asksForTls = AsksForTls();
-        foreach (string endpoint in typed ?? Endpoints() ?? [asksForTls is null ? "http://127.0.0.1:2379" : "127.0.0.1:2379"])
-            etcd.Endpoints.Add(asksForTls is null || endpoint.Contains("://", StringComparison.Ordinal) ? endpoint : "https://" + endpoint);
+        string? tlsRequirement = RequiresTls();
+        foreach (string endpoint in typed ?? Endpoints() ?? [tlsRequirement is null ? "http://127.0.0.1:2379" : "127.0.0.1:2379"])
+            etcd.Endpoints.Add(tlsRequirement is null || endpoint.Contains("://", StringComparison.Ordinal) ? endpoint : "https://" + endpoint);
 
-        if (asksForTls is not null && etcd.Endpoints.Any(endpoint => endpoint.StartsWith("http://", StringComparison.OrdinalIgnoreCase)))
-            throw Refused($"{asksForTls} means TLS, so no endpoint may begin with http://");
+        if (tlsRequirement is not null && etcd.Endpoints.Any(endpoint => endpoint.StartsWith("http://", StringComparison.OrdinalIgnoreCase)))
+            throw Refused($"{tlsRequirement} means TLS, so no endpoint may begin with http://");
         if (Flag("ETCDCTL_INSECURE_SKIP_TLS_VERIFY") == true
             && etcd.Endpoints.Any(endpoint => endpoint.StartsWith("https://", StringComparison.OrdinalIgnoreCase)))
             throw Refused("ETCDCTL_INSECURE_SKIP_TLS_VERIFY: the servers' certificates are always verified; "
@@ -92,7 +92,7 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
     }
 
     /// <summary>The variable that makes etcd's client use TLS for an endpoint without a scheme.</summary>
-    private string? AsksForTls() =>
+    private string? RequiresTls() =>
         Flag("ETCDCTL_INSECURE_TRANSPORT") == false ? "ETCDCTL_INSECURE_TRANSPORT"
         : Text("ETCDCTL_DISCOVERY_SRV") is not null && Flag("ETCDCTL_INSECURE_DISCOVERY") == false ? "ETCDCTL_INSECURE_DISCOVERY"
         : Certificates.FirstOrDefault(name => Text(name) is not null);

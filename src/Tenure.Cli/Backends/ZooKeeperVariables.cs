@@ -34,7 +34,7 @@ internal sealed class ZooKeeperVariables(Func<string, string?> variable)
             "false" => false,
             var other => throw Refused(Tls, $"'{other}' must be true or false"),
         };
-        if (!zooKeeper.UseTls && JavaFlags.FirstOrDefault(AsksForTls) is { } flags)
+        if (!zooKeeper.UseTls && JavaFlags.FirstOrDefault(RequiresTls) is { } flags)
             throw Refused(
                 flags, $"it asks for TLS with zookeeper.client.secure, which only the Java client supports; set {Tls}=true instead");
         if (variable(Auth) is { } shown)
@@ -48,7 +48,7 @@ internal sealed class ZooKeeperVariables(Func<string, string?> variable)
         return zooKeeper;
     }
 
-    private bool AsksForTls(string flags) =>
+    private bool RequiresTls(string flags) =>
         variable(flags)?.Contains("-Dzookeeper.client.secure=true", StringComparison.OrdinalIgnoreCase) == true;
 
     private static CommandFailedException Refused(string name, string why) =>

@@ -124,16 +124,16 @@ internal sealed class StoreCopy : IAsyncDisposable
         RangeRequest page = new() { Key = All, RangeEnd = All, Revision = Revision, Limit = MaxInPage, Serializable = true };
         while (true)
         {
-            if (await _source.TryRangeAsync(page, cancellationToken) is not { } answer)
+            if (await _source.TryRangeAsync(page, cancellationToken) is not { } response)
             {
                 page.Limit = Math.Max(page.Limit / 8, 1);
                 continue;
             }
 
-            foreach (Wire.Protos.KeyValue key in answer.Kvs) _store.AddBase(Version(key));
-            Keys += answer.Kvs.Count;
-            if (!answer.More) return;
-            page.Key = ByteString.CopyFrom([.. answer.Kvs[^1].Key.Span, 0]);
+            foreach (Wire.Protos.KeyValue key in response.Kvs) _store.AddBase(Version(key));
+            Keys += response.Kvs.Count;
+            if (!response.More) return;
+            page.Key = ByteString.CopyFrom([.. response.Kvs[^1].Key.Span, 0]);
         }
     }
 
@@ -157,11 +157,11 @@ internal sealed class StoreCopy : IAsyncDisposable
     {
         try
         {
-            WatchResponse told = await _watch.ReadAsync(cancellationToken)
+            WatchResponse update = await _watch.ReadAsync(cancellationToken)
                 ?? throw new CommandFailedException($"{_source.Url} cancelled the watch: start again");
-            if (told.Canceled) throw new CommandFailedException($"{_source.Url} cancelled the watch ({told.CancelReason}): start again");
-            foreach (Event change in told.Events) Add(change);
-            if (told.Events.Count > 0 && !told.Fragment) Revision = told.Events[^1].Kv.ModRevision;
+            if (update.Canceled) throw new CommandFailedException($"{_source.Url} cancelled the watch ({update.CancelReason}): start again");
+            foreach (Event change in update.Events) Add(change);
+            if (update.Events.Count > 0 && !update.Fragment) Revision = update.Events[^1].Kv.ModRevision;
         }
         catch (EtcdException exception)
         {

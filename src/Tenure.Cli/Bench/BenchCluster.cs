@@ -101,7 +101,7 @@ internal sealed class BenchCluster : IDisposable
         return new([.. running.Select(response => new MemberView(response.Status!.Header.MemberId, response.Url, response))]);
     }
 
-    public NetworkChannel ChannelOf(MemberView member) => Members.First(each => each.Endpoint.OriginalString == member.Answer.Url);
+    public NetworkChannel ChannelOf(MemberView member) => Members.First(each => each.Endpoint.OriginalString == member.Response.Url);
 
     /// <summary>Grants leases, and returns the id of the first. The others follow it.</summary>
     public async Task<long> GrantAsync(int count, CancellationToken cancellationToken)

@@ -40,13 +40,13 @@ internal sealed class FailoverBenchmark(string? stop, string? start, bool moves,
     private static async Task RunCommandAsync(string flag, string command, MemberView leader, ProgressBar progress)
     {
         progress.Clear();
-        ProcessStartInfo shell = new("sh", ["-c", $"exec >&2\n{command}"]) { Environment = { [LeaderVariable] = leader.Answer.Url } };
+        ProcessStartInfo shell = new("sh", ["-c", $"exec >&2\n{command}"]) { Environment = { [LeaderVariable] = leader.Response.Url } };
         try
         {
             using Process process = Process.Start(shell)!;
             await process.WaitForExitAsync();
             if (process.ExitCode != 0)
-                throw new CommandFailedException($"the command of {flag} exited with {process.ExitCode} for {leader.Answer.Url}");
+                throw new CommandFailedException($"the command of {flag} exited with {process.ExitCode} for {leader.Response.Url}");
         }
         catch (Win32Exception exception)
         {
@@ -88,12 +88,12 @@ internal sealed class FailoverBenchmark(string? stop, string? start, bool moves,
             ClusterView view = await cluster.ViewAsync(cancellationToken);
             if (view.Leader?.Id != leader.Id || view.Members.Count < whole.Members.Count) continue;
 
-            probe.Arm(view.Leader.Answer.Status!.RaftTerm);
+            probe.Arm(view.Leader.Response.Status!.RaftTerm);
             try
             {
                 if (moves) await LeaderTransfer.RunAsync(cluster.Client, view, to: null, BenchCluster.Timeout, cancellationToken);
                 else if (stop is not null) await RunCommandAsync("--stop", stop, leader, progress);
-                else Prompt($"stop the leader now: {leader.Answer.Url}", progress);
+                else Prompt($"stop the leader now: {leader.Response.Url}", progress);
                 await UntilAsync(() => probe.HasRecovered, "no write succeeded with a new leader", probe, cancellationToken);
                 await Task.Delay(Aftermath, cancellationToken);
                 long end = Stopwatch.GetTimestamp();
@@ -114,8 +114,8 @@ internal sealed class FailoverBenchmark(string? stop, string? start, bool moves,
         for (long began = Stopwatch.GetTimestamp(); ; await Task.Delay(PollInterval, cancellationToken))
         {
             ClusterView view = await cluster.ViewAsync(cancellationToken);
-            string[] missing = [.. cluster.Client.Endpoints.Except(view.Members.Select(member => member.Answer.Url))];
-            if (missing is [] && view.Leader is { } leader && view.Members.All(member => member.Answer.Status!.Leader == leader.Id))
+            string[] missing = [.. cluster.Client.Endpoints.Except(view.Members.Select(member => member.Response.Url))];
+            if (missing is [] && view.Leader is { } leader && view.Members.All(member => member.Response.Status!.Leader == leader.Id))
                 return view;
             string expected = missing is [] ? "a leader among the endpoints" : $"the voter at {string.Join(", ", missing)}";
             if (Stopwatch.GetElapsedTime(began) > timeout)

@@ -50,7 +50,7 @@ internal sealed class LoadBenchmark(BenchCluster cluster, LoadSettings settings,
     /// <summary>Uses at most half of the free space, because a full cluster refuses the writes of all its clients.</summary>
     private static LoadSettings FitToQuota(LoadSettings settings, BenchCluster cluster, ClusterView view, int rounds)
     {
-        long free = view.Members.Select(member => member.Answer.Status!)
+        long free = view.Members.Select(member => member.Response.Status!)
             .Min(status => status.DbSizeQuota > 0 ? status.DbSizeQuota - status.DbSize : long.MaxValue);
         LoadSettings fitted = settings with { MaxWriteBytes = Math.Min(settings.MaxWriteBytes, free / 2) };
         return fitted.PutsPerRun(rounds) > 0
@@ -59,7 +59,7 @@ internal sealed class LoadBenchmark(BenchCluster cluster, LoadSettings settings,
                 $"{cluster.Name} has too little space below its quota for this load: compact it, or lower --keys or --value-size");
     }
 
-    private static long TermOf(ClusterView view) => (long)view.Members.Max(member => member.Answer.Status!.RaftTerm);
+    private static long TermOf(ClusterView view) => (long)view.Members.Max(member => member.Response.Status!.RaftTerm);
 
     private async Task SetUpAsync(CancellationToken cancellationToken)
     {

@@ -18,7 +18,7 @@ internal sealed class WriteProbe : IAsyncDisposable
     private const int MaxOpenPuts = 8000;
 
     /// <summary>An earlier gap is not part of the failover. The user may have taken minutes to stop the leader.</summary>
-    private static readonly TimeSpan LookBack = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Lookback = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
@@ -74,7 +74,7 @@ internal sealed class WriteProbe : IAsyncDisposable
         lock (_gate)
         {
             return _successes.Zip(_successes.Skip(1))
-                .Where(gap => Stopwatch.GetElapsedTime(gap.Second, _termChanged!.Value) <= LookBack)
+                .Where(gap => Stopwatch.GetElapsedTime(gap.Second, _termChanged!.Value) <= Lookback)
                 .Max(gap => Stopwatch.GetElapsedTime(gap.First, gap.Second));
         }
     }

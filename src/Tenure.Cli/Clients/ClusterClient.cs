@@ -82,7 +82,7 @@ internal sealed class ClusterClient : IDisposable
     /// <summary>Reads a member's present election timeout from its metrics; null if it is not automatic, or not available.</summary>
     public async Task<TimeSpan?> AutoTimeoutAsync(MemberView member, CancellationToken cancellationToken)
     {
-        if (!member.IsReachable || !_access.TryReach(member.Answer.Url, out Uri? address)) return null;
+        if (!member.IsReachable || !_access.TryReach(member.Response.Url, out Uri? address)) return null;
         using var pages = new ServerPages(address!, _timeout, _access.LoadSecurity());
         return (await pages.ReadAsync("/metrics", cancellationToken)).Value is { } page
             && ServerTiming.Of(Metrics.Read(page)) is { Ceiling: not null } timing ? timing.ElectionTimeout : null;

@@ -25,16 +25,16 @@ internal sealed record MemberResponse(string Url, StatusResponse? Status, TimeSp
 
 /// <summary>One member, with its own response if it gave one.</summary>
 /// <param name="IsVoter">Whether the member has a vote.</param>
-internal sealed record MemberView(ulong Id, string Name, MemberResponse Answer, bool IsVoter = false)
+internal sealed record MemberView(ulong Id, string Name, MemberResponse Response, bool IsVoter = false)
 {
     public IReadOnlyList<string> PeerUrls { get; init; } = [];
 
-    public bool IsReachable => Answer.Status is not null;
+    public bool IsReachable => Response.Status is not null;
 
     /// <summary>Whether the member has ever joined the cluster. Only then does it have a URL for clients.</summary>
-    public bool HasJoined => Answer.Url.Length > 0;
+    public bool HasJoined => Response.Url.Length > 0;
 
-    public bool IsLeader => Id != 0 && Answer.Status?.Leader == Id;
+    public bool IsLeader => Id != 0 && Response.Status?.Leader == Id;
 
     /// <summary>The member's name; its id if it has not started yet and has no name.</summary>
     public string Title => Name.Length > 0 ? Name : $"{Id:x}";
@@ -47,7 +47,7 @@ internal sealed record ClusterView(IReadOnlyList<MemberView> Members)
     /// The member that says that it leads in the highest term. Another member may not have noticed yet that it no
     /// longer leads.
     /// </summary>
-    public MemberView? Leader => Members.Where(member => member.IsLeader).MaxBy(member => member.Answer.Status!.RaftTerm);
+    public MemberView? Leader => Members.Where(member => member.IsLeader).MaxBy(member => member.Response.Status!.RaftTerm);
 
     /// <summary>
     /// An error text if so few members respond that none of them can lead, and those that respond know no leader;
@@ -58,10 +58,10 @@ internal sealed record ClusterView(IReadOnlyList<MemberView> Members)
         get
         {
             MemberView[] voters = [.. Members.Where(member => member.IsVoter)];
-            MemberView[] answering = [.. voters.Where(member => member.IsReachable)];
-            return answering.Length > 0 && 2 * answering.Length <= voters.Length
-                && answering.All(member => member.Answer.Status!.Leader == 0)
-                ? $"no quorum: {answering.Length} of {voters.Length} members respond"
+            MemberView[] responding = [.. voters.Where(member => member.IsReachable)];
+            return responding.Length > 0 && 2 * responding.Length <= voters.Length
+                && responding.All(member => member.Response.Status!.Leader == 0)
+                ? $"no quorum: {responding.Length} of {voters.Length} members respond"
                 : null;
         }
     }
@@ -71,17 +71,17 @@ internal sealed record ClusterView(IReadOnlyList<MemberView> Members)
     public static ClusterView Of(MemberListResponse cluster, IEnumerable<MemberResponse> all)
     {
         IReadOnlyList<Member> members = cluster.Members;
-        MemberResponse[] answers = [.. all.Select(answer => answer.Within(cluster))];
-        ILookup<ulong, MemberResponse> byMember = answers
-            .Where(answer => answer.Status is not null)
-            .ToLookup(answer => answer.Status!.Header.MemberId);
+        MemberResponse[] responses = [.. all.Select(response => response.Within(cluster))];
+        ILookup<ulong, MemberResponse> byMember = responses
+            .Where(response => response.Status is not null)
+            .ToLookup(response => response.Status!.Header.MemberId);
         var known = members.Select(member =>
-            new MemberView(member.ID, member.Name, Best(member, byMember, answers), !member.IsLearner) { PeerUrls = member.PeerURLs });
+            new MemberView(member.ID, member.Name, Best(member, byMember, responses), !member.IsLearner) { PeerUrls = member.PeerURLs });
 
         // If no member could list the members, we show the URLs that were queried.
-        var unlisted = answers
-            .Where(answer => members.All(member => !IsAbout(answer, member)))
-            .Select(answer => new MemberView(answer.Status?.Header.MemberId ?? 0, "", answer));
+        var unlisted = responses
+            .Where(response => members.All(member => !IsAbout(response, member)))
+            .Select(response => new MemberView(response.Status?.Header.MemberId ?? 0, "", response));
         return new ClusterView([.. known, .. unlisted]);
     }
 
@@ -100,11 +100,11 @@ internal sealed record ClusterView(IReadOnlyList<MemberView> Members)
         Members.FirstOrDefault(member => member.Name == nameOrId)
         ?? Members.FirstOrDefault(member => string.Equals($"{member.Id:x}", nameOrId.TrimStart('0'), StringComparison.OrdinalIgnoreCase));
 
-    private static MemberResponse Best(Member member, ILookup<ulong, MemberResponse> byMember, IReadOnlyList<MemberResponse> answers) =>
-        byMember[member.ID].MinBy(answer => answer.Latency)
-        ?? answers.FirstOrDefault(answer => member.ClientURLs.Contains(answer.Url))
+    private static MemberResponse Best(Member member, ILookup<ulong, MemberResponse> byMember, IReadOnlyList<MemberResponse> responses) =>
+        byMember[member.ID].MinBy(response => response.Latency)
+        ?? responses.FirstOrDefault(response => member.ClientURLs.Contains(response.Url))
         ?? new MemberResponse("", Status: null, TimeSpan.Zero, "it has not published its client URLs");
 
-    private static bool IsAbout(MemberResponse answer, Member member) =>
-        answer.Status?.Header.MemberId == member.ID || (answer.Status is null && member.ClientURLs.Contains(answer.Url));
+    private static bool IsAbout(MemberResponse response, Member member) =>
+        response.Status?.Header.MemberId == member.ID || (response.Status is null && member.ClientURLs.Contains(response.Url));
 }

@@ -14,7 +14,7 @@ internal sealed class ErrorLog(TextWriter output) : ILoggerFactory, ILoggerProvi
     private readonly Lock _gate = new();
 
     // The last message of each kind of problem.
-    private readonly Dictionary<int, string> _told = [];
+    private readonly Dictionary<int, string> _lastLogged = [];
 
     public ILogger CreateLogger(string categoryName) => this;
 
@@ -30,7 +30,7 @@ internal sealed class ErrorLog(TextWriter output) : ILoggerFactory, ILoggerProvi
         {
             // Good news is not written, but it resets the list. If the same problem comes back later, it is reported
             // again.
-            if (logLevel < LogLevel.Warning) _told.Clear();
+            if (logLevel < LogLevel.Warning) _lastLogged.Clear();
 
             if (logLevel >= LogLevel.Warning || IsConfirmation(eventId))
                 Notify(eventId.Id, formatter(state, exception) + (exception is RunFailedException ? $": {exception.Message}" : ""));
@@ -56,8 +56,8 @@ internal sealed class ErrorLog(TextWriter output) : ILoggerFactory, ILoggerProvi
 
     private void Notify(int kind, string failure)
     {
-        if (_told.GetValueOrDefault(kind) == failure) return;
-        _told[kind] = failure;
+        if (_lastLogged.GetValueOrDefault(kind) == failure) return;
+        _lastLogged[kind] = failure;
         output.WriteLine($"tenure: {OneLine.Of(failure)}");
     }
 }

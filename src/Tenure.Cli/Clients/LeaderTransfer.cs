@@ -18,7 +18,7 @@ internal sealed record LeaderTransfer(MemberView From, MemberView To, TimeSpan T
         MemberView target = to is null ? Next(view, from) : Named(view, to);
         if (target.Id == from.Id) throw new CommandFailedException($"'{target.Title}' already leads");
 
-        using MemberClient client = cluster.At(from.Answer.Url, timeout);
+        using MemberClient client = cluster.At(from.Response.Url, timeout);
         long began = TimeProvider.System.GetTimestamp();
         try
         {
@@ -27,8 +27,8 @@ internal sealed record LeaderTransfer(MemberView From, MemberView To, TimeSpan T
         }
         catch (EtcdException exception)
         {
-            bool gotNoPassword = exception.Status == EtcdErrors.UserEmpty && !cluster.Endpoints.Contains(from.Answer.Url);
-            string reason = EtcdctlVariables.Explain(exception) + (gotNoPassword ? $", and name {from.Answer.Url} in --endpoints" : "");
+            bool gotNoPassword = exception.Status == EtcdErrors.UserEmpty && !cluster.Endpoints.Contains(from.Response.Url);
+            string reason = EtcdctlVariables.Explain(exception) + (gotNoPassword ? $", and name {from.Response.Url} in --endpoints" : "");
             throw new CommandFailedException($"'{from.Title}' did not hand over to '{target.Title}': {reason}");
         }
 

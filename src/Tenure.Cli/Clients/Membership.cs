@@ -7,7 +7,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.Cli.Clients;
 
 /// <summary>The common parts of the commands that change members.</summary>
-internal static class Membership
+internal static class MemberChange
 {
     // A change waits for the change before it, and may have to be sent again to a new leader.
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
@@ -15,7 +15,7 @@ internal static class Membership
     public static ClusterClient Open(string[] endpoints, bool logsIn = true) => ClusterClient.Open(endpoints, WaitTimeout, logsIn);
 
     /// <summary>Makes one call. If the cluster refuses it, the error says what was not done.</summary>
-    public static async Task<T> AskAsync<T>(string undone, Task<T> call)
+    public static async Task<T> RequestAsync<T>(string undone, Task<T> call)
     {
         try
         {
@@ -33,7 +33,7 @@ internal static class Membership
     /// <summary>Finds a member by its name or id.</summary>
     public static async Task<Member> FindAsync(ClusterClient client, string nameOrId, CancellationToken cancellationToken)
     {
-        MemberListResponse list = await AskAsync("cannot list the members", client.Etcd.MemberListAsync(cancellationToken));
+        MemberListResponse list = await RequestAsync("cannot list the members", client.Etcd.MemberListAsync(cancellationToken));
         return list.Members.FirstOrDefault(member => member.Name == nameOrId)
             ?? list.Members.FirstOrDefault(
                 member => string.Equals($"{member.ID:x}", nameOrId.TrimStart('0'), StringComparison.OrdinalIgnoreCase))

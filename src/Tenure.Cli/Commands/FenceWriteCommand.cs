@@ -60,12 +60,12 @@ internal static class FenceWriteCommand
         try
         {
             await write(directory, Path.GetFileName(full), await ReadInputAsync(cancellationToken), token, cancellationToken);
-            Report.Line(json, $"{file} written with token {token.Number}", Answer("written", file, token, token));
+            Report.Line(json, $"{file} written with token {token.Number}", Result("written", file, token, token));
             return ExitCode.Done;
         }
         catch (FenceRefusedException exception)
         {
-            if (json) Report.Json(Answer("refused", file, token, exception.Highest));
+            if (json) Report.Json(Result("refused", file, token, exception.Highest));
             throw new CommandFailedException(Explain(exception), ExitCode.RefusedByFence);
         }
         catch (ArgumentException exception)
@@ -104,7 +104,7 @@ internal static class FenceWriteCommand
         return content.ToArray();
     }
 
-    private static JsonObject Answer(string result, string file, FencingToken presented, FencingToken? highest) => new()
+    private static JsonObject Result(string result, string file, FencingToken presented, FencingToken? highest) => new()
     {
         ["result"] = result,
         ["file"] = file,

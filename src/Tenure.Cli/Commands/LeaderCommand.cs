@@ -43,7 +43,7 @@ internal static class LeaderCommand
         ElectionService service, ParseResult parsed, string name, bool json, CancellationToken cancellationToken)
     {
         using LeaderElection election = service.Open(parsed, name, options: null);
-        LeaderInfo? leader = await AskAsync(election, service, parsed, cancellationToken);
+        LeaderInfo? leader = await GetLeaderAsync(election, service, parsed, cancellationToken);
         int members = await new GroupExclusion(election)
             .CountMembersAsync(seat => seat.GetLeaderAsync(cancellationToken).AsTask(), cancellationToken);
         if (members > 0)
@@ -61,7 +61,7 @@ internal static class LeaderCommand
         return leader is null ? ExitCode.Failed : ExitCode.Done;
     }
 
-    public static async Task<LeaderInfo?> AskAsync(
+    public static async Task<LeaderInfo?> GetLeaderAsync(
         LeaderElection election, ElectionService service, ParseResult parsed, CancellationToken cancellationToken)
     {
         try

@@ -36,7 +36,7 @@ internal static class LearnCommand
         var lessons = new Lessons([.. GuidePage.All.Skip(first - 1)]);
         if (isListWanted) lessons.List();
         else if (Console.IsInputRedirected || Console.IsOutputRedirected) lessons.Print();
-        else await lessons.AskAsync(cancellationToken);
+        else await lessons.PresentAsync(cancellationToken);
         return ExitCode.Done;
     }
 }

@@ -45,15 +45,15 @@ internal static class MemberAddCommand
     private static async Task<int> RunAsync(
         string name, MemberAddRequest request, string[] endpoints, bool json, CancellationToken cancellationToken)
     {
-        using ClusterClient client = Membership.Open(endpoints);
+        using ClusterClient client = MemberChange.Open(endpoints);
         // First find a member that responds. The add request itself is sent only once, because a repetition could add a
         // second member.
-        await Membership.AskAsync($"cannot add '{name}'", client.Etcd.MemberListAsync(cancellationToken));
-        MemberAddResponse added = await Membership.AskAsync($"cannot add '{name}'", client.Etcd.MemberAddAsync(request, cancellationToken));
+        await MemberChange.RequestAsync($"cannot add '{name}'", client.Etcd.MemberListAsync(cancellationToken));
+        MemberAddResponse added = await MemberChange.RequestAsync($"cannot add '{name}'", client.Etcd.MemberAddAsync(request, cancellationToken));
         string initialCluster = string.Join(',', added.Members.SelectMany(member =>
-            member.PeerURLs.Select(url => $"{(member.ID == added.Member.ID ? name : Membership.Title(member))}={url}")));
+            member.PeerURLs.Select(url => $"{(member.ID == added.Member.ID ? name : MemberChange.Title(member))}={url}")));
 
-        JsonObject values = Membership.Values(added.Member);
+        JsonObject values = MemberChange.Values(added.Member);
         values["name"] = name;
         values["initialCluster"] = initialCluster;
         Report.Line(

@@ -22,10 +22,10 @@ internal static class MemberListCommand
     private static async Task<int> RunAsync(string[] endpoints, bool json, CancellationToken cancellationToken)
     {
         // The list must also come without a quorum, when nobody can log in.
-        using ClusterClient client = Membership.Open(endpoints, logsIn: false);
-        MemberListResponse list = await Membership.AskAsync("cannot list the members", client.Etcd.MemberListAsync(cancellationToken));
+        using ClusterClient client = MemberChange.Open(endpoints, logsIn: false);
+        MemberListResponse list = await MemberChange.RequestAsync("cannot list the members", client.Etcd.MemberListAsync(cancellationToken));
         if (json)
-            foreach (Member member in list.Members) Report.Json(Membership.Values(member));
+            foreach (Member member in list.Members) Report.Json(MemberChange.Values(member));
         else
             Terminal.Create().Write(Draw(list.Members));
         return ExitCode.Done;

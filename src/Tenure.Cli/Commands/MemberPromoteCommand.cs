@@ -13,9 +13,9 @@ internal static class MemberPromoteCommand
     private static async Task<(string Done, Member Member)> PromoteAsync(
         ClusterClient client, Member member, CancellationToken cancellationToken)
     {
-        MemberPromoteResponse promoted = await Membership.AskAsync(
-            $"cannot promote '{Membership.Title(member)}'",
+        MemberPromoteResponse promoted = await MemberChange.RequestAsync(
+            $"cannot promote '{MemberChange.Title(member)}'",
             client.Etcd.MemberPromoteAsync(new MemberPromoteRequest { ID = member.ID }, cancellationToken));
-        return ($"'{Membership.Title(member)}' now has a vote", promoted.Members.Single(other => other.ID == member.ID));
+        return ($"'{MemberChange.Title(member)}' now has a vote", promoted.Members.Single(other => other.ID == member.ID));
     }
 }

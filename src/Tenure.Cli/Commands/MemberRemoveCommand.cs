@@ -16,9 +16,9 @@ internal static class MemberRemoveCommand
     private static async Task<(string Done, Member Member)> RemoveAsync(
         ClusterClient client, Member member, CancellationToken cancellationToken)
     {
-        int left = await Membership.AskAsync(
-            $"cannot remove '{Membership.Title(member)}'", SendAsync(client.Etcd, member.ID, cancellationToken));
-        return ($"'{Membership.Title(member)}' was removed; {left} members are left", member);
+        int left = await MemberChange.RequestAsync(
+            $"cannot remove '{MemberChange.Title(member)}'", SendAsync(client.Etcd, member.ID, cancellationToken));
+        return ($"'{MemberChange.Title(member)}' was removed; {left} members are left", member);
     }
 
     /// <summary>Returns how many members are left.</summary>

@@ -32,15 +32,15 @@ internal static class MemberUpdateCommand
     private static async Task<int> RunAsync(
         string nameOrId, string[] peerUrls, string[] endpoints, bool json, CancellationToken cancellationToken)
     {
-        using ClusterClient client = Membership.Open(endpoints);
-        Member member = await Membership.FindAsync(client, nameOrId, cancellationToken);
-        MemberUpdateResponse updated = await Membership.AskAsync(
-            $"cannot update '{Membership.Title(member)}'",
+        using ClusterClient client = MemberChange.Open(endpoints);
+        Member member = await MemberChange.FindAsync(client, nameOrId, cancellationToken);
+        MemberUpdateResponse updated = await MemberChange.RequestAsync(
+            $"cannot update '{MemberChange.Title(member)}'",
             client.Etcd.MemberUpdateAsync(new MemberUpdateRequest { ID = member.ID, PeerURLs = { peerUrls } }, cancellationToken));
         Report.Line(
             json,
-            $"'{Membership.Title(member)}' now has the peer URLs {string.Join(",", peerUrls)}",
-            Membership.Values(updated.Members.Single(other => other.ID == member.ID)));
+            $"'{MemberChange.Title(member)}' now has the peer URLs {string.Join(",", peerUrls)}",
+            MemberChange.Values(updated.Members.Single(other => other.ID == member.ID)));
         return ExitCode.Done;
     }
 }

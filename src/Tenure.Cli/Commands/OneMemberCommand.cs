@@ -23,10 +23,10 @@ internal static class OneMemberCommand
         var command = new Command(name, description) { member, endpoints, json };
         command.SetAction(async (parsed, cancellationToken) =>
         {
-            using ClusterClient client = Membership.Open(parsed.GetValue(endpoints)!);
-            Member found = await Membership.FindAsync(client, parsed.GetValue(member)!, cancellationToken);
+            using ClusterClient client = MemberChange.Open(parsed.GetValue(endpoints)!);
+            Member found = await MemberChange.FindAsync(client, parsed.GetValue(member)!, cancellationToken);
             (string done, Member changed) = await change(client, found, cancellationToken);
-            Report.Line(parsed.GetValue(json), done, Membership.Values(changed));
+            Report.Line(parsed.GetValue(json), done, MemberChange.Values(changed));
             return ExitCode.Done;
         });
         return command;

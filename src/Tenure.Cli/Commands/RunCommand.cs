@@ -176,7 +176,7 @@ internal static class RunCommand
 
         using LeaderElection election = service.Open(parsed, name, options, loggers);
         _ = TakeoverPort.Open(election); // The library would only log a failure, and a group starts its guards later.
-        if (!ElectionPlace.IsSaid(parsed)) AloneNotice.Write(name);
+        if (!ElectionPlace.IsSpecified(parsed)) AloneNotice.Write(name);
         if (schedule is not null || group is not null)
         {
             // The first run may be hours away, so this must fail now. A local election creates the folder itself.

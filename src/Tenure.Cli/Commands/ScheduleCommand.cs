@@ -62,7 +62,7 @@ internal static class ScheduleCommand
 
         async Task<JobView> ReadAsync()
         {
-            LeaderInfo? leader = await LeaderCommand.AskAsync(election, service, parsed, cancellationToken);
+            LeaderInfo? leader = await LeaderCommand.GetLeaderAsync(election, service, parsed, cancellationToken);
             JobStatus status = await job.GetStatusAsync(cancellationToken) ?? throw new CommandFailedException(
                 $"there is no job '{name}' {service.Place(parsed)}: " + (leader is null
                     ? "check the name and the backend; a job exists when a replica has led it"

@@ -38,7 +38,7 @@ internal static class StatusCommand
         }
 
         // Each member repeats the alarms of all, in etcd's words: "memberID:1 alarm:NOSPACE ".
-        IEnumerable<string> errors = view.Members.SelectMany(member => member.Answer.Status?.Errors ?? []);
+        IEnumerable<string> errors = view.Members.SelectMany(member => member.Response.Status?.Errors ?? []);
         foreach (string alarm in errors.SelectMany(error => error.Split("alarm:").Skip(1)).Select(name => name.Trim()).Distinct())
             Warning.Say($"the cluster has the alarm {alarm} and refuses writes; `tenure doctor` says what to do");
 
@@ -61,11 +61,11 @@ internal static class StatusCommand
         foreach ((MemberView member, TimeSpan? timeout) in view.Members.Zip(timeouts))
         {
             string id = member.Id == 0 ? "" : $"{member.Id:x}";
-            string[] cells = member.Answer.Status is { } status
+            string[] cells = member.Response.Status is { } status
                 ? Cells(member, status)
-                : [$"[red]unreachable[/]: {OneLine.Of(member.Answer.Problem!).EscapeMarkup()}", "", "", "", "", ""];
+                : [$"[red]unreachable[/]: {OneLine.Of(member.Response.Problem!).EscapeMarkup()}", "", "", "", "", ""];
             if (isTuned) cells = [.. cells, timeout is { } time ? $"{time.TotalMilliseconds:0} ms" : ""];
-            table.AddRow([id, member.Name.EscapeMarkup(), member.Answer.Url.EscapeMarkup(), .. cells]);
+            table.AddRow([id, member.Name.EscapeMarkup(), member.Response.Url.EscapeMarkup(), .. cells]);
         }
 
         return table;
@@ -77,22 +77,22 @@ internal static class StatusCommand
         $"{status.RaftIndex}",
         $"{status.Header.Revision}",
         $"{status.DbSize / 1024.0:0.#} KiB",
-        $"{member.Answer.Latency.TotalMilliseconds:0.0} ms",
+        $"{member.Response.Latency.TotalMilliseconds:0.0} ms",
     ];
 
     private static JsonObject Values(MemberView member, TimeSpan? timeout) => new()
     {
         ["id"] = member.Id == 0 ? null : $"{member.Id:x}",
         ["name"] = member.Name,
-        ["endpoint"] = member.Answer.Url,
+        ["endpoint"] = member.Response.Url,
         ["reachable"] = member.IsReachable,
         ["leader"] = member.IsLeader,
-        ["term"] = member.Answer.Status?.RaftTerm,
-        ["raftIndex"] = member.Answer.Status?.RaftIndex,
-        ["revision"] = member.Answer.Status?.Header.Revision,
-        ["dbSize"] = member.Answer.Status?.DbSize,
-        ["latencyMs"] = member.IsReachable ? Math.Round(member.Answer.Latency.TotalMilliseconds, 1) : null,
-        ["problem"] = member.Answer.Problem,
+        ["term"] = member.Response.Status?.RaftTerm,
+        ["raftIndex"] = member.Response.Status?.RaftIndex,
+        ["revision"] = member.Response.Status?.Header.Revision,
+        ["dbSize"] = member.Response.Status?.DbSize,
+        ["latencyMs"] = member.IsReachable ? Math.Round(member.Response.Latency.TotalMilliseconds, 1) : null,
+        ["problem"] = member.Response.Problem,
         ["autoElectionTimeoutMs"] = timeout is { } time ? Math.Round(time.TotalMilliseconds) : null,
     };
 }

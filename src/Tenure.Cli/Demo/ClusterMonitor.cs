@@ -38,8 +38,8 @@ internal sealed class ClusterMonitor(IReadOnlyList<LocalNode> nodes, Chronicle c
         while (await tick.WaitForNextTickAsync(_stop.Token))
         {
             int? process = node.ProcessId;
-            MemberResponse answer = (await client.StatusAsync([node.ClientUrl], _stop.Token))[0];
-            if (answer.Status is not { } status || process != node.ProcessId) continue;
+            MemberResponse response = (await client.StatusAsync([node.ClientUrl], _stop.Token))[0];
+            if (response.Status is not { } status || process != node.ProcessId) continue;
             if (names.Count == 0) names = await NamesAsync(client);
             string? leader = names.GetValueOrDefault(status.Leader);
             var seen = new NodeSnapshot(process, IsKnown(node.Name, leader, status.RaftTerm) ? leader : null, status.RaftTerm);

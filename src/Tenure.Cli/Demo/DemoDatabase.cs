@@ -70,7 +70,7 @@ internal sealed class DemoDatabase : IAsyncDisposable
             "setpriv", [.. AsNobody, $"{Programs}/postgres", "-D", data, "-h", "127.0.0.1", "-p", $"{_port}", "-k", ""]);
 
         using CancellationTokenSource late = new(WaitTimeout);
-        while (!await IsAnsweringAsync(cancellationToken))
+        while (!await IsRespondingAsync(cancellationToken))
         {
             if (_server.HasExited || late.IsCancellationRequested) throw new CommandFailedException("the demo could not start PostgreSQL");
             await Task.Delay(PollAgain, cancellationToken);
@@ -82,7 +82,7 @@ internal sealed class DemoDatabase : IAsyncDisposable
         ? [$"--reuid={Nobody}", "--clear-groups", "--pdeathsig=QUIT", "--"]
         : ["--pdeathsig=QUIT", "--"];
 
-    private async Task<bool> IsAnsweringAsync(CancellationToken cancellationToken)
+    private async Task<bool> IsRespondingAsync(CancellationToken cancellationToken)
     {
         try
         {

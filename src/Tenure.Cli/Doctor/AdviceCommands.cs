@@ -15,12 +15,12 @@ internal static class AdviceCommands
 
     /// <summary>Drops all history. Only a physical compaction has freed the space when it returns.</summary>
     public static string Compact(this ClusterSnapshot seen) =>
-        seen.Etcdctl($"--command-timeout 5m compact --physical {seen.Answering.Max(member => member.Status!.Header.Revision)}");
+        seen.Etcdctl($"--command-timeout 5m compact --physical {seen.Responding.Max(member => member.Status!.Header.Revision)}");
 
     /// <summary>etcdctl takes one endpoint after the other. A member pauses meanwhile, so the leader comes last.</summary>
     public static string Defragment(IEnumerable<MemberSnapshot> members) =>
         "`etcdctl --endpoints "
-        + $"{Quote(string.Join(',', members.OrderBy(member => member.View.IsLeader).Select(member => member.View.Answer.Url)))} "
+        + $"{Quote(string.Join(',', members.OrderBy(member => member.View.IsLeader).Select(member => member.View.Response.Url)))} "
         + "--command-timeout 5m defrag`";
 
     /// <summary>One word for a POSIX shell. Names, keys and URLs come from others, and must not become commands.</summary>
@@ -30,5 +30,5 @@ internal static class AdviceCommands
             : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     private static string Endpoint(this ClusterSnapshot seen) =>
-        (seen.Leader ?? seen.Answering.OrderByDescending(member => member.View.IsVoter).First()).View.Answer.Url;
+        (seen.Leader ?? seen.Responding.OrderByDescending(member => member.View.IsVoter).First()).View.Response.Url;
 }

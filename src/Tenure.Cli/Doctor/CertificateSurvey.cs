@@ -39,7 +39,7 @@ internal sealed partial class CertificateSurvey(EtcdOptions options, SslClientAu
         // A handshake at the peer port leaves a warning in the member's log, so we do without it where we can.
         string peerUrl = member.Metrics.Value is null || reported.Length > 0 ? "" : member.View.PeerUrls.ElementAtOrDefault(0) ?? "";
         IReadOnlyList<X509Certificate2>[] presented = await Task.WhenAll(
-            Handshake.CertificatesAsync(member.View.Answer.Url, own, cancellationToken),
+            Handshake.CertificatesAsync(member.View.Response.Url, own, cancellationToken),
             Handshake.CertificatesAsync(peerUrl, own: null, cancellationToken));
         CertificateInUse[] found =
         [

@@ -9,14 +9,14 @@ internal sealed record ClusterSnapshot(IReadOnlyList<MemberSnapshot> Members)
     /// <summary>This machine's time.</summary>
     public DateTimeOffset Now { get; init; }
 
-    public Look<KeySnapshot> Keys { get; init; } = Look<KeySnapshot>.Missing("they were not read");
+    public Reading<KeySnapshot> Keys { get; init; } = Reading<KeySnapshot>.Missing("they were not read");
 
-    public Look<LeaseSnapshot> Leases { get; init; } = Look<LeaseSnapshot>.Missing("they were not read");
+    public Reading<LeaseSnapshot> Leases { get; init; } = Reading<LeaseSnapshot>.Missing("they were not read");
 
-    public Look<JobSnapshot> Jobs { get; init; } = Look<JobSnapshot>.Missing("they were not read");
+    public Reading<JobSnapshot> Jobs { get; init; } = Reading<JobSnapshot>.Missing("they were not read");
 
     /// <summary>Null if the user did not allow writes.</summary>
-    public Look<RoundTrips>? Writes { get; init; }
+    public Reading<RoundTrips>? Writes { get; init; }
 
     public IReadOnlyList<FoundCertificate> Certificates { get; init; } = [];
 
@@ -28,9 +28,9 @@ internal sealed record ClusterSnapshot(IReadOnlyList<MemberSnapshot> Members)
     /// of this machine's reach. A leader's own word proves nothing, because it notices the loss only after a while.
     /// </summary>
     public bool HasLostMajority => Voters.Any() && SpareVoters < 0
-        && Answering.All(member => (member.Later ?? member.Status)!.Leader == 0 || member.QuorumReads is { Value: null, IsDenied: false });
+        && Responding.All(member => (member.Later ?? member.Status)!.Leader == 0 || member.QuorumReads is { Value: null, IsDenied: false });
 
-    public IEnumerable<MemberSnapshot> Answering => Members.Where(member => member.View.IsReachable);
+    public IEnumerable<MemberSnapshot> Responding => Members.Where(member => member.View.IsReachable);
 
     public IEnumerable<MemberSnapshot> Voters => Members.Where(member => member.View.IsVoter);
 
@@ -38,37 +38,37 @@ internal sealed record ClusterSnapshot(IReadOnlyList<MemberSnapshot> Members)
     public MemberSnapshot? Leader => Members.Where(member => member.View.IsLeader).MaxBy(member => member.Status!.RaftTerm);
 
     /// <summary>The slowest read that a quorum confirmed; zero if there was none.</summary>
-    public TimeSpan SlowestRead => Answering.Select(member => member.QuorumReads.Value?.Slowest ?? TimeSpan.Zero).DefaultIfEmpty().Max();
+    public TimeSpan SlowestRead => Responding.Select(member => member.QuorumReads.Value?.Slowest ?? TimeSpan.Zero).DefaultIfEmpty().Max();
 
     /// <summary>The longest election timeout of the members, or the default of etcd and Tenure if no member reports it.</summary>
     public TimeSpan ElectionTimeout =>
-        Answering.Select(member => member.Timing.ElectionTimeout).DefaultIfEmpty(ServerTiming.Default.ElectionTimeout).Max();
+        Responding.Select(member => member.Timing.ElectionTimeout).DefaultIfEmpty(ServerTiming.Default.ElectionTimeout).Max();
 
     /// <summary>The longest election timeout that the members can reach: an automatic one rises with their delays.</summary>
     public TimeSpan ElectionTimeoutLimit =>
-        Answering.Any() && Answering.All(member => member.Timing.Ceiling is not null)
-            ? Answering.Max(member => member.Timing.Ceiling!.Value)
+        Responding.Any() && Responding.All(member => member.Timing.Ceiling is not null)
+            ? Responding.Max(member => member.Timing.Ceiling!.Value)
             : ElectionTimeout;
 }
 
 /// <summary>What was seen of one member.</summary>
 internal sealed record MemberSnapshot(MemberView View)
 {
-    public string Name => View.Name.Length > 0 ? View.Name : View.Id != 0 ? $"{View.Id:x}" : View.Answer.Url;
+    public string Name => View.Name.Length > 0 ? View.Name : View.Id != 0 ? $"{View.Id:x}" : View.Response.Url;
 
     /// <summary>The first status that the member reported.</summary>
-    public StatusResponse? Status => View.Answer.Status;
+    public StatusResponse? Status => View.Response.Status;
 
     /// <summary>The status that it reported at the end.</summary>
     public StatusResponse? Later { get; init; }
 
     /// <summary>Reads that the member serves alone.</summary>
-    public Look<RoundTrips> LocalReads { get; init; } = Look<RoundTrips>.Missing("it was not asked");
+    public Reading<RoundTrips> LocalReads { get; init; } = Reading<RoundTrips>.Missing("it was not asked");
 
     /// <summary>Reads that the member serves after a quorum has confirmed its leader.</summary>
-    public Look<RoundTrips> QuorumReads { get; init; } = Look<RoundTrips>.Missing("it was not asked");
+    public Reading<RoundTrips> QuorumReads { get; init; } = Reading<RoundTrips>.Missing("it was not asked");
 
-    public Look<Metrics> Metrics { get; init; } = Look<Metrics>.Missing("it was not asked");
+    public Reading<Metrics> Metrics { get; init; } = Reading<Metrics>.Missing("it was not asked");
 
     public ServerTiming Timing { get; init; } = ServerTiming.Default;
 
@@ -83,15 +83,15 @@ internal sealed record MemberSnapshot(MemberView View)
 }
 
 /// <summary>A value that was looked for, or the reason why it was not found.</summary>
-internal readonly record struct Look<T>(T? Value, string? Problem)
+internal readonly record struct Reading<T>(T? Value, string? Problem)
     where T : class
 {
     /// <summary>Whether the member responded, but the user lacks a permission.</summary>
     public bool IsDenied { get; init; }
 
-    public static Look<T> Found(T value) => new(value, null);
+    public static Reading<T> Found(T value) => new(value, null);
 
-    public static Look<T> Missing(string problem) => new(null, problem);
+    public static Reading<T> Missing(string problem) => new(null, problem);
 }
 
 /// <summary>How long small requests took.</summary>
@@ -109,7 +109,7 @@ internal sealed record RoundTrips(TimeSpan Median, TimeSpan Slowest, int Count)
 /// <param name="HotKeys">The keys with the most writes; missing if there are too many keys to sort.</param>
 /// <param name="WritesPerSecond">How fast the first of these keys was written while it was watched.</param>
 internal sealed record KeySnapshot(
-    long Count, IReadOnlyList<KeyValue> First, Look<IReadOnlyList<KeyValue>> HotKeys, double WritesPerSecond);
+    long Count, IReadOnlyList<KeyValue> First, Reading<IReadOnlyList<KeyValue>> HotKeys, double WritesPerSecond);
 
 /// <param name="Count">How many leases there are.</param>
 /// <param name="Durations">The granted durations of some of them. Leases of elections come first.</param>

@@ -33,16 +33,16 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
             .OrderByDescending(member => member.IsVoter)
             .ThenBy(member => member.IsLeader)
             .First();
-        KeySurvey keys = new(ProbeOf(reader).Client, reader.Answer.Status!);
+        KeySurvey keys = new(ProbeOf(reader).Client, reader.Response.Status!);
         long began = TimeProvider.System.GetTimestamp();
-        Look<KeySnapshot> firstKeys = await PollAsync(keys.ReadAsync);
+        Reading<KeySnapshot> firstKeys = await PollAsync(keys.ReadAsync);
         LeaseSurvey survey = new(ProbeOf(reader).Client, view.Leader is { } leader ? ProbeOf(leader).Client : null);
-        Look<LeaseSnapshot> leases = await PollAsync(end => survey.ReadAsync(firstKeys.Value, end));
+        Reading<LeaseSnapshot> leases = await PollAsync(end => survey.ReadAsync(firstKeys.Value, end));
         long? compacted = (long?)seen.Members.First(member => member.View == reader).Metrics.Value?["etcd_debugging_mvcc_compact_revision"];
 
         MemberSnapshot[] measured = await Task.WhenAll(seen.Members.Select(MeasureAsync));
-        Look<RoundTrips>? writes = mayWrite ? await PollAsync(ProbeOf(view.Leader ?? reader).WritesAsync) : null;
-        Look<KeySnapshot> lastKeys = firstKeys.Value is { } first
+        Reading<RoundTrips>? writes = mayWrite ? await PollAsync(ProbeOf(view.Leader ?? reader).WritesAsync) : null;
+        Reading<KeySnapshot> lastKeys = firstKeys.Value is { } first
             ? await PollAsync(end => keys.AgainAsync(first, TimeProvider.System.GetElapsedTime(began), end))
             : firstKeys;
         return seen with
@@ -59,12 +59,12 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
     /// <summary>What can be seen although no member responds: an expired certificate may be the reason.</summary>
     public async Task<ClusterSnapshot> CertificatesOnlyAsync()
     {
-        MemberSnapshot[] asked = [.. _probes.Select(
+        MemberSnapshot[] queried = [.. _probes.Select(
             probe => new MemberSnapshot(new MemberView(0, "", new MemberResponse(probe.Client.Url, null, TimeSpan.Zero, null))))];
-        return new ClusterSnapshot(asked)
+        return new ClusterSnapshot(queried)
         {
             Now = TimeProvider.System.GetUtcNow(),
-            Certificates = await new CertificateSurvey(options, _security).ReadAsync(asked, limit),
+            Certificates = await new CertificateSurvey(options, _security).ReadAsync(queried, limit),
         };
     }
 
@@ -76,24 +76,24 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
     /// <summary>Finds the members, and queries each of them for its status.</summary>
     private async Task<ClusterView> ViewAsync()
     {
-        MemberResponse[] named = await AskAllAsync(
+        MemberResponse[] named = await QueryAllAsync(
             options.Endpoints.Select(text => options.TryReach(text, out Uri? url) ? url! : throw new ArgumentException(text)),
             _credentials);
         // A learner of etcd does not list the members.
-        MemberResponse answering = named.Where(answer => answer.Status is not null).MinBy(answer => answer.Status!.IsLearner)
+        MemberResponse responding = named.Where(response => response.Status is not null).MinBy(response => response.Status!.IsLearner)
             ?? throw NoResponse(named);
         MemberListResponse cluster = (await PollAsync(end =>
-            ProbeAt(answering.Url).Client.CallAsync(EtcdMethods.MemberList, new MemberListRequest(), MemberListResponse.Parser, end))).Value
+            ProbeAt(responding.Url).Client.CallAsync(EtcdMethods.MemberList, new MemberListRequest(), MemberListResponse.Parser, end))).Value
                 ?? new MemberListResponse();
-        if (cluster.Members.Count == 0 && answering.Status!.IsLearner)
-            throw new CommandFailedException($"{answering.Url} is a learner, which does not list the other members: name a voter, too");
+        if (cluster.Members.Count == 0 && responding.Status!.IsLearner)
+            throw new CommandFailedException($"{responding.Url} is a learner, which does not list the other members: name a voter, too");
 
         Uri[] advertised = [.. ClusterView.OtherUrls(cluster, named)
             .Select(url => EtcdOptions.TryParseEndpoint(url, out Uri? address) ? address : null)
             .OfType<Uri>()];
 
         // The library's client has the same rule: plain HTTP does not prove who receives the password.
-        EtcdCredentials? forOthers = ProbeAt(answering.Url).Client.CanLogIn ? _credentials : null;
+        EtcdCredentials? forOthers = ProbeAt(responding.Url).Client.CanLogIn ? _credentials : null;
         if (forOthers is not null && Array.Find(advertised, url => url.Scheme != "https") is { } open)
         {
             throw new CommandFailedException(
@@ -102,37 +102,37 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
                 ExitCode.WrongUsage);
         }
 
-        ClusterView view = ClusterView.Of(cluster, [.. named, .. await AskAllAsync(advertised, forOthers)]);
-        return view.Members.Any(member => member.IsReachable) ? view : throw NoResponse([.. view.Members.Select(member => member.Answer)]);
+        ClusterView view = ClusterView.Of(cluster, [.. named, .. await QueryAllAsync(advertised, forOthers)]);
+        return view.Members.Any(member => member.IsReachable) ? view : throw NoResponse([.. view.Members.Select(member => member.Response)]);
     }
 
-    private Task<MemberResponse[]> AskAllAsync(IEnumerable<Uri> urls, EtcdCredentials? credentials) => Task.WhenAll(urls.Select(url =>
+    private Task<MemberResponse[]> QueryAllAsync(IEnumerable<Uri> urls, EtcdCredentials? credentials) => Task.WhenAll(urls.Select(url =>
     {
         MemberProbe probe = new(url, _security, credentials);
         _probes.Add(probe);
-        return AskAsync(probe);
+        return QueryAsync(probe);
     }).ToArray());
 
-    private async Task<MemberResponse> AskAsync(MemberProbe probe)
+    private async Task<MemberResponse> QueryAsync(MemberProbe probe)
     {
-        Look<MemberResponse> answer = await PollAsync(probe.StatusAsync);
-        return answer.Value ?? new MemberResponse(probe.Client.Url, Status: null, TimeSpan.Zero, answer.Problem);
+        Reading<MemberResponse> response = await PollAsync(probe.StatusAsync);
+        return response.Value ?? new MemberResponse(probe.Client.Url, Status: null, TimeSpan.Zero, response.Problem);
     }
 
-    private CommandFailedException NoResponse(MemberResponse[] asked) => _probes.Find(probe => probe.OtherServer is not null) is { } other
+    private CommandFailedException NoResponse(MemberResponse[] queried) => _probes.Find(probe => probe.OtherServer is not null) is { } other
         ? new CommandFailedException($"{other.Client.Url}: {other.OtherServer}", ExitCode.WrongUsage)
-        : MemberResponse.NoneResponds(asked);
+        : MemberResponse.NoneResponds(queried);
 
     private async Task<MemberSnapshot> ReadPagesAsync(MemberView view)
     {
         if (!view.IsReachable) return new MemberSnapshot(view);
         ServerPages pages = ProbeOf(view).Pages;
-        Look<string> metrics = await PollAsync(end => pages.ReadAsync("/metrics", end));
-        Look<string> variables = await PollAsync(end => pages.ReadAsync("/debug/vars", end));
+        Reading<string> metrics = await PollAsync(end => pages.ReadAsync("/metrics", end));
+        Reading<string> variables = await PollAsync(end => pages.ReadAsync("/debug/vars", end));
         Metrics? read = metrics.Value is { } page ? Metrics.Read(page) : null;
         return new MemberSnapshot(view)
         {
-            Metrics = read is null ? Look<Metrics>.Missing(metrics.Problem!) : Look<Metrics>.Found(read),
+            Metrics = read is null ? Reading<Metrics>.Missing(metrics.Problem!) : Reading<Metrics>.Found(read),
             Timing = variables.Value is { } flags ? ServerTiming.Read(flags) : ServerTiming.Of(read),
             // A retention of 0, with or without a unit, turns the compaction off.
             Compacts = read?["tenure_auto_compaction_enabled"] == 1
@@ -144,12 +144,12 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
     {
         if (!member.View.IsReachable) return member;
         MemberProbe probe = ProbeOf(member.View);
-        Look<RoundTrips> local = await PollAsync(end => probe.ReadsAsync(isLocal: true, end));
+        Reading<RoundTrips> local = await PollAsync(end => probe.ReadsAsync(isLocal: true, end));
         return member with
         {
             LocalReads = local,
             QuorumReads = member.Status!.Leader == 0
-                ? Look<RoundTrips>.Missing("nobody leads")
+                ? Reading<RoundTrips>.Missing("nobody leads")
                 : await PollAsync(end => probe.ReadsAsync(isLocal: false, end)),
         };
     }
@@ -159,35 +159,35 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
         if (!member.View.IsReachable) return member;
         MemberProbe probe = ProbeOf(member.View);
         await PollAsync(end => probe.Pages.ReadAsync("/version", end)); // Another sample of its clock.
-        return member with { Later = (await AskAsync(probe)).Status, Clock = probe.Pages.Clock };
+        return member with { Later = (await QueryAsync(probe)).Status, Clock = probe.Pages.Clock };
     }
 
-    private MemberProbe ProbeOf(MemberView member) => ProbeAt(member.Answer.Url);
+    private MemberProbe ProbeOf(MemberView member) => ProbeAt(member.Response.Url);
 
     private MemberProbe ProbeAt(string url) => _probes.First(probe => probe.Client.Url == url);
 
-    private Task<Look<T>> PollAsync<T>(Func<CancellationToken, Task<T>> look)
-        where T : class => PollAsync(async end => Look<T>.Found(await look(end)));
+    private Task<Reading<T>> PollAsync<T>(Func<CancellationToken, Task<T>> read)
+        where T : class => PollAsync(async end => Reading<T>.Found(await read(end)));
 
-    private async Task<Look<T>> PollAsync<T>(Func<CancellationToken, Task<Look<T>>> look)
+    private async Task<Reading<T>> PollAsync<T>(Func<CancellationToken, Task<Reading<T>>> read)
         where T : class
     {
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(limit, cancellationToken);
         try
         {
-            return await look(either.Token);
+            return await read(either.Token);
         }
         catch (EtcdException exception)
         {
             bool needsUser = exception.Status == EtcdErrors.UserEmpty;
-            return Look<T>.Missing(needsUser ? "the cluster has users; set ETCDCTL_USER to NAME:PASSWORD" : exception.Status.Message) with
+            return Reading<T>.Missing(needsUser ? "the cluster has users; set ETCDCTL_USER to NAME:PASSWORD" : exception.Status.Message) with
             {
                 IsDenied = needsUser || exception.Status == EtcdErrors.PermissionDenied,
             };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Look<T>.Missing("the check timed out");
+            return Reading<T>.Missing("the check timed out");
         }
     }
 }

@@ -48,10 +48,10 @@ internal sealed class KeySurvey(MemberClient member, StatusResponse status)
             Serializable = true,
         };
         RangeResponse sorted = await member.RangeAsync(question, cancellationToken);
-        return new KeySnapshot(first.Count, first.Kvs, Look<IReadOnlyList<KeyValue>>.Found(sorted.Kvs), WritesPerSecond: 0);
+        return new KeySnapshot(first.Count, first.Kvs, Reading<IReadOnlyList<KeyValue>>.Found(sorted.Kvs), WritesPerSecond: 0);
 
         KeySnapshot Unsorted(string reason) =>
-            new(first.Count, first.Kvs, Look<IReadOnlyList<KeyValue>>.Missing(reason), WritesPerSecond: 0);
+            new(first.Count, first.Kvs, Reading<IReadOnlyList<KeyValue>>.Missing(reason), WritesPerSecond: 0);
     }
 
     /// <summary>Reads the most-written key again, to see how fast it is written.</summary>

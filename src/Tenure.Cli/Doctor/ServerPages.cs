@@ -31,29 +31,29 @@ internal sealed class ServerPages : IDisposable
     public ClockOffset? Clock { get; private set; }
 
     /// <summary>Returns a page, or the reason why there is none.</summary>
-    public async Task<Look<string>> ReadAsync(string path, CancellationToken cancellationToken)
+    public async Task<Reading<string>> ReadAsync(string path, CancellationToken cancellationToken)
     {
         try
         {
             DateTimeOffset sent = TimeProvider.System.GetUtcNow();
-            using HttpResponseMessage answer = await _http.GetAsync(new Uri(path, UriKind.Relative), cancellationToken);
-            if (answer.Headers.Date is { } date)
+            using HttpResponseMessage response = await _http.GetAsync(new Uri(path, UriKind.Relative), cancellationToken);
+            if (response.Headers.Date is { } date)
             {
                 ClockOffset offset = ClockOffset.Of(date, sent, TimeProvider.System.GetUtcNow());
                 Clock = Clock?.And(offset) ?? offset;
             }
 
-            return answer.IsSuccessStatusCode
-                ? Look<string>.Found(await answer.Content.ReadAsStringAsync(cancellationToken))
-                : Look<string>.Missing($"{path} returns status {(int)answer.StatusCode}");
+            return response.IsSuccessStatusCode
+                ? Reading<string>.Found(await response.Content.ReadAsStringAsync(cancellationToken))
+                : Reading<string>.Missing($"{path} returns status {(int)response.StatusCode}");
         }
         catch (Exception exception) when (Reason.IsHttpFailure(exception))
         {
-            return Look<string>.Missing($"{path}: {Reason.Of(exception)}");
+            return Reading<string>.Missing($"{path}: {Reason.Of(exception)}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Look<string>.Missing($"{path}: no response in time");
+            return Reading<string>.Missing($"{path}: no response in time");
         }
     }
 
@@ -65,8 +65,8 @@ internal sealed class ServerPages : IDisposable
     {
         try
         {
-            using HttpResponseMessage answer = await _http.GetAsync(new Uri("/version", UriKind.Relative), cancellationToken);
-            string text = await answer.Content.ReadAsStringAsync(cancellationToken);
+            using HttpResponseMessage response = await _http.GetAsync(new Uri("/version", UriKind.Relative), cancellationToken);
+            string text = await response.Content.ReadAsStringAsync(cancellationToken);
             return text.Contains("etcdserver", StringComparison.Ordinal) ? null
                 : text.Contains("HTTPS server", StringComparison.Ordinal) ? "the server speaks TLS; write https:// before its address"
                 : "the server is neither etcd nor tenure serve: it speaks HTTP, but has no /version of etcd";

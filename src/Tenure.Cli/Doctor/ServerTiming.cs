@@ -1,11 +1,11 @@
 namespace Tenure.Cli.Doctor;
 
 /// <summary>A member's heartbeat interval and election timeout.</summary>
-/// <param name="IsTold">Whether the member has reported both. Otherwise one is the default.</param>
-internal sealed record ServerTiming(TimeSpan Heartbeat, TimeSpan ElectionTimeout, bool IsTold)
+/// <param name="IsReported">Whether the member has reported both. Otherwise one is the default.</param>
+internal sealed record ServerTiming(TimeSpan Heartbeat, TimeSpan ElectionTimeout, bool IsReported)
 {
     /// <summary>The defaults of etcd.</summary>
-    public static readonly ServerTiming Default = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(1000), IsTold: false);
+    public static readonly ServerTiming Default = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(1000), IsReported: false);
 
     /// <summary>The limit of an automatic election timeout; null if the timeout is fixed.</summary>
     public TimeSpan? Ceiling { get; init; }
@@ -14,7 +14,7 @@ internal sealed record ServerTiming(TimeSpan Heartbeat, TimeSpan ElectionTimeout
     public static ServerTiming Of(Metrics? metrics)
     {
         return (Time("tenure_heartbeat_interval_seconds"), Time("tenure_election_timeout_seconds")) is ({ } heartbeat, { } election)
-            ? new(heartbeat, election, IsTold: true) { Ceiling = Time("tenure_election_timeout_ceiling_seconds") }
+            ? new(heartbeat, election, IsReported: true) { Ceiling = Time("tenure_election_timeout_ceiling_seconds") }
             : Default;
 
         TimeSpan? Time(string name) => metrics?[name] is { } seconds and > 0 and < 3600 ? TimeSpan.FromSeconds(seconds) : null;

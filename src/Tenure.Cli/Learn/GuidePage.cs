@@ -9,11 +9,11 @@ namespace Tenure.Cli.Learn;
 /// inside, and the command is the page's only block that is marked <c>sh</c>.
 /// </summary>
 /// <param name="File">The page's file name.</param>
-/// <param name="Answer">The paragraphs of the response.</param>
+/// <param name="Solution">The paragraphs of the response.</param>
 /// <param name="CommandLine">The command that shows the response.</param>
 /// <param name="Arguments">Its arguments, without <c>tenure</c> itself.</param>
 internal sealed partial record GuidePage(
-    int Number, string File, string Question, IReadOnlyList<string> Answer, string CommandLine, IReadOnlyList<string> Arguments)
+    int Number, string File, string Question, IReadOnlyList<string> Solution, string CommandLine, IReadOnlyList<string> Arguments)
 {
     /// <summary>The number of pages. It is a constant, because every command of this program would read the pages to count them.</summary>
     public const int Count = 11;
@@ -27,12 +27,12 @@ internal sealed partial record GuidePage(
         Match question = QuestionPattern().Match(text);
         Match command = CommandPattern().Match(text);
         if (!question.Success || !command.Success) throw new FormatException($"{file} lacks its question or its command.");
-        string[] answer = question.Groups["answer"].Value.Split("\n\n", StringSplitOptions.RemoveEmptyEntries);
+        string[] solution = question.Groups["answer"].Value.Split("\n\n", StringSplitOptions.RemoveEmptyEntries);
         return new GuidePage(
             number,
             file,
             question.Groups["question"].Value.ReplaceLineEndings(" "),
-            [.. answer.Select(paragraph => paragraph.Trim().ReplaceLineEndings(" "))],
+            [.. solution.Select(paragraph => paragraph.Trim().ReplaceLineEndings(" "))],
             command.Groups["line"].Value,
             [.. WordPattern().Matches(command.Groups["arguments"].Value).Select(word => word.Value.Trim('\''))]);
     }

@@ -33,13 +33,13 @@ internal sealed class Lessons(IReadOnlyList<GuidePage> pages)
         {
             Write($"{page.Number}. {page.Question}", Style.Plain);
             Console.WriteLine();
-            Answer(page);
+            ShowSolution(page);
             Console.WriteLine($"    {page.CommandLine}\n");
         }
     }
 
     /// <summary>Waits for the reader before each response, and offers to run the command that shows it.</summary>
-    public async Task AskAsync(CancellationToken cancellationToken)
+    public async Task PresentAsync(CancellationToken cancellationToken)
     {
         List();
         var reader = new Typist();
@@ -47,15 +47,15 @@ internal sealed class Lessons(IReadOnlyList<GuidePage> pages)
         {
             Console.WriteLine();
             Write($"Question {page.Number}: {page.Question}", new Style(decoration: Decoration.Bold));
-            if (await reader.AskAsync("Answer from memory, aloud or in writing. Then press Enter. q quits.", cancellationToken) is null)
+            if (await reader.PromptAsync("Answer from memory, aloud or in writing. Then press Enter. q quits.", cancellationToken) is null)
                 return;
             Console.WriteLine();
-            Answer(page);
-            string? wish = await reader.AskAsync(
+            ShowSolution(page);
+            string? choice = await reader.PromptAsync(
                 $"This command shows it: {page.CommandLine}\nPress Enter to run it, or type n to skip it.",
                 cancellationToken);
-            if (wish is null) return;
-            if (!wish.Trim().StartsWith("n", StringComparison.OrdinalIgnoreCase)) await RunAsync(page.Arguments, cancellationToken);
+            if (choice is null) return;
+            if (!choice.Trim().StartsWith("n", StringComparison.OrdinalIgnoreCase)) await RunAsync(page.Arguments, cancellationToken);
         }
 
         Console.WriteLine("\nThat was the last question. The pages behind them are in docs/guide.");
@@ -68,9 +68,9 @@ internal sealed class Lessons(IReadOnlyList<GuidePage> pages)
         return console;
     }
 
-    private void Answer(GuidePage page)
+    private void ShowSolution(GuidePage page)
     {
-        foreach (string paragraph in page.Answer)
+        foreach (string paragraph in page.Solution)
         {
             Write(paragraph, Style.Plain);
             Console.WriteLine();

@@ -18,7 +18,7 @@ internal sealed class Typist
     /// Shows the prompt, and returns the next line. Lines from before the prompt, such as an Enter during a scene, do not
     /// count. Null after the end of the input (Ctrl-D), or if the person types q.
     /// </summary>
-    public async Task<string?> AskAsync(string prompt, CancellationToken cancellationToken)
+    public async Task<string?> PromptAsync(string prompt, CancellationToken cancellationToken)
     {
         while (_lines.Reader.TryRead(out _))
         {

@@ -90,7 +90,7 @@ internal sealed class ElectionPlace
     public static ElectionService Of(ParseResult parsed) => Of(parsed.GetResult)!;
 
     /// <summary>Whether any option or variable chooses the service.</summary>
-    public static bool IsSaid(ParseResult parsed) =>
+    public static bool IsSpecified(ParseResult parsed) =>
         parsed.GetResult(Backend) is { Tokens: [_, ..] } || Implied(parsed.GetResult) is not null;
 
     /// <summary>Returns null if --backend names an unknown service.</summary>

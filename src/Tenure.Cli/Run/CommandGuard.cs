@@ -26,7 +26,7 @@ internal sealed class CommandGuard(Stream deadlines, Stream verdict, CommandLock
     private readonly HashSet<Signal> _sent = [];
     private ProcessGroup? _command;
     private long _deadline = long.MaxValue;
-    private bool _isAskedToEnd;
+    private bool _isStopRequested;
     private volatile bool _isDue;
 
     private static string Scope => Environment.GetEnvironmentVariable("TENURE_SCOPE") ?? "";
@@ -54,7 +54,7 @@ internal sealed class CommandGuard(Stream deadlines, Stream verdict, CommandLock
         }
         catch (Exception exception) when (exception is CommandFailedException or IOException)
         {
-            TellVerdict(GuardVerdict.NotLocked);
+            ReportVerdict(GuardVerdict.NotLocked);
             throw;
         }
 
@@ -124,7 +124,7 @@ internal sealed class CommandGuard(Stream deadlines, Stream verdict, CommandLock
     private static SignalSender KindOf(int sender)
     {
         if (sender == Posix.Parent()) return SignalSender.Run;
-        return HeldSignals.IsServiceManager(sender) ? SignalSender.Manager : SignalSender.Stranger;
+        return HeldSignals.IsServiceManager(sender) ? SignalSender.Manager : SignalSender.Other;
     }
 
     private async Task PassOnAsync(Signal signal, TimeSpan? delay)
@@ -163,10 +163,10 @@ internal sealed class CommandGuard(Stream deadlines, Stream verdict, CommandLock
         lock (_gate)
         {
             TimeSpan left = time.GetElapsedTime(time.GetTimestamp(), _deadline);
-            if (left <= GroupDeadline.Grace(lease) && !_isAskedToEnd)
+            if (left <= GroupDeadline.Grace(lease) && !_isStopRequested)
             {
-                _isAskedToEnd = true;
-                TellVerdict(GuardVerdict.AskedToEnd);
+                _isStopRequested = true;
+                ReportVerdict(GuardVerdict.StopRequested);
                 End(Signal.Terminate, ExitCode.LeadershipLost);
             }
 
@@ -204,7 +204,7 @@ internal sealed class CommandGuard(Stream deadlines, Stream verdict, CommandLock
         foreach (int process in Descendants.UnstoppableIn(command.Leader).Take(1)) _unstoppable.Warn(process);
     }
 
-    private void TellVerdict(GuardVerdict reason)
+    private void ReportVerdict(GuardVerdict reason)
     {
         try
         {

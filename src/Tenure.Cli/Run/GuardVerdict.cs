@@ -10,7 +10,7 @@ internal enum GuardVerdict
     None = -1,
 
     /// <summary>The command's time was over, and the guard asked it to end.</summary>
-    AskedToEnd = 1,
+    StopRequested = 1,
 
     /// <summary>The command has not started, because the guard did not get this machine's lock.</summary>
     NotLocked = 2,

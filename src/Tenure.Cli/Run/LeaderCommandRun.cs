@@ -20,7 +20,7 @@ internal sealed class LeaderCommandRun(Leadership leadership, GuardedCommand com
     public async Task<int> RunAsync()
     {
         GuardVerdict verdict = await RunAsync([], () => WaitAsync(HandOverOrEnd, leadership.Lost));
-        if (verdict != GuardVerdict.AskedToEnd && !leadership.Lost.IsCancellationRequested) return command.ExitCode;
+        if (verdict != GuardVerdict.StopRequested && !leadership.Lost.IsCancellationRequested) return command.ExitCode;
         // The resignation that follows would otherwise read like a handover.
         if (leadership.LossReason is null) logger.LeaseExpiring(leadership.Token.Scope, leadership.Token.Number);
         throw new CommandFailedException($"the leadership of '{leadership.Token.Scope}' {Fate()}", ExitCode.LeadershipLost);

@@ -100,7 +100,7 @@ internal sealed class PartitionCommands(LeaderElection election, IReadOnlyList<s
 
     private static string? FailureOf(GuardVerdict verdict, int exitCode) => verdict switch
     {
-        GuardVerdict.AskedToEnd => "the lease was not renewed in time",
+        GuardVerdict.StopRequested => "the lease was not renewed in time",
         GuardVerdict.NotLocked => "the partition's lock on this machine was not free",
         _ => exitCode == 0 ? null : $"exit code {exitCode}",
     };

@@ -15,7 +15,7 @@ internal enum SignalSender
     /// Any other process. It may have sent the signal to all processes of the command, or only to those with the name
     /// <c>tenure</c>.
     /// </summary>
-    Stranger,
+    Other,
 }
 
 /// <summary>
@@ -33,14 +33,14 @@ internal sealed class SignalSieve(TimeProvider time)
     /// </summary>
     private static readonly TimeSpan AtOnce = TimeSpan.FromMilliseconds(500);
 
-    private readonly Dictionary<Signal, long> _heard = [];
+    private readonly Dictionary<Signal, long> _receivedAt = [];
 
     /// <summary>How long to wait with the signal; null if the command has already received it.</summary>
     public TimeSpan? DelayOf(Signal signal, SignalSender sender)
     {
         if (sender == SignalSender.Run)
-            return _heard.Remove(signal, out long heard) && time.GetElapsedTime(heard) < AtOnce ? null : TimeSpan.Zero;
-        _heard[signal] = time.GetTimestamp();
+            return _receivedAt.Remove(signal, out long receivedAt) && time.GetElapsedTime(receivedAt) < AtOnce ? null : TimeSpan.Zero;
+        _receivedAt[signal] = time.GetTimestamp();
         return sender == SignalSender.Manager ? null : Doubt;
     }
 }

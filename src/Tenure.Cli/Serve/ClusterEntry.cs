@@ -63,7 +63,7 @@ internal static class ClusterEntry
         if (settings.Peers().Count == 0)
             throw Wrong("--initial-cluster-state 'existing': --initial-cluster must also name a running member");
 
-        (ulong cluster, MemberTable members) = await AskUntilAnsweredAsync(settings, streams, cancellationToken);
+        (ulong cluster, MemberTable members) = await QueryUntilResponseAsync(settings, streams, cancellationToken);
         HashSet<string> own = new(settings.AdvertisePeerUrls.Select(url => $"{url}"), StringComparer.OrdinalIgnoreCase);
         Member self = members.Members.FirstOrDefault(member => own.SetEquals(member.PeerUrls))
             ?? throw NotAdded(string.Join(",", own), members, settings);
@@ -83,7 +83,7 @@ internal static class ClusterEntry
         NodeOptions options,
         CancellationToken cancellationToken)
     {
-        foreach ((ulong cluster, MemberTable members) in await AskAsync(peers, streams, cancellationToken))
+        foreach ((ulong cluster, MemberTable members) in await QueryAsync(peers, streams, cancellationToken))
         {
             if (cluster != options.ClusterId) continue;
             if (members.Members.FirstOrDefault(member => member.Id == options.Id) is { } self && self.HasRun)
@@ -94,7 +94,7 @@ internal static class ClusterEntry
         }
     }
 
-    private static async Task<(ulong Cluster, MemberTable Members)> AskUntilAnsweredAsync(
+    private static async Task<(ulong Cluster, MemberTable Members)> QueryUntilResponseAsync(
         ServeSettings settings, PeerStreams streams, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(JoinTimeout, TimeProvider.System);
@@ -102,8 +102,8 @@ internal static class ClusterEntry
         while (!timeout.IsCancellationRequested)
         {
             // The member that has applied most knows best. The number of known ids only grows.
-            if (await AskAsync(settings.Peers(), streams, cancellationToken, failures) is [_, ..] answers)
-                return answers.MaxBy(answer => answer.Members.Members.Count + answer.Members.Removed.Count);
+            if (await QueryAsync(settings.Peers(), streams, cancellationToken, failures) is [_, ..] responses)
+                return responses.MaxBy(response => response.Members.Members.Count + response.Members.Removed.Count);
             await Task.Delay(PauseBetweenRounds, TimeProvider.System, cancellationToken);
         }
 
@@ -112,13 +112,13 @@ internal static class ClusterEntry
             + $"this member cannot join ({failures})");
     }
 
-    private static async Task<(ulong Cluster, MemberTable Members)[]> AskAsync(
+    private static async Task<(ulong Cluster, MemberTable Members)[]> QueryAsync(
         IReadOnlyList<IReadOnlyList<string>> peers, PeerStreams streams, CancellationToken cancellationToken, JoinFailures? failures = null)
     {
-        (ulong, MemberTable)?[] answers = await Task.WhenAll(
+        (ulong, MemberTable)?[] responses = await Task.WhenAll(
             peers.SelectMany(urls => urls).Select(url =>
-                Discovery.AskAsync(new Uri(url), streams, TimeProvider.System, cancellationToken, reason => failures?.Add(url, reason))));
-        return [.. answers.OfType<(ulong, MemberTable)>()];
+                Discovery.QueryAsync(new Uri(url), streams, TimeProvider.System, cancellationToken, reason => failures?.Add(url, reason))));
+        return [.. responses.OfType<(ulong, MemberTable)>()];
     }
 
     /// <summary>If this member was added with a mistyped URL, adding it again would make one too many.</summary>

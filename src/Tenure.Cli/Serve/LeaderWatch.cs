@@ -31,9 +31,9 @@ internal static class LeaderWatch
     private static async Task<(LocalNode? Leader, ulong Term)> FindAsync(
         LocalCluster cluster, ClusterClient client, CancellationToken cancellationToken)
     {
-        MemberResponse[] answers = await client.StatusAsync(
+        MemberResponse[] responses = await client.StatusAsync(
             cluster.Nodes.Select(node => node.ClientUrl), cancellationToken);
-        return cluster.Nodes.Zip(answers)
+        return cluster.Nodes.Zip(responses)
             .Where(pair => pair.Second.Status is { } status && status.Leader == status.Header.MemberId)
             .Select(pair => ((LocalNode?)pair.First, pair.Second.Status!.RaftTerm))
             .DefaultIfEmpty()

@@ -73,9 +73,9 @@ internal sealed class LocalNode(string name, int clientPort, int peerPort, strin
     /// <summary>Returns when the node has confirmed the change. Messages that were sent earlier may still arrive.</summary>
     private async Task SwitchLinksAsync(string word, CancellationToken cancellationToken)
     {
-        Task<string> answer = ExpectLine();
+        Task<string> response = ExpectLine();
         _process!.Notify(word);
-        if (await InTimeAsync(answer, cancellationToken) != word)
+        if (await InTimeAsync(response, cancellationToken) != word)
             throw new CommandFailedException($"node {name} did not carry out the order '{word}'");
     }
 

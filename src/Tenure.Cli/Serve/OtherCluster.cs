@@ -93,7 +93,7 @@ internal static class OtherCluster
         {
             foreach (string url in urls)
             {
-                if (await Discovery.AskAsync(new Uri(url), streams, TimeProvider.System, cancellationToken) is var (cluster, members)
+                if (await Discovery.QueryAsync(new Uri(url), streams, TimeProvider.System, cancellationToken) is var (cluster, members)
                     && matches(cluster, members)) return url;
             }
 

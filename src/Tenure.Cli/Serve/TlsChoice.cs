@@ -10,7 +10,7 @@ namespace Tenure.Cli.Serve;
 internal sealed record PortTls(TlsSettings Settings, bool IsAuto)
 {
     /// <summary>Whether any setting requires TLS.</summary>
-    public bool IsAsked => IsAuto
+    public bool IsRequested => IsAuto
         || Settings
             is not { CertificateFile: null, NeedsCertificate: false, RevocationFile: null, AllowedHosts.Count: 0, AllowedNames.Count: 0 };
 }
@@ -35,7 +35,7 @@ internal sealed record TlsChoice(PortTls Clients, PortTls Peers, int Years)
             yield return $"other machines can reach {string.Join(" and ", open.AsEnumerable())}, where nothing is "
                 + "encrypted and anybody may write; "
                 + "docs/server/security.md says how to use https";
-        if (Peers.IsAsked && !listenPeer.Any(url => url.IsSecure))
+        if (Peers.IsRequested && !listenPeer.Any(url => url.IsSecure))
             yield return "--listen-peer-urls has no https URL, so the settings for the members' TLS apply only where "
                 + "this member connects to https URLs";
         if (Clients.Settings.NeedsCertificate && listenClient.FirstOrDefault(url => !url.IsSecure) is { } plain)

@@ -90,7 +90,7 @@ internal sealed class TlsOptions
             CipherSuites = hasCiphers ? [.. arguments.Get(_ciphers)!.Union(OfTls13)] : [],
         };
         PortTls clients = _clients.Read(arguments, common, "--listen-client-urls", listenClient);
-        if (clients.IsAsked && !listenClient.Any(url => url.IsSecure))
+        if (clients.IsRequested && !listenClient.Any(url => url.IsSecure))
             throw Wrong("--listen-client-urls has no https URL, so the settings for TLS, such as --cert-file, would protect nobody");
         PortTls peers = _peers.Read(arguments, common, "--listen-peer-urls", listenPeer);
         if (peers is { IsAuto: true, Settings: { NeedsCertificate: true, CallingCertificateFile: null } })

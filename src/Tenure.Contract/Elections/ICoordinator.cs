@@ -17,7 +17,7 @@ public interface ICoordinator : IAsyncDisposable
 
     /// <summary>
     /// Returns how many candidates of the election the service knows, including the leader; null if the service cannot
-    /// detect it.
+    /// report that.
     /// </summary>
     Task<int?> CountCandidatesAsync(string election);
 }

@@ -51,8 +51,8 @@ public abstract partial class PreferenceContract : ElectionContract
         await using Leadership leader = await CampaignAsync(SteadyCandidate(coordinator, "a", Preference.Preferred));
         LeaderElection other = SteadyCandidate(coordinator, "b", Preference.Preferred);
         Task<Leadership> campaign = await QueueAsync(coordinator, other);
-        LeaderElection board = Candidate(coordinator, "c", election: Board);
-        await UntilAsync("the other one is in the preference election", async () => await board.GetLeaderAsync() is not null);
+        LeaderElection preferenceElection = Candidate(coordinator, "c", election: Board);
+        await UntilAsync("the other one is in the preference election", async () => await preferenceElection.GetLeaderAsync() is not null);
 
         await RenewedAsync(leader);
         await RenewedAsync(leader);
@@ -66,18 +66,18 @@ public abstract partial class PreferenceContract : ElectionContract
     public async Task A_preferred_candidate_that_hangs_keeps_a_standby_from_leading_no_longer_than_a_crash_would()
     {
         ICoordinator coordinator = await CoordinatorAsync();
-        await using Leadership wish = await CampaignAsync(SteadyCandidate(coordinator, "b", election: Board));
+        await using Leadership request = await CampaignAsync(SteadyCandidate(coordinator, "b", election: Board));
 
         // The standby first waits for the length of its own lease.
         LeaderElection candidate = SteadyCandidate(coordinator, "a", Preference.Standby, Lease * 2);
         Leadership standby = await CampaignAsync(candidate);
-        if (!await IsKeptAsync(standby, wish))
+        if (!await IsKeptAsync(standby, request))
         {
             // On a busy machine the standby may see the request only after its victory, and then hand over. It does so
             // only once for each request.
             await standby.ResignAsync();
             standby = await CampaignAsync(candidate);
-            (await IsKeptAsync(standby, wish)).ShouldBeTrue();
+            (await IsKeptAsync(standby, request)).ShouldBeTrue();
         }
 
         await standby.ResignAsync();
@@ -100,12 +100,12 @@ public abstract partial class PreferenceContract : ElectionContract
     /// <summary>
     /// Whether the standby continues to lead while the request is on the preference election. Returns false if it has handed over.
     /// </summary>
-    private static async Task<bool> IsKeptAsync(Leadership standby, Leadership wish)
+    private static async Task<bool> IsKeptAsync(Leadership standby, Leadership request)
     {
         try
         {
             await RenewedAsync(standby);
-            await RenewedAsync(wish);
+            await RenewedAsync(request);
             await RenewedAsync(standby);
             return true;
         }

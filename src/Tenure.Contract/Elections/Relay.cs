@@ -18,9 +18,9 @@ public sealed class Relay : IDisposable
     private readonly Lock _gate = new();
     private readonly List<RelayedConnection> _connections = [];
     private readonly TaskCompletionSource _heldFromHasCome = Signal();
-    private TaskCompletionSource _questionsPass = Signal(), _answersPass = Signal();
+    private TaskCompletionSource _requestsPass = Signal(), _responsesPass = Signal();
     private int _heldFrom;
-    private int _answers;
+    private int _responses;
     private int _questions;
 
     /// <summary>Creates a relay to this port.</summary>
@@ -56,13 +56,13 @@ public sealed class Relay : IDisposable
     /// <summary>From now on, requests pass and responses are held back.</summary>
     public void HoldAnswers()
     {
-        lock (_gate) _answersPass = Held(_answersPass);
+        lock (_gate) _responsesPass = Held(_responsesPass);
     }
 
     /// <summary>From now on, nothing passes.</summary>
     public void HoldAll()
     {
-        lock (_gate) (_questionsPass, _answersPass) = (Held(_questionsPass), Held(_answersPass));
+        lock (_gate) (_requestsPass, _responsesPass) = (Held(_requestsPass), Held(_responsesPass));
     }
 
     /// <summary>
@@ -84,8 +84,8 @@ public sealed class Relay : IDisposable
         lock (_gate)
         {
             _heldFrom = 0;
-            _questionsPass.TrySetResult();
-            _answersPass.TrySetResult();
+            _requestsPass.TrySetResult();
+            _responsesPass.TrySetResult();
         }
     }
 
@@ -109,26 +109,26 @@ public sealed class Relay : IDisposable
     }
 
     /// <summary>How many responses have arrived so far.</summary>
-    internal int Responses => Volatile.Read(ref _answers);
+    internal int Responses => Volatile.Read(ref _responses);
 
     /// <summary>Returns when a piece of a request may pass.</summary>
-    internal Task AskAsync(int length)
+    internal Task PassRequestAsync(int length)
     {
         if (length >= ShortestQuestion) Interlocked.Increment(ref _questions);
-        lock (_gate) return _questionsPass.Task;
+        lock (_gate) return _requestsPass.Task;
     }
 
     /// <summary>Returns when a piece of a response may pass.</summary>
-    /// <param name="asked">When the request was sent that this response belongs to; null for later pieces of the response.</param>
-    internal async Task AnswerAsync(long? asked)
+    /// <param name="requestedAt">When the request was sent that this response belongs to; null for later pieces of the response.</param>
+    internal async Task PassResponseAsync(long? requestedAt)
     {
-        if (asked is { } since)
+        if (requestedAt is { } since)
         {
             lock (_gate)
             {
-                if (++_answers == _heldFrom)
+                if (++_responses == _heldFrom)
                 {
-                    _answersPass = Held(_answersPass);
+                    _responsesPass = Held(_responsesPass);
                     _heldFromHasCome.TrySetResult();
                 }
             }
@@ -138,7 +138,7 @@ public sealed class Relay : IDisposable
         }
 
         Task passes;
-        lock (_gate) passes = _answersPass.Task;
+        lock (_gate) passes = _responsesPass.Task;
         await passes;
     }
 

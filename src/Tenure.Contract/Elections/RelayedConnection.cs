@@ -10,7 +10,7 @@ internal sealed class RelayedConnection(TcpClient client, Relay relay) : IDispos
     private const int LongestPiece = 1 << 16;
 
     private readonly TcpClient _server = new() { NoDelay = true };
-    private long _asked;
+    private long _requestedAt;
 
     /// <summary>Returns when both ends have closed the connection, or when the test has broken it.</summary>
     public async Task RunAsync(int server)
@@ -20,7 +20,7 @@ internal sealed class RelayedConnection(TcpClient client, Relay relay) : IDispos
             client.NoDelay = true;
             await Task.Delay(relay.ConnectDelay);
             await _server.ConnectAsync(IPAddress.Loopback, server);
-            await Task.WhenAll(PassAsync(client, _server, AskAsync), PassAsync(_server, client, AnswerAsync));
+            await Task.WhenAll(PassAsync(client, _server, PassRequestAsync), PassAsync(_server, client, PassResponseAsync));
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
@@ -55,11 +55,11 @@ internal sealed class RelayedConnection(TcpClient client, Relay relay) : IDispos
         }
     }
 
-    private Task AskAsync(int length)
+    private Task PassRequestAsync(int length)
     {
-        Volatile.Write(ref _asked, Stopwatch.GetTimestamp());
-        return relay.AskAsync(length);
+        Volatile.Write(ref _requestedAt, Stopwatch.GetTimestamp());
+        return relay.PassRequestAsync(length);
     }
 
-    private Task AnswerAsync(int length) => relay.AnswerAsync(Interlocked.Exchange(ref _asked, 0) is > 0 and var asked ? asked : null);
+    private Task PassResponseAsync(int length) => relay.PassResponseAsync(Interlocked.Exchange(ref _requestedAt, 0) is > 0 and var requestedAt ? requestedAt : null);
 }

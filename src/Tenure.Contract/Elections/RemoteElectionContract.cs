@@ -48,10 +48,10 @@ public abstract partial class RemoteElectionContract : PreferenceContract
         // A clock would also measure how late the busy machine wakes a task. Of two timers, the one that is due first
         // fires first.
         using CancellationTokenSource leaseIsOver = new(LongLease);
-        TaskCompletionSource<(bool WasInTime, TimeSpan After)> told = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<(bool WasInTime, TimeSpan After)> notified = new(TaskCreationOptions.RunContinuationsAsynchronously);
         long paused = Stopwatch.GetTimestamp();
-        leadership.Lost.Register(() => told.SetResult((!leaseIsOver.IsCancellationRequested, Stopwatch.GetElapsedTime(paused))));
-        (bool wasInTime, TimeSpan after) = await told.Task.WaitAsync(Deadline);
+        leadership.Lost.Register(() => notified.SetResult((!leaseIsOver.IsCancellationRequested, Stopwatch.GetElapsedTime(paused))));
+        (bool wasInTime, TimeSpan after) = await notified.Task.WaitAsync(Deadline);
 
         wasInTime.ShouldBeTrue($"another may lead when the lease is over, and the loss was reported after {after}");
         leadership.LossReason.ShouldBe(LossReason.DeadlinePassed);
@@ -131,9 +131,9 @@ public abstract partial class RemoteElectionContract : PreferenceContract
         while (!isOver)
         {
             using Relay way = new(coordinator.Port);
-            Task answered = way.HoldFromAsync(tokens.Count + 1);
+            Task responded = way.HoldFromAsync(tokens.Count + 1);
             Task<Leadership> campaign = CampaignAsync(Candidate(coordinator, "a", way, EndlessLease));
-            isOver = await Task.WhenAny(answered, campaign) == campaign;
+            isOver = await Task.WhenAny(responded, campaign) == campaign;
             way.Break();
 
             await using (Leadership leadership = await campaign)
@@ -156,13 +156,13 @@ public abstract partial class RemoteElectionContract : PreferenceContract
     {
         IRemoteCoordinator coordinator = await SharedAsync();
         bool isOver = false;
-        for (int answer = 1; !isOver; answer++)
+        for (int response = 1; !isOver; response++)
         {
             using Relay way = new(coordinator.Port);
             using CancellationTokenSource cancelled = new();
-            Task answered = way.HoldFromAsync(answer);
+            Task responded = way.HoldFromAsync(response);
             Task<Leadership> campaign = Candidate(coordinator, "a", way, EndlessLease).CampaignAsync(cancelled.Token).AsTask();
-            await Task.WhenAny(answered, campaign).WaitAsync(Deadline);
+            await Task.WhenAny(responded, campaign).WaitAsync(Deadline);
 
             await cancelled.CancelAsync();
             way.Pass();
@@ -232,12 +232,12 @@ public abstract partial class RemoteElectionContract : PreferenceContract
     /// <summary>Waits until no more requests arrive, and returns their number.</summary>
     private static async Task<int> QuietAsync(Relay way)
     {
-        (int asked, long since) = (0, Stopwatch.GetTimestamp());
+        (int requestCount, long since) = (0, Stopwatch.GetTimestamp());
         await UntilAsync("nobody asks any more", () =>
         {
-            if (way.Questions != asked) (asked, since) = (way.Questions, Stopwatch.GetTimestamp());
+            if (way.Questions != requestCount) (requestCount, since) = (way.Questions, Stopwatch.GetTimestamp());
             return Task.FromResult(Stopwatch.GetElapsedTime(since) > TimeSpan.FromSeconds(1));
         });
-        return asked;
+        return requestCount;
     }
 }

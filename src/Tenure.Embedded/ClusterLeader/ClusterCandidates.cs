@@ -75,7 +75,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     public Term? Claim(CampaignId campaign) => Step(view => _seat.Claim(campaign, view));
 
     /// <summary>Whether the store has the present record of this member's candidate.</summary>
-    public bool IsTold() => Step(view => view.Published == _seat.Record);
+    public bool IsPublished() => Step(view => view.Published == _seat.Record);
 
     /// <inheritdoc cref="CandidateSeat.Leave"/>
     public void Leave(CampaignId campaign) => Step(_ => _seat.Leave(campaign));
@@ -141,9 +141,9 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     {
         switch (task)
         {
-            case Notify tell:
-                await _node.ProposeAsync(CandidateRecords.ToWrite(_self, tell.Record), _stop.Token);
-                if (tell.Record is null) Step(_ => _seat.Deleted());
+            case Notify notify:
+                await _node.ProposeAsync(CandidateRecords.ToWrite(_self, notify.Record), _stop.Token);
+                if (notify.Record is null) Step(_ => _seat.Deleted());
                 return true;
             case HandOver { Successors: [] }:
                 throw new NodeException(NodeFailure.BadTransferee);
@@ -180,7 +180,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
         lock (_gate)
         {
             CandidateSeat before = _seat with { };
-            result = happened(Look());
+            result = happened(ReadView());
             isNews = _seat != before;
             _leaseEnd.FireAt(_seat.LeaseEnd, _runtime.Clock);
         }
@@ -189,7 +189,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
         return result;
     }
 
-    private ClusterView Look()
+    private ClusterView ReadView()
     {
         StoreRoot root = _node.Root;
         NodeStatus status = _node.Status;

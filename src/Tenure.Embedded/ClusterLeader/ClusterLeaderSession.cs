@@ -36,7 +36,7 @@ internal sealed class ClusterLeaderSession(
         while (candidates.IsLeading(campaign))
         {
             Task changed = candidates.Changed;
-            if (candidates.IsTold()) return candidates.IsLeading(campaign) ? TermOffsets.TokenOf(term, running.Node.Root) : null;
+            if (candidates.IsPublished()) return candidates.IsLeading(campaign) ? TermOffsets.TokenOf(term, running.Node.Root) : null;
             if (candidates.IsLeading(campaign)) await changed.WaitAsync(cancellationToken);
         }
 

@@ -7,14 +7,14 @@ using Tenure.Protocols.Raft;
 namespace Tenure.Embedded;
 
 /// <summary>Converts the options into a node's settings. Every member calculates the same ids from the same options.</summary>
-internal sealed class Membership
+internal sealed class MemberSetup
 {
     private readonly EmbeddedOptions _options;
     private readonly IReadOnlyList<Member> _members;
     private readonly LogIdentity _identity;
 
     /// <param name="options">Valid options.</param>
-    public Membership(EmbeddedOptions options)
+    public MemberSetup(EmbeddedOptions options)
     {
         _options = options;
         _members = [.. options.Peers.Select(peer => ToMember(peer.Key, PeerEndPoint.TryParse(peer.Value)!))];
@@ -51,11 +51,11 @@ internal sealed class Membership
     {
         if (ClusterNode.IdentityIn(_options.DataDirectory) is not null) return;
         IEnumerable<string> others = _members.Where(member => member.Id != _identity.Member).Select(member => member.PeerUrls[0]);
-        foreach ((ulong Cluster, MemberTable Members)? answer in await Task.WhenAll(
-            others.Select(url => Discovery.AskAsync(new Uri(url), PeerStreams.Plain, time, cancellationToken))))
+        foreach ((ulong Cluster, MemberTable Members)? response in await Task.WhenAll(
+            others.Select(url => Discovery.QueryAsync(new Uri(url), PeerStreams.Plain, time, cancellationToken))))
         {
-            if (answer is not { } told || told.Cluster != _identity.ClusterId) continue;
-            if (told.Members.Members.Any(member => member.Id == _identity.Member && member.HasRun))
+            if (response is not { } reported || reported.Cluster != _identity.ClusterId) continue;
+            if (reported.Members.Members.Any(member => member.Id == _identity.Member && member.HasRun))
                 throw new NodeStartException(
                     $"member '{_options.Name}' has run before, but '{_options.DataDirectory}' does not contain its log");
         }

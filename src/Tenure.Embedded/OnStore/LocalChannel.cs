@@ -25,8 +25,8 @@ internal sealed class LocalChannel(EmbeddedNode node) : IEtcdChannel
         try
         {
             RunningNode running = await RunningAsync(either.Token);
-            (GrpcStatus status, byte[] answer) = await running.Api.CallAsync(method, request.ToByteArray(), either.Token);
-            return status.IsOk ? parser.ParseFrom(answer) : throw new EtcdException(status, Name);
+            (GrpcStatus status, byte[] response) = await running.Api.CallAsync(method, request.ToByteArray(), either.Token);
+            return status.IsOk ? parser.ParseFrom(response) : throw new EtcdException(status, Name);
         }
         catch (OperationCanceledException) when (_disposed.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {

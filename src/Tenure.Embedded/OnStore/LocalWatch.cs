@@ -15,22 +15,22 @@ internal sealed class LocalWatch(LocalChannel channel, WatchCreateRequest reques
     private readonly ChangeSignal _news = new();
     private RunningNode? _running;
     private WatchStream? _stream;
-    private IEnumerator<WatchResult>? _answers;
+    private IEnumerator<WatchResult>? _responses;
 
     /// <summary>Completes when there is a change after the present responses.</summary>
     private Task _next = Task.CompletedTask;
 
     public async Task<WatchResponse?> ReadAsync(CancellationToken cancellationToken)
     {
-        _answers ??= await BeginAsync(cancellationToken);
-        while (!_answers.MoveNext())
+        _responses ??= await BeginAsync(cancellationToken);
+        while (!_responses.MoveNext())
         {
             await NewsAsync(cancellationToken);
             _next = _news.Next;
-            _answers = _stream!.LookAfterWoken().GetEnumerator();
+            _responses = _stream!.ProcessWoken().GetEnumerator();
         }
 
-        return _running!.Api.ToMessage(_answers.Current);
+        return _running!.Api.ToMessage(_responses.Current);
     }
 
     public ValueTask DisposeAsync()

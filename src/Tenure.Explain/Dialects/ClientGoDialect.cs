@@ -94,7 +94,7 @@ internal static class ClientGoDialect
         {
             // A controller campaigns once, when it starts. But k3s has several Leases.
             Started when found.Election is not null && found.Election != (sentence.History.Election ?? found.Election) =>
-                [found with { Kind = Stood }],
+                [found with { Kind = Campaigned }],
             Seen when last is { Kind: Led } => [found with { Kind = Named }],
             Led when last is { Kind: Seen } => [found with { Kind = Named, Who = last.Who }, found],
 

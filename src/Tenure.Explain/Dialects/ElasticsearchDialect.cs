@@ -35,9 +35,9 @@ internal static partial class ElasticsearchDialect
             new(Resigned, "master_left [{who}], reason [shut_down]"),
             new(NoLeader, "master_left [{who}], reason [{error...}"),
             new(NoLeader, "master_left [{who...}"),
-            .. InBothWordings(Stood, "master not discovered or elected yet"),
-            .. InBothWordings(Stood, "master not discovered yet"),
-            new(Stood, "not enough master nodes discovered during pinging"),
+            .. InBothWordings(Campaigned, "master not discovered or elected yet"),
+            .. InBothWordings(Campaigned, "master not discovered yet"),
+            new(Campaigned, "not enough master nodes discovered during pinging"),
         ],
         Signed =
         [

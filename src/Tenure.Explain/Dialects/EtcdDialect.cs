@@ -50,8 +50,8 @@ internal static partial class EtcdDialect
         Signed =
         [
             new(Led, "{who} became leader at term {term}"),
-            new(Stood, "{who} became candidate at term {term}"),
-            new(Stood, "{who} became pre-candidate at term {term}"),
+            new(Campaigned, "{who} became candidate at term {term}"),
+            new(Campaigned, "{who} became pre-candidate at term {term}"),
             new(Followed, "{who} became follower at term {term}"),
             new(NewerTerm, " message with higher term from {other} [term"),
             new(Lost, "ignored a MsgHeartbeatResp message with lower term from"),

@@ -23,7 +23,7 @@ internal sealed class History
 
     public void Add(LogEvent found)
     {
-        if (found.Kind is Led or Leading or Seen or Lost or Resigned or QuorumLost or NoLeader or Stood or Followed or Started)
+        if (found.Kind is Led or Leading or Seen or Lost or Resigned or QuorumLost or NoLeader or Campaigned or Followed or Started)
             Last = found;
         HasEnded |= found.Kind is Lost or Resigned;
         if (found.Kind != Routine) Election ??= found.Election;

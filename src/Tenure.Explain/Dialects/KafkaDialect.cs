@@ -36,7 +36,7 @@ internal static partial class KafkaDialect
             new(Lost, "Completed transition to {state} from Leader({node}epoch={term},") { States = NewerEpoch },
             new(NoLeader, "Completed transition to {state} from FollowerState({epoch} leader={who}"),
             new(NoLeader, "Completed transition to {state} from FollowerState({epoch} leaderId={who}"),
-            new(Stood, "Completed transition to Candidate{node}epoch={term},"),
+            new(Campaigned, "Completed transition to Candidate{node}epoch={term},"),
             new(Lost, "Renouncing the leadership"),
             new(Lost, "Renouncing leadership and reverting") { States = "stepped down after the exception in the quoted line" },
             new(PeerSilent, "[RaftManager {node}Disconnecting from node {other} due to {error...}"),

@@ -24,7 +24,7 @@ internal static class PlainDialect
     [
         (EventKind.Lost, PlainWords.Loses()), (EventKind.Expired, PlainWords.Expires()), (EventKind.Resigned, PlainWords.Resigns()),
         (EventKind.Followed, PlainWords.Follows()), (EventKind.Seen, PlainWords.Sees()), (EventKind.Led, PlainWords.Leads()),
-        (EventKind.Stood, PlainWords.Stands()), (EventKind.Stopping, PlainWords.Stops()), (EventKind.Started, PlainWords.Starts()),
+        (EventKind.Campaigned, PlainWords.Campaigns()), (EventKind.Stopping, PlainWords.Stops()), (EventKind.Started, PlainWords.Starts()),
     ];
 
     /// <summary>One of these is in every sentence.</summary>

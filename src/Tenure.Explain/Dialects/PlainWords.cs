@@ -134,7 +134,7 @@ internal static partial class PlainWords
         @"\b(?:standing|stands|campaigning)\b.{0,30}\b(?:election|leader)
             |\btrying\ to\ (?:acquire|lock|lead|become)|\b(?:waiting|queued)\ for\ (?:the\ )?(?:lock|lease|leadership)",
         Options)]
-    public static partial Regex Stands();
+    public static partial Regex Campaigns();
 
     [GeneratedRegex($@"
         \b(?:failed|could\ not|couldn't|unable|cannot|can't|error)\b.{{0,40}}\b(?:renew\w*|refresh\w*|extend\w*|reach|contact)\b

@@ -29,16 +29,16 @@ internal static class RaftDialect
         Unique =
         [
             new(Led, "Node at {node} [Leader] entering Leader state"),
-            new(Stood, "Node at {node} [Candidate] entering Candidate state in term {term}"),
-            new(Stood, "Node at {node} [Candidate] entering Candidate state"),
+            new(Campaigned, "Node at {node} [Candidate] entering Candidate state in term {term}"),
+            new(Campaigned, "Node at {node} [Candidate] entering Candidate state"),
             new(Followed, "Node at {node} [Follower] entering Follower state (Leader: {leader})"),
             new(Led, "entering leader state", "node=leader") { Needs = "node" },
-            new(Stood, "entering candidate state", "node=node term=term") { Needs = "node" },
+            new(Campaigned, "entering candidate state", "node=node term=term") { Needs = "node" },
             new(Followed, "entering follower state", "node=follower leader=leader-address leader=leader") { Needs = "node" },
             new(Led, "election won", "term=term tally=tally") { Needs = "tally" },
             new(Led, "Election won. Tally: "),
             new(NoLeader, "Heartbeat timeout from {who} reached"),
-            new(Stood, "Heartbeat timeout reached, starting election"),
+            new(Campaigned, "Heartbeat timeout reached, starting election"),
             new(NoLeader, "heartbeat timeout reached, starting election", "who=last-leader-addr who=last-leader"),
             new(QuorumLost, "ailed to contact quorum of nodes, stepping down"),
             new(Lost, "ew leader elected, stepping down") { States = "stepped down, because another server was elected" },
@@ -114,7 +114,7 @@ internal static class RaftDialect
         bool isAtOnce = found.Time - history.Last?.Time <= AtOnce;
         return (found, history.Last) switch
         {
-            ({ Kind: NoLeader, Who: null }, _) => [found with { Kind = Stood }],
+            ({ Kind: NoLeader, Who: null }, _) => [found with { Kind = Campaigned }],
 
             // Raft knows a server by its address, but Consul announces the leader by its name, also on the leader itself.
             ({ Kind: NoLeader, Who: { } address }, { Kind: Seen, Who: { } leader }) when !leader.Contains(':', StringComparison.Ordinal) =>

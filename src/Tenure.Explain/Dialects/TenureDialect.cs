@@ -15,7 +15,7 @@ internal static class TenureDialect
     [
         Event(23, Seen, "Election '{election}': '{speaker}' waits; '{who}' leads with token {token}", "who=leader"),
         Event(1, Led, "Election '{election}': '{name}' leads with token {token}", "name=candidate"),
-        Event(19, Stood, "Election '{election}': '{name}' is campaigning", "name=candidate"),
+        Event(19, Campaigned, "Election '{election}': '{name}' is campaigning", "name=candidate"),
         Event(2, Resigned, "Election '{election}': resigning the leadership with token {token}"),
         Event(16, Resigned, "Election '{election}': a preferred candidate waits; handing over the leadership with token {token}"),
         Event(10, Resigned, "Election '{election}': the leader's work has {ended}; resigning the leadership with token {token}"),
@@ -92,7 +92,7 @@ internal static class TenureDialect
         new(WriteRefused, "refuses the token {scope}#{token}@{who}: it was replaced by the token {scope}#{highest}@{other}"),
         new(WriteRefused, "Election '{election}': the fence refused a write: {refusal}"),
         new(WriteRefused, "Election '{election}': a write with token {token} was refused: "),
-        new(Stood, "Election '{election}': '{name}' stands for election"),
+        new(Campaigned, "Election '{election}': '{name}' stands for election"),
         new(Seen, "This member is {role} in term {term}; the leader is {who}"),
         new(Stopping, "This member was told to stop"),
         new(Late, "This member stood still for {milliseconds} ms"),
@@ -154,7 +154,7 @@ internal static class TenureDialect
             (_, "QuorumSilent") => QuorumLost,
             ("Candidate", "Transfer") => Invited,
             ("Follower", _) => found.Who == "nobody" ? Followed : Seen,
-            _ => Stood,
+            _ => Campaigned,
         };
         return kind == Seen ? found : found with { Kind = kind, Who = null };
     }

@@ -48,7 +48,7 @@ internal static partial class ZooKeeperDialect
             new(Stopping, " quorum Peer shutdown"),
             new(NoLeader, "Exception when following the leader"),
             new(NoLeader, "Exception when observing the leader"),
-            new(Stood, "New election. My id = "),
+            new(Campaigned, "New election. My id = "),
             new(PeerClosed, "Connection broken for id {other}, my id"),
             new(PeerClosed, "Cannot open channel to {other} at election address"),
             new(PeerClosed, "Unexpected exception in LearnerHandler"),
@@ -64,7 +64,7 @@ internal static partial class ZooKeeperDialect
             new(Lost, "Shutdown called. For the reason Unexpected internal error") { States = "stepped down after an internal error" },
             // A server that was elected, but never had a quorum, also shuts its leader down.
             new(Followed, "Shutdown called"),
-            new(Stood, "Notification time out"),
+            new(Campaigned, "Notification time out"),
             new(Leaderless, "] - LOOKING"),
             new(Leaderless, "INFO LOOKING"),
             new(DiskFull, "No space left on device"),
@@ -88,7 +88,7 @@ internal static partial class ZooKeeperDialect
     {
         ({ Words: FollowerEnds }, { Kind: NoLeader }) => [found with { Kind = Routine }],
         ({ Words: RoleEnds }, { Kind: NoLeader or Followed or QuorumLost or Lost or Resigned }) => [found with { Kind = Routine }],
-        ({ Kind: Stood or Leaderless }, { Words: FollowerEnds or RoleEnds } last) when found.Time - last.Time < Scene.Unsharp =>
+        ({ Kind: Campaigned or Leaderless }, { Words: FollowerEnds or RoleEnds } last) when found.Time - last.Time < Scene.Unsharp =>
             [found with { Kind = NoLeader }, found],
         ({ Kind: Voted }, null) when sentence.Has("my state:LOOKING") || sentence.Has("LOOKING (my state)") =>
             [found, found with { Kind = Leaderless, Who = null }],

@@ -19,7 +19,7 @@ internal enum EventKind
     Crashed,
 
     /// <summary>A process campaigns, because it sees no leader.</summary>
-    Stood,
+    Campaigned,
 
     /// <summary>Somebody votes for this process.</summary>
     Voted,

@@ -60,7 +60,7 @@ internal static class Advisor
             + "The former leader's log matters most.",
     };
 
-    private static string? WithoutLeader(Warning warning) => warning.Kind == EventKind.Stood
+    private static string? WithoutLeader(Warning warning) => warning.Kind == EventKind.Campaigned
         ? "If there is still no leader, check that a majority of the members runs, and that they can reach each other."
         : null;
 

@@ -35,7 +35,7 @@ internal static class EarlierEvents
         LogEvent[] own = [.. before.Where(found => found.Speaker == first.Who)];
         // A candidate of Tenure says for whom it waits, so its silence is no sign.
         LogEvent? began = own.LastOrDefault(found =>
-            found is { Kind: EventKind.Started, IsPlain: false } or { Kind: EventKind.Stood, IsPlain: true });
+            found is { Kind: EventKind.Started, IsPlain: false } or { Kind: EventKind.Campaigned, IsPlain: true });
         return first.Time - began?.Time > Wait && !own.Any(found => found.Kind == EventKind.RenewalFailed) ? began : null;
     }
 }

@@ -48,7 +48,7 @@ internal static class Names
 
     private static bool IsOwnRole(LogEvent found) => found is
     {
-        Who: not null, Election: Clusters.Etcd, Kind: EventKind.Stood or EventKind.Followed or EventKind.Led or EventKind.QuorumLost,
+        Who: not null, Election: Clusters.Etcd, Kind: EventKind.Campaigned or EventKind.Followed or EventKind.Led or EventKind.QuorumLost,
     };
 
     private static bool IsOwnView(LogEvent found) =>

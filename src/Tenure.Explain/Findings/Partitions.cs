@@ -69,7 +69,7 @@ internal static class Partitions
     /// <summary>The others elected a successor when the leader stepped down, and it ran on without learning of that.</summary>
     private static bool IsLeftBehind(Scene scene, LogEvent notice) => scene.Takeover is { } takeover
         && (takeover.Time - notice.Time).Duration() < ConnectionTimeout && scene.Restart is null
-        && scene.Own(Stood).Any(found => Scene.IsAfter(found, notice))
+        && scene.Own(Campaigned).Any(found => Scene.IsAfter(found, notice))
         && scene.PulseOf(scene.Who)?.Last > takeover.Time + Scene.NoticeTime
         && !HasRejoined(scene, notice, takeover.Time + Scene.NoticeTime);
 

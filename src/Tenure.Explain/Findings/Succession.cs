@@ -121,7 +121,7 @@ internal sealed class Succession(Chronicle chronicle, string election)
     /// <remarks>Failed elections raise the term too, also in a cluster that never had a leader. So they alone show no change.</remarks>
     public void Campaign(LogEvent found)
     {
-        bool isFirst = found is { Kind: Stood, Number: not null } && _candidates.Add(found.Speaker);
+        bool isFirst = found is { Kind: Campaigned, Number: not null } && _candidates.Add(found.Speaker);
         if (Last is null && isFirst && chronicle.Of(Led).Concat(chronicle.Of(Seen)).Any(leader => leader.Election == found.Election)
             && EarlierEvents.Find(chronicle, election, found) is not null)
             AddSign(Add(LeadershipPeriod.Unseen, found, isImplied: true), found);

@@ -55,9 +55,9 @@ internal static class Symptoms
     /// <summary>Says why somebody must have led whom no line shows.</summary>
     private static string? Inference(LeadershipPeriod unseen) => (unseen.Start, unseen.Next) switch
     {
-        ({ Kind: Stood or Led or Seen, Number: { } term }, _) => $"term {term} is not the first, and these logs lack the earlier ones",
+        ({ Kind: Campaigned or Led or Seen, Number: { } term }, _) => $"term {term} is not the first, and these logs lack the earlier ones",
         ({ Kind: Led, Statement: { } stated } led, _) => $"{led.Speaker} {stated}, and the log of the former leader is missing",
-        ({ Kind: Started or Stood } began, { } next) =>
+        ({ Kind: Started or Campaigned } began, { } next) =>
             $"{next.Who} waited {Words.Of(next.From - began.Time)} for the lease, so it was not free. The log of its holder is missing",
         _ => null,
     };

@@ -88,7 +88,7 @@ internal sealed class TimelineBuilder(Chronicle chronicle)
             case Lost or Resigned or QuorumLost or NoLeader:
                 End(Held(found) ?? (ProvesLeadership(found) ? Of(found).Imply(found, found.Who!) : null), found);
                 break;
-            case Followed or Stood when found.Election is { } election && Clusters.Has(election):
+            case Followed or Campaigned when found.Election is { } election && Clusters.Has(election):
                 if (Held(found) is { } held && (found.Kind == Followed || HasCampaignedAgain(held, found))) End(held, found);
                 Of(found).Campaign(found);
                 break;
@@ -134,7 +134,7 @@ internal sealed class TimelineBuilder(Chronicle chronicle)
         && (chronicle.WroteAfter(begun.Speaker!, begun.Time + Scene.Recently) || chronicle.Between(begun.Time, begun.Time + Scene.Recently)
             .Any(found => found.Kind == ReleaseFailed && found.Speaker == begun.Speaker))
         && !chronicle.Between(begun.Time - Scene.Unsharp, begun.Time + Scene.Recently)
-            .Any(found => found.Kind is Led or Seen or Followed or Stood or NoLeader or Stopping);
+            .Any(found => found.Kind is Led or Seen or Followed or Campaigned or NoLeader or Stopping);
 
     /// <summary>A leader takes other locks, too: <c>released the cache lock</c>.</summary>
     private static bool IsOfOtherLock(LogEvent end, LeadershipPeriod period) => end is { IsMereLock: true, Number: null }
@@ -142,8 +142,8 @@ internal sealed class TimelineBuilder(Chronicle chronicle)
         && !period.Start.Line.Text.Contains(kind, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>By the clocks of the others, a member may lead before its own campaign.</summary>
-    private static bool HasCampaignedAgain(LeadershipPeriod held, LogEvent stood) =>
-        held.Witnesses.Contains(stood.Speaker) && !(stood.Number <= held.Number);
+    private static bool HasCampaignedAgain(LeadershipPeriod held, LogEvent campaign) =>
+        held.Witnesses.Contains(campaign.Speaker) && !(campaign.Number <= held.Number);
 
     /// <summary>A candidate that is stopped also runs its callback for a loss, and applications release all sorts of locks.</summary>
     private bool ProvesLeadership(LogEvent found) =>

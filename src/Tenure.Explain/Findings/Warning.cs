@@ -17,7 +17,7 @@ internal sealed record Warning(EventKind Kind, ErrorKind Error, string Sentence,
     private static readonly EventKind[] Kinds =
     [
         Crashed, DiskFull, RenewalFailed, DiskSlow, PauseEnded, Late, HeartbeatLate, RequestSlow, NoLeader, ReleaseFailed,
-        PeerRefused, PeerSilent, PeerClosed, Starved, Stood, Leaderless,
+        PeerRefused, PeerSilent, PeerClosed, Starved, Campaigned, Leaderless,
     ];
 
     /// <summary>Returns the failures that known programs report, and that the findings do not quote.</summary>
@@ -32,13 +32,13 @@ internal sealed record Warning(EventKind Kind, ErrorKind Error, string Sentence,
         {
             NoLeader or ReleaseFailed => changes.Count == 0,
             PeerRefused or PeerSilent or PeerClosed => changes.Count == 0 && !(found.Time <= elected),
-            Stood => changes.Count == 0 && !(found.Time <= elected) && Clusters.Has(found.Election ?? ""),
+            Campaigned => changes.Count == 0 && !(found.Time <= elected) && Clusters.Has(found.Election ?? ""),
             Leaderless => changes.Count == 0 && !(found.Time <= led + Scene.Recently),
             _ => true,
         };
         return [.. In(Kinds.SelectMany(chronicle.Of)
             .Where(found => !found.IsPlain && !quoted.Contains((found.Kind, found.Speaker)) && Matters(found))
-            .Select(found => found.Kind == Leaderless ? found with { Kind = Stood } : found)).Take(Max)];
+            .Select(found => found.Kind == Leaderless ? found with { Kind = Campaigned } : found)).Take(Max)];
     }
 
     /// <summary>Returns one warning for each process and kind of failure, the most serious first.</summary>
@@ -77,7 +77,7 @@ internal sealed record Warning(EventKind Kind, ErrorKind Error, string Sentence,
             Starved => "reported a starved thread pool",
             NoLeader => "stopped following its leader",
             ReleaseFailed => "could not release or transfer its leadership",
-            Stood => "had no leader, and no recognized line proves one after that",
+            Campaigned => "had no leader, and no recognized line proves one after that",
             PeerRefused => $"was refused at the port of {peers}",
             PeerSilent => $"got no response from {peers}",
             _ => $"reported a failed connection to {peers}",

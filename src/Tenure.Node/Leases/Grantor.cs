@@ -90,12 +90,12 @@ internal sealed class Grantor
     {
         if (!_leases.TryGetValue(lease, out Granted? granted) || granted.IsEnding || granted.Deadline <= now) return null;
         granted.Deadline = now + granted.TimeToLive;
-        return granted.Answer(now);
+        return granted.ToResponse(now);
     }
 
     /// <summary>Returns the remaining time of a lease, or null if it does not exist or is already being revoked.</summary>
     public LeaseResponse? TimeToLive(LeaseId lease, MonotonicTime now) =>
-        _leases.TryGetValue(lease, out Granted? granted) && !granted.IsEnding && granted.Deadline > now ? granted.Answer(now) : null;
+        _leases.TryGetValue(lease, out Granted? granted) && !granted.IsEnding && granted.Deadline > now ? granted.ToResponse(now) : null;
 
     /// <summary>
     /// Takes out up to <paramref name="max"/> leases whose time is over. A renewal no longer helps such a lease. The member
@@ -171,7 +171,7 @@ internal sealed class Grantor
 
         public Granted Copy() => (Granted)MemberwiseClone();
 
-        public LeaseResponse Answer(MonotonicTime now) =>
+        public LeaseResponse ToResponse(MonotonicTime now) =>
             new((long)TimeToLive.TotalSeconds, (long)(Deadline - now).TotalSeconds);
     }
 }

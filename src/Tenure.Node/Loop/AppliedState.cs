@@ -84,11 +84,11 @@ internal sealed class AppliedState
         {
             case EnvelopeKind.StoreCommand:
                 if (!CommandCodec.TryRead(envelope.Content, out Command? command, out string? reason)) throw Unreadable(entry, reason);
-                Command asked = command is CallerCommand called ? called.Command : command;
+                Command requested = command is CallerCommand called ? called.Command : command;
                 // Wake the watchers before the changes can be forgotten.
-                if (asked is CompactCommand) Watchers.Wake(Root);
-                CommandResult result = _store.Apply(command, isFromLeader: envelope.Number == Envelope.Unanswered);
-                return new AppliedCommand(envelope.Origin, envelope.Number, asked, result);
+                if (requested is CompactCommand) Watchers.Wake(Root);
+                CommandResult result = _store.Apply(command, isFromLeader: envelope.Number == Envelope.NoResponse);
+                return new AppliedCommand(envelope.Origin, envelope.Number, requested, result);
             case EnvelopeKind.MemberAttributes:
                 var from = new ByteReader(envelope.Content);
                 MemberAttributes? attributes = MemberAttributes.TryRead(ref from, out NodeId member);

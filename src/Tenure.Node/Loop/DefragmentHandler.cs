@@ -26,7 +26,7 @@ internal sealed class DefragmentHandler(SnapshotHandler snapshots)
         foreach (ClientDefragment request in _open)
         {
             if (request.IsInMemoryOnly) request.Succeed(true);
-            else snapshots.Ask(request);
+            else snapshots.Enqueue(request);
         }
 
         _open.Clear();

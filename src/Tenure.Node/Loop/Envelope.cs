@@ -19,7 +19,7 @@ internal readonly record struct Envelope(EnvelopeKind Kind, NodeId Origin, ulong
     private static ArrayBufferWriter<byte>? _scratch;
 
     /// <summary>The number of a proposal without a waiting client.</summary>
-    public const ulong Unanswered = 0;
+    public const ulong NoResponse = 0;
 
     /// <summary>Returns the envelope in an array of its exact length, because the log counts that length and keeps the array.</summary>
     public static ReadOnlyMemory<byte> Seal(EnvelopeKind kind, NodeId origin, ulong number, Action<IBufferWriter<byte>> content)

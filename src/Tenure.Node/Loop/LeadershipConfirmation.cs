@@ -9,12 +9,12 @@ namespace Tenure.Node.Loop;
 /// </summary>
 internal sealed class LeadershipConfirmation(ClientLeadership question, RaftNode raft) : Confirmation
 {
-    private readonly Term _asked = raft.Term;
+    private readonly Term _requestTerm = raft.Term;
 
-    public override bool IsOver(MonotonicTime now) => question.Deadline <= now || question.IsAnswered;
+    public override bool IsOver(MonotonicTime now) => question.Deadline <= now || question.IsCompleted;
 
     public override void Confirmed(MonotonicTime now) =>
-        question.Succeed(raft.Role == Role.Leader && raft.Term == _asked ? _asked : null);
+        question.Succeed(raft.Role == Role.Leader && raft.Term == _requestTerm ? _requestTerm : null);
 
     public override void Failed(NodeFailure failure) => question.Fail(failure);
 }

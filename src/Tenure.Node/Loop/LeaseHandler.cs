@@ -42,22 +42,22 @@ internal sealed class LeaseHandler(Grantor grantor, ReadHandler reads, Outbox ou
     }
 
     /// <summary>A request of another member. If this member no longer leads when it could respond, it does not respond.</summary>
-    public void AskedBy(NodeId member, LeaseQuestionFrame question) => reads.Add(new Answering(
+    public void HandleRequest(NodeId member, LeaseQuestionFrame question) => reads.Add(new PendingResponse(
         grantor,
         question.Kind,
         new LeaseId(question.Lease),
-        answer => outbox.Send(
+        response => outbox.Send(
             member,
-            new LeaseResponseFrame(question.Question, answer?.GrantedSeconds ?? 0, answer?.RemainingSeconds ?? -1))));
+            new LeaseResponseFrame(question.Question, response?.GrantedSeconds ?? 0, response?.RemainingSeconds ?? -1))));
 
     /// <summary>The leader has responded. A second response to the same question has no effect.</summary>
-    public void Answered(LeaseResponseFrame frame) => Answered(
+    public void HandleResponse(LeaseResponseFrame frame) => HandleResponse(
         frame.Question,
         frame.Remaining < 0 ? null : new LeaseResponse(frame.Granted, frame.Remaining));
 
     public void Expire(MonotonicTime now)
     {
-        foreach (ClientLeaseQuestion over in _open.Values.Where(question => question.Deadline <= now || question.IsAnswered).ToArray())
+        foreach (ClientLeaseQuestion over in _open.Values.Where(question => question.Deadline <= now || question.IsCompleted).ToArray())
         {
             _open.Remove(over.Number);
             over.Fail(NodeFailure.TimedOut);
@@ -73,24 +73,24 @@ internal sealed class LeaseHandler(Grantor grantor, ReadHandler reads, Outbox ou
     private void Route(ClientLeaseQuestion question, NodeId self, NodeId leader)
     {
         if (leader == self)
-            reads.Add(new Answering(grantor, question.Kind, question.Lease, answer => Answered(question.Number, answer)));
+            reads.Add(new PendingResponse(grantor, question.Kind, question.Lease, response => HandleResponse(question.Number, response)));
         else if (leader != NodeId.None)
             outbox.Send(leader, new LeaseQuestionFrame(question.Number, question.Kind, question.Lease.Value));
     }
 
-    private void Answered(ulong number, LeaseResponse? answer)
+    private void HandleResponse(ulong number, LeaseResponse? response)
     {
-        if (_open.Remove(number, out ClientLeaseQuestion? question)) question.Succeed(answer);
+        if (_open.Remove(number, out ClientLeaseQuestion? question)) question.Succeed(response);
     }
 
     /// <summary>A question that this member responds as soon as it is confirmed as the leader.</summary>
-    private sealed class Answering(Grantor grantor, LeaseQuestionKind kind, LeaseId lease, Action<LeaseResponse?> answer) : Confirmation
+    private sealed class PendingResponse(Grantor grantor, LeaseQuestionKind kind, LeaseId lease, Action<LeaseResponse?> response) : Confirmation
     {
         public override void Confirmed(MonotonicTime now)
         {
             // This member has lost the leadership. The other member will turn to the new leader.
             if (!grantor.IsActive) return;
-            answer(kind == LeaseQuestionKind.KeepAlive ? grantor.KeepAlive(lease, now) : grantor.TimeToLive(lease, now));
+            response(kind == LeaseQuestionKind.KeepAlive ? grantor.KeepAlive(lease, now) : grantor.TimeToLive(lease, now));
         }
 
         /// <summary>Nothing to do, because the requesting member has its own deadline.</summary>

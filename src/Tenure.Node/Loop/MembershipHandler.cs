@@ -26,7 +26,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     /// The changes that this leader has begun, with their entries. So a repeated request does not begin a second
     /// change.
     /// </summary>
-    private readonly Dictionary<(NodeId Asker, ulong Number), LogIndex> _begun = [];
+    private readonly Dictionary<(NodeId Requester, ulong Number), LogIndex> _begun = [];
 
     public bool HasOpen => _open.Count > 0;
 
@@ -41,21 +41,21 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     {
         foreach (ClientMemberChange request in _open.Values.ToArray())
         {
-            var question = new MembershipFrame(request.Number, request.Change, request.WasAsked, request.Caller);
-            if (raft.Role == Role.Leader) Answered(request.Number, Judge(raft.Id, question, raft, members, now, effects));
+            var question = new MembershipFrame(request.Number, request.Change, request.WasSent, request.Caller);
+            if (raft.Role == Role.Leader) HandleResponse(request.Number, Judge(raft.Id, question, raft, members, now, effects));
             else if (raft.Leader != NodeId.None) outbox.Send(raft.Leader, question);
-            request.WasAsked |= raft.Leader != NodeId.None;
+            request.WasSent |= raft.Leader != NodeId.None;
         }
     }
 
     /// <summary>Another member forwards its client's request. If there is no response yet, it will retry.</summary>
-    public void AskedBy(NodeId member, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
+    public void HandleRequest(NodeId member, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
     {
         if (Judge(member, question, raft, members, now, effects) is { } verdict)
             outbox.Send(member, new MembershipResponseFrame(question.Number, verdict.Refusal, verdict.Begun));
     }
 
-    public void Answered(MembershipResponseFrame answer) => Answered(answer.Number, new Verdict(answer.Refusal, answer.Begun));
+    public void HandleResponse(MembershipResponseFrame response) => HandleResponse(response.Number, new Verdict(response.Refusal, response.Begun));
 
     /// <summary>Responds to all requests that are complete in the applied configuration.</summary>
     public void Applied(LogIndex through, MemberTable members)
@@ -74,7 +74,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
 
     public void Expire(MonotonicTime now)
     {
-        foreach (ClientMemberChange over in _open.Values.Where(request => request.Deadline <= now || request.IsAnswered).ToArray())
+        foreach (ClientMemberChange over in _open.Values.Where(request => request.Deadline <= now || request.IsCompleted).ToArray())
         {
             _open.Remove(over.Number);
             over.Fail(NodeFailure.TimedOut);
@@ -87,7 +87,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
         _open.Clear();
     }
 
-    private void Answered(ulong number, Verdict? verdict)
+    private void HandleResponse(ulong number, Verdict? verdict)
     {
         if (verdict is not { } final || !_open.TryGetValue(number, out ClientMemberChange? request)) return;
         request.Begun = final.Begun;
@@ -100,10 +100,10 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     /// Decides about a request. Returns null if this member cannot respond now, for example because a new leader must
     /// first learn what the last one began.
     /// </summary>
-    private Verdict? Judge(NodeId asker, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
+    private Verdict? Judge(NodeId requester, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
     {
         (ulong number, ConfigurationChange change, _, Caller? caller) = question;
-        if (_begun.TryGetValue((asker, number), out LogIndex begun)) return new Verdict(null, begun);
+        if (_begun.TryGetValue((requester, number), out LogIndex begun)) return new Verdict(null, begun);
         if (!grantor.IsActive) return null;
         if (IsOwnWork(question, raft.Configuration, members)) return new Verdict(null, raft.LastPosition.Index);
         if ((Refusal(caller) ?? Refusal(change, raft.Configuration, members)) is { } refusal) return new Verdict(refusal, LogIndex.Zero);
@@ -112,7 +112,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
         {
             case ChangeRefusal.None:
                 if (_begun.Count >= Capacity) _begun.Clear();
-                _begun.Add((asker, number), raft.LastPosition.Index);
+                _begun.Add((requester, number), raft.LastPosition.Index);
                 return new Verdict(null, raft.LastPosition.Index);
             case ChangeRefusal.NotLeader or ChangeRefusal.Transferring or ChangeRefusal.TermNotOpen or ChangeRefusal.ChangeUnderWay:
                 return null;
@@ -157,7 +157,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
             case UpdateMember update when configuration.Contains(change.Member) && IsUrlTaken(update.Context, change, configuration):
                 return NodeFailure.PeerUrlExists;
             // Only one learner at a time, because each costs the leader work and does not make the cluster safer.
-            case AddLearner when configuration.Members.ToArray().Any(member => member.Standing == Standing.Learner):
+            case AddLearner when configuration.Members.ToArray().Any(member => member.Suffrage == Suffrage.Learner):
                 return NodeFailure.TooManyLearners;
             case RemoveMember when configuration.IsVoter(change.Member) && !IsEnoughLeft(change.Member, members):
                 return NodeFailure.NotEnoughStarted;
@@ -187,7 +187,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
         AddLearner or AddVoter => configuration.Contains(change.Member),
         PromoteLearner => configuration.IsLastingVoter(change.Member),
         RemoveMember => configuration.IndexOf(change.Member) is var index
-            && (index < 0 || configuration.Members[index].Standing == Standing.Outgoing),
+            && (index < 0 || configuration.Members[index].Suffrage == Suffrage.Outgoing),
         UpdateMember update => configuration.IndexOf(change.Member) is >= 0 and var index
             && configuration.Members[index].Context.Span.SequenceEqual(update.Context.Span),
         _ => throw new InvariantException($"{change.GetType().Name} is not a change of the membership."),

@@ -172,8 +172,8 @@ internal sealed class NodeCore
             case ClientDefragment defragment:
                 _defragments.Add(defragment);
                 break;
-            case PeerSaid said:
-                if (!_integrity.TryReceive(said.From, said.Frame, now)) Receive(said.From, said.Frame, now);
+            case FrameReceived received:
+                if (!_integrity.TryReceive(received.From, received.Frame, now)) Receive(received.From, received.Frame, now);
                 break;
             case HashComputed computed:
                 _integrity.Computed(computed);
@@ -219,11 +219,11 @@ internal sealed class NodeCore
         _raft.Written(through, now, _effects);
     }
 
-    /// <inheritdoc cref="RaftNode.StoodStill"/>
-    public void StoodStill(TimeSpan stall)
+    /// <inheritdoc cref="RaftNode.Stalled"/>
+    public void Stalled(TimeSpan stall)
     {
-        _raft.StoodStill(stall);
-        _timeouts?.StoodStill(stall);
+        _raft.Stalled(stall);
+        _timeouts?.Stalled(stall);
     }
 
     /// <inheritdoc cref="RaftNode.SyncTime"/>
@@ -241,8 +241,8 @@ internal sealed class NodeCore
         _grantor.Observe(now);
         _timeouts?.Tune(now);
         if (_raft.NextDeadline <= now) _raft.Tick(now, _effects);
-        if (_handlersDue <= now) LookForOverdue(now);
-        if (_snapshots.NextDeadline <= now) _snapshots.LookForOverdue(now);
+        if (_handlersDue <= now) ExpireOverdue(now);
+        if (_snapshots.NextDeadline <= now) _snapshots.ExpireOverdue(now);
         StartExpiry(now);
         do
         {
@@ -287,7 +287,7 @@ internal sealed class NodeCore
         switch (frame)
         {
             case RaftFrame { Message: var message }:
-                if (MayHear(from, message)) _raft.Step(message, now, _effects);
+                if (MayReceive(from, message)) _raft.Step(message, now, _effects);
                 _timeouts?.Received(message, now);
                 break;
             case TimingFrame timing:
@@ -297,24 +297,24 @@ internal sealed class NodeCore
                 _forwarded.Add(forwarded);
                 break;
             case LeaseQuestionFrame question when IsLeader:
-                _leases.AskedBy(from, question);
+                _leases.HandleRequest(from, question);
                 break;
             case LeaseQuestionFrame:
                 break;
-            case LeaseResponseFrame answer:
-                _leases.Answered(answer);
+            case LeaseResponseFrame response:
+                _leases.HandleResponse(response);
                 break;
             case SnapshotPartFrame part:
                 _snapshots.Receive(from, part, _applied);
                 break;
-            case SnapshotPartResponseFrame answer:
-                _snapshots.Receive(from, answer, now);
+            case SnapshotPartResponseFrame response:
+                _snapshots.Receive(from, response, now);
                 break;
             case MembershipFrame question:
-                _membership.AskedBy(from, question, _raft, Members, now, _effects);
+                _membership.HandleRequest(from, question, _raft, Members, now, _effects);
                 break;
-            case MembershipResponseFrame answer:
-                _membership.Answered(answer);
+            case MembershipResponseFrame response:
+                _membership.HandleResponse(response);
                 break;
             default:
                 throw new InvariantException($"{frame.GetType().Name} is not a frame between members.");
@@ -325,7 +325,7 @@ internal sealed class NodeCore
     /// Whether the protocol may get a message. The sender must speak for itself and to this member, and a snapshot must
     /// be durable here first. Entries need room in the log. Other messages are dropped.
     /// </summary>
-    private bool MayHear(NodeId from, Message message) =>
+    private bool MayReceive(NodeId from, Message message) =>
         message.From == from
         && message.To == _raft.Id
         && !(message is AppendRequest { Entries.Length: > 0 } && _snapshots.IsLogFull(_raft))
@@ -335,7 +335,7 @@ internal sealed class NodeCore
     /// Handles requests and frames whose time is over. This has its own schedule, because the protocol has no deadline
     /// in a follower that is in contact with its leader.
     /// </summary>
-    private void LookForOverdue(MonotonicTime now)
+    private void ExpireOverdue(MonotonicTime now)
     {
         _handlersDue = MonotonicTime.Never;
         _proposals.Expire(now);
@@ -439,7 +439,7 @@ internal sealed class NodeCore
         foreach (ref readonly Entry entry in committed.AsSpan())
         {
             _proposals.EntryApplied(entry.Term);
-            if (_applied.Apply(entry) is { } command) Answer(command, now);
+            if (_applied.Apply(entry) is { } command) Respond(command, now);
             if (entry.Kind == EntryKind.NoOp && IsLeader && entry.Term == _raft.Term) _grantor.Promote(Root.Leases(), now);
             _snapshots.Applied(entry);
             _integrity.Applied();
@@ -450,7 +450,7 @@ internal sealed class NodeCore
         _applied.Watchers.Wake(Root);
     }
 
-    private void Answer(AppliedCommand applied, MonotonicTime now)
+    private void Respond(AppliedCommand applied, MonotonicTime now)
     {
         if (applied.Result is { } result) NotifyGrantor(applied.Command!, result, now);
         if (applied is { Result: TransactionResult { Succeeded: false }, Command: TransactionCommand refused })
@@ -478,7 +478,7 @@ internal sealed class NodeCore
     private bool Revoke(IReadOnlyList<LeaseId> leases, MonotonicTime now)
     {
         ReadOnlyMemory<byte>[] envelopes = [.. leases.Select(lease => Envelope.Seal(
-            EnvelopeKind.StoreCommand, _raft.Id, Envelope.Unanswered, into => CommandCodec.Write(into, new LeaseRevokeCommand(lease))))];
+            EnvelopeKind.StoreCommand, _raft.Id, Envelope.NoResponse, into => CommandCodec.Write(into, new LeaseRevokeCommand(lease))))];
         return IsLeader && _raft.TryPropose(envelopes, now, _effects);
     }
 }

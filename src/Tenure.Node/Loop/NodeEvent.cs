@@ -11,7 +11,7 @@ namespace Tenure.Node.Loop;
 internal abstract record NodeEvent;
 
 /// <summary>A frame from another member has arrived.</summary>
-internal sealed record PeerSaid(NodeId From, PeerFrame Frame) : NodeEvent;
+internal sealed record FrameReceived(NodeId From, PeerFrame Frame) : NodeEvent;
 
 /// <summary>The connection to a peer has closed, and its port refuses new ones.</summary>
 internal sealed record PeerDied(NodeId Peer) : NodeEvent;
@@ -46,31 +46,31 @@ internal abstract record ClientRequest : NodeEvent
 internal abstract record ClientRequest<TResult> : ClientRequest
 {
     /// <summary>The client's code must not continue inside the node's loop.</summary>
-    private readonly TaskCompletionSource<TResult> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<TResult> _response = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public Task<TResult> Answer => _answer.Task;
+    public Task<TResult> Response => _response.Task;
 
     /// <summary>Whether the node is done with the request. A client that stops waiting does not change this.</summary>
-    public bool IsAnswered { get; private set; }
+    public bool IsCompleted { get; private set; }
 
     /// <summary>Waits for the response. <see cref="Task.WaitAsync(CancellationToken)"/> would go through the thread pool.</summary>
     public async ValueTask<TResult> WaitAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenRegistration abandon = cancellationToken.UnsafeRegister(
-            static (answer, token) => ((TaskCompletionSource<TResult>)answer!).TrySetCanceled(token), _answer);
-        return await _answer.Task;
+            static (response, token) => ((TaskCompletionSource<TResult>)response!).TrySetCanceled(token), _response);
+        return await _response.Task;
     }
 
-    public void Succeed(TResult answer)
+    public void Succeed(TResult response)
     {
-        IsAnswered = true;
-        _answer.TrySetResult(answer);
+        IsCompleted = true;
+        _response.TrySetResult(response);
     }
 
     public override void Fail(NodeFailure failure)
     {
-        IsAnswered = true;
-        _answer.TrySetException(new NodeException(failure));
+        IsCompleted = true;
+        _response.TrySetException(new NodeException(failure));
     }
 }
 
@@ -119,5 +119,5 @@ internal sealed record ClientMemberChange(ulong Number, ConfigurationChange Chan
     public LogIndex? Begun { get; set; }
 
     /// <summary>Whether a leader got the request before. It may have begun the change and then failed before it responded.</summary>
-    public bool WasAsked { get; set; }
+    public bool WasSent { get; set; }
 }

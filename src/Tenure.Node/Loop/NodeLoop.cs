@@ -158,7 +158,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
     {
         try
         {
-            ValueTask put = _inbox.PutAsync(new PeerSaid(from, frame), cancellationToken);
+            ValueTask put = _inbox.PutAsync(new FrameReceived(from, frame), cancellationToken);
             // The inbox may be full of frames that the loop does not know of yet.
             if (!put.IsCompleted) RunHere();
             await put;
@@ -249,7 +249,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
         MonotonicTime now = Now();
         Observer.Runs(now, _coreDue, Core.Role);
         TimeSpan stall = now - new MonotonicTime(Math.Max(Volatile.Read(ref _nextDeadline), _lastBatch.Ticks));
-        if (stall > _heartbeat / 2) Core.StoodStill(stall);
+        if (stall > _heartbeat / 2) Core.Stalled(stall);
         _lastBatch = now;
         if (durable > _written)
         {
@@ -260,7 +260,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
 
         foreach (NodeEvent happened in _batch)
         {
-            if (happened is PeerSaid { Frame: ProposalFrame } forwarded) _notices.ProposalArrived(forwarded.From, now);
+            if (happened is FrameReceived { Frame: ProposalFrame } forwarded) _notices.ProposalArrived(forwarded.From, now);
             Core.Handle(happened, now);
         }
 
@@ -368,7 +368,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
         _inbox.Close();
         while (_inbox.TryTake(out NodeEvent? late)) _batch.Add(late!);
         // An interrupted batch has left events that it had already taken.
-        foreach (ClientRequest unanswered in _batch.OfType<ClientRequest>()) unanswered.Fail(NodeFailure.Stopped);
+        foreach (ClientRequest pending in _batch.OfType<ClientRequest>()) pending.Fail(NodeFailure.Stopped);
         Core.FailAll(NodeFailure.Stopped);
         _log.Dispose();
         _snapshots.Dispose();

@@ -149,7 +149,7 @@ internal sealed class ProposalHandler(long maxBytes)
 
         // A proposal that timed out before any leader got it must not be sent. It may be anywhere in the list,
         // because a proposal that was lost with its leader comes after younger ones.
-        if (_ready.Any(proposal => proposal.IsAnswered)) DropAnswered();
+        if (_ready.Any(proposal => proposal.IsCompleted)) DropCompleted();
     }
 
     /// <summary>
@@ -161,10 +161,10 @@ internal sealed class ProposalHandler(long maxBytes)
         int open = _open.Count;
         foreach (ClientProposal proposal in _ready)
         {
-            if (proposal.Answer.IsCanceled) GiveUp(proposal);
+            if (proposal.Response.IsCanceled) GiveUp(proposal);
         }
 
-        if (_open.Count < open) DropAnswered();
+        if (_open.Count < open) DropCompleted();
     }
 
     public void FailAll(NodeFailure failure)
@@ -177,9 +177,9 @@ internal sealed class ProposalHandler(long maxBytes)
         (_bytes, _handedBytes) = (0, 0);
     }
 
-    private void DropAnswered()
+    private void DropCompleted()
     {
-        ClientProposal[] open = [.. _ready.Where(proposal => !proposal.IsAnswered)];
+        ClientProposal[] open = [.. _ready.Where(proposal => !proposal.IsCompleted)];
         _ready.Clear();
         foreach (ClientProposal proposal in open) _ready.Enqueue(proposal);
     }

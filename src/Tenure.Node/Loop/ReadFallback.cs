@@ -15,7 +15,7 @@ internal sealed class ReadFallback(ReadHandler reads, AppliedState applied, Time
     private const int TimeoutsUntilRefusal = 3;
 
     /// <summary>The reads that also wait in the <see cref="ReadHandler"/>, which limits their number.</summary>
-    private readonly List<(ClientRead Read, MonotonicTime Asked)> _waiting = [];
+    private readonly List<(ClientRead Read, MonotonicTime RequestedAt)> _waiting = [];
 
     /// <summary>Since when this member has known no leader; never while it knows one.</summary>
     private MonotonicTime _leaderlessSince = started;
@@ -39,20 +39,20 @@ internal sealed class ReadFallback(ReadHandler reads, AppliedState applied, Time
         if (TryFallBack(read, now)) return;
         if (now < _refusesUntil) read.Fail(NodeFailure.RulesUnknown);
         else reads.Add(new ReadConfirmation(read, applied));
-        if (!read.IsAnswered) _waiting.Add((read, now));
+        if (!read.IsCompleted) _waiting.Add((read, now));
     }
 
     public void Expire(MonotonicTime now)
     {
         TimeSpan wait = TimeoutsUntilRefusal * electionTimeout;
-        foreach ((ClientRead read, MonotonicTime asked) in _waiting)
+        foreach ((ClientRead read, MonotonicTime requestedAt) in _waiting)
         {
-            if (read.IsAnswered || TryFallBack(read, now) || now < _leaderlessSince + wait || now < asked + wait) continue;
+            if (read.IsCompleted || TryFallBack(read, now) || now < _leaderlessSince + wait || now < requestedAt + wait) continue;
             read.Fail(NodeFailure.RulesUnknown);
             _refusesUntil = now + wait;
         }
 
-        _waiting.RemoveAll(waiting => waiting.Read.IsAnswered);
+        _waiting.RemoveAll(waiting => waiting.Read.IsCompleted);
     }
 
     /// <summary>A member also has no leader for a moment in each election, and after a pause. That does not count.</summary>

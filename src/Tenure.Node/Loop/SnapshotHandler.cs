@@ -20,7 +20,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
     private long _bytesSince;
 
     /// <summary>Who waits for a snapshot of the present state, and who for the one that is being written.</summary>
-    private readonly List<ClientDefragment> _asked = [];
+    private readonly List<ClientDefragment> _defragmentRequests = [];
     private readonly List<ClientDefragment> _served = [];
 
     public MonotonicTime NextDeadline => _sending.NextDeadline;
@@ -40,10 +40,10 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
     public void TakeIfDue(AppliedState applied)
     {
         _receiving.Applied(applied.Last.Index);
-        bool isDue = _asked.Count > 0 || applied.Last.Index.Value - _newest.Value >= policy.Entries || _bytesSince >= policy.Bytes;
+        bool isDue = _defragmentRequests.Count > 0 || applied.Last.Index.Value - _newest.Value >= policy.Entries || _bytesSince >= policy.Bytes;
         if (!isDue || _saving is not null) return;
-        _served.AddRange(_asked);
-        _asked.Clear();
+        _served.AddRange(_defragmentRequests);
+        _defragmentRequests.Clear();
         Save(applied);
     }
 
@@ -78,12 +78,12 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
     }
 
     /// <summary>Takes a snapshot soon, and responds when it is durable.</summary>
-    public void Ask(ClientDefragment request) => _asked.Add(request);
+    public void Enqueue(ClientDefragment request) => _defragmentRequests.Add(request);
 
     public void FailAll(NodeFailure failure)
     {
-        foreach (ClientDefragment request in _asked.Concat(_served)) request.Fail(failure);
-        _asked.Clear();
+        foreach (ClientDefragment request in _defragmentRequests.Concat(_served)) request.Fail(failure);
+        _defragmentRequests.Clear();
         _served.Clear();
     }
 
@@ -92,7 +92,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
 
     public void Receive(NodeId from, SnapshotPartFrame part, AppliedState applied) => _receiving.Receive(from, part, applied.Last.Index);
 
-    public void Receive(NodeId from, SnapshotPartResponseFrame answer, MonotonicTime now) => _sending.Answered(from, answer, now);
+    public void Receive(NodeId from, SnapshotPartResponseFrame response, MonotonicTime now) => _sending.HandleResponse(from, response, now);
 
     public void Happened(SnapshotPartRead read) => _sending.Read(read);
 
@@ -113,7 +113,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
         return snapshot;
     }
 
-    public void LookForOverdue(MonotonicTime now) => _sending.LookForOverdue(now);
+    public void ExpireOverdue(MonotonicTime now) => _sending.ExpireOverdue(now);
 
     /// <summary>Stops sending snapshots, because this member no longer leads.</summary>
     public void StopSending() => _sending.Stop();

@@ -41,7 +41,7 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         }
 
         _streams.Add(message.To, stream = new Stream(message) { Deadline = now + timeout });
-        AskForParts(stream);
+        RequestParts(stream);
     }
 
     public void Read(SnapshotPartRead part)
@@ -53,41 +53,41 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
     }
 
     /// <summary>The receiver says how much it has. If this is less than before, it has lost the data.</summary>
-    public void Answered(NodeId from, SnapshotPartResponseFrame answer, MonotonicTime now)
+    public void HandleResponse(NodeId from, SnapshotPartResponseFrame response, MonotonicTime now)
     {
-        if (!_streams.TryGetValue(from, out Stream? stream) || stream.Snapshot != answer.Snapshot) return;
-        if (answer.Next < 0 || answer.Next > stream.Total || stream.Total == 0) return;
-        if (answer.Next == stream.Total)
+        if (!_streams.TryGetValue(from, out Stream? stream) || stream.Snapshot != response.Snapshot) return;
+        if (response.Next < 0 || response.Next > stream.Total || stream.Total == 0) return;
+        if (response.Next == stream.Total)
         {
             _streams.Remove(from);
             outbox.Send(from, new RaftFrame(stream.Message));
             return;
         }
 
-        if (answer.Next == stream.Answered) return;
-        bool isProgress = answer.Next > stream.Answered;
+        if (response.Next == stream.HandleResponse) return;
+        bool isProgress = response.Next > stream.HandleResponse;
         if (isProgress) (stream.Stalls, stream.Deadline) = (0, now + timeout);
-        if (!isProgress && answer.Next == 0 && ++stream.Restarts > MaxRestarts)
+        if (!isProgress && response.Next == 0 && ++stream.Restarts > MaxRestarts)
         {
             // A snapshot that is never complete at the receiver must not be sent forever.
             _streams.Remove(from);
             return;
         }
 
-        stream.Asked = isProgress ? Math.Max(stream.Asked, answer.Next) : answer.Next;
-        stream.Answered = answer.Next;
-        AskForParts(stream);
+        stream.Requested = isProgress ? Math.Max(stream.Requested, response.Next) : response.Next;
+        stream.HandleResponse = response.Next;
+        RequestParts(stream);
     }
 
     /// <summary>Parts or responses were lost. Continues with what the receiver certainly has.</summary>
-    public void LookForOverdue(MonotonicTime now)
+    public void ExpireOverdue(MonotonicTime now)
     {
         foreach (Stream stream in _streams.Values.Where(stream => stream.Deadline <= now).ToArray())
         {
             stream.Deadline = now + timeout;
-            stream.Asked = stream.Answered;
+            stream.Requested = stream.HandleResponse;
             if (++stream.Stalls > MaxStalls) _streams.Remove(stream.Message.To);
-            else AskForParts(stream);
+            else RequestParts(stream);
         }
     }
 
@@ -101,14 +101,14 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
             _streams.Remove(stream.Message.To);
     }
 
-    private void AskForParts(Stream stream)
+    private void RequestParts(Stream stream)
     {
         // The length of the file is known after the first part.
-        long end = stream.Answered + (PartsUnderWay * SnapshotTask.MaxPartBytes);
+        long end = stream.HandleResponse + (PartsUnderWay * SnapshotTask.MaxPartBytes);
         if (stream.Total == 0) end = SnapshotTask.MaxPartBytes;
         else end = Math.Min(end, stream.Total);
-        for (; stream.Asked < end; stream.Asked += SnapshotTask.MaxPartBytes)
-            outbox.SnapshotTasks.Add(new ReadSnapshotPart(stream.Message.To, stream.Snapshot, stream.Asked));
+        for (; stream.Requested < end; stream.Requested += SnapshotTask.MaxPartBytes)
+            outbox.SnapshotTasks.Add(new ReadSnapshotPart(stream.Message.To, stream.Snapshot, stream.Requested));
     }
 
     private sealed class Stream(InstallSnapshot message)
@@ -121,10 +121,10 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         public long Total { get; set; }
 
         /// <summary>How much the receiver has.</summary>
-        public long Answered { get; set; }
+        public long HandleResponse { get; set; }
 
         /// <summary>The position from which nothing was sent yet.</summary>
-        public long Asked { get; set; }
+        public long Requested { get; set; }
 
         public MonotonicTime Deadline { get; set; }
 

@@ -29,7 +29,7 @@ internal sealed class TimeoutHandler(RaftNode raft, RaftOptions options, Timeout
     private Role _role;
 
     /// <summary>This member's own stall is one delay. It must not count again as a late heartbeat or a slow round trip.</summary>
-    public void StoodStill(TimeSpan stall)
+    public void Stalled(TimeSpan stall)
     {
         _tuner.Observe(stall);
         (_received, _probe) = (null, null);

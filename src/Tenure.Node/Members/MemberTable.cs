@@ -43,7 +43,7 @@ internal sealed class MemberTable
     /// </summary>
     /// <param name="removed">Ids that were never given, but belong to the cluster's identity.</param>
     public static MemberTable OfFirst(IReadOnlyList<Member> members, params IEnumerable<NodeId> removed) => new(
-        new Configuration(members.Select(member => new ClusterMember(member.Id, Standing.Voter, MemberContext.Write(member.PeerUrls)))),
+        new Configuration(members.Select(member => new ClusterMember(member.Id, Suffrage.Voter, MemberContext.Write(member.PeerUrls)))),
         members.ToDictionary(member => member.Id, member => new MemberAttributes(member.Name, member.ClientUrls)),
         removed.ToHashSet());
 
@@ -97,12 +97,12 @@ internal sealed class MemberTable
     /// </summary>
     private IEnumerable<Member> Listed() =>
         from member in Configuration.Members.ToArray()
-        where member.Standing != Standing.Outgoing
+        where member.Suffrage != Suffrage.Outgoing
         let attributes = _attributes.GetValueOrDefault(member.Id, MemberAttributes.None)
         select new Member(
             member.Id,
             attributes.Name,
             MemberContext.Read(member.Context),
             attributes.ClientUrls,
-            member.Standing == Standing.Learner);
+            member.Suffrage == Suffrage.Learner);
 }

@@ -43,7 +43,7 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
     public RoleRecord[] Roles => _roles.ToArray();
 
     /// <summary>The incidents, oldest first.</summary>
-    public Incident[] Troubles => _failures.ToArray();
+    public Incident[] Incidents => _failures.ToArray();
 
     /// <summary>How long each sync of the log took.</summary>
     public Histogram Syncs { get; } = new(Histogram.Doubling(0.001, 14));
@@ -79,7 +79,7 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
             if (role == Role.Leader) LateHeartbeats++;
 
             // Without a leader, a member has nothing to do for a whole election timeout. So it also matters how late it is.
-            if (now > due + _long && now > last + _long) StoodStill(now - last);
+            if (now > due + _long && now > last + _long) Stalled(now - last);
         }
 
         _lastRun = now;
@@ -112,7 +112,7 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
         LogMessages.DiskSlow(logger, Milliseconds(duration), Milliseconds(options.HeartbeatInterval));
     }
 
-    private void StoodStill(TimeSpan duration)
+    private void Stalled(TimeSpan duration)
     {
         _counts[(int)IncidentKind.StoodStill]++;
         _failures.Add(new Incident(time.GetUtcNow(), IncidentKind.StoodStill, duration));

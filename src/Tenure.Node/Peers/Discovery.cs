@@ -32,29 +32,29 @@ internal static class Discovery
     public static bool IsQuestion(ReadOnlySpan<byte> hello) =>
         BinaryPrimitives.ReadUInt32LittleEndian(hello) == Magic && BinaryPrimitives.ReadUInt16LittleEndian(hello[4..]) == Version;
 
-    public static byte[] Answer(ulong clusterId, MemberTable members)
+    public static byte[] EncodeResponse(ulong clusterId, MemberTable members)
     {
         byte[] table = members.ToBytes();
-        byte[] answer = new byte[ResponseHeaderSize + table.Length];
-        WriteMagic(answer);
-        BinaryPrimitives.WriteUInt64LittleEndian(answer.AsSpan(8), clusterId);
-        BinaryPrimitives.WriteInt32LittleEndian(answer.AsSpan(16), table.Length);
-        table.CopyTo(answer, ResponseHeaderSize);
-        return answer;
+        byte[] response = new byte[ResponseHeaderSize + table.Length];
+        WriteMagic(response);
+        BinaryPrimitives.WriteUInt64LittleEndian(response.AsSpan(8), clusterId);
+        BinaryPrimitives.WriteInt32LittleEndian(response.AsSpan(16), table.Length);
+        table.CopyTo(response, ResponseHeaderSize);
+        return response;
     }
 
     /// <summary>Queries the member at a peer URL. Returns null if no member with this version responds.</summary>
     /// <param name="failed">Called with the reason why there is no response.</param>
-    public static async Task<(ulong ClusterId, MemberTable Members)?> AskAsync(
+    public static async Task<(ulong ClusterId, MemberTable Members)?> QueryAsync(
         Uri peerUrl, PeerStreams streams, TimeProvider time, CancellationToken cancellationToken, Action<string>? failed = null) =>
-        (await TimeAsync(peerUrl, streams, time, failed, cancellationToken))?.Answer;
+        (await TimeAsync(peerUrl, streams, time, failed, cancellationToken))?.EncodeResponse;
 
     /// <summary>Returns how long the member took to respond on a new connection; null if it does not respond.</summary>
     public static async Task<TimeSpan?> PingAsync(
         Uri peerUrl, PeerStreams streams, TimeProvider time, CancellationToken cancellationToken) =>
         (await TimeAsync(peerUrl, streams, time, failed: null, cancellationToken))?.Duration;
 
-    private static async Task<((ulong ClusterId, MemberTable Members) Answer, TimeSpan Duration)?> TimeAsync(
+    private static async Task<((ulong ClusterId, MemberTable Members) EncodeResponse, TimeSpan Duration)?> TimeAsync(
         Uri peerUrl, PeerStreams streams, TimeProvider time, Action<string>? failed, CancellationToken cancellationToken)
     {
         string host = PeerAddress.HostOf(peerUrl);
@@ -69,11 +69,11 @@ internal static class Discovery
             await using Stream stream = await streams.ConnectAsync(socket, host, peerUrl.Scheme == Uri.UriSchemeHttps, deadline.Token);
             byte[] question = new byte[Handshake.HelloSize];
             WriteMagic(question);
-            long asked = time.GetTimestamp();
+            long requestedAt = time.GetTimestamp();
             await stream.WriteAsync(question, deadline.Token);
-            var answer = await ReadResponseAsync(stream, deadline.Token)
+            var response = await ReadResponseAsync(stream, deadline.Token)
                 ?? throw new IOException("the response is not from a member's peer port");
-            return (answer, time.GetElapsedTime(asked));
+            return (response, time.GetElapsedTime(requestedAt));
         }
         catch (Exception exception)
             when (exception is SocketException or IOException or AuthenticationException or OperationCanceledException

@@ -316,7 +316,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         if (!await PeerConnection.TryReadExactlyAsync(stream, words, deadline)) return null;
         if (Discovery.IsQuestion(words))
         {
-            await stream.WriteAsync(Discovery.Answer(_context.ClusterId, _members()), deadline);
+            await stream.WriteAsync(Discovery.EncodeResponse(_context.ClusterId, _members()), deadline);
             return null;
         }
 

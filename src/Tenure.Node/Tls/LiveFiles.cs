@@ -21,7 +21,7 @@ internal sealed class LiveFiles<T>
     private (byte[][] Content, T Value) _known;
 
     /// <summary>The last problem that was logged.</summary>
-    private string? _told;
+    private string? _lastProblem;
 
     /// <param name="rule">What the files must contain, for messages.</param>
     /// <param name="parse">Throws a <see cref="CryptographicException"/> if the content cannot be used.</param>
@@ -29,7 +29,7 @@ internal sealed class LiveFiles<T>
     public LiveFiles(string[] paths, string rule, Func<byte[][], T> parse, ILogger logger)
     {
         (_paths, _rule, _parse, _logger) = (paths, rule, parse, logger);
-        _known = Read(default) ?? throw new TlsFileException(_told!);
+        _known = Read(default) ?? throw new TlsFileException(_lastProblem!);
     }
 
     public T Current
@@ -38,9 +38,9 @@ internal sealed class LiveFiles<T>
         {
             lock (_gate)
             {
-                string? before = _told;
-                if (Read(_known) is { } read) (_known, _told) = (read, null);
-                else if (_told != before) LogMessages.OldFilesKept(_logger, _told!);
+                string? before = _lastProblem;
+                if (Read(_known) is { } read) (_known, _lastProblem) = (read, null);
+                else if (_lastProblem != before) LogMessages.OldFilesKept(_logger, _lastProblem!);
                 return _known.Value;
             }
         }
@@ -58,7 +58,7 @@ internal sealed class LiveFiles<T>
         catch (Exception exception) when (exception is CryptographicException or IOException or UnauthorizedAccessException)
         {
             string reason = exception.GetBaseException().Message.ReplaceLineEndings(" ").TrimEnd('.');
-            _told = $"{string.Join(" and ", _paths.Select(path => $"'{path}'"))} must hold {_rule}: {reason}";
+            _lastProblem = $"{string.Join(" and ", _paths.Select(path => $"'{path}'"))} must hold {_rule}: {reason}";
             return null;
         }
     }

@@ -10,16 +10,16 @@ internal sealed class RecentWords(TimeProvider time)
     private static readonly TimeSpan Silence = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, long> _said = [];
+    private readonly Dictionary<string, long> _loggedAt = [];
 
     /// <summary>Whether the text was not logged within the last minute.</summary>
     public bool IsNew(string text)
     {
         lock (_gate)
         {
-            if (_said.TryGetValue(text, out long then) && time.GetElapsedTime(then) < Silence) return false;
-            if (_said.Count == Max) _said.Clear();
-            _said[text] = time.GetTimestamp();
+            if (_loggedAt.TryGetValue(text, out long then) && time.GetElapsedTime(then) < Silence) return false;
+            if (_loggedAt.Count == Max) _loggedAt.Clear();
+            _loggedAt[text] = time.GetTimestamp();
             return true;
         }
     }

@@ -80,7 +80,7 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
 
     /// <summary>Everything before <paramref name="next"/> was read.</summary>
     /// <param name="newest">The revision of the newest root at this check.</param>
-    public void Looked(Revision next, Revision newest)
+    public void Advance(Revision next, Revision newest)
     {
         Next = next;
         HasSeenAll = next > newest && _wasEverWoken;

@@ -8,7 +8,7 @@ namespace Tenure.Node.Watches;
 /// time, and sends each response before it takes the next. So a slow client costs no more reads than it can receive.
 /// </summary>
 /// <param name="node">The node with the changes.</param>
-/// <param name="news">Called when <see cref="LookAfterWoken"/> has something to do. It may be called on any thread, and
+/// <param name="news">Called when <see cref="ProcessWoken"/> has something to do. It may be called on any thread, and
 /// must return at once.</param>
 internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
 {
@@ -92,16 +92,16 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     /// All watches read the same root. If one sent a later change, the client would go back to the reported revision, and
     /// get this change twice.
     /// </remarks>
-    public IEnumerable<WatchResult> AnswerProgress()
+    public IEnumerable<WatchResult> RespondWithProgress()
     {
         _owesProgress = _watches.Values.Any(watch => !watch.HasBegun);
         if (_owesProgress) yield break;
 
         Revision next = node.Root.Revision.Next;
         if (_watches.Values.Any(watch => watch.Request.From > next)) yield break;
-        (KeyWatch Watch, StoreRoot? Woken)[] looks = [.. _watches.Values.Select(watch => (watch, watch.BeginPoll(node)))];
+        (KeyWatch Watch, StoreRoot? Woken)[] checks = [.. _watches.Values.Select(watch => (watch, watch.BeginPoll(node)))];
         StoreRoot now = node.Root;
-        foreach (WatchResult answer in looks.SelectMany(look => CatchUp(look.Watch, look.Woken, now))) yield return answer;
+        foreach (WatchResult response in checks.SelectMany(check => CatchUp(check.Watch, check.Woken, now))) yield return response;
 
         // A compaction came between the beginning of a read and the root. The next read gets past it.
         _owesProgress = _watches.Values.Any(watch => watch.Next <= now.Revision);
@@ -113,7 +113,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     /// Returns the changes of all watches that were woken. It ends after one turn for each watch, so that requests get
     /// their turn, too. If there is more, the stream is woken again.
     /// </summary>
-    public IEnumerable<WatchResult> LookAfterWoken()
+    public IEnumerable<WatchResult> ProcessWoken()
     {
         for (int turns = _watches.Count; _woken.TryDequeue(out KeyWatch? watch);)
         {
@@ -121,14 +121,14 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
             // A watch that has ended may still be in the queue, and another one may already have its id. Skip it.
             // Otherwise it would wake the stream forever if there is no other watch.
             if (_watches.GetValueOrDefault(watch.Id) != watch) continue;
-            foreach (WatchResult answer in Advance(watch)) yield return answer;
+            foreach (WatchResult response in Advance(watch)) yield return response;
             if (watch.Next <= node.Root.Revision && !watch.HasSeenAll && _watches.ContainsKey(watch.Id)) watch.Queue();
             if (--turns == 0) break;
         }
 
         if (!_woken.IsEmpty) news();
         if (!_owesProgress) yield break;
-        foreach (WatchResult answer in AnswerProgress()) yield return answer;
+        foreach (WatchResult response in RespondWithProgress()) yield return response;
     }
 
     /// <summary>Reports its progress to each quiet watch that requested it.</summary>
@@ -138,7 +138,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         {
             bool isQuiet = !watch.WasActive;
             if (isQuiet)
-                foreach (WatchResult answer in Advance(watch)) yield return answer;
+                foreach (WatchResult response in Advance(watch)) yield return response;
             isQuiet &= !watch.WasActive && _watches.ContainsKey(watch.Id);
             watch.WasActive = false;
 
@@ -161,7 +161,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         do
         {
             before = watch.Next;
-            foreach (WatchResult answer in Advance(watch, woken, newest)) yield return answer;
+            foreach (WatchResult response in Advance(watch, woken, newest)) yield return response;
         }
         while (before < watch.Next && watch.Next <= newest.Revision);
     }
@@ -194,20 +194,20 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
             yield break;
         }
 
-        foreach (WatchChanges answer in Answers(watch, root, changes))
+        foreach (WatchChanges response in Responses(watch, root, changes))
         {
             watch.WasActive = true;
-            yield return answer;
+            yield return response;
         }
 
-        watch.Looked(changes.Next, newest.Revision);
+        watch.Advance(changes.Next, newest.Revision);
     }
 
     /// <summary>
     /// Returns the responses for one read. Each contains the revision up to which it is complete. There are none without
     /// changes of interest.
     /// </summary>
-    private static IEnumerable<WatchChanges> Answers(KeyWatch watch, StoreRoot root, ChangesResult changes)
+    private static IEnumerable<WatchChanges> Responses(KeyWatch watch, StoreRoot root, ChangesResult changes)
     {
         List<WatchEvent> events = [];
         int count = 0;
@@ -225,13 +225,13 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
             }
 
             if (length < TargetLength) continue;
-            yield return Answer(group.Revision);
+            yield return Response(group.Revision);
             (events, count, length) = ([], 0, 0);
         }
 
-        if (count > 0) yield return Answer(changes.Next.Previous);
+        if (count > 0) yield return Response(changes.Next.Previous);
 
-        WatchChanges Answer(Revision through) => new(
+        WatchChanges Response(Revision through) => new(
             watch.Id,
             through,
             count > MaxListedEvents ? Events(watch, root, changes, events[0].Change.ModRevision, through) : events,

@@ -1,7 +1,7 @@
 namespace Tenure.Protocols.Raft;
 
 /// <summary>The role of a member in the configuration. A configuration with incoming or outgoing members is joint.</summary>
-internal enum Standing : byte
+internal enum Suffrage : byte
 {
     /// <summary>Receives every entry, but has no vote (dissertation §4.2.1).</summary>
     Learner = 1,
@@ -22,18 +22,18 @@ internal enum Standing : byte
 /// <summary>One member of a configuration.</summary>
 /// <param name="Context">Data that the driver replicates together with the membership, such as addresses. The protocol
 /// does not read it.</param>
-internal readonly record struct ClusterMember(NodeId Id, Standing Standing, ReadOnlyMemory<byte> Context)
+internal readonly record struct ClusterMember(NodeId Id, Suffrage Suffrage, ReadOnlyMemory<byte> Context)
 {
-    public bool IsLearner => Standing is Standing.Learner or Standing.Joining;
+    public bool IsLearner => Suffrage is Suffrage.Learner or Suffrage.Joining;
 
-    public bool VotesInNew => Standing is Standing.Voter or Standing.Incoming;
+    public bool VotesInNew => Suffrage is Suffrage.Voter or Suffrage.Incoming;
 
-    public bool VotesInOld => Standing is Standing.Voter or Standing.Outgoing;
+    public bool VotesInOld => Suffrage is Suffrage.Voter or Suffrage.Outgoing;
 
     public void Describe(ref StateHash hash)
     {
         hash.Add(Id.Value);
-        hash.Add((ulong)Standing);
+        hash.Add((ulong)Suffrage);
         hash.Add(Context.Span);
     }
 }

@@ -20,7 +20,7 @@ internal sealed class Configuration
     {
         _members = [.. members.OrderBy(member => member.Id)];
         Invariant.Holds(_members.Length <= VoterSet.MaxMembers);
-        IsJoint = _members.Any(member => member.Standing is Standing.Incoming or Standing.Outgoing);
+        IsJoint = _members.Any(member => member.Suffrage is Suffrage.Incoming or Suffrage.Outgoing);
         VoterSet voters = Where(member => member.VotesInNew);
         _halves = IsJoint ? [voters, Where(member => member.VotesInOld)] : [voters];
     }
@@ -31,7 +31,7 @@ internal sealed class Configuration
     public bool IsJoint { get; }
 
     public static Configuration OfVoters(IEnumerable<NodeId> voters) =>
-        new(voters.Select(id => new ClusterMember(id, Standing.Voter, default)));
+        new(voters.Select(id => new ClusterMember(id, Suffrage.Voter, default)));
 
     /// <summary>Returns the member's position, or a negative number if it is not a member.</summary>
     public int IndexOf(NodeId id)
@@ -72,8 +72,8 @@ internal sealed class Configuration
     /// <summary>Returns the configuration that follows a committed joint one, with only the new half.</summary>
     public Configuration Leave() => new(
         from member in _members
-        where member.Standing != Standing.Outgoing
-        select member.Standing == Standing.Incoming ? member with { Standing = Standing.Voter } : member);
+        where member.Suffrage != Suffrage.Outgoing
+        select member.Suffrage == Suffrage.Incoming ? member with { Suffrage = Suffrage.Voter } : member);
 
     /// <summary>Returns a configuration with this member added, or replaced if its id already exists.</summary>
     public Configuration With(ClusterMember member) => new([.. _members.Where(each => each.Id != member.Id), member]);

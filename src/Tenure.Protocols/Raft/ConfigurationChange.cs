@@ -75,7 +75,7 @@ internal static class ConfigurationChanges
             case PromoteLearner when !member.IsLearner:
                 return ChangeRefusal.NoLearner;
             case PromoteLearner:
-                next = configuration.With(member with { Standing = Standing.Incoming });
+                next = configuration.With(member with { Suffrage = Suffrage.Incoming });
                 return ChangeRefusal.None;
             case RemoveMember when member.IsLearner:
                 next = configuration.Without(member.Id);
@@ -83,7 +83,7 @@ internal static class ConfigurationChanges
             case RemoveMember when IsOnlyVoter(configuration, member):
                 return ChangeRefusal.LastVoter;
             case RemoveMember:
-                next = configuration.With(member with { Standing = Standing.Outgoing });
+                next = configuration.With(member with { Suffrage = Suffrage.Outgoing });
                 return ChangeRefusal.None;
             case UpdateMember update:
                 next = configuration.With(member with { Context = update.Context });
@@ -100,8 +100,8 @@ internal static class ConfigurationChanges
         if (configuration.Members.Length == VoterSet.MaxMembers) return ChangeRefusal.TooManyMembers;
 
         next = configuration.With(change is AddVoter voter
-            ? new ClusterMember(voter.Member, Standing.Joining, voter.Context)
-            : new ClusterMember(change.Member, Standing.Learner, ((AddLearner)change).Context));
+            ? new ClusterMember(voter.Member, Suffrage.Joining, voter.Context)
+            : new ClusterMember(change.Member, Suffrage.Learner, ((AddLearner)change).Context));
         return ChangeRefusal.None;
     }
 

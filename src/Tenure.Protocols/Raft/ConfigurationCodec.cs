@@ -22,7 +22,7 @@ internal static class ConfigurationCodec
         foreach (ClusterMember member in configuration.Members)
         {
             BinaryPrimitives.WriteUInt64LittleEndian(rest, member.Id.Value);
-            rest[8] = (byte)member.Standing;
+            rest[8] = (byte)member.Suffrage;
             BinaryPrimitives.WriteInt32LittleEndian(rest[9..], member.Context.Length);
             member.Context.Span.CopyTo(rest[MemberHeaderSize..]);
             rest = rest[(MemberHeaderSize + member.Context.Length)..];
@@ -53,12 +53,12 @@ internal static class ConfigurationCodec
 
         ReadOnlySpan<byte> header = bytes.Span[..MemberHeaderSize];
         var id = new NodeId(BinaryPrimitives.ReadUInt64LittleEndian(header));
-        var standing = (Standing)header[8];
+        var suffrage = (Suffrage)header[8];
         int length = BinaryPrimitives.ReadInt32LittleEndian(header[9..]);
         bytes = bytes[MemberHeaderSize..];
-        if (id == NodeId.None || !Enum.IsDefined(standing) || length < 0 || length > bytes.Length) return false;
+        if (id == NodeId.None || !Enum.IsDefined(suffrage) || length < 0 || length > bytes.Length) return false;
 
-        member = new ClusterMember(id, standing, bytes[..length]);
+        member = new ClusterMember(id, suffrage, bytes[..length]);
         bytes = bytes[length..];
         return true;
     }

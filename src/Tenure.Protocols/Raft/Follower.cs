@@ -9,7 +9,7 @@ internal sealed class Follower : RoleState
 {
     private readonly ForwardedReads _reads;
     private NodeId _leader;
-    private MonotonicTime _heardAt;
+    private MonotonicTime _lastContact;
     private MonotonicTime _electionDeadline;
 
     /// <summary>The leader's port has refused a connection, so the next election need not wait for timeouts.</summary>
@@ -25,7 +25,7 @@ internal sealed class Follower : RoleState
     {
         _reads = other._reads.Copy();
         _leader = other._leader;
-        _heardAt = other._heardAt;
+        _lastContact = other._lastContact;
         _electionDeadline = other._electionDeadline;
         _isFastTakeover = other._isFastTakeover;
     }
@@ -59,7 +59,7 @@ internal sealed class Follower : RoleState
     {
         _reads.Describe(ref hash);
         hash.Add(_leader.Value);
-        if (_leader != NodeId.None) hash.Add(_heardAt);
+        if (_leader != NodeId.None) hash.Add(_lastContact);
         hash.Add(_electionDeadline);
         hash.Add(_isFastTakeover);
     }
@@ -77,7 +77,7 @@ internal sealed class Follower : RoleState
                 FollowerLog.Handle(state, request, turn);
                 return this;
             case ReadIndexResponse response:
-                _reads.Answer(response, turn);
+                _reads.Complete(response, turn);
                 return this;
             case TimeoutNow when state.MayCampaign:
                 return Candidate.Enter(state, RoleCause.Transfer, turn);
@@ -98,8 +98,8 @@ internal sealed class Follower : RoleState
         return this;
     }
 
-    public override bool HearsLeader(RaftState state, MonotonicTime now) =>
-        _leader != NodeId.None && now < _heardAt + state.TimeoutMin;
+    public override bool HasLeaderContact(RaftState state, MonotonicTime now) =>
+        _leader != NodeId.None && now < _lastContact + state.TimeoutMin;
 
     public override void Read(RaftState state, ReadId read, Turn turn)
     {
@@ -123,10 +123,10 @@ internal sealed class Follower : RoleState
         return Tick(state, turn);
     }
 
-    public override void StoodStill(TimeSpan stall)
+    public override void Stalled(TimeSpan stall)
     {
         if (_leader == NodeId.None) return;
-        _heardAt += stall;
+        _lastContact += stall;
         _electionDeadline += stall;
     }
 
@@ -141,7 +141,7 @@ internal sealed class Follower : RoleState
     public void ForgetLeader(RaftState state, RoleCause cause, Turn turn)
     {
         _leader = NodeId.None;
-        _heardAt = MonotonicTime.Zero;
+        _lastContact = MonotonicTime.Zero;
         _reads.FailAll(turn);
         state.Announce(Role.Follower, NodeId.None, cause, turn);
     }
@@ -175,7 +175,7 @@ internal sealed class Follower : RoleState
     {
         Invariant.Holds(_leader == NodeId.None || _leader == leader);
         _leader = leader;
-        _heardAt = turn.Now;
+        _lastContact = turn.Now;
         state.Promise(turn.Now);
         AwaitElection(state, turn);
         state.Announce(Role.Follower, leader, RoleCause.LeaderHeard, turn);

@@ -37,7 +37,7 @@ internal sealed class ForwardedReads
     }
 
     /// <summary>Handles a response. If nobody waits for this read any more, the response is late or a duplicate.</summary>
-    public void Answer(ReadIndexResponse response, Turn turn)
+    public void Complete(ReadIndexResponse response, Turn turn)
     {
         for (int i = 0; i < _reads.Count; i++)
         {

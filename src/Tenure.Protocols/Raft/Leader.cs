@@ -110,8 +110,8 @@ internal sealed class Leader : RoleState
         return SettleMembership(state, turn);
     }
 
-    public override bool HearsLeader(RaftState state, MonotonicTime now) =>
-        now < _replication.QuorumHeardAt(state) + state.LeaderStickiness;
+    public override bool HasLeaderContact(RaftState state, MonotonicTime now) =>
+        now < _replication.LastQuorumContact(state) + state.LeaderStickiness;
 
     public override void Read(RaftState state, ReadId read, Turn turn)
     {
@@ -119,7 +119,7 @@ internal sealed class Leader : RoleState
         else base.Read(state, read, turn);
     }
 
-    public override void StoodStill(TimeSpan stall)
+    public override void Stalled(TimeSpan stall)
     {
         foreach (Progress follower in _replication.Followers) follower.Excuse(stall);
         _quorumDue += stall;
@@ -170,7 +170,7 @@ internal sealed class Leader : RoleState
         if (_transfer.IsUnderWay) return ChangeRefusal.Transferring;
         if (!IsTermOpen(state)) return ChangeRefusal.TermNotOpen;
 
-        ChangeRefusal refusal = Membership.TryChange(state, _replication, change, turn.Now, out Configuration next);
+        ChangeRefusal refusal = Reconfiguration.TryChange(state, _replication, change, turn.Now, out Configuration next);
         if (refusal == ChangeRefusal.None) Adopt(state, next, turn);
         return refusal;
     }
@@ -183,7 +183,7 @@ internal sealed class Leader : RoleState
 
     private void Accepted(RaftState state, Progress follower, AppendAccepted accepted, Turn turn)
     {
-        follower.Answered(accepted.Round, turn.Now);
+        follower.Acknowledge(accepted.Round, turn.Now);
         follower.Accepted(accepted.Match, _replication.Round);
         if (IsTermOpen(state)) follower.CompareWith(state.Commit);
         NoteQuorum(state, turn.Now);
@@ -195,7 +195,7 @@ internal sealed class Leader : RoleState
 
     private void Rejected(RaftState state, Progress follower, AppendRejected rejected, Turn turn)
     {
-        follower.Answered(rejected.Round, turn.Now);
+        follower.Acknowledge(rejected.Round, turn.Now);
         if (follower.HasLostEntries(rejected))
         {
             turn.Effects.LostLogs.Add(new LostLog(follower.Id, follower.Match, state.Log.PositionAt(state.Commit)));
@@ -239,7 +239,7 @@ internal sealed class Leader : RoleState
             if (_reads.HasUnderWay)
             {
                 if (!hasLease && !_reads.IsConfirmedBy(_replication.ConfirmedRound(state))) return;
-                _reads.Answer(state, turn);
+                _reads.Complete(state, turn);
             }
 
             if (!_reads.HasWaiting) return;
@@ -258,7 +258,7 @@ internal sealed class Leader : RoleState
     private void NoteQuorum(RaftState state, MonotonicTime now)
     {
         _quorumDue = state.Options.CheckQuorum
-            ? _replication.QuorumHeardAt(state) + state.QuorumTimeout
+            ? _replication.LastQuorumContact(state) + state.QuorumTimeout
             : MonotonicTime.Never;
         if (state.Options.LeaseReads) _lease.Confirm(_replication.ConfirmedRound(state), state.Options.LeaseDuration, now);
     }
@@ -296,7 +296,7 @@ internal sealed class Leader : RoleState
 
         _replication.Release(state);
         if (!state.Configuration.IsVoter(state.Id)) return StepDown(state, turn);
-        if (!_transfer.IsUnderWay && Membership.Next(state, _replication, turn.Now) is { } next) Adopt(state, next, turn);
+        if (!_transfer.IsUnderWay && Reconfiguration.Next(state, _replication, turn.Now) is { } next) Adopt(state, next, turn);
         return this;
     }
 
@@ -306,7 +306,7 @@ internal sealed class Leader : RoleState
     /// </summary>
     private Follower StepDown(RaftState state, Turn turn)
     {
-        if (Membership.Heir(state, _replication) is { } heir) turn.Send(new TimeoutNow(state.Id, heir, state.Term));
+        if (Reconfiguration.Heir(state, _replication) is { } heir) turn.Send(new TimeoutNow(state.Id, heir, state.Term));
         return Follower.Enter(state, RoleCause.Removed, turn);
     }
 }

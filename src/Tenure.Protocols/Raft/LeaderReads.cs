@@ -40,11 +40,11 @@ internal sealed class LeaderReads
         hash.Add(_index.Value);
     }
 
-    public bool TryAdd(NodeId asker, ReadId read)
+    public bool TryAdd(NodeId requester, ReadId read)
     {
         if (_waiting.Count == Max) return false;
 
-        _waiting.Add(new PendingRead(asker, read));
+        _waiting.Add(new PendingRead(requester, read));
         return true;
     }
 
@@ -62,12 +62,12 @@ internal sealed class LeaderReads
 
     public bool IsConfirmedBy(ulong round) => round >= _round;
 
-    public void Answer(RaftState state, Turn turn)
+    public void Complete(RaftState state, Turn turn)
     {
         foreach (PendingRead read in _underWay)
         {
-            if (read.Asker == state.Id) turn.Effects.Reads.Add(new ReadOutcome(read.Id, _index));
-            else turn.Send(new ReadIndexResponse(state.Id, read.Asker, state.Term, read.Id, _index));
+            if (read.Requester == state.Id) turn.Effects.Reads.Add(new ReadOutcome(read.Id, _index));
+            else turn.Send(new ReadIndexResponse(state.Id, read.Requester, state.Term, read.Id, _index));
         }
 
         _underWay.Clear();
@@ -80,7 +80,7 @@ internal sealed class LeaderReads
     public void Fail(NodeId self, Turn turn)
     {
         foreach (PendingRead read in _underWay.Concat(_waiting))
-            if (read.Asker == self) turn.Effects.Reads.Add(new ReadOutcome(read.Id, null));
+            if (read.Requester == self) turn.Effects.Reads.Add(new ReadOutcome(read.Id, null));
     }
 
     private static void Describe(List<PendingRead> reads, ref StateHash hash)
@@ -88,11 +88,11 @@ internal sealed class LeaderReads
         hash.Add((ulong)reads.Count);
         foreach (PendingRead read in reads)
         {
-            hash.Add(read.Asker.Value);
+            hash.Add(read.Requester.Value);
             hash.Add(read.Id.Value);
         }
     }
 
     /// <summary>A waiting read. Its id is unique only together with the node that requested it.</summary>
-    private readonly record struct PendingRead(NodeId Asker, ReadId Id);
+    private readonly record struct PendingRead(NodeId Requester, ReadId Id);
 }

@@ -1,7 +1,7 @@
 namespace Tenure.Protocols.Raft;
 
 /// <summary>Decides how a leader changes the membership, from its configuration and the progress of its followers (§6).</summary>
-internal static class Membership
+internal static class Reconfiguration
 {
     /// <summary>
     /// Returns the configuration for this change. Only one change is possible at a time. The next one can begin when
@@ -28,8 +28,8 @@ internal static class Membership
         if (configuration.IsJoint) return configuration.Leave();
 
         foreach (ClusterMember member in configuration.Members)
-            if (member.Standing == Standing.Joining && IsAbreast(state, replication, member.Id, now))
-                return configuration.With(member with { Standing = Standing.Incoming });
+            if (member.Suffrage == Suffrage.Joining && IsAbreast(state, replication, member.Id, now))
+                return configuration.With(member with { Suffrage = Suffrage.Incoming });
         return null;
     }
 
@@ -46,5 +46,5 @@ internal static class Membership
     /// (dissertation §4.2.1).
     /// </summary>
     private static bool IsAbreast(RaftState state, Replication replication, NodeId learner, MonotonicTime now) =>
-        replication.Find(learner) is { HasCaughtUp: true } progress && now < progress.HeardAt + state.Options.ElectionTimeoutMax;
+        replication.Find(learner) is { HasCaughtUp: true } progress && now < progress.LastContact + state.Options.ElectionTimeoutMax;
 }

@@ -20,12 +20,12 @@ internal sealed class Progress
     /// <summary>The leader's heartbeat round when <see cref="Match"/> last rose.</summary>
     private ulong _matchRound;
 
-    public Progress(NodeId id, LogIndex next, MonotonicTime heardAt)
+    public Progress(NodeId id, LogIndex next, MonotonicTime lastContact)
     {
         _inflight = [];
         Id = id;
         Next = next;
-        HeardAt = heardAt;
+        LastContact = lastContact;
     }
 
     private Progress(Progress other)
@@ -40,8 +40,8 @@ internal sealed class Progress
         Next = other.Next;
         SnapshotDue = other.SnapshotDue;
         SentCommit = other.SentCommit;
-        AnsweredRound = other.AnsweredRound;
-        HeardAt = other.HeardAt;
+        AcknowledgedRound = other.AcknowledgedRound;
+        LastContact = other.LastContact;
         HasCaughtUp = other.HasCaughtUp;
     }
 
@@ -61,9 +61,9 @@ internal sealed class Progress
     public LogIndex SentCommit { get; private set; } = LogIndex.Zero;
 
     /// <summary>The highest heartbeat round that the follower has responded.</summary>
-    public ulong AnsweredRound { get; private set; }
+    public ulong AcknowledgedRound { get; private set; }
 
-    public MonotonicTime HeardAt { get; private set; }
+    public MonotonicTime LastContact { get; private set; }
 
     /// <summary>
     /// Whether the follower once had all committed entries and has not fallen back since. Entries that it lacks now are
@@ -87,8 +87,8 @@ internal sealed class Progress
         hash.Add(Next.Value);
         hash.Add(SnapshotDue);
         hash.Add(SentCommit.Value);
-        hash.Add(AnsweredRound);
-        hash.Add(HeardAt);
+        hash.Add(AcknowledgedRound);
+        hash.Add(LastContact);
         hash.Add(HasCaughtUp);
     }
 
@@ -119,14 +119,14 @@ internal sealed class Progress
         HasCaughtUp = false;
     }
 
-    public void Answered(ulong round, MonotonicTime now)
+    public void Acknowledge(ulong round, MonotonicTime now)
     {
-        AnsweredRound = Math.Max(AnsweredRound, round);
-        HeardAt = now;
+        AcknowledgedRound = Math.Max(AcknowledgedRound, round);
+        LastContact = now;
     }
 
     /// <summary>The leader could not receive from the follower for this time.</summary>
-    public void Excuse(TimeSpan stall) => HeardAt += stall;
+    public void Excuse(TimeSpan stall) => LastContact += stall;
 
     /// <summary>Handles an acceptance. An old or repeated one contains nothing new, and changes nothing.</summary>
     /// <param name="round">The leader's present heartbeat round.</param>

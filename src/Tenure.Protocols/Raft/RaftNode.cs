@@ -253,7 +253,7 @@ internal sealed class RaftNode
     /// The driver has run this much later than it should have, so messages may be waiting that it has not read. That time
     /// does not count as silence of the others. Leases and promises still count it, because safety depends on them.
     /// </summary>
-    public void StoodStill(TimeSpan stall) => _role.StoodStill(stall);
+    public void Stalled(TimeSpan stall) => _role.Stalled(stall);
 
     /// <summary>Whether the log has an entry at this index that is neither durable on this node nor committed.</summary>
     public bool IsInFlight(LogIndex index) =>
@@ -289,15 +289,15 @@ internal sealed class RaftNode
         if (IsUnfitCandidate(message)) return;
         if (message is PreVoteRequest preVote)
         {
-            Voting.AnswerPreVote(_state, _role, preVote, turn);
+            Voting.HandlePreVote(_state, _role, preVote, turn);
             return;
         }
 
         if (IsHeldBack(message, turn.Now)) return;
 
         if (message.Term > _state.Term && ClaimsItsTerm(message)) LearnTerm(message, turn);
-        if (message.Term < _state.Term) AnswerStale(message, turn);
-        else if (message is VoteRequest vote) Become(Voting.AnswerVote(_state, _role, vote, turn), turn);
+        if (message.Term < _state.Term) HandleStale(message, turn);
+        else if (message is VoteRequest vote) Become(Voting.HandleVote(_state, _role, vote, turn), turn);
         else Become(_role.Step(_state, message, turn), turn);
     }
 
@@ -336,7 +336,7 @@ internal sealed class RaftNode
     /// Responds to a message from an old term, if the sender would otherwise continue in that term. Other old messages are
     /// ignored.
     /// </summary>
-    private void AnswerStale(Message message, Turn turn)
+    private void HandleStale(Message message, Turn turn)
     {
         switch (message)
         {

@@ -110,16 +110,16 @@ internal sealed class Replication
     {
         ReadOnlySpan<ClusterMember> members = state.Configuration.Members;
         Span<ulong> rounds = stackalloc ulong[members.Length];
-        for (int i = 0; i < rounds.Length; i++) rounds[i] = Find(members[i].Id)?.AnsweredRound ?? Round;
+        for (int i = 0; i < rounds.Length; i++) rounds[i] = Find(members[i].Id)?.AcknowledgedRound ?? Round;
         return state.Configuration.ReachedByQuorum<ulong>(rounds);
     }
 
     /// <summary>The latest time since which a quorum has been in contact. A node always counts itself.</summary>
-    public MonotonicTime QuorumHeardAt(RaftState state)
+    public MonotonicTime LastQuorumContact(RaftState state)
     {
         ReadOnlySpan<ClusterMember> members = state.Configuration.Members;
         Span<MonotonicTime> times = stackalloc MonotonicTime[members.Length];
-        for (int i = 0; i < times.Length; i++) times[i] = Find(members[i].Id)?.HeardAt ?? MonotonicTime.Never;
+        for (int i = 0; i < times.Length; i++) times[i] = Find(members[i].Id)?.LastContact ?? MonotonicTime.Never;
         return state.Configuration.ReachedByQuorum<MonotonicTime>(times);
     }
 

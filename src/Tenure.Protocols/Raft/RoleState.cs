@@ -28,8 +28,8 @@ internal abstract class RoleState
 
     public virtual RoleState Written(RaftState state, Turn turn) => this;
 
-    /// <inheritdoc cref="RaftNode.StoodStill"/>
-    public virtual void StoodStill(TimeSpan stall)
+    /// <inheritdoc cref="RaftNode.Stalled"/>
+    public virtual void Stalled(TimeSpan stall)
     {
     }
 
@@ -41,7 +41,7 @@ internal abstract class RoleState
     public virtual RoleState PeerRefused(RaftState state, NodeId peer, Turn turn) => this;
 
     /// <summary>Whether this node knows a live leader, for which it holds back its vote.</summary>
-    public virtual bool HearsLeader(RaftState state, MonotonicTime now) => false;
+    public virtual bool HasLeaderContact(RaftState state, MonotonicTime now) => false;
 
     public virtual void Read(RaftState state, ReadId read, Turn turn) => turn.Effects.Reads.Add(new ReadOutcome(read, null));
 

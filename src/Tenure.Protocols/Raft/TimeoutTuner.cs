@@ -22,7 +22,7 @@ internal sealed class TimeoutTuner(TimeoutTuning limits, MonotonicTime started)
     private MonotonicTime _updated = started;
 
     /// <summary>The timeout in ticks. A whole number would not fall in steps as short as a busy loop takes.</summary>
-    private double _ticks = limits.Floor.Ticks;
+    private double _ticks = limits.Min.Ticks;
 
     /// <summary>The timeout that the delays since the last update require.</summary>
     private long _wantedTicks;
@@ -32,7 +32,7 @@ internal sealed class TimeoutTuner(TimeoutTuning limits, MonotonicTime started)
     /// <summary>Notes a delay. One that not even the ceiling would outlast is an outage, and is ignored.</summary>
     public void Observe(TimeSpan delay)
     {
-        if (delay <= limits.Ceiling * 3 / 5) _wantedTicks = Math.Max(_wantedTicks, DelaysPerTimeout * delay.Ticks);
+        if (delay <= limits.Max * 3 / 5) _wantedTicks = Math.Max(_wantedTicks, DelaysPerTimeout * delay.Ticks);
     }
 
     /// <summary>An election was not decided within this timeout, so the voters may be further away than any measurement shows.</summary>
@@ -44,11 +44,11 @@ internal sealed class TimeoutTuner(TimeoutTuning limits, MonotonicTime started)
         if (now > _updated)
         {
             double memory = Math.Min((_updated - _started).Ticks, Memory.Ticks);
-            _ticks = Math.Max(limits.Floor.Ticks, _ticks * memory / (memory + (now - _updated).Ticks));
+            _ticks = Math.Max(limits.Min.Ticks, _ticks * memory / (memory + (now - _updated).Ticks));
             _updated = now;
         }
 
-        _ticks = Math.Clamp(_wantedTicks, _ticks, Math.Min(MaxGrowth * _ticks, limits.Ceiling.Ticks));
+        _ticks = Math.Clamp(_wantedTicks, _ticks, Math.Min(MaxGrowth * _ticks, limits.Max.Ticks));
         _wantedTicks = 0;
     }
 }

@@ -13,13 +13,13 @@ internal static class Voting
     /// continue although it has lost its quorum. Holding back votes for it could then block a connected quorum forever.
     /// </summary>
     public static bool HoldsBack(RaftState state, RoleState role, MonotonicTime now) =>
-        state.IsPromised(now) || (state.Options.CheckQuorum && role.HearsLeader(state, now));
+        state.IsPromised(now) || (state.Options.CheckQuorum && role.HasLeaderContact(state, now));
 
     /// <summary>
     /// Responds to a pre-vote request. It changes nobody's term. A refusal contains our term, so that the sender does not
     /// keep campaigning in an old one.
     /// </summary>
-    public static void AnswerPreVote(RaftState state, RoleState role, PreVoteRequest request, Turn turn)
+    public static void HandlePreVote(RaftState state, RoleState role, PreVoteRequest request, Turn turn)
     {
         bool granted = request.Term > state.Term
             && request.Last >= state.Log.Last
@@ -34,7 +34,7 @@ internal static class Voting
     /// Responds to a vote request. A member gives at most one vote in each term, to the first candidate that asks (§5.2),
     /// and only if the candidate's log is at least as good as its own (§5.4.1).
     /// </summary>
-    public static RoleState AnswerVote(RaftState state, RoleState role, VoteRequest request, Turn turn)
+    public static RoleState HandleVote(RaftState state, RoleState role, VoteRequest request, Turn turn)
     {
         bool granted = state.Vote == request.From;
         if (state.Vote == NodeId.None && role.KnownLeader == NodeId.None && request.Last >= state.Log.Last)

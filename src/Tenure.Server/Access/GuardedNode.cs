@@ -56,7 +56,7 @@ internal sealed class GuardedNode(IClusterNode node) : IClusterNode
 
     public async ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken)
     {
-        await DemandAsync(root => root.Rights.RefuseStranger(), cancellationToken);
+        await DemandAsync(root => root.Rights.RefuseUnauthenticated(), cancellationToken);
         return await node.TimeToLiveAsync(lease, cancellationToken);
     }
 

@@ -48,9 +48,9 @@ internal sealed class WaitingMessage(ClientConnection client) : IDisposable
 
     /// <summary>Waits until the client has taken a response, and then no longer counts it.</summary>
     /// <exception cref="ClientGoneException">The client has lost its connection.</exception>
-    public static async ValueTask SentAsync(WaitingMessage? answer, PipeWriter body, byte[]? unwritten, CancellationToken cancellationToken)
+    public static async ValueTask SentAsync(WaitingMessage? response, PipeWriter body, byte[]? unwritten, CancellationToken cancellationToken)
     {
-        using WaitingMessage? waiting = answer;
+        using WaitingMessage? waiting = response;
         // For a cancelled call, both throw before they return a task.
         FlushResult flush = await (unwritten is null ? body.FlushAsync(cancellationToken) : body.WriteAsync(unwritten, cancellationToken));
         // Kestrel reports in this way that the client has disconnected, and does not throw.

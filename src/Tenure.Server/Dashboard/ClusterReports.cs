@@ -62,9 +62,9 @@ internal sealed class ClusterReports : IDisposable
         {
             foreach (NodeId gone in _probes.Keys.Except(members.Select(member => member.Id)).ToArray()) _probes.Remove(gone);
             first = [.. members.Where(member => member.Id != self)
-                .Select(member => (Probe: ProbeOf(member.Id), Asked: ProbeOf(member.Id).Ask(member, Interval)))
-                .Where(asked => !asked.Probe.IsFresh)
-                .Select(asked => asked.Asked)];
+                .Select(member => (Probe: ProbeOf(member.Id), Polling: ProbeOf(member.Id).Poll(member, Interval)))
+                .Where(polled => !polled.Probe.IsFresh)
+                .Select(polled => polled.Polling)];
         }
 
         if (first.Length > 0) await Task.WhenAny(Task.WhenAll(first), Task.Delay(FirstTimeout, _time));

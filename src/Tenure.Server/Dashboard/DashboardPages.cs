@@ -33,7 +33,7 @@ internal sealed class DashboardPages : IAsyncDisposable
 
     public IEnumerable<KeyValuePair<string, RequestDelegate>> All() =>
     [
-        new("/", _page.AnswerAsync),
+        new("/", _page.RespondAsync),
         new("/dashboard/state", StateAsync),
         new(MemberPath, MemberAsync),
     ];
@@ -47,16 +47,16 @@ internal sealed class DashboardPages : IAsyncDisposable
     private async Task StateAsync(HttpContext http)
     {
         DashboardState state = await _view.GetAsync(ElectionQuery.Read(http.Request.Query));
-        await AnswerAsync(http, JsonSerializer.Serialize(state, DashboardJson.Default.DashboardState));
+        await RespondAsync(http, JsonSerializer.Serialize(state, DashboardJson.Default.DashboardState));
     }
 
     private Task MemberAsync(HttpContext http) =>
-        AnswerAsync(http, JsonSerializer.Serialize(MemberReport.Of(_node, Store, _time.GetUtcNow()), DashboardJson.Default.MemberReport));
+        RespondAsync(http, JsonSerializer.Serialize(MemberReport.Of(_node, Store, _time.GetUtcNow()), DashboardJson.Default.MemberReport));
 
-    private static Task AnswerAsync(HttpContext http, string json)
+    private static Task RespondAsync(HttpContext http, string json)
     {
         http.Response.Headers.CacheControl = "no-store";
         http.Response.Headers.XContentTypeOptions = "nosniff";
-        return http.AnswerAsync(StatusCodes.Status200OK, "application/json", json);
+        return http.RespondAsync(StatusCodes.Status200OK, "application/json", json);
     }
 }

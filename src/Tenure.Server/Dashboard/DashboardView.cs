@@ -20,16 +20,16 @@ internal sealed class DashboardView(ClusterNode node, StoreWatch store, ClusterR
     public async ValueTask<DashboardState> GetAsync(ElectionQuery query)
     {
         IReadOnlyList<MemberState> members = await reports.GetAsync();
-        MemberReport[] answers = [.. members.Select(member => member.Report).OfType<MemberReport>()];
+        MemberReport[] responses = [.. members.Select(member => member.Report).OfType<MemberReport>()];
         IEnumerable<MemberReport> present =
             members.Where(member => member.Problem is null).Select(member => member.Report).OfType<MemberReport>();
         // Until a quorum has responded, this member may not know that users were enabled.
         StoreRoot? root = store.Since is not null && node.Root is { Access.IsEnabled: false } open ? open : null;
         (GroupPage groups, HashSet<string> groupNames) = root is null ? (GroupPage.Empty, []) : _groups.Read(root, query);
         return new DashboardState(
-            $"{node.Status.Member}", time.GetUtcNow(), store.Since, [.. members.Select(ToRow)], Leaderships.Of(answers, MaxLeaderships),
-            Leaderships.LostAt(present), await ElectionsAsync(query, groupNames), Refused(answers),
-            answers.Min(report => report.WatchedSince), node.Root.Access.IsEnabled,
+            $"{node.Status.Member}", time.GetUtcNow(), store.Since, [.. members.Select(ToRow)], Leaderships.Of(responses, MaxLeaderships),
+            Leaderships.LostAt(present), await ElectionsAsync(query, groupNames), Refused(responses),
+            responses.Min(report => report.WatchedSince), node.Root.Access.IsEnabled,
             root is null ? JobPage.Empty : _jobs.Read(root, query, time.GetUtcNow()), groups);
     }
 
@@ -65,8 +65,8 @@ internal sealed class DashboardView(ClusterNode node, StoreWatch store, ClusterR
             await leases.GetAsync([.. shown.Where(lease => lease != LeaseId.None).Take(MaxLeases)]);
         return page with
         {
-            Rows = [.. page.Rows.Zip(shown, (row, lease) => times.TryGetValue(lease, out LeaseResponse answer)
-                ? row with { Remaining = answer.RemainingSeconds, Granted = answer.GrantedSeconds }
+            Rows = [.. page.Rows.Zip(shown, (row, lease) => times.TryGetValue(lease, out LeaseResponse response)
+                ? row with { Remaining = response.RemainingSeconds, Granted = response.GrantedSeconds }
                 : row)],
         };
     }

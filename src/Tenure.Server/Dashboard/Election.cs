@@ -29,7 +29,7 @@ internal sealed class Election(string name)
     public IEnumerable<LeadershipPeriod> Past => _past.Reverse();
 
     /// <summary>Adds a candidate, or notes its new value.</summary>
-    public void Stands(KeyValue key)
+    public void AddCandidate(KeyValue key)
     {
         long token = key.CreateRevision.Value;
         // A compaction may have hidden that the key was deleted and created again.

@@ -40,7 +40,7 @@ internal sealed class ElectionBook
                 if (root.Find(key) is { } found && Of(found) is { } election)
                 {
                     present.Add(key);
-                    election.Stands(found);
+                    election.AddCandidate(found);
                 }
             }
 
@@ -61,7 +61,7 @@ internal sealed class ElectionBook
             {
                 if (Of(change) is not { } election) continue;
                 if (change.IsTombstone) election.Leaves(change.Key);
-                else election.Stands(change);
+                else election.AddCandidate(change);
             }
 
             // All changes of a revision happen at once, so only the state after the last one counts.

@@ -17,7 +17,7 @@ internal static class Leaderships
     /// The causes from the most to the least informative. Several members note an election, and some of them only learn of its
     /// term.
     /// </summary>
-    private static readonly RoleCause[] Telling =
+    private static readonly RoleCause[] CausesByPriority =
     [
         RoleCause.Transfer, RoleCause.Removed, RoleCause.LeaderPortRefuses, RoleCause.QuorumSilent, RoleCause.LeaderSilent,
         RoleCause.Started, RoleCause.ElectionUndecided, RoleCause.HigherTerm,
@@ -45,9 +45,9 @@ internal static class Leaderships
     }
 
     /// <summary>Returns since when no member that responds knows a leader; null if one of them does.</summary>
-    public static DateTimeOffset? LostAt(IEnumerable<MemberReport> answers)
+    public static DateTimeOffset? LostAt(IEnumerable<MemberReport> responses)
     {
-        MemberReport[] all = [.. answers];
+        MemberReport[] all = [.. responses];
         if (all.Length == 0 || all.Any(report => report.Leader is not null)) return null;
         return all.Max(report =>
         {
@@ -64,7 +64,7 @@ internal static class Leaderships
             .Where(note => note.Leader is null && note.Term <= begin.Term && note.At <= begin.At)
             .Where(note => before is null || note.Term > before.Term || (note.Term == before.Term && note.At > before.Since))
             .Select(note => note.Cause)];
-        return Telling.FirstOrDefault(noted.Contains, RoleCause.LeaderHeard);
+        return CausesByPriority.FirstOrDefault(noted.Contains, RoleCause.LeaderHeard);
     }
 
     /// <summary>Returns what the former leader has noted about itself for the time in which it lost the leadership.</summary>

@@ -17,36 +17,36 @@ internal sealed class LeaseTimes(ClusterNode node, TimeProvider time)
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<LeaseId, (long AskedAt, Task<LeaseResponse?> Answer)> _known = [];
+    private readonly Dictionary<LeaseId, (long RequestedAt, Task<LeaseResponse?> Response)> _known = [];
 
     /// <summary>Returns the responses that there are. A lease that has ended, or whose response is late, has none.</summary>
     public async ValueTask<IReadOnlyDictionary<LeaseId, LeaseResponse>> GetAsync(IReadOnlyCollection<LeaseId> leases)
     {
         if (node.Status.Leader == NodeId.None || leases.Count == 0) return new Dictionary<LeaseId, LeaseResponse>();
-        Dictionary<LeaseId, (long AskedAt, Task<LeaseResponse?> Answer)> asked = [];
+        Dictionary<LeaseId, (long RequestedAt, Task<LeaseResponse?> Response)> requests = [];
         lock (_gate)
         {
-            foreach (LeaseId old in _known.Where(known => IsOld(known.Value.AskedAt)).Select(known => known.Key).ToArray())
+            foreach (LeaseId old in _known.Where(known => IsOld(known.Value.RequestedAt)).Select(known => known.Key).ToArray())
                 _known.Remove(old);
             foreach (LeaseId lease in leases)
             {
-                if (!_known.TryGetValue(lease, out (long AskedAt, Task<LeaseResponse?> Answer) known))
-                    _known[lease] = known = (time.GetTimestamp(), AskAsync(lease));
-                asked[lease] = known;
+                if (!_known.TryGetValue(lease, out (long RequestedAt, Task<LeaseResponse?> Response) known))
+                    _known[lease] = known = (time.GetTimestamp(), RequestAsync(lease));
+                requests[lease] = known;
             }
         }
 
-        await Task.WhenAny(Task.WhenAll(asked.Values.Select(known => known.Answer)), Task.Delay(WaitTimeout, time));
-        return asked.Where(entry => entry.Value.Answer is { IsCompletedSuccessfully: true, Result: not null })
-            .ToDictionary(entry => entry.Key, entry => CountDown(entry.Value.Answer.Result!.Value, entry.Value.AskedAt));
+        await Task.WhenAny(Task.WhenAll(requests.Values.Select(known => known.Response)), Task.Delay(WaitTimeout, time));
+        return requests.Where(entry => entry.Value.Response is { IsCompletedSuccessfully: true, Result: not null })
+            .ToDictionary(entry => entry.Key, entry => CountDown(entry.Value.Response.Result!.Value, entry.Value.RequestedAt));
     }
 
-    private LeaseResponse CountDown(LeaseResponse answer, long askedAt) =>
-        answer with { RemainingSeconds = Math.Max(0, answer.RemainingSeconds - (long)time.GetElapsedTime(askedAt).TotalSeconds) };
+    private LeaseResponse CountDown(LeaseResponse response, long requestedAt) =>
+        response with { RemainingSeconds = Math.Max(0, response.RemainingSeconds - (long)time.GetElapsedTime(requestedAt).TotalSeconds) };
 
-    private bool IsOld(long askedAt) => time.GetElapsedTime(askedAt) > Interval;
+    private bool IsOld(long requestedAt) => time.GetElapsedTime(requestedAt) > Interval;
 
-    private async Task<LeaseResponse?> AskAsync(LeaseId lease)
+    private async Task<LeaseResponse?> RequestAsync(LeaseId lease)
     {
         try
         {

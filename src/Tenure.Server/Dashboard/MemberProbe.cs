@@ -18,9 +18,9 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
 
     private const string Older = "is older and has no dashboard";
 
-    private Task _asking = Task.CompletedTask;
-    private long _askedAt;
-    private long _heardAt;
+    private Task _polling = Task.CompletedTask;
+    private long _polledAt;
+    private long _respondedAt;
     private string? _problem;
 
     /// <summary>The difference between our clock and the member's, and how long the question took that measured it.</summary>
@@ -30,7 +30,7 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
     public MemberReport? Report { get; private set; }
 
     /// <summary>Whether it is known how the member does now.</summary>
-    public bool IsFresh => _heardAt != 0 && time.GetElapsedTime(_heardAt) < Freshness;
+    public bool IsFresh => _respondedAt != 0 && time.GetElapsedTime(_respondedAt) < Freshness;
 
     /// <summary>Why the report is old or missing; null if it is new.</summary>
     public string? Problem => IsFresh ? _problem : "has not responded yet";
@@ -60,35 +60,35 @@ internal sealed class MemberProbe(HttpClient http, TimeProvider time)
 
     /// <summary>Polls again, if the last request is long enough ago.</summary>
     /// <returns>A task that ends with the response, or without one.</returns>
-    public Task Ask(Member member, TimeSpan interval)
+    public Task Poll(Member member, TimeSpan interval)
     {
-        if (_asking.IsCompleted && (_askedAt == 0 || time.GetElapsedTime(_askedAt) >= interval))
+        if (_polling.IsCompleted && (_polledAt == 0 || time.GetElapsedTime(_polledAt) >= interval))
         {
-            _askedAt = time.GetTimestamp();
-            _asking = AskAsync(member);
+            _polledAt = time.GetTimestamp();
+            _polling = PollAsync(member);
         }
 
-        return _asking;
+        return _polling;
     }
 
-    private async Task AskAsync(Member member)
+    private async Task PollAsync(Member member)
     {
-        _problem = member.ClientUrls is [var url, ..] ? await TryAskAsync(url) : "has not joined the cluster yet";
-        _heardAt = time.GetTimestamp();
+        _problem = member.ClientUrls is [var url, ..] ? await TryFetchAsync(url) : "has not joined the cluster yet";
+        _respondedAt = time.GetTimestamp();
     }
 
     /// <summary>Returns what went wrong, or null.</summary>
-    private async Task<string?> TryAskAsync(string url)
+    private async Task<string?> TryFetchAsync(string url)
     {
         try
         {
-            long asked = time.GetTimestamp();
+            long requestedAt = time.GetTimestamp();
             UriBuilder address = new(url) { Scheme = Uri.UriSchemeHttp, Path = DashboardPages.MemberPath };
             using HttpRequestMessage question = new(HttpMethod.Get, address.Uri);
             question.Options.Set(IsSecure, url.StartsWith("https:", StringComparison.OrdinalIgnoreCase));
-            using HttpResponseMessage answer = (await http.SendAsync(question)).EnsureSuccessStatusCode();
-            MemberReport report = await answer.Content.ReadFromJsonAsync(DashboardJson.Default.MemberReport) ?? throw new JsonException();
-            CompareClocks(time.GetElapsedTime(asked), report.Now);
+            using HttpResponseMessage response = (await http.SendAsync(question)).EnsureSuccessStatusCode();
+            MemberReport report = await response.Content.ReadFromJsonAsync(DashboardJson.Default.MemberReport) ?? throw new JsonException();
+            CompareClocks(time.GetElapsedTime(requestedAt), report.Now);
             Report = report.Shifted(_clock.Difference);
             return null;
         }

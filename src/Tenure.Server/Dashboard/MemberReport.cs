@@ -27,7 +27,7 @@ internal sealed record MemberReport(
             $"{status.Member}", now, node.Observer.StartedAt, status.Role, status.Term.Value, NameOf(status.Leader),
             status.Commit.Value, status.Applied.Value, status.LogBytes,
             [.. node.Observer.Roles.Select(ToEntry)],
-            [.. node.Observer.Troubles.Select(failure => new IncidentEntry(failure.At, failure.Kind, failure.Length.TotalMilliseconds))],
+            [.. node.Observer.Incidents.Select(failure => new IncidentEntry(failure.At, failure.Kind, failure.Length.TotalMilliseconds))],
             store.Since, node.Root.Access.IsEnabled ? [] : store.Refused());
     }
 

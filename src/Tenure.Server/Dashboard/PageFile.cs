@@ -31,16 +31,16 @@ internal sealed class PageFile
     /// Responds to browsers. Everybody else gets etcd's response, because some programs find out in this way what they talk
     /// to.
     /// </summary>
-    public Task AnswerAsync(HttpContext http)
+    public Task RespondAsync(HttpContext http)
     {
-        if (!$"{http.Request.Headers.Accept}".Contains("text/html", StringComparison.OrdinalIgnoreCase)) return http.AnswerNotFoundAsync();
+        if (!$"{http.Request.Headers.Accept}".Contains("text/html", StringComparison.OrdinalIgnoreCase)) return http.RespondNotFoundAsync();
         IHeaderDictionary headers = http.Response.Headers;
         headers.ContentSecurityPolicy = _policy;
         headers.XContentTypeOptions = "nosniff";
         headers["Referrer-Policy"] = "no-referrer";
         headers.CacheControl = "no-cache";
         headers.Vary = "Accept";
-        return http.AnswerAsync(StatusCodes.Status200OK, "text/html; charset=utf-8", _html);
+        return http.RespondAsync(StatusCodes.Status200OK, "text/html; charset=utf-8", _html);
     }
 
     private static string HashOf(string text) => $"'sha256-{Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text)))}'";

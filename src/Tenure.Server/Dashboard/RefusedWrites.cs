@@ -26,7 +26,7 @@ internal sealed class RefusedWrites(ClusterNode node, TimeProvider time)
     }
 
     /// <summary>Inspects a transaction whose comparisons failed. The node's loop calls this, so it must be quick.</summary>
-    public void Look(TransactionCommand refused)
+    public void Inspect(TransactionCommand refused)
     {
         foreach (Comparison comparison in refused.Comparisons)
         {

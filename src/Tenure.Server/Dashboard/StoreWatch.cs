@@ -45,7 +45,7 @@ internal sealed class StoreWatch : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _node.TransactionRefused -= RefusedWrites.Look;
+        _node.TransactionRefused -= RefusedWrites.Inspect;
         await _stop.CancelAsync();
         await _following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
@@ -55,7 +55,7 @@ internal sealed class StoreWatch : IAsyncDisposable
     {
         // After a restart, a member applies old entries again. Only what comes after this read happens now.
         StoreRoot root = await CatchUpAsync();
-        _node.TransactionRefused += RefusedWrites.Look;
+        _node.TransactionRefused += RefusedWrites.Inspect;
         Since = _time.GetUtcNow();
         Elections.Restart(root, Since.Value);
         Revision next = root.Revision.Next;

@@ -9,15 +9,15 @@ namespace Tenure.Server.Grpc;
 internal sealed class DirectCall(byte[] request) : ServerCall
 {
     /// <summary>The response; empty if the method gave none.</summary>
-    public byte[] Answered { get; private set; } = [];
+    public byte[] Response { get; private set; } = [];
 
     public override RequestStream<T> Requests<T>() => new OneRequest<T>(request);
 
     public override ResponseStream<T> Responses<T>() => new OneResponse<T>(this);
 
-    public override ValueTask AnswerAsync(IMessage message)
+    public override ValueTask RespondAsync(IMessage message)
     {
-        Answered = message.ToByteArray();
+        Response = message.ToByteArray();
         return ValueTask.CompletedTask;
     }
 
@@ -44,6 +44,6 @@ internal sealed class DirectCall(byte[] request) : ServerCall
     private sealed class OneResponse<T>(DirectCall call) : ResponseStream<T>
         where T : class, IMessage
     {
-        public override ValueTask WriteAsync(T message, CancellationToken cancellationToken) => call.AnswerAsync(message);
+        public override ValueTask WriteAsync(T message, CancellationToken cancellationToken) => call.RespondAsync(message);
     }
 }

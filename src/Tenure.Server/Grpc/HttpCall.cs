@@ -52,7 +52,7 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 
     public override void HoldRoot() => Client.All.Responses.HoldRoot(Hold);
 
-    public override ValueTask AnswerAsync(IMessage message) => SendAsync(message, isOnly: true, Cancellation);
+    public override ValueTask RespondAsync(IMessage message) => SendAsync(message, isOnly: true, Cancellation);
 
     /// <summary>
     /// Sends a message: at once if it is short and there is room for it, and otherwise in parts. A small only one needs

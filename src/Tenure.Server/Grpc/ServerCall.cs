@@ -16,7 +16,7 @@ internal abstract class ServerCall
         where T : class, IMessage;
 
     /// <summary>Sends the response of a call that has exactly one.</summary>
-    public abstract ValueTask AnswerAsync(IMessage message);
+    public abstract ValueTask RespondAsync(IMessage message);
 
     /// <summary>
     /// Says that the call may work on one root for long. The server limits how old that root may become.

@@ -38,7 +38,7 @@ internal sealed class UnaryMethod<TRequest, TResponse>(
         GrpcReply<TResponse> reply = await handler(incoming.Message, call);
         if (reply.Value is null) return reply.Status;
 
-        await call.AnswerAsync(reply.Value);
+        await call.RespondAsync(reply.Value);
         return GrpcStatus.Ok;
     }
 }

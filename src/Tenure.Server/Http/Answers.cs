@@ -5,13 +5,13 @@ using Tenure.Server.Connections;
 namespace Tenure.Server.Http;
 
 /// <summary>Sends responses that are text.</summary>
-internal static class Answers
+internal static class TextResponses
 {
-    public static Task AnswerNotFoundAsync(this HttpContext http) =>
-        http.AnswerAsync(StatusCodes.Status404NotFound, "text/plain; charset=utf-8", "404 page not found\n");
+    public static Task RespondNotFoundAsync(this HttpContext http) =>
+        http.RespondAsync(StatusCodes.Status404NotFound, "text/plain; charset=utf-8", "404 page not found\n");
 
     /// <summary>Sends a complete response.</summary>
-    public static Task AnswerAsync(this HttpContext http, int status, string contentType, string text)
+    public static Task RespondAsync(this HttpContext http, int status, string contentType, string text)
     {
         http.Response.StatusCode = status;
         http.Response.ContentType = contentType;

@@ -28,10 +28,10 @@ internal static class FirstBytes
             while (true)
             {
                 ReadResult read = await input.ReadAsync();
-                bool? answer = judge(read.Buffer);
+                bool? verdict = judge(read.Buffer);
                 // If we marked bytes as examined, we would get them again only together with new ones.
-                input.AdvanceTo(read.Buffer.Start, answer is null ? read.Buffer.End : read.Buffer.Start);
-                if (answer is not null) return answer;
+                input.AdvanceTo(read.Buffer.Start, verdict is null ? read.Buffer.End : read.Buffer.Start);
+                if (verdict is not null) return verdict;
                 if (read.IsCompleted || read.IsCanceled) return null;
             }
         }

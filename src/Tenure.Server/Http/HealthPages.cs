@@ -52,11 +52,11 @@ internal sealed class HealthPages(ClusterNode node, SpaceQuota quota)
             : node.Status.Leader == NodeId.None ? "RAFT NO LEADER"
             : await ReadAsync(http.RequestAborted) is { } problem ? $"RANGE ERROR:{problem}"
             : null;
-        string answer = $$"""{"health":"{{(failure is null ? "true" : "false")}}","reason":"{{failure}}"}""";
-        await http.AnswerAsync(
+        string response = $$"""{"health":"{{(failure is null ? "true" : "false")}}","reason":"{{failure}}"}""";
+        await http.RespondAsync(
             failure is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable,
             "application/json",
-            answer);
+            response);
     }
 
     private async Task<string?> ReadAsync(CancellationToken cancellationToken)
@@ -75,24 +75,24 @@ internal sealed class HealthPages(ClusterNode node, SpaceQuota quota)
     /// <summary>Creates one page for all checks, where `exclude` can leave some out, and one page for each check.</summary>
     private static IEnumerable<KeyValuePair<string, RequestDelegate>> Pages(string path, params (string Name, Check Check)[] checks) =>
     [
-        new(path, http => AnswerAsync(http, checks.Where(check => !http.Request.Query["exclude"].Contains(check.Name)))),
-        .. checks.Select(check => new KeyValuePair<string, RequestDelegate>($"{path}/{check.Name}", http => AnswerAsync(http, [check]))),
+        new(path, http => RespondAsync(http, checks.Where(check => !http.Request.Query["exclude"].Contains(check.Name)))),
+        .. checks.Select(check => new KeyValuePair<string, RequestDelegate>($"{path}/{check.Name}", http => RespondAsync(http, [check]))),
     ];
 
-    private static async Task AnswerAsync(HttpContext http, IEnumerable<(string Name, Check Check)> checks)
+    private static async Task RespondAsync(HttpContext http, IEnumerable<(string Name, Check Check)> checks)
     {
-        StringBuilder said = new();
+        StringBuilder report = new();
         bool isWell = true;
         foreach ((string name, Check check) in checks)
         {
             string? failure = await check(http.RequestAborted);
             isWell &= failure is null;
-            said.Append(failure is null ? $"[+]{name} ok\n" : $"[-]{name} failed: {failure}\n");
+            report.Append(failure is null ? $"[+]{name} ok\n" : $"[-]{name} failed: {failure}\n");
         }
 
         bool isVerbose = http.Request.Query.TryGetValue("verbose", out StringValues _);
-        string answer = !isWell ? $"{said}" : isVerbose ? $"{said}ok\n" : "ok\n";
-        await http.AnswerAsync(
-            isWell ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, "text/plain; charset=utf-8", answer);
+        string response = !isWell ? $"{report}" : isVerbose ? $"{report}ok\n" : "ok\n";
+        await http.RespondAsync(
+            isWell ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, "text/plain; charset=utf-8", response);
     }
 }

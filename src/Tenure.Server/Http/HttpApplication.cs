@@ -18,7 +18,7 @@ internal sealed class HttpApplication(IReadOnlyDictionary<string, RequestDelegat
     {
         try
         {
-            await AnswerAsync(context);
+            await RespondAsync(context);
         }
         catch (ClientGoneException)
         {
@@ -26,7 +26,7 @@ internal sealed class HttpApplication(IReadOnlyDictionary<string, RequestDelegat
         }
     }
 
-    private Task AnswerAsync(HttpContext context)
+    private Task RespondAsync(HttpContext context)
     {
         string path = context.Request.Path.Value ?? "";
         if (pages.TryGetValue(path, out RequestDelegate? page))
@@ -35,12 +35,12 @@ internal sealed class HttpApplication(IReadOnlyDictionary<string, RequestDelegat
             return HttpMethods.IsPost(context.Request.Method)
                 ? gateway.ServeAsync(context, method)
                 : RefuseMethodAsync(context, HttpMethods.Post);
-        return context.AnswerNotFoundAsync();
+        return context.RespondNotFoundAsync();
     }
 
     private static Task RefuseMethodAsync(HttpContext context, string allowed)
     {
         context.Response.Headers.Allow = allowed;
-        return context.AnswerAsync(StatusCodes.Status405MethodNotAllowed, "text/plain; charset=utf-8", "Method Not Allowed\n");
+        return context.RespondAsync(StatusCodes.Status405MethodNotAllowed, "text/plain; charset=utf-8", "Method Not Allowed\n");
     }
 }

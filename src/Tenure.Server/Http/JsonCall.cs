@@ -36,7 +36,7 @@ internal sealed class JsonCall(HttpContext http, int maxBytes) : HttpCall(http.F
         }
         else if (!status.IsOk)
         {
-            await http.AnswerAsync(JsonText.HttpStatus(status.Code), ContentType, JsonText.Of(status));
+            await http.RespondAsync(JsonText.HttpStatus(status.Code), ContentType, JsonText.Of(status));
         }
     }
 

@@ -9,7 +9,7 @@ internal sealed class StatusPages(params IReadOnlyList<Action<MetricsText>> metr
 {
     public IEnumerable<KeyValuePair<string, RequestDelegate>> All() => [new("/version", VersionAsync), new("/metrics", MetricsAsync)];
 
-    private static Task VersionAsync(HttpContext http) => http.AnswerAsync(
+    private static Task VersionAsync(HttpContext http) => http.RespondAsync(
         StatusCodes.Status200OK,
         "application/json",
         $$"""{"etcdserver":"{{ApiVersion.Server}}","etcdcluster":"{{ApiVersion.Cluster}}","storage":"{{ApiVersion.Cluster}}"}""");
@@ -18,6 +18,6 @@ internal sealed class StatusPages(params IReadOnlyList<Action<MetricsText>> metr
     {
         MetricsText text = new();
         foreach (Action<MetricsText> write in metrics) write(text);
-        return http.AnswerAsync(StatusCodes.Status200OK, MetricsText.ContentType, $"{text}");
+        return http.RespondAsync(StatusCodes.Status200OK, MetricsText.ContentType, $"{text}");
     }
 }

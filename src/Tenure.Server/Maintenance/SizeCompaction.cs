@@ -12,7 +12,7 @@ namespace Tenure.Server.Maintenance;
 internal sealed class SizeCompaction(ClusterNode node, ILogger logger)
 {
     /// <summary>The smallest size since the last compaction that was due.</summary>
-    private long _floor;
+    private long _minSize;
 
     /// <summary>
     /// Compacts if half of the space that was free after the last compaction is used. Under steady writes, the history
@@ -22,10 +22,10 @@ internal sealed class SizeCompaction(ClusterNode node, ILogger logger)
     public async Task CompactIfDueAsync(long limit, CancellationToken cancellationToken)
     {
         long size = node.Root.Size;
-        _floor = Math.Min(_floor, size);
-        if (node.Status.Role != Role.Leader || size <= _floor + (Math.Max(limit - _floor, 0) / 2)) return;
+        _minSize = Math.Min(_minSize, size);
+        if (node.Status.Role != Role.Leader || size <= _minSize + (Math.Max(limit - _minSize, 0) / 2)) return;
         await TryHalveHistoryAsync(cancellationToken);
-        _floor = node.Root.Size;
+        _minSize = node.Root.Size;
     }
 
     /// <summary>Drops the older half of the revisions, and returns when their space is free. False if there are none.</summary>

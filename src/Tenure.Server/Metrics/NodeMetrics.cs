@@ -35,7 +35,7 @@ internal sealed class NodeMetrics(ClusterNode node, SpaceQuota quota, bool compa
         text.Gauge(
             "tenure_election_timeout_ceiling_seconds",
             "The limit of an automatic election timeout; 0 if the timeout is fixed.",
-            node.Tuning?.Ceiling.TotalSeconds ?? 0);
+            node.Tuning?.Max.TotalSeconds ?? 0);
         text.Counter(
             "etcd_server_leader_changes_seen_total",
             "How often this member has learned of a new leader.",

@@ -218,7 +218,7 @@ internal sealed class AuthService(IClusterNode node, Proposals proposals, LoginT
     }
 
     private async ValueTask<GrpcReply<T>> ChangeAsync<T>(
-        AccessCommand command, Func<ResponseHeader, T> answer, CancellationToken cancellationToken)
+        AccessCommand command, Func<ResponseHeader, T> respond, CancellationToken cancellationToken)
         where T : class =>
-        (await proposals.RunAsync<AccessResult>(command, cancellationToken)).As(result => answer(headers.At(result.Revision)));
+        (await proposals.RunAsync<AccessResult>(command, cancellationToken)).As(result => respond(headers.At(result.Revision)));
 }

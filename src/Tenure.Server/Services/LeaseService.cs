@@ -58,7 +58,7 @@ internal sealed class LeaseService(IClusterNode node, Proposals proposals, Respo
     public async ValueTask<GrpcReply<IMessage>> TimeToLiveAsync(LeaseTimeToLiveRequest request, CancellationToken cancellationToken)
     {
         LeaseId lease = new(request.ID);
-        if (await node.TimeToLiveAsync(lease, cancellationToken) is not { } answer)
+        if (await node.TimeToLiveAsync(lease, cancellationToken) is not { } response)
             return new LeaseTimeToLiveResponse { Header = headers.Now(), ID = request.ID, TTL = -1 };
 
         StoreRoot? root = request.Keys ? await node.ReadAsync(cancellationToken) : null;
@@ -66,8 +66,8 @@ internal sealed class LeaseService(IClusterNode node, Proposals proposals, Respo
         {
             Header = headers.Now(),
             ID = request.ID,
-            TTL = answer.RemainingSeconds,
-            GrantedTTL = answer.GrantedSeconds,
+            TTL = response.RemainingSeconds,
+            GrantedTTL = response.GrantedSeconds,
         };
         if (root is null) return rest;
         return await new ResponseBuilder(scans, cancellationToken).ListAsync(

@@ -31,12 +31,12 @@ internal sealed class MaintenanceService(
         if (!Enum.IsDefined(request.Alarm)) return UnknownAlarm;
         AlarmKind kind = (AlarmKind)request.Alarm;
         if (request.Action is not (AlarmRequest.Types.AlarmAction.Activate or AlarmRequest.Types.AlarmAction.Deactivate))
-            return Answer(
+            return CreateResponse(
                 (await node.ReadAsync(cancellationToken)).Alarms.All.Where(alarm => kind is AlarmKind.None || alarm.Kind == kind));
 
         AlarmCommand command = new(new Alarm(request.MemberID, kind), Raises: request.Action == AlarmRequest.Types.AlarmAction.Activate);
         return (await proposals.RunAsync<AlarmResult>(command, cancellationToken))
-            .As(result => Answer(result.Changed is { } changed ? [changed] : []));
+            .As(result => CreateResponse(result.Changed is { } changed ? [changed] : []));
     }
 
     public ValueTask<GrpcReply<StatusResponse>> StatusAsync(StatusRequest request, CancellationToken cancellationToken)
@@ -140,7 +140,7 @@ internal sealed class MaintenanceService(
             Version.TryParse(request.Version, out _) ? EtcdErrors.InvalidDowngradeTarget : EtcdErrors.WrongDowngradeVersion);
     }
 
-    private AlarmResponse Answer(IEnumerable<Alarm> alarms) => new()
+    private AlarmResponse CreateResponse(IEnumerable<Alarm> alarms) => new()
     {
         Header = headers.Now(),
         Alarms = { alarms.Select(alarm => new AlarmMember { MemberID = alarm.Member, Alarm = (AlarmType)alarm.Kind }) },

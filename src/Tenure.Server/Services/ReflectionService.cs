@@ -30,7 +30,7 @@ internal sealed class ReflectionService(IEnumerable<string> paths)
 
     private readonly string[] _services = [.. paths.Select(path => path.Split('/')[1]).Distinct().Order(StringComparer.Ordinal)];
 
-    public async ValueTask<GrpcStatus> AnswerAsync(
+    public async ValueTask<GrpcStatus> RespondAsync(
         RequestStream<ServerReflectionRequest> requests,
         ResponseStream<ServerReflectionResponse> responses,
         CancellationToken cancellationToken)
@@ -41,13 +41,13 @@ internal sealed class ReflectionService(IEnumerable<string> paths)
             if (incoming.Message is not { } request) return incoming.Refusal ?? GrpcStatus.Ok;
             if (request.MessageRequestCase == Question.None) return new(GrpcStatusCode.InvalidArgument, "the request asks for nothing");
 
-            ServerReflectionResponse response = Answer(request);
+            ServerReflectionResponse response = CreateResponse(request);
             (response.ValidHost, response.OriginalRequest) = (request.Host, request);
             await responses.WriteAsync(response, cancellationToken);
         }
     }
 
-    private ServerReflectionResponse Answer(ServerReflectionRequest request) => request.MessageRequestCase switch
+    private ServerReflectionResponse CreateResponse(ServerReflectionRequest request) => request.MessageRequestCase switch
     {
         Question.ListServices => new()
         {

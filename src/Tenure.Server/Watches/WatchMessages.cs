@@ -40,9 +40,9 @@ internal static class WatchMessages
     /// request.
     /// </summary>
     public static async ValueTask<IEnumerable<IMessage>> ToMessagesAsync(
-        WatchResult answer, ResponseHeaders headers, CancellationToken cancellationToken)
+        WatchResult response, ResponseHeaders headers, CancellationToken cancellationToken)
     {
-        if (answer is not WatchChanges changes) return [ToMessage(answer, headers)];
+        if (response is not WatchChanges changes) return [ToMessage(response, headers)];
         IMessage whole = changes.Events is IReadOnlyCollection<WatchEvent>
             ? ToMessage(changes, headers)
             : await new ResponseBuilder(ScanRunner.Background, cancellationToken).ListAsync(
@@ -51,7 +51,7 @@ internal static class WatchMessages
         return isDivided ? Split(WithoutEvents(changes, headers), changes.Events.Select(ToMessage)) : [whole];
     }
 
-    public static Proto.WatchResponse ToMessage(WatchResult answer, ResponseHeaders headers) => answer switch
+    public static Proto.WatchResponse ToMessage(WatchResult response, ResponseHeaders headers) => response switch
     {
         WatchCreated created => new() { Header = headers.At(created.At), WatchId = created.Watch, Created = true },
         WatchRefused refused => new()
@@ -93,7 +93,7 @@ internal static class WatchMessages
             Events = { changes.Events.Select(ToMessage) },
         },
         WatchProgress progress => new() { Header = headers.At(progress.At), WatchId = progress.Watch ?? NoWatch },
-        _ => throw new InvariantException($"A stream of watches does not say {answer.GetType().Name}."),
+        _ => throw new InvariantException($"A stream of watches does not say {response.GetType().Name}."),
     };
 
     private static Proto.WatchResponse WithoutEvents(WatchChanges changes, ResponseHeaders headers) =>

@@ -61,7 +61,7 @@ internal sealed class WatchSession(
             if (woken.IsCompleted)
             {
                 await woken;
-                await SendAsync(stream.LookAfterWoken(), ended);
+                await SendAsync(stream.ProcessWoken(), ended);
                 woken = news.ReadAsync(ended).AsTask();
             }
 
@@ -85,7 +85,7 @@ internal sealed class WatchSession(
         {
             UnionCase.CreateRequest => await CreateAsync(stream, WatchMessages.ToRequest(request.CreateRequest), ended),
             UnionCase.CancelRequest => stream.Cancel(request.CancelRequest.WatchId),
-            UnionCase.ProgressRequest => stream.AnswerProgress(),
+            UnionCase.ProgressRequest => stream.RespondWithProgress(),
             // etcd ignores unknown requests.
             _ => [],
         };
@@ -101,11 +101,11 @@ internal sealed class WatchSession(
     /// <summary>
     /// Sends responses. Each is created only after the previous one was written, so a slow client causes little work.
     /// </summary>
-    private async ValueTask SendAsync(IEnumerable<WatchResult> answers, CancellationToken ended)
+    private async ValueTask SendAsync(IEnumerable<WatchResult> results, CancellationToken ended)
     {
         await responses.BeginSeriesAsync(0, ended);
-        foreach (WatchResult answer in answers)
-            foreach (IMessage message in await WatchMessages.ToMessagesAsync(answer, headers, ended))
+        foreach (WatchResult result in results)
+            foreach (IMessage message in await WatchMessages.ToMessagesAsync(result, headers, ended))
                 await responses.WriteAsync(message, ended);
         responses.EndSeries();
     }

@@ -6,9 +6,9 @@ namespace Tenure.Simulator.Bully;
 // How the protocol works.
 //
 // Every process has an id that all others know. The living process with the highest id is the coordinator. A process
-// that no longer gets messages from the coordinator asks all processes with higher ids whether they live (election). Each living one
-// responds (<see cref="Answer"/>), and asks those with still higher ids. A process that gets no response in time is the highest that
-// lives. It notifies all lower ones that it is the coordinator (coordinator), and repeats this, so that others can notice
+// that no longer gets messages from the coordinator asks all processes with higher ids whether they live (Election). Each living one
+// responds (Answer), and asks those with still higher ids. A process that gets no response in time is the highest that
+// lives. It notifies all lower ones that it is the coordinator (Coordinator), and repeats this, so that others can notice
 // its silence. A process that got a response waits for this message, and asks again if it does not come. A process that
 // starts or comes back asks at once. If it is the highest, it takes over from the present coordinator. This gave the
 // algorithm its name.
@@ -71,7 +71,7 @@ internal sealed record BullyNode
         switch (message)
         {
             case Election when message.From.CompareTo(Id) < 0:
-                AnswerElection(message.From, now, effects);
+                HandleElection(message.From, now, effects);
                 break;
             case Answer when Role == BullyRole.Electing:
                 Become(BullyRole.Yielding, NodeId.None, now + _options.CoordinatorTimeout, effects);
@@ -101,15 +101,15 @@ internal sealed record BullyNode
     /// Responds to an election message. A coordinator does not start a new election. It repeats its announcement, because
     /// the sender has missed it.
     /// </summary>
-    private void AnswerElection(NodeId asker, MonotonicTime now, BullyEffects effects)
+    private void HandleElection(NodeId requester, MonotonicTime now, BullyEffects effects)
     {
         if (Role == BullyRole.Coordinator)
         {
-            effects.Sends.Add(new Coordinator(Id, asker));
+            effects.Sends.Add(new Coordinator(Id, requester));
             return;
         }
 
-        effects.Sends.Add(new Answer(Id, asker));
+        effects.Sends.Add(new Answer(Id, requester));
         if (Role == BullyRole.Follower) HoldElection(now, effects);
     }
 

@@ -21,8 +21,8 @@ internal sealed class HolderChecker : IChecker
             case LeadershipBegan began:
                 _overlap.Begins(began.Election, began.Candidate);
                 return _tokens.Elected(began.Election, began.Token, began.Leadership);
-            case LeadershipBelieved believed:
-                return _overlap.ConsidersItselfLeader(believed.Election, believed.Candidate, at, believed.Until);
+            case LeadershipClaimed claimed:
+                return _overlap.ConsidersItselfLeader(claimed.Election, claimed.Candidate, at, claimed.Until);
             case FencedWriteLanded landed:
                 return _fence.Landed(landed.Resource, landed.Token, landed.Holder, landed.Basis, landed.Replaced);
             case FencedWriteRefused refused:

@@ -10,7 +10,7 @@ internal sealed class HolderOverlap
 {
     public const string Name = "holder-overlap";
 
-    private readonly SortedDictionary<(string Election, string Holder), TimeSpan> _believedUntil = [];
+    private readonly SortedDictionary<(string Election, string Holder), TimeSpan> _claimedUntil = [];
     private bool _areClocksTrue = true;
 
     /// <summary>
@@ -19,7 +19,7 @@ internal sealed class HolderOverlap
     public void ClocksLeaveTheBound() => _areClocksTrue = false;
 
     /// <summary>A candidate begins a new leadership. Its earlier claims to lead no longer count.</summary>
-    public void Begins(string election, string holder) => _believedUntil.Remove((election, holder));
+    public void Begins(string election, string holder) => _claimedUntil.Remove((election, holder));
 
     /// <summary>
     /// A candidate considers itself leader, until the given moment in true time. If that moment has passed, the
@@ -27,11 +27,11 @@ internal sealed class HolderOverlap
     /// </summary>
     public Violation? ConsidersItselfLeader(string election, string holder, TimeSpan now, TimeSpan until)
     {
-        if (until > now && _believedUntil.TryGetValue((election, holder), out TimeSpan before) && before < now)
+        if (until > now && _claimedUntil.TryGetValue((election, holder), out TimeSpan before) && before < now)
             return new Violation(Name, $"{holder} stepped down from {election} at {before}, but now considers itself leader again");
-        _believedUntil[(election, holder)] = until;
+        _claimedUntil[(election, holder)] = until;
         if (!_areClocksTrue || until <= now) return null;
-        foreach (((string otherElection, string other), TimeSpan otherUntil) in _believedUntil)
+        foreach (((string otherElection, string other), TimeSpan otherUntil) in _claimedUntil)
         {
             if (otherElection != election || other == holder || otherUntil <= now) continue;
             return new Violation(

@@ -39,18 +39,18 @@ internal sealed class LeaseRules(int driftPpm, TimeSpan electionTimeout, TimeSpa
     }
 
     /// <summary>
-    /// A holder learned that its lease was granted or renewed. It had requested this at <paramref name="asked"/>.
+    /// A holder learned that its lease was granted or renewed. It had requested this at <paramref name="requestedAt"/>.
     /// </summary>
-    public Violation? Renewed(long lease, TimeSpan timeToLive, TimeSpan asked, TimeSpan now)
+    public Violation? Renewed(long lease, TimeSpan timeToLive, TimeSpan requestedAt, TimeSpan now)
     {
         if (!_leases.TryGetValue(lease, out LeaseLife? life)) _leases.Add(lease, life = new LeaseLife());
-        if (life.HasEnded && asked > life.EndedAt)
-            return new Violation(Name, $"lease {lease:x} ended at {Text(life.EndedAt)}, but a request of {Text(asked)} renewed it");
+        if (life.HasEnded && requestedAt > life.EndedAt)
+            return new Violation(Name, $"lease {lease:x} ended at {Text(life.EndedAt)}, but a request of {Text(requestedAt)} renewed it");
 
         // The member's clock may be too fast.
-        TimeSpan notBefore = asked + (timeToLive * 1_000_000 / (1_000_000 + driftPpm));
+        TimeSpan notBefore = requestedAt + (timeToLive * 1_000_000 / (1_000_000 + driftPpm));
         life.TimeToLive = timeToLive;
-        life.Open.Remove(asked);
+        life.Open.Remove(requestedAt);
         if (life.HasEnded) return EndedTooSoon(lease, life, notBefore);
         if (notBefore > life.NotBefore) life.NotBefore = notBefore;
         if (now > life.LastTouched) life.LastTouched = now;
@@ -61,11 +61,11 @@ internal sealed class LeaseRules(int driftPpm, TimeSpan electionTimeout, TimeSpa
     /// A holder requests its lease, or for the lease's renewal. Even if the holder never gets a response, the cluster may carry
     /// out the request until <paramref name="until"/>.
     /// </summary>
-    public void Asked(long lease, TimeSpan timeToLive, TimeSpan asked, TimeSpan until)
+    public void Requested(long lease, TimeSpan timeToLive, TimeSpan requestedAt, TimeSpan until)
     {
         if (!_leases.TryGetValue(lease, out LeaseLife? life)) _leases.Add(lease, life = new LeaseLife());
         life.TimeToLive = timeToLive;
-        life.Open[asked] = until;
+        life.Open[requestedAt] = until;
     }
 
     /// <summary>The holder gives its lease back, so the lease may end at any time.</summary>
@@ -98,7 +98,7 @@ internal sealed class LeaseRules(int driftPpm, TimeSpan electionTimeout, TimeSpa
     }
 
     /// <summary>Looks for leases that should have ended.</summary>
-    public Violation? Look(TimeSpan now)
+    public Violation? FindOverdue(TimeSpan now)
     {
         foreach ((long id, LeaseLife lease) in _leases)
         {

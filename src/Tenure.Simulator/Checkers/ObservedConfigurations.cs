@@ -29,11 +29,11 @@ internal sealed class ObservedConfigurations(ulong[] first)
 
     private static ulong[][] VoterSets(ClusterMember[] members)
     {
-        ulong[] after = Ids(members, Standing.Voter, Standing.Incoming);
-        ulong[] before = Ids(members, Standing.Voter, Standing.Outgoing);
-        return members.Any(member => member.Standing is Standing.Incoming or Standing.Outgoing) ? [after, before] : [after];
+        ulong[] after = Ids(members, Suffrage.Voter, Suffrage.Incoming);
+        ulong[] before = Ids(members, Suffrage.Voter, Suffrage.Outgoing);
+        return members.Any(member => member.Suffrage is Suffrage.Incoming or Suffrage.Outgoing) ? [after, before] : [after];
     }
 
-    private static ulong[] Ids(ClusterMember[] members, params Standing[] standings) =>
-        [.. members.Where(member => standings.Contains(member.Standing)).Select(member => member.Id.Value)];
+    private static ulong[] Ids(ClusterMember[] members, params Suffrage[] suffrages) =>
+        [.. members.Where(member => suffrages.Contains(member.Suffrage)).Select(member => member.Id.Value)];
 }

@@ -39,7 +39,7 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
     /// <summary>The number of partitions and dead connections. While one lasts, there may be no quorum that could end a lease.</summary>
     private int _partitions;
 
-    private TimeSpan _nextLook;
+    private TimeSpan _nextCheck;
 
     public int Undecided => _linearizability.Undecided;
 
@@ -47,11 +47,11 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
 
     public Violation? Observe(TimeSpan at, Observation observation)
     {
-        if (at >= _nextLook)
+        if (at >= _nextCheck)
         {
-            _nextLook = at + PollInterval;
+            _nextCheck = at + PollInterval;
             if (_partitions > 0) leases.Disturbed(at);
-            if (leases.Look(at) is { } overdue) return overdue;
+            if (leases.FindOverdue(at) is { } overdue) return overdue;
         }
 
         return Users.Observe(at, observation) ?? observation switch
@@ -67,8 +67,8 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
             ClocksLeftTheBound => TrustNoClock(),
             OperationInvoked invoked => Invoked(invoked.Operation),
             OperationConcluded concluded => Concluded(concluded),
-            LeaseAsked asked => Asked(asked, at),
-            LeaseRenewed renewed => leases.Renewed(renewed.Lease, renewed.TimeToLive, renewed.Asked, at),
+            LeaseRequested requested => Requested(requested, at),
+            LeaseRenewed renewed => leases.Renewed(renewed.Lease, renewed.TimeToLive, renewed.RequestedAt, at),
             LeaseGone gone => leases.Gone(gone.Lease, at),
             LeaseReturned returned => Returned(returned),
             WatchBegan began => Began(began),
@@ -95,7 +95,7 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
         {
             CommandCodec.TryRead(envelope.Content, out command, out _);
             // The leader ends leases by itself, and nobody waits for the response.
-            if (envelope.Number == Envelope.Unanswered) caller = Caller.Server;
+            if (envelope.Number == Envelope.NoResponse) caller = Caller.Server;
         }
 
         if (command is CallerCommand from) (caller, command) = (from.Caller, from.Command);
@@ -123,7 +123,7 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
             new KeyValueOperation("the cluster", TimeSpan.Zero, KeyValueRequest.Of(new KeyStep(KeyStepKind.EndLease, "", Lease: lease)))
             {
                 Returned = at,
-                Answer = new KeyValueResponse(true, _reference.Revision, [new StepResponse(null, deleted)]),
+                Response = new KeyValueResponse(true, _reference.Revision, [new StepResponse(null, deleted)]),
             });
         return leases.Ended(lease, at);
     }
@@ -196,9 +196,9 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
         return null;
     }
 
-    private Violation? Asked(LeaseAsked asked, TimeSpan at)
+    private Violation? Requested(LeaseRequested requested, TimeSpan at)
     {
-        leases.Asked(asked.Lease, asked.TimeToLive, at, asked.Until);
+        leases.Requested(requested.Lease, requested.TimeToLive, at, requested.Until);
         return null;
     }
 

@@ -19,7 +19,7 @@ internal sealed class UserRights(ReferenceStore reference)
     private readonly Dictionary<UserRequest, List<Period>> _history =
         UserClient.Requests.ToDictionary(request => request, _ => new List<Period> { new(0) });
 
-    private readonly Dictionary<UserAsked, (TimeSpan At, TimeSpan MemberStarted)> _open = [];
+    private readonly Dictionary<UserRequested, (TimeSpan At, TimeSpan MemberStarted)> _open = [];
     private readonly Dictionary<NodeId, TimeSpan> _started = [];
 
     /// <summary>Until when each member had no leader; the highest value while that lasts.</summary>
@@ -44,11 +44,11 @@ internal sealed class UserRights(ReferenceStore reference)
             case ClocksLeftTheBound:
                 _trustsClocks = false;
                 break;
-            case UserAsked question:
+            case UserRequested question:
                 _open[question] = (at, _started.GetValueOrDefault(question.Member));
                 break;
-            case UserAnswered answered:
-                return Answered(answered.Question, answered.Answer);
+            case UserGotResponse responded:
+                return CheckResponse(responded.Question, responded.Response);
         }
 
         return null;
@@ -61,34 +61,34 @@ internal sealed class UserRights(ReferenceStore reference)
         if (!(_hasRules |= command is AccessCommand)) return;
         foreach ((UserRequest request, List<Period> periods) in _history)
         {
-            long? answer = AnswerTo(request);
-            if (answer == periods[^1].Answer) continue;
+            long? response = ResponseTo(request);
+            if (response == periods[^1].Response) continue;
             periods[^1] = periods[^1] with { Until = at };
-            periods.Add(new Period(answer));
+            periods.Add(new Period(response));
         }
     }
 
-    private Violation? Answered(UserAsked question, long? answer)
+    private Violation? CheckResponse(UserRequested question, long? response)
     {
-        if (!_open.Remove(question, out (TimeSpan At, TimeSpan MemberStarted) asked)) return null;
-        TimeSpan recent = _trustsClocks && asked.At - question.ElectionTimeout > asked.MemberStarted
-            ? asked.At - question.ElectionTimeout
-            : asked.MemberStarted;
+        if (!_open.Remove(question, out (TimeSpan At, TimeSpan MemberStarted) requested)) return null;
+        TimeSpan recent = _trustsClocks && requested.At - question.ElectionTimeout > requested.MemberStarted
+            ? requested.At - question.ElectionTimeout
+            : requested.MemberStarted;
         TimeSpan oldest = question.Request.Kind switch
         {
-            UserRequestKind.SerializableRead when _leaderlessUntil.GetValueOrDefault(question.Member) >= asked.At => asked.MemberStarted,
-            UserRequestKind.SerializableRead or UserRequestKind.Renewal when answer is not null => recent,
-            _ => asked.At,
+            UserRequestKind.SerializableRead when _leaderlessUntil.GetValueOrDefault(question.Member) >= requested.At => requested.MemberStarted,
+            UserRequestKind.SerializableRead or UserRequestKind.Renewal when response is not null => recent,
+            _ => requested.At,
         };
-        long?[] right = [.. _history[question.Request].Where(period => period.Until >= oldest).Select(period => period.Answer).Distinct()];
-        return right.Contains(answer) ? null : new Violation(
-            Name, $"{question.Client} got {Text(answer)} for {question.Request} at member {question.Member}, but "
+        long?[] right = [.. _history[question.Request].Where(period => period.Until >= oldest).Select(period => period.Response).Distinct()];
+        return right.Contains(response) ? null : new Violation(
+            Name, $"{question.Client} got {Text(response)} for {question.Request} at member {question.Member}, but "
                 + $"should get {string.Join(" or ", right.Select(Text))}");
     }
 
-    private static string Text(long? answer) => answer is null ? "a refusal" : $"revision {answer}";
+    private static string Text(long? response) => response is null ? "a refusal" : $"revision {response}";
 
-    private long? AnswerTo(UserRequest request) => request.Kind switch
+    private long? ResponseTo(UserRequest request) => request.Kind switch
     {
         // A renewal needs the same rights as the end of the lease, and a change of members the same as one of the rules.
         UserRequestKind.Renewal => reference.Allows(UserClient.Caller, new LeaseRevokeCommand(new LeaseId(UserClient.Lease))) ? 0 : null,
@@ -96,7 +96,7 @@ internal sealed class UserRights(ReferenceStore reference)
         _ => reference.Read(UserClient.Caller, request.Key),
     };
 
-    private sealed record Period(long? Answer)
+    private sealed record Period(long? Response)
     {
         public TimeSpan Until { get; init; } = TimeSpan.MaxValue;
     }

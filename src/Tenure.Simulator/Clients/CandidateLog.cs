@@ -5,7 +5,7 @@ namespace Tenure.Simulator.Clients;
 /// <summary>The library's log on a simulated machine. It only counts the problems.</summary>
 internal sealed class CandidateLog : ILogger
 {
-    public long Troubles { get; private set; }
+    public long Failures { get; private set; }
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
@@ -15,6 +15,6 @@ internal sealed class CandidateLog : ILogger
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel)) Troubles++;
+        if (IsEnabled(logLevel)) Failures++;
     }
 }

@@ -37,14 +37,14 @@ internal sealed class CandidateProcess
     /// How long after the deadline a running process may need to learn of its loss. If only the wall clock has moved,
     /// the library notices this at its next renewal.
     /// </summary>
-    private readonly TimeSpan _timeToTell;
+    private readonly TimeSpan _timeToNotify;
 
     private Leadership? _leadership;
     private bool _isStopped;
 
     /// <summary>How many times the process was stopped or continued, or its clock was changed.</summary>
     private long _disturbances;
-    private TimeSpan _believedUntil;
+    private TimeSpan _claimedUntil;
     private bool _isWorking;
     private bool _rests;
 
@@ -73,7 +73,7 @@ internal sealed class CandidateProcess
             RetryDelay = TimeSpan.FromMilliseconds(300),
             Preference = DrawPreference(),
         };
-        _timeToTell = (options.LeaseDuration / 3) + TimeSpan.FromMilliseconds(250);
+        _timeToNotify = (options.LeaseDuration / 3) + TimeSpan.FromMilliseconds(250);
         _election = new EtcdCluster(client, _runtime, _log).CreateElection(Election, options);
         _directory = FencedDirectory.On(
             files.For(this, Stall), SimulatedFenceFiles.Directory, new FencedDirectoryOptions(), _runtime, _ => Perish());
@@ -178,10 +178,10 @@ internal sealed class CandidateProcess
 
         // Half of the processes are still working when they resign, and are signalled to stop.
         if (_random.Chance(500)) _isWorking = false;
-        long failures = _log.Troubles;
+        long failures = _log.Failures;
         await leadership.ResignAsync();
         await Task.Delay(TimeForTheLog, _time);
-        if (failures == _log.Troubles) _world.Observations.Publish(new ContestLeft(Election, _name, leadership.Token.Number));
+        if (failures == _log.Failures) _world.Observations.Publish(new ContestLeft(Election, _name, leadership.Token.Number));
     }
 
     /// <summary>Signals the work to stop. The callback returns when the work has stopped, at once or after a while.</summary>
@@ -228,10 +228,10 @@ internal sealed class CandidateProcess
         TimeSpan left = _leadership.Left;
         TimeSpan until = !_isWorking ? _world.Scheduler.Now
             : left > TimeSpan.Zero ? _clock.WhenItReads(_clock.Read(_world.Scheduler.Now) + left)
-            : _believedUntil;
-        if (until == _believedUntil) return;
-        _believedUntil = until;
-        _world.Observations.Publish(new LeadershipBelieved(Election, _name, until));
+            : _claimedUntil;
+        if (until == _claimedUntil) return;
+        _claimedUntil = until;
+        _world.Observations.Publish(new LeadershipClaimed(Election, _name, until));
         if (_isWorking) ExpectLoss(_leadership, until);
         else _leadership = null;
     }
@@ -242,14 +242,14 @@ internal sealed class CandidateProcess
     private void ExpectLoss(Leadership leadership, TimeSpan deadline)
     {
         long before = _disturbances;
-        _world.Scheduler.At(deadline + _timeToTell, () =>
+        _world.Scheduler.At(deadline + _timeToNotify, () =>
         {
-            bool wasInterrupted = _isStopped || before != _disturbances || deadline != _believedUntil || leadership != _leadership;
+            bool wasInterrupted = _isStopped || before != _disturbances || deadline != _claimedUntil || leadership != _leadership;
             if (!wasInterrupted && !leadership.Lost.IsCancellationRequested)
                 _world.Observations.Report(
                     new Violation(
                         "loss-signal",
-                        $"{_name} was not notified that its leadership is over, {_timeToTell.TotalMilliseconds:0} ms after its end"));
+                        $"{_name} was not notified that its leadership is over, {_timeToNotify.TotalMilliseconds:0} ms after its end"));
         });
     }
 }

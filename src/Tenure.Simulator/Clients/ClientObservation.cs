@@ -14,10 +14,10 @@ internal sealed record OperationConcluded(KeyValueOperation Operation, bool HadN
 /// <summary>
 /// A client requests a lease or its renewal. Even without a response, the request may be executed until a moment.
 /// </summary>
-internal sealed record LeaseAsked(string Client, long Lease, TimeSpan TimeToLive, TimeSpan Until) : Observation;
+internal sealed record LeaseRequested(string Client, long Lease, TimeSpan TimeToLive, TimeSpan Until) : Observation;
 
-/// <summary>A client learned that its lease was granted or renewed. It had requested this at <paramref name="Asked"/>.</summary>
-internal sealed record LeaseRenewed(string Client, long Lease, TimeSpan TimeToLive, TimeSpan Asked) : Observation;
+/// <summary>A client learned that its lease was granted or renewed. It had requested this at <paramref name="RequestedAt"/>.</summary>
+internal sealed record LeaseRenewed(string Client, long Lease, TimeSpan TimeToLive, TimeSpan RequestedAt) : Observation;
 
 /// <summary>A client was notified that its lease no longer exists.</summary>
 internal sealed record LeaseGone(string Client, long Lease) : Observation;
@@ -27,11 +27,11 @@ internal sealed record LeaseReturned(string Client, long Lease) : Observation;
 
 /// <summary>A user sends a request to a member.</summary>
 /// <param name="ElectionTimeout">The member's longest election timeout, which limits the age of the rules that it uses.</param>
-internal sealed record UserAsked(string Client, int Number, UserRequest Request, NodeId Member, TimeSpan ElectionTimeout) : Observation;
+internal sealed record UserRequested(string Client, int Number, UserRequest Request, NodeId Member, TimeSpan ElectionTimeout) : Observation;
 
 /// <summary>A user has read a key, or was refused.</summary>
-/// <param name="Answer">The revision of the key's last change, 0 if there is no such key, and null for a refusal.</param>
-internal sealed record UserAnswered(UserAsked Question, long? Answer) : Observation;
+/// <param name="Response">The revision of the key's last change, 0 if there is no such key, and null for a refusal.</param>
+internal sealed record UserGotResponse(UserRequested Question, long? Response) : Observation;
 
 /// <summary>A watch begins for all keys with a prefix, from a revision on.</summary>
 internal sealed record WatchBegan(string Watch, string Prefix, long From) : Observation;
@@ -50,7 +50,7 @@ internal sealed record WatchEnded(string Watch) : Observation;
 internal sealed record LeadershipBegan(string Election, string Candidate, string Leadership, long Token) : Observation;
 
 /// <summary>A candidate considers itself leader, until the given moment in true time.</summary>
-internal sealed record LeadershipBelieved(string Election, string Candidate, TimeSpan Until) : Observation;
+internal sealed record LeadershipClaimed(string Election, string Candidate, TimeSpan Until) : Observation;
 
 /// <summary>
 /// A fenced resource has accepted a write. <paramref name="Basis"/> is the content that its writer had read before.

@@ -21,7 +21,7 @@ internal static class KeyValueCalls
             [.. request.Otherwise.Select(ToOperation)])),
     };
 
-    public static KeyValueResponse ToAnswer(CommandResult result) => result switch
+    public static KeyValueResponse ToResponse(CommandResult result) => result switch
     {
         TransactionResult transaction =>
             new KeyValueResponse(transaction.Succeeded, transaction.Revision.Value, [.. transaction.Results.Select(ToStep)]),

@@ -33,10 +33,10 @@ internal sealed class KeyValueClient(SimulatedWorld world, string name, MemberCa
     private void Think() => world.Scheduler.After(random.Between(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(150)), () =>
     {
         // A client that is still waiting repeats its request, so that we can see whether it gets a response.
-        if (!_rests || caller.WaitingSince is not null) Ask();
+        if (!_rests || caller.WaitingSince is not null) SendRequest();
     });
 
-    private void Ask()
+    private void SendRequest()
     {
         KeyValueOperation operation = new(name, world.Scheduler.Now, Choose());
         world.Observations.Publish(new OperationInvoked(operation));
@@ -52,8 +52,8 @@ internal sealed class KeyValueClient(SimulatedWorld world, string name, MemberCa
         if (reply is CommandReply { Result: var result })
         {
             operation.Returned = world.Scheduler.Now;
-            operation.Answer = KeyValueCalls.ToAnswer(result);
-            if (!operation.Answer.IsRefused) Learn(operation);
+            operation.Response = KeyValueCalls.ToResponse(result);
+            if (!operation.Response.IsRefused) Learn(operation);
         }
 
         world.Observations.Publish(new OperationConcluded(operation, KeyValueCalls.SaysNothingHappened(reply)));
@@ -61,9 +61,9 @@ internal sealed class KeyValueClient(SimulatedWorld world, string name, MemberCa
 
     private void Learn(KeyValueOperation operation)
     {
-        IReadOnlyList<KeyStep> steps = operation.Answer!.Succeeded ? operation.Request.Then : operation.Request.Otherwise;
+        IReadOnlyList<KeyStep> steps = operation.Response!.Succeeded ? operation.Request.Then : operation.Request.Otherwise;
         for (int i = 0; i < steps.Count; i++)
-            if (steps[i].Kind == KeyStepKind.Get) _versions[steps[i].Key] = operation.Answer.Steps[i].Found?.Version ?? 0;
+            if (steps[i].Kind == KeyStepKind.Get) _versions[steps[i].Key] = operation.Response.Steps[i].Found?.Version ?? 0;
     }
 
     private KeyValueRequest Choose()

@@ -29,7 +29,7 @@ internal sealed class LeaseClient(SimulatedWorld world, string name, MemberCalle
         if (_rests && caller.WaitingSince is null) return;
         long lease = (long)(random.Next() >> 1) | 1;
         int seconds = random.Chance(300) ? 1 : 1 + random.Below(3);
-        TimeSpan asked = Asking(lease, seconds);
+        TimeSpan requestedAt = NoteRequest(lease, seconds);
         caller.Call(new ProposeCall(new LeaseGrantCommand(new LeaseId(lease), seconds)), WaitTimeout, reply =>
         {
             if (reply is not CommandReply { Result: LeaseGrantResult })
@@ -38,7 +38,7 @@ internal sealed class LeaseClient(SimulatedWorld world, string name, MemberCalle
                 return;
             }
 
-            Publish(new LeaseRenewed(name, lease, TimeSpan.FromSeconds(seconds), asked));
+            Publish(new LeaseRenewed(name, lease, TimeSpan.FromSeconds(seconds), requestedAt));
             PutKey(lease, seconds, renewals: random.Below(12));
         });
     }
@@ -52,7 +52,7 @@ internal sealed class LeaseClient(SimulatedWorld world, string name, MemberCalle
         caller.Call(KeyValueCalls.ToCall(put.Request), WaitTimeout, reply =>
         {
             if (reply is CommandReply { Result: var result })
-                (put.Returned, put.Answer) = (world.Scheduler.Now, KeyValueCalls.ToAnswer(result));
+                (put.Returned, put.Response) = (world.Scheduler.Now, KeyValueCalls.ToResponse(result));
             Publish(new OperationConcluded(put, KeyValueCalls.SaysNothingHappened(reply)));
             KeepAlive(lease, seconds, renewals);
         });
@@ -69,17 +69,17 @@ internal sealed class LeaseClient(SimulatedWorld world, string name, MemberCalle
 
         Later(TimeSpan.FromSeconds(seconds) / 6, TimeSpan.FromSeconds(seconds) / 3, () =>
         {
-            TimeSpan asked = Asking(lease, seconds);
+            TimeSpan requestedAt = NoteRequest(lease, seconds);
             caller.Call(new KeepAliveCall(new LeaseId(lease)), WaitTimeout, reply =>
             {
-                if (reply is LeaseReply { Answer: null })
+                if (reply is LeaseReply { Response: null })
                 {
                     Publish(new LeaseGone(name, lease));
                     Pause(Begin);
                     return;
                 }
 
-                if (reply is LeaseReply) Publish(new LeaseRenewed(name, lease, TimeSpan.FromSeconds(seconds), asked));
+                if (reply is LeaseReply) Publish(new LeaseRenewed(name, lease, TimeSpan.FromSeconds(seconds), requestedAt));
                 KeepAlive(lease, seconds, renewals - 1);
             });
         });
@@ -95,10 +95,10 @@ internal sealed class LeaseClient(SimulatedWorld world, string name, MemberCalle
     /// Records a request for the lease. A member responds within its own timeout or never, and a message may be on its
     /// way for a while.
     /// </summary>
-    private TimeSpan Asking(long lease, int seconds)
+    private TimeSpan NoteRequest(long lease, int seconds)
     {
         TimeSpan now = world.Scheduler.Now;
-        Publish(new LeaseAsked(name, lease, TimeSpan.FromSeconds(seconds), now + TimeSpan.FromSeconds(6.5)));
+        Publish(new LeaseRequested(name, lease, TimeSpan.FromSeconds(seconds), now + TimeSpan.FromSeconds(6.5)));
         return now;
     }
 

@@ -31,7 +31,7 @@ internal sealed class LockClient(SimulatedWorld world, ClientTransport transport
         if (_rests) return;
         _member = random.Pick(world.Machines);
         long lease = (long)(random.Next() >> 2) | 1;
-        Ask(EtcdMethods.LeaseGrant, new LeaseGrantRequest { ID = lease, TTL = 2 }, TimeSpan.FromSeconds(1), reply =>
+        SendRequest(EtcdMethods.LeaseGrant, new LeaseGrantRequest { ID = lease, TTL = 2 }, TimeSpan.FromSeconds(1), reply =>
         {
             if (reply is null) Pause(Begin);
             else Contend(lease);
@@ -41,7 +41,7 @@ internal sealed class LockClient(SimulatedWorld world, ClientTransport transport
     private void Contend(long lease)
     {
         CampaignRequest request = new() { Name = ByteString.CopyFromUtf8(Contest), Lease = lease, Value = ByteString.CopyFromUtf8(name) };
-        Ask(EtcdMethods.Campaign, request, random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4)), reply =>
+        SendRequest(EtcdMethods.Campaign, request, random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4)), reply =>
         {
             if (reply is null)
             {
@@ -49,7 +49,7 @@ internal sealed class LockClient(SimulatedWorld world, ClientTransport transport
                 return;
             }
 
-            LeaderKey leader = CampaignResponse.Parser.ParseFrom(reply.Answer).Leader;
+            LeaderKey leader = CampaignResponse.Parser.ParseFrom(reply.Response).Leader;
             world.Observations.Publish(new ContestWon(Contest, name, leader.Rev));
             world.Scheduler.After(random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(1)), () => Resign(leader));
         });
@@ -63,7 +63,7 @@ internal sealed class LockClient(SimulatedWorld world, ClientTransport transport
             return;
         }
 
-        Ask(EtcdMethods.Resign, new ResignRequest { Leader = leader }, TimeSpan.FromSeconds(2), reply =>
+        SendRequest(EtcdMethods.Resign, new ResignRequest { Leader = leader }, TimeSpan.FromSeconds(2), reply =>
         {
             if (reply is not null) world.Observations.Publish(new ContestLeft(Contest, name, leader.Rev));
             Pause(Begin);
@@ -74,7 +74,7 @@ internal sealed class LockClient(SimulatedWorld world, ClientTransport transport
     /// Sends a request, and passes on the response if it is a success and comes in time. A call that takes longer is
     /// ended.
     /// </summary>
-    private void Ask(string method, IMessage request, TimeSpan timeout, Action<EtcdReply?> done)
+    private void SendRequest(string method, IMessage request, TimeSpan timeout, Action<EtcdReply?> done)
     {
         bool isOver = false;
         EtcdCall call = new(method, request.ToByteArray());

@@ -99,14 +99,14 @@ internal sealed class SimulatedChannel(ClientTransport transport, NodeMachine me
         {
             switch (reply)
             {
-                case EtcdReply { Status.IsOk: true } answered:
+                case EtcdReply { Status.IsOk: true } succeeded:
                     channel._open.Remove(_call!);
-                    return parser.ParseFrom(answered.Answer);
+                    return parser.ParseFrom(succeeded.Response);
                 case EtcdReply refused:
                     channel._open.Remove(_call!);
                     throw new EtcdException(refused.Status, channel.Name);
-                case WatchReply said:
-                    return parser.ParseFrom(said.Bytes);
+                case WatchReply update:
+                    return parser.ParseFrom(update.Bytes);
                 case RefusedReply:
                     throw Unavailable("the connection was refused");
                 default:

@@ -87,7 +87,7 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
         {
             case 0: Call(EtcdMethods.LeaseGrant, new LeaseGrantRequest { ID = Lease, TTL = 2 }); break;
             case 1: Call(EtcdMethods.LeaseRevoke, new LeaseRevokeRequest { ID = Lease }); break;
-            case < 7: Ask(random.Pick(Requests)); break;
+            case < 7: SendRequest(random.Pick(Requests)); break;
             default:
                 Call(
                     EtcdMethods.Put,
@@ -99,10 +99,10 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
     }
 
     /// <summary>Calls any member, also one that has just started, is joining, or is cut off.</summary>
-    private void Ask(UserRequest request)
+    private void SendRequest(UserRequest request)
     {
         NodeMachine member = random.Pick(world.Machines);
-        UserAsked question = new(name, ++_questions, request, member.Id, member.Settings.RaftOptions(member.Id).ElectionTimeoutMax);
+        UserRequested question = new(name, ++_questions, request, member.Id, member.Settings.RaftOptions(member.Id).ElectionTimeoutMax);
         world.Observations.Publish(question);
         EtcdCall call = request.Kind switch
         {
@@ -117,14 +117,14 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
         };
         transport.Call(member, call, reply =>
         {
-            if (reply is not EtcdReply(var status, var answer)) return;
-            if (status == EtcdErrors.PermissionDenied) Answered(null);
+            if (reply is not EtcdReply(var status, var response)) return;
+            if (status == EtcdErrors.PermissionDenied) OnReply(null);
             else if (status.IsOk && call.Method == EtcdMethods.Range)
-                Answered(RangeResponse.Parser.ParseFrom(answer).Kvs.Sum(found => found.ModRevision));
-            else if (status.IsOk || status == EtcdErrors.MemberNotFound) Answered(0);
+                OnReply(RangeResponse.Parser.ParseFrom(response).Kvs.Sum(found => found.ModRevision));
+            else if (status.IsOk || status == EtcdErrors.MemberNotFound) OnReply(0);
         });
 
-        void Answered(long? answer) => world.Observations.Publish(new UserAnswered(question, answer));
+        void OnReply(long? response) => world.Observations.Publish(new UserGotResponse(question, response));
     }
 
     private void Call(string method, IMessage request) => transport.Call(random.Pick(world.Machines), CallOf(method, request), _ => { });

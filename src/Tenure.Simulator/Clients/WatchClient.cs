@@ -18,14 +18,14 @@ internal sealed class WatchClient(SimulatedWorld world, ClientTransport transpor
     private string _watch = "";
     private long _next;
     private int _watches;
-    private TimeSpan _heard;
+    private TimeSpan _lastReceived;
     private bool _isEstablished;
     private bool _rests;
 
     public string Name => name;
 
     /// <summary>It requests its progress so often that it should always get a message soon.</summary>
-    public TimeSpan? WaitingSince => _heard;
+    public TimeSpan? WaitingSince => _lastReceived;
 
     public void Start()
     {
@@ -40,7 +40,7 @@ internal sealed class WatchClient(SimulatedWorld world, ClientTransport transpor
         // Behave like a client that has lost its position. All missed changes arrive at once, or are already forgotten.
         if (_next > 1 && random.Chance(250)) _next = 1 + random.Below((int)_next);
         _member = random.Pick(world.Machines);
-        _heard = world.Scheduler.Now;
+        _lastReceived = world.Scheduler.Now;
         _isEstablished = false;
         WatchCall call = new(new WatchRequest(0, KeyRange.Prefix(Bytes.Utf8(prefix)), new Revision(_next)) { WantsProgress = true });
         _call = call;
@@ -53,23 +53,23 @@ internal sealed class WatchClient(SimulatedWorld world, ClientTransport transpor
 
     private void Receive(string watch, NodeReply reply)
     {
-        _heard = world.Scheduler.Now;
+        _lastReceived = world.Scheduler.Now;
         switch (reply)
         {
-            case WatchReply { Answer: WatchCreated created }:
+            case WatchReply { Response: WatchCreated created }:
                 if (_next == 0) _next = created.At.Value + 1;
                 (_watch, _isEstablished) = (watch, true);
                 Publish(new WatchBegan(watch, prefix, _next));
                 break;
-            case WatchReply { Answer: WatchChanges changes }:
+            case WatchReply { Response: WatchChanges changes }:
                 Publish(new WatchSent(watch, [.. changes.Events.Select(Change)]));
                 _next = changes.Through.Value + 1;
                 break;
-            case WatchReply { Answer: WatchProgress progress }:
+            case WatchReply { Response: WatchProgress progress }:
                 Publish(new WatchProgressed(watch, progress.At.Value));
                 _next = Math.Max(_next, progress.At.Value + 1);
                 break;
-            case WatchReply { Answer: WatchCompacted compacted }:
+            case WatchReply { Response: WatchCompacted compacted }:
                 Publish(new WatchCompactedAt(watch, compacted.CompactRevision.Value));
                 _next = 0;
                 Reopen();
@@ -83,7 +83,7 @@ internal sealed class WatchClient(SimulatedWorld world, ClientTransport transpor
     /// <summary>Checks the watch from time to time.</summary>
     private void Tend() => world.Scheduler.After(random.Between(TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(900)), () =>
     {
-        if (world.Scheduler.Now - _heard > TimeSpan.FromSeconds(2) || (!_rests && random.Chance(30))) Reopen();
+        if (world.Scheduler.Now - _lastReceived > TimeSpan.FromSeconds(2) || (!_rests && random.Chance(30))) Reopen();
         else if (_call is not null && _isEstablished) transport.Call(_member, new ProgressCall(_call), _ => { });
         Tend();
     });

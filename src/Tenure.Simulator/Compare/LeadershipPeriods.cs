@@ -12,14 +12,14 @@ internal sealed class LeadershipPeriods(IReadOnlyList<Candidate> candidates)
     private int _newest;
 
     /// <summary>Call this method whenever a candidate may have started or stopped considering itself leader.</summary>
-    public void Look()
+    public void Observe()
     {
-        int believers = candidates.Count(candidate => candidate.ConsidersItselfLeader);
+        int claimants = candidates.Count(candidate => candidate.ConsidersItselfLeader);
         foreach (Candidate candidate in candidates)
         {
             ref int period = ref _periods[candidate.Number];
             if (!candidate.ConsidersItselfLeader) period = None;
-            else if (period == None || (believers == 1 && period < _newest)) period = ++_newest;
+            else if (period == None || (claimants == 1 && period < _newest)) period = ++_newest;
         }
     }
 

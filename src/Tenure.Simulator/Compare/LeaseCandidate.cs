@@ -17,8 +17,8 @@ internal sealed class LeaseCandidate(Arena arena, int number, LeaseContest conte
     private LeaseHolder _holder = new(LeaseContest.Terms);
     private long _life;
     private int _coordinator;
-    private LeaseRequest? _unanswered;
-    private MonotonicTime _answerDue = MonotonicTime.Never;
+    private LeaseRequest? _pending;
+    private MonotonicTime _responseDue = MonotonicTime.Never;
     private MonotonicTime _campaignDue = MonotonicTime.Never;
     private LeaseEntry? _first;
 
@@ -29,9 +29,9 @@ internal sealed class LeaseCandidate(Arena arena, int number, LeaseContest conte
     protected override bool IsConvinced => _holder.Stage is Stage.Leading or Stage.Draining && Now < _holder.Deadline;
 
     protected override MonotonicTime NextDeadline =>
-        MonotonicTime.Earlier(_holder.NextDeadline, MonotonicTime.Earlier(_answerDue, _campaignDue));
+        MonotonicTime.Earlier(_holder.NextDeadline, MonotonicTime.Earlier(_responseDue, _campaignDue));
 
-    public void Heard(LeaseWord word) => Happen(() =>
+    public void Deliver(LeaseWord word) => Happen(() =>
     {
         Receive(word);
         CarryOut();
@@ -41,9 +41,9 @@ internal sealed class LeaseCandidate(Arena arena, int number, LeaseContest conte
     {
         _life++;
         _holder = new LeaseHolder(LeaseContest.Terms);
-        _unanswered = null;
+        _pending = null;
         _first = null;
-        _answerDue = MonotonicTime.Never;
+        _responseDue = MonotonicTime.Never;
         _campaignDue = Now;
     }
 
@@ -55,7 +55,7 @@ internal sealed class LeaseCandidate(Arena arena, int number, LeaseContest conte
             _holder.Campaign(_effects);
         }
 
-        if (now >= _answerDue) AskAnother(_coordinator + 1);
+        if (now >= _responseDue) TryAnother(_coordinator + 1);
         _holder.Tick(now, _effects);
         CarryOut();
     }
@@ -67,15 +67,15 @@ internal sealed class LeaseCandidate(Arena arena, int number, LeaseContest conte
         var campaign = new CampaignId(word.Campaign % MaxCampaignsOfALife);
         switch (word)
         {
-            case LeaseAnswered { Request: var request, IsAlive: var isAlive }:
-                Answered();
+            case LeaseResult { Request: var request, IsAlive: var isAlive }:
+                OnReply();
                 TimeSpan granted = isAlive ? LeaseContest.Terms.Duration : TimeSpan.Zero;
-                if (request is AskLease) _holder.Granted(campaign, request.Sent, granted, Now, _effects);
+                if (request is GrantRequest) _holder.Granted(campaign, request.Sent, granted, Now, _effects);
                 else _holder.Renewed(campaign, request.Sent, granted, Now, _effects);
                 LeadWhereFirst();
                 break;
-            case AskElsewhere { Request: var request, Leader: var leader } when request == _unanswered:
-                AskAnother(leader >= 0 ? leader : _coordinator + 1);
+            case Redirect { Request: var request, Leader: var leader } when request == _pending:
+                TryAnother(leader >= 0 ? leader : _coordinator + 1);
                 break;
             case FirstIs { First: var first }:
                 _first = first;
@@ -90,30 +90,30 @@ internal sealed class LeaseCandidate(Arena arena, int number, LeaseContest conte
             _holder.Won(new CampaignId(first.Campaign % MaxCampaignsOfALife), Now, _effects);
     }
 
-    private void Answered()
+    private void OnReply()
     {
-        _unanswered = null;
-        _answerDue = MonotonicTime.Never;
+        _pending = null;
+        _responseDue = MonotonicTime.Never;
     }
 
     /// <summary>
     /// Sends the request to another coordinator. A request for a lease is repeated without changes. Renewals are
     /// repeated by the lease holder itself.
     /// </summary>
-    private void AskAnother(int coordinator)
+    private void TryAnother(int coordinator)
     {
         _coordinator = coordinator % LeaseContest.Coordinators;
-        LeaseRequest? request = _unanswered;
-        Answered();
-        if (request is AskLease) HappenAfter(TimeSpan.FromMilliseconds(10), () => Ask(request));
+        LeaseRequest? request = _pending;
+        OnReply();
+        if (request is GrantRequest) HappenAfter(TimeSpan.FromMilliseconds(10), () => SendRequest(request));
         else if (request is not null) _holder.RenewalFailed(new CampaignId(request.Campaign % MaxCampaignsOfALife), Now, _effects);
     }
 
-    private void Ask(LeaseRequest request)
+    private void SendRequest(LeaseRequest request)
     {
-        _unanswered = request;
-        _answerDue = Now + ResponseTimeout;
-        contest.Ask(Number, _coordinator, request);
+        _pending = request;
+        _responseDue = Now + ResponseTimeout;
+        contest.SendRequest(Number, _coordinator, request);
     }
 
     private void CarryOut()
@@ -129,16 +129,16 @@ internal sealed class LeaseCandidate(Arena arena, int number, LeaseContest conte
         switch (effect)
         {
             case StartCampaign start:
-                Ask(new AskLease(Number, Named(start.Campaign), Now));
+                SendRequest(new GrantRequest(Number, Named(start.Campaign), Now));
                 break;
             case SendRenewal renewal:
-                Ask(new RenewLease(Number, Named(renewal.Campaign), renewal.Sent));
+                SendRequest(new RenewLease(Number, Named(renewal.Campaign), renewal.Sent));
                 break;
             case StopWork stop:
                 _holder.Drained(stop.Campaign, _effects);
                 break;
             case Release release:
-                contest.Ask(Number, _coordinator, new ReleaseLease(Number, Named(release.Campaign)));
+                contest.SendRequest(Number, _coordinator, new ReleaseLease(Number, Named(release.Campaign)));
                 _campaignDue = Now + CampaignPause;
                 break;
         }

@@ -65,13 +65,13 @@ internal sealed class LeaseContest : IContest
 
     public int CoordinatorOf(NodeId id) => id == NodeId.None ? -1 : RaftHost.NumberOf(id) - _candidates.Length;
 
-    public void Ask(int candidate, int coordinator, LeaseWord word) => Send(candidate, _candidates.Length + coordinator, word);
+    public void SendRequest(int candidate, int coordinator, LeaseWord word) => Send(candidate, _candidates.Length + coordinator, word);
 
     public void Say(int coordinator, LeaseWord word) => Send(coordinator, word.Candidate, word);
 
     private void Send(int from, int to, LeaseWord word)
     {
-        if (word is RenewLease or LeaseAnswered { Request: RenewLease }) _renewals++;
+        if (word is RenewLease or LeaseResult { Request: RenewLease }) _renewals++;
         _words.Send(from, to, word);
     }
 
@@ -79,7 +79,7 @@ internal sealed class LeaseContest : IContest
 
     private void Arrived(int from, int to, LeaseWord word)
     {
-        if (to < _candidates.Length) _candidates[to].Heard(word);
-        else _coordinators[to - _candidates.Length].Heard(word);
+        if (to < _candidates.Length) _candidates[to].Deliver(word);
+        else _coordinators[to - _candidates.Length].Deliver(word);
     }
 }

@@ -17,7 +17,7 @@ internal sealed class LeaseCoordinator(
     private static readonly TimeSpan ElectionTimeout = new RaftOptions { Id = NodeId.None }.ElectionTimeoutMax;
 
     private readonly LeaseBook _book = new();
-    private readonly Dictionary<LeaseId, AskLease> _asked = [];
+    private readonly Dictionary<LeaseId, GrantRequest> _requests = [];
 
     /// <summary>What to do when a quorum has confirmed the leader, or has not.</summary>
     private readonly Dictionary<ReadId, Action<bool>> _confirming = [];
@@ -27,13 +27,13 @@ internal sealed class LeaseCoordinator(
 
     protected override MonotonicTime NextDeadline => MonotonicTime.Earlier(base.NextDeadline, _grantor.NextDeadline);
 
-    public void Heard(LeaseWord word) => Happen(() => Receive(word));
+    public void Deliver(LeaseWord word) => Happen(() => Receive(word));
 
     protected override void Begin()
     {
         base.Begin();
         _book.Entries.Clear();
-        _asked.Clear();
+        _requests.Clear();
         _confirming.Clear();
         _grantor = new Grantor(ElectionTimeout);
     }
@@ -51,7 +51,7 @@ internal sealed class LeaseCoordinator(
         else _grantor.Observe(Now);
         LeaseEntry? first = _book.First;
         foreach (Entry entry in committed) Apply(entry);
-        if (_grantor.IsActive && _book.First != first) TellFirst();
+        if (_grantor.IsActive && _book.First != first) AnnounceFirst();
         foreach (ReadOutcome read in reads)
             if (_confirming.Remove(read.Read, out Action<bool>? confirmed)) confirmed(read.Index is not null);
     }
@@ -60,24 +60,24 @@ internal sealed class LeaseCoordinator(
     {
         if (!_grantor.IsActive)
         {
-            if (word is LeaseRequest request) contest.Say(Number, new AskElsewhere(request, contest.CoordinatorOf(Node.Leader)));
+            if (word is LeaseRequest request) contest.Say(Number, new Redirect(request, contest.CoordinatorOf(Node.Leader)));
             return;
         }
 
         LeaseId lease = LeaseBook.LeaseOf(word.Candidate, word.Campaign);
         switch (word)
         {
-            case AskLease ask when _book.Find(ask.Candidate, ask.Campaign) is not null:
-                contest.Say(Number, new LeaseAnswered(ask, IsAlive: true));
-                TellFirst(_book.Find(ask.Candidate, ask.Campaign)!);
+            case GrantRequest grant when _book.Find(grant.Candidate, grant.Campaign) is not null:
+                contest.Say(Number, new LeaseResult(grant, IsAlive: true));
+                AnnounceFirst(_book.Find(grant.Candidate, grant.Campaign)!);
                 break;
-            case AskLease ask:
-                if (TryPropose(LeaseBook.Command(grants: true, ask.Candidate, ask.Campaign))) _asked[lease] = ask;
+            case GrantRequest grant:
+                if (TryPropose(LeaseBook.Command(grants: true, grant.Candidate, grant.Campaign))) _requests[lease] = grant;
                 break;
             case RenewLease renew:
                 Confirm(isLeader =>
                 {
-                    if (isLeader) contest.Say(Number, new LeaseAnswered(renew, _grantor.KeepAlive(lease, Now) is not null));
+                    if (isLeader) contest.Say(Number, new LeaseResult(renew, _grantor.KeepAlive(lease, Now) is not null));
                 });
                 break;
             case ReleaseLease release:
@@ -96,23 +96,23 @@ internal sealed class LeaseCoordinator(
 
         if (Node.Role != Role.Leader || _grantor.IsActive || entry.Term != Node.Term) return;
         _grantor.Promote(_book.Entries.Select(lease => new Lease(lease.Lease, LeaseContest.LeaseSeconds)), Now);
-        TellFirst();
+        AnnounceFirst();
     }
 
     private void Granted(LeaseEntry lease)
     {
         _grantor.Add(lease.Lease, LeaseContest.LeaseSeconds, Now);
-        if (!_asked.Remove(lease.Lease, out AskLease? ask)) return;
-        contest.Say(Number, new LeaseAnswered(ask, IsAlive: true));
-        TellFirst(lease);
+        if (!_requests.Remove(lease.Lease, out GrantRequest? grant)) return;
+        contest.Say(Number, new LeaseResult(grant, IsAlive: true));
+        AnnounceFirst(lease);
     }
 
-    private void TellFirst()
+    private void AnnounceFirst()
     {
-        foreach (LeaseEntry lease in _book.Entries) TellFirst(lease);
+        foreach (LeaseEntry lease in _book.Entries) AnnounceFirst(lease);
     }
 
-    private void TellFirst(LeaseEntry to) => contest.Say(Number, new FirstIs(to.Candidate, to.Campaign, _book.First!));
+    private void AnnounceFirst(LeaseEntry to) => contest.Say(Number, new FirstIs(to.Candidate, to.Campaign, _book.First!));
 
     private void EndConfirmed(LeaseId lease)
     {

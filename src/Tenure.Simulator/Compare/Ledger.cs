@@ -6,7 +6,7 @@ namespace Tenure.Simulator.Compare;
 /// </summary>
 internal sealed class Ledger
 {
-    private int _newestReign;
+    private int _newestLeadership;
     private ulong _highestToken;
 
     /// <summary>The number of writes.</summary>
@@ -23,9 +23,9 @@ internal sealed class Ledger
         Arrived++;
         bool passesFence = token >= _highestToken;
         if (passesFence) _highestToken = token ?? _highestToken;
-        if (period >= _newestReign)
+        if (period >= _newestLeadership)
         {
-            _newestReign = period;
+            _newestLeadership = period;
             return;
         }
 

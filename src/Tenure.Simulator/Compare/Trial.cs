@@ -69,7 +69,7 @@ internal sealed class Trial
         while (_arena.Now < end)
         {
             _arena.RunUntil(_arena.Now + Sample);
-            _periods.Look();
+            _periods.Observe();
             if (!Contest.Candidates.Any(candidate => candidate.ConsidersItselfLeader && !candidate.IsPaused && isReached(candidate)))
                 none += Sample;
             if (Contest.Candidates.Count(candidate => candidate.ConsidersItselfLeader) > 1) two += Sample;
@@ -91,7 +91,7 @@ internal sealed class Trial
     {
         WriteAgain(candidate);
         if (!candidate.ConsidersItselfLeader) return;
-        _periods.Look();
+        _periods.Observe();
         (int period, ulong? token) = (_periods.Of(candidate), candidate.Token);
         TimeSpan travel = _random.Between(TimeSpan.Zero, MaxTravel);
         candidate.HappenAfter(

@@ -19,10 +19,10 @@ internal static class ClockFaults
             case ClockDrift drift:
                 return Drift(victim, drift.Ppm, scheduler);
             case ClockStrobe strobe:
-                Action mend = Drift(victim, StrobeDriftPpm, scheduler);
+                Action repair = Drift(victim, StrobeDriftPpm, scheduler);
                 for (TimeSpan at = fault.At; at < fault.End; at += strobe.Step)
                     scheduler.At(at, () => Jump(victim, strobe.Step, scheduler));
-                return mend;
+                return repair;
             default:
                 throw new ArgumentException($"{fault.GetType().Name} is not a fault of a clock.", nameof(fault));
         }

@@ -43,7 +43,7 @@ internal sealed class FaultInjector(SimulatedWorld world, IReadOnlyList<ISimulat
     private void Happen(Fault fault)
     {
         NodeMachine? victim = fault is MemberFault member ? Resolve(member.Victim) : null;
-        if (Begin(fault, victim) is not { } mend) return;
+        if (Begin(fault, victim) is not { } repair) return;
         if (fault is ClockJump or CandidateClockDrift || victim is { Clock.DriftPpm: > MaxDriftPpm or < -MaxDriftPpm })
             world.Observations.Publish(new ClocksLeftTheBound());
         _counts[fault.Kind] = _counts.GetValueOrDefault(fault.Kind) + 1;
@@ -52,7 +52,7 @@ internal sealed class FaultInjector(SimulatedWorld world, IReadOnlyList<ISimulat
         void End()
         {
             if (!_active.Remove(End)) return;
-            mend();
+            repair();
             world.Observations.Publish(new FaultHappened(fault, victim?.Id, IsOver: true));
         }
 
@@ -131,18 +131,18 @@ internal sealed class FaultInjector(SimulatedWorld world, IReadOnlyList<ISimulat
     private Action? CutCandidate(CandidateCut cut, int client)
     {
         if (cut.DeafFor == TimeSpan.Zero) return CutClient(client);
-        Action? mend = Cut(world.Machines.Select(machine => (machine.Number, client)));
+        Action? repair = Cut(world.Machines.Select(machine => (machine.Number, client)));
         bool isOver = false;
         world.Scheduler.After(cut.DeafFor, () =>
         {
             if (isOver) return;
-            mend!();
-            mend = CutClient(client);
+            repair!();
+            repair = CutClient(client);
         });
         return () =>
         {
             isOver = true;
-            mend!();
+            repair!();
         };
     }
 
@@ -163,9 +163,9 @@ internal sealed class FaultInjector(SimulatedWorld world, IReadOnlyList<ISimulat
     private Action? Refuse(NodeMachine victim)
     {
         if (world.Machines.Count == 1) return null;
-        Action? mend = Cut(PartitionShape.Isolate.Directions(world.Machines.Count, victim.Number));
+        Action? repair = Cut(PartitionShape.Isolate.Directions(world.Machines.Count, victim.Number));
         foreach (NodeMachine other in world.Machines.Where(other => other != victim)) other.PeerRefused(victim.Id);
-        return mend;
+        return repair;
     }
 
     /// <summary>

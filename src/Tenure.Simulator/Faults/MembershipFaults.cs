@@ -12,7 +12,7 @@ namespace Tenure.Simulator.Faults;
 /// </summary>
 internal static class MembershipFaults
 {
-    private static readonly TimeSpan BeforeAskingAgain = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
     public static Action? Begin(Fault fault, NodeMachine victim)
     {
@@ -20,37 +20,37 @@ internal static class MembershipFaults
         {
             case MemberAddition addition when victim.IsSpare:
                 byte[] context = MemberContext.Write([$"http://n{victim.Id}:2380"]);
-                Ask(
+                SendRequest(
                     victim.World,
                     addition.AsLearner ? new AddLearner(victim.Id, context) : new AddVoter(victim.Id, context),
                     () => Join(victim));
                 return () => { };
             case LearnerPromotion when !victim.IsSpare:
-                Ask(victim.World, new PromoteLearner(victim.Id), () => { });
+                SendRequest(victim.World, new PromoteLearner(victim.Id), () => { });
                 return () => { };
             case MemberRemoval when !victim.IsSpare && !victim.IsRemoved:
-                Ask(victim.World, new RemoveMember(victim.Id), () => { });
+                SendRequest(victim.World, new RemoveMember(victim.Id), () => { });
                 return () => { };
             default:
                 return null;
         }
     }
 
-    private static void Ask(SimulatedWorld world, ConfigurationChange change, Action done)
+    private static void SendRequest(SimulatedWorld world, ConfigurationChange change, Action done)
     {
         if (world.Leader?.Process is not { } leader)
         {
-            AskLater();
+            RetryLater();
             return;
         }
 
         leader.Serve(new MembershipCall(change), reply =>
         {
             if (reply is MembershipReply or FailureReply { Failure: NodeFailure.MemberExists }) done();
-            else if (reply is BrokenReply or FailureReply { Failure: NodeFailure.TimedOut }) AskLater();
+            else if (reply is BrokenReply or FailureReply { Failure: NodeFailure.TimedOut }) RetryLater();
         });
 
-        void AskLater() => world.Scheduler.After(BeforeAskingAgain, () => Ask(world, change, done));
+        void RetryLater() => world.Scheduler.After(RetryDelay, () => SendRequest(world, change, done));
     }
 
     /// <summary>Starts the new member with the list of members from any other one.</summary>

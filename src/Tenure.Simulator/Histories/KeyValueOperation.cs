@@ -21,9 +21,9 @@ internal sealed class KeyValueOperation(string client, TimeSpan invoked, KeyValu
     public TimeSpan Returned { get; set; } = TimeSpan.MaxValue;
 
     /// <summary>The response. It is null if the client got none, or one that does not show the result.</summary>
-    public KeyValueResponse? Answer { get; set; }
+    public KeyValueResponse? Response { get; set; }
 
-    public override string ToString() => $"{Client} {Request}{(Answer is null ? "" : $" at revision {Answer.Revision}")}";
+    public override string ToString() => $"{Client} {Request}{(Response is null ? "" : $" at revision {Response.Revision}")}";
 }
 
 internal sealed record KeyValueRequest(

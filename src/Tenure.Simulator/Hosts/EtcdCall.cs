@@ -30,7 +30,7 @@ internal sealed record ProgressCall(WatchCall Watch) : ApiCall;
 internal sealed record CancelCall(ApiCall Call) : ApiCall;
 
 /// <summary>The result of a call: its status, and after a success the response in bytes.</summary>
-internal sealed record EtcdReply(GrpcStatus Status, byte[] Answer) : NodeReply;
+internal sealed record EtcdReply(GrpcStatus Status, byte[] Response) : NodeReply;
 
 /// <summary>A response of a stream of watches. It is also in bytes if the request was.</summary>
-internal sealed record WatchReply(WatchResult Answer, byte[] Bytes) : NodeReply;
+internal sealed record WatchReply(WatchResult Response, byte[] Bytes) : NodeReply;

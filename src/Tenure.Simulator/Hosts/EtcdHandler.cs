@@ -31,22 +31,22 @@ internal sealed class EtcdHandler
     public void End()
     {
         _tasks.End();
-        foreach (OpenCall open in _open.Values) open.Answered(new BrokenReply());
+        foreach (OpenCall open in _open.Values) open.OnReply(new BrokenReply());
         _open.Clear();
     }
 
-    public void Serve(ApiCall call, Action<NodeReply> answered)
+    public void Serve(ApiCall call, Action<NodeReply> onReply)
     {
         switch (call)
         {
             case EtcdCall unary:
-                Call(unary, answered);
+                Call(unary, onReply);
                 break;
             case WatchCall watch:
-                Watch(watch, answered);
+                Watch(watch, onReply);
                 break;
             case ProgressCall { Watch: var watch } when _open.TryGetValue(watch, out OpenCall? open):
-                open.Pump?.Ask(stream => stream.AnswerProgress());
+                open.Pump?.Enqueue(stream => stream.RespondWithProgress());
                 break;
             case CancelCall cancellationToken when _open.Remove(cancellationToken.Call, out OpenCall? cancelled):
                 _tasks.Start(cancelled.Cancellation.Cancel);
@@ -54,37 +54,37 @@ internal sealed class EtcdHandler
         }
     }
 
-    private void Call(EtcdCall call, Action<NodeReply> answered)
+    private void Call(EtcdCall call, Action<NodeReply> onReply)
     {
-        OpenCall open = new(answered);
+        OpenCall open = new(onReply);
         _open.Add(call, open);
         _tasks.Start(async () =>
         {
-            (GrpcStatus status, byte[] answer) = await _api.CallAsync(call.Method, call.Request, open.Cancellation.Token, call.Caller);
-            if (_open.Remove(call)) answered(new EtcdReply(status, answer));
+            (GrpcStatus status, byte[] response) = await _api.CallAsync(call.Method, call.Request, open.Cancellation.Token, call.Caller);
+            if (_open.Remove(call)) onReply(new EtcdReply(status, response));
         });
     }
 
     /// <summary>Sends the responses of a stream of watches one after another, until somebody ends it.</summary>
-    private void Watch(WatchCall call, Action<NodeReply> answered)
+    private void Watch(WatchCall call, Action<NodeReply> onReply)
     {
-        OpenCall open = new(answered);
+        OpenCall open = new(onReply);
         _open.Add(call, open);
-        WatchPump pump = new(_tasks, news => _api.Watch(news), answer =>
+        WatchPump pump = new(_tasks, news => _api.Watch(news), response =>
         {
-            if (_open.ContainsKey(call)) answered(new WatchReply(answer, call.Request is null ? _api.ToMessage(answer).ToByteArray() : []));
+            if (_open.ContainsKey(call)) onReply(new WatchReply(response, call.Request is null ? _api.ToMessage(response).ToByteArray() : []));
         });
         open.Cancellation.Token.Register(pump.End);
-        pump.Ask(stream => call.Request is null ? Create(stream, call.Bytes) : stream.Create(call.Request));
+        pump.Enqueue(stream => call.Request is null ? Create(stream, call.Bytes) : stream.Create(call.Request));
         open.Pump = pump;
     }
 
     private static IEnumerable<WatchResult> Create(WatchStream stream, byte[] request) =>
         WatchRequest.Parser.ParseFrom(request).CreateRequest is { } create ? stream.Create(WatchMessages.ToRequest(create)) : [];
 
-    private sealed class OpenCall(Action<NodeReply> answered)
+    private sealed class OpenCall(Action<NodeReply> onReply)
     {
-        public Action<NodeReply> Answered => answered;
+        public Action<NodeReply> OnReply => onReply;
 
         public CancellationTokenSource Cancellation { get; } = new();
 

@@ -32,7 +32,7 @@ internal abstract record NodeReply;
 
 internal sealed record CommandReply(CommandResult Result) : NodeReply;
 
-internal sealed record LeaseReply(LeaseResponse? Answer) : NodeReply;
+internal sealed record LeaseReply(LeaseResponse? Response) : NodeReply;
 
 internal sealed record TransferReply : NodeReply;
 

@@ -192,7 +192,7 @@ internal sealed class NodeMachine
         PeerFrame frame = PeerFrameCodec.TryRead(bytes.AsMemory(PeerFrameCodec.LengthSize))
             ?? throw new InvalidDataException("A frame of a member is not valid.");
         World.Observations.Publish(new FrameArrived(Id, from, frame));
-        _process.Post(new PeerSaid(from, frame));
+        _process.Post(new FrameReceived(from, frame));
     }
 
     /// <summary>A connection to the peer has closed, and its port refuses new ones.</summary>

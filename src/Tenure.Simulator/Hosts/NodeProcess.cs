@@ -29,7 +29,7 @@ internal sealed class NodeProcess
     private readonly Queue<NodeEvent> _inbox = new();
 
     /// <summary>Calls that arrived while the process was stopped. It has not seen them yet.</summary>
-    private readonly Queue<(NodeCall Call, Action<NodeReply> Answered)> _unseen = new();
+    private readonly Queue<(NodeCall Call, Action<NodeReply> OnReply)> _unseen = new();
 
     private readonly ArrayBufferWriter<byte> _frame = new();
     private readonly bool _isTuned;
@@ -38,7 +38,7 @@ internal sealed class NodeProcess
     private MonotonicTime? _stoppedAt;
 
     private WriteId _durable;
-    private WriteId _told;
+    private WriteId _reported;
     private TimeSpan _busyUntil;
     private TimeSpan _alarm = TimeSpan.MaxValue;
     private bool _isTurnDue;
@@ -91,10 +91,10 @@ internal sealed class NodeProcess
     }
 
     /// <summary>Handles a client's request. The client gets exactly one response, even if the process ends first.</summary>
-    public void Serve(NodeCall call, Action<NodeReply> answered)
+    public void Serve(NodeCall call, Action<NodeReply> onReply)
     {
-        if (_isStopped) _unseen.Enqueue((call, answered));
-        else if (Take(call, answered) is { } happened) Post(happened);
+        if (_isStopped) _unseen.Enqueue((call, onReply));
+        else if (Take(call, onReply) is { } happened) Post(happened);
     }
 
     /// <summary>
@@ -132,9 +132,9 @@ internal sealed class NodeProcess
         _log.Continue();
         _snapshots.Continue();
         _etcd.Continue();
-        while (_unseen.TryDequeue(out (NodeCall Call, Action<NodeReply> Answered) unseen))
+        while (_unseen.TryDequeue(out (NodeCall Call, Action<NodeReply> OnReply) unseen))
         {
-            if (Take(unseen.Call, unseen.Answered) is { } happened) _inbox.Enqueue(happened);
+            if (Take(unseen.Call, unseen.OnReply) is { } happened) _inbox.Enqueue(happened);
         }
 
         News();
@@ -148,7 +148,7 @@ internal sealed class NodeProcess
         _snapshots.End();
         _requests.BreakAll();
         _etcd.End();
-        foreach ((_, Action<NodeReply> answered) in _unseen) answered(new BrokenReply());
+        foreach ((_, Action<NodeReply> onReply) in _unseen) onReply(new BrokenReply());
     }
 
     /// <summary>The process dies while it writes a frame. Only a part of the frame reaches the disk.</summary>
@@ -165,10 +165,10 @@ internal sealed class NodeProcess
     }
 
     /// <summary>Returns the event for the loop, or null if there is none.</summary>
-    private NodeEvent? Take(NodeCall call, Action<NodeReply> answered)
+    private NodeEvent? Take(NodeCall call, Action<NodeReply> onReply)
     {
-        if (call is not ApiCall api) return _requests.Begin(call, answered);
-        _etcd.Serve(api, answered);
+        if (call is not ApiCall api) return _requests.Begin(call, onReply);
+        _etcd.Serve(api, onReply);
         return null;
     }
 
@@ -226,13 +226,13 @@ internal sealed class NodeProcess
     {
         if (_stoppedAt is { } stopped && _interrupted is null)
         {
-            if (now > stopped) _core.StoodStill(now - stopped);
+            if (now > stopped) _core.Stalled(now - stopped);
             _stoppedAt = null;
         }
 
-        if (_durable > _told)
+        if (_durable > _reported)
         {
-            _told = _durable;
+            _reported = _durable;
             if (_isTuned) _core.NoteSyncTime(_log.LastSyncTime);
             _core.Written(_durable, now);
         }
@@ -240,8 +240,8 @@ internal sealed class NodeProcess
         for (; events > 0; events--) _core.Handle(_inbox.Dequeue(), now);
         _core.Settle(now);
         CarryOut();
-        _witness.Look(_core);
-        _requests.AnswerCompleted();
+        _witness.Observe(_core);
+        _requests.ReplyToCompleted();
         if (_core.IsRemoved) _machine.LearnsOfRemoval();
     }
 

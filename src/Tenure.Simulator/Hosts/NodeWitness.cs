@@ -65,7 +65,7 @@ internal sealed class NodeWitness
     }
 
     /// <summary>Reports the member's state after a batch, when the outbox is empty.</summary>
-    public void Look(NodeCore core)
+    public void Observe(NodeCore core)
     {
         foreach (RoleChange change in core.RoleChanges) Publish(new RoleChanged(_id, change.Role, change.Term, change.Leader));
         core.RoleChanges.Clear();

@@ -149,7 +149,7 @@ internal sealed class ProgressDemand(SimulatedWorld world, Scenario scenario)
         {
             bool isServed = false;
             bool isLate = false;
-            Ask();
+            SendRequest();
             world.Scheduler.After(TimeToServe, () =>
             {
                 isLate = true;
@@ -160,10 +160,10 @@ internal sealed class ProgressDemand(SimulatedWorld world, Scenario scenario)
 
             // Repeat the request, as any client does, if nobody can know its result. Its entry may be inside a
             // snapshot.
-            void Ask() => served.Serve(call, reply =>
+            void SendRequest() => served.Serve(call, reply =>
             {
                 isServed |= reply is CommandReply;
-                if (!isServed && !isLate) world.Scheduler.After(RetryPause, Ask);
+                if (!isServed && !isLate) world.Scheduler.After(RetryPause, SendRequest);
             });
         }
     }

@@ -20,7 +20,7 @@ internal sealed class RequestTable(NodeId self, ulong firstNumber, Func<StoreRoo
     private ulong _lastNumber = firstNumber;
 
     /// <summary>Returns the event for the loop, or null if there was a response at once.</summary>
-    public NodeEvent? Begin(NodeCall call, Action<NodeReply> answered)
+    public NodeEvent? Begin(NodeCall call, Action<NodeReply> onReply)
     {
         switch (call)
         {
@@ -28,44 +28,44 @@ internal sealed class RequestTable(NodeId self, ulong firstNumber, Func<StoreRoo
                 Command command = hasUsers ? new CallerCommand(Caller.Server, propose.Command) : propose.Command;
                 return Open(
                     Proposal(EnvelopeKind.StoreCommand, into => CommandCodec.Write(into, command)), result =>
-                        new CommandReply(result!.Evaluated()), answered);
+                        new CommandReply(result!.Evaluated()), onReply);
             case AttributesCall attributes:
                 return Open(
                     Proposal(EnvelopeKind.MemberAttributes, into => new MemberAttributes(attributes.Name, []).Write(into, self)),
                     _ => new AttributesReply(),
-                    answered);
+                    onReply);
             case ReadCall { IsLinearizable: true } read:
-                return Open(new ClientRead(), confirmed => new CommandReply(confirmed.Range(read.Query)), answered);
+                return Open(new ClientRead(), confirmed => new CommandReply(confirmed.Range(read.Query)), onReply);
             case ReadCall read:
-                answered(new CommandReply(root().Range(read.Query)));
+                onReply(new CommandReply(root().Range(read.Query)));
                 return null;
             case KeepAliveCall keep:
                 return Open(
-                    new ClientLeaseQuestion(NextNumber(), LeaseQuestionKind.KeepAlive, keep.Lease), answer =>
-                        new LeaseReply(answer), answered);
-            case TimeToLiveCall ask:
+                    new ClientLeaseQuestion(NextNumber(), LeaseQuestionKind.KeepAlive, keep.Lease), response =>
+                        new LeaseReply(response), onReply);
+            case TimeToLiveCall query:
                 return Open(
-                    new ClientLeaseQuestion(NextNumber(), LeaseQuestionKind.TimeToLive, ask.Lease), answer =>
-                        new LeaseReply(answer), answered);
+                    new ClientLeaseQuestion(NextNumber(), LeaseQuestionKind.TimeToLive, query.Lease), response =>
+                        new LeaseReply(response), onReply);
             case TransferCall transfer:
-                return Open(new ClientTransfer(transfer.Target), _ => new TransferReply(), answered);
+                return Open(new ClientTransfer(transfer.Target), _ => new TransferReply(), onReply);
             case MembershipCall change:
                 return Open(
                     new ClientMemberChange(NextNumber(), change.Change, Caller.Server),
                     members => new MembershipReply(members),
-                    answered);
+                    onReply);
             default:
                 throw new ArgumentException($"{call.GetType().Name} is not a call of a client.", nameof(call));
         }
     }
 
     /// <summary>Sends all responses that are ready after a batch.</summary>
-    public void AnswerCompleted()
+    public void ReplyToCompleted()
     {
         int kept = 0;
         for (int i = 0; i < _open.Count; i++)
         {
-            if (_open[i].Reply() is { } reply) _open[i].Answered(reply);
+            if (_open[i].Reply() is { } reply) _open[i].OnReply(reply);
             else _open[kept++] = _open[i];
         }
 
@@ -75,7 +75,7 @@ internal sealed class RequestTable(NodeId self, ulong firstNumber, Func<StoreRoo
     /// <summary>Breaks all connections, because the process ends.</summary>
     public void BreakAll()
     {
-        foreach (OpenRequest open in _open) open.Answered(new BrokenReply());
+        foreach (OpenRequest open in _open) open.OnReply(new BrokenReply());
         _open.Clear();
     }
 
@@ -85,20 +85,20 @@ internal sealed class RequestTable(NodeId self, ulong firstNumber, Func<StoreRoo
         return new ClientProposal(number, Envelope.Seal(kind, self, number, content));
     }
 
-    private ClientRequest<T> Open<T>(ClientRequest<T> request, Func<T, NodeReply> reply, Action<NodeReply> answered)
+    private ClientRequest<T> Open<T>(ClientRequest<T> request, Func<T, NodeReply> reply, Action<NodeReply> onReply)
     {
         _open.Add(new OpenRequest(
-            () => request.Answer switch
+            () => request.Response switch
             {
                 { IsCompletedSuccessfully: true } done => reply(done.Result),
                 { IsFaulted: true, Exception.InnerException: NodeException failed } => new FailureReply(failed.Failure),
                 _ => null,
             },
-            answered));
+            onReply));
         return request;
     }
 
-    public ulong NextNumber() => ++_lastNumber == Envelope.Unanswered ? ++_lastNumber : _lastNumber;
+    public ulong NextNumber() => ++_lastNumber == Envelope.NoResponse ? ++_lastNumber : _lastNumber;
 
-    private readonly record struct OpenRequest(Func<NodeReply?> Reply, Action<NodeReply> Answered);
+    private readonly record struct OpenRequest(Func<NodeReply?> Reply, Action<NodeReply> OnReply);
 }

@@ -36,28 +36,28 @@ internal sealed class ServedNode(NodeProcess process, NodeSettings settings) : I
         Command addressed = Root.Access.Address(command);
         ReadOnlyMemory<byte> envelope =
             Envelope.Seal(EnvelopeKind.StoreCommand, process.Core.Id, number, into => CommandCodec.Write(into, addressed));
-        return (await AskAsync(new ClientProposal(number, envelope), cancellationToken))!;
+        return (await RequestAsync(new ClientProposal(number, envelope), cancellationToken))!;
     }
 
-    public async ValueTask<StoreRoot> ReadAsync(CancellationToken cancellationToken) => await AskAsync(new ClientRead(), cancellationToken);
+    public async ValueTask<StoreRoot> ReadAsync(CancellationToken cancellationToken) => await RequestAsync(new ClientRead(), cancellationToken);
 
     public async ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken) =>
-        await AskAsync(new ClientRead { MayFallBack = true }, cancellationToken);
+        await RequestAsync(new ClientRead { MayFallBack = true }, cancellationToken);
 
     public async ValueTask<LeaseResponse?> KeepAliveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        await AskAsync(new ClientLeaseQuestion(process.NextNumber(), LeaseQuestionKind.KeepAlive, lease), cancellationToken);
+        await RequestAsync(new ClientLeaseQuestion(process.NextNumber(), LeaseQuestionKind.KeepAlive, lease), cancellationToken);
 
     public async ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        await AskAsync(new ClientLeaseQuestion(process.NextNumber(), LeaseQuestionKind.TimeToLive, lease), cancellationToken);
+        await RequestAsync(new ClientLeaseQuestion(process.NextNumber(), LeaseQuestionKind.TimeToLive, lease), cancellationToken);
 
     public async ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken) =>
-        await AskAsync(new ClientTransfer(target), cancellationToken);
+        await RequestAsync(new ClientTransfer(target), cancellationToken);
 
     public async ValueTask DefragmentAsync(CancellationToken cancellationToken) =>
-        await AskAsync(new ClientDefragment(), cancellationToken);
+        await RequestAsync(new ClientDefragment(), cancellationToken);
 
     public async ValueTask<IReadOnlyList<Member>> ChangeMembersAsync(MemberChange request, CancellationToken cancellationToken) =>
-        await AskAsync(new ClientMemberChange(process.NextNumber(), request.Change, request.Caller), cancellationToken);
+        await RequestAsync(new ClientMemberChange(process.NextNumber(), request.Change, request.Caller), cancellationToken);
 
     public IDisposable Watch(KeyRange range, IWatcher watcher, bool seesPast = false)
     {
@@ -65,17 +65,17 @@ internal sealed class ServedNode(NodeProcess process, NodeSettings settings) : I
         return new Watching(process, range, watcher);
     }
 
-    private Task<T> AskAsync<T>(ClientRequest<T> request, CancellationToken cancellationToken)
+    private Task<T> RequestAsync<T>(ClientRequest<T> request, CancellationToken cancellationToken)
     {
         process.Post(request);
-        return AnswerAsync(request).WaitAsync(cancellationToken);
+        return ResponseAsync(request).WaitAsync(cancellationToken);
     }
 
     /// <summary>
     /// Waits for the response of a request. The request's own task completes outside the process, and a direct
     /// continuation would run on the thread pool. An await continues in the process.
     /// </summary>
-    private static async Task<T> AnswerAsync<T>(ClientRequest<T> request) => await request.Answer;
+    private static async Task<T> ResponseAsync<T>(ClientRequest<T> request) => await request.Response;
 
     private sealed class Watching(NodeProcess process, KeyRange range, IWatcher watcher) : IDisposable
     {

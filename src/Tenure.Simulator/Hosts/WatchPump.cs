@@ -11,7 +11,7 @@ internal sealed class WatchPump
     private readonly ProcessTasks _tasks;
     private readonly WatchStream _stream;
     private readonly Action<WatchResult> _send;
-    private readonly Queue<Func<WatchStream, IEnumerable<WatchResult>>> _asked = new();
+    private readonly Queue<Func<WatchStream, IEnumerable<WatchResult>>> _requests = new();
     private IEnumerator<WatchResult>? _speaking;
     private bool _isNews;
     private bool _isTurnDue;
@@ -27,9 +27,9 @@ internal sealed class WatchPump
         });
     }
 
-    public void Ask(Func<WatchStream, IEnumerable<WatchResult>> request)
+    public void Enqueue(Func<WatchStream, IEnumerable<WatchResult>> request)
     {
-        _asked.Enqueue(request);
+        _requests.Enqueue(request);
         Plan();
     }
 
@@ -50,7 +50,7 @@ internal sealed class WatchPump
     {
         _isTurnDue = false;
         if (_isOver) return;
-        if (_speaking is null && Next() is { } answers) _speaking = answers.GetEnumerator();
+        if (_speaking is null && Next() is { } responses) _speaking = responses.GetEnumerator();
         if (_speaking is null) return;
 
         if (_speaking.MoveNext()) _send(_speaking.Current);
@@ -60,9 +60,9 @@ internal sealed class WatchPump
 
     private IEnumerable<WatchResult>? Next()
     {
-        if (_asked.TryDequeue(out Func<WatchStream, IEnumerable<WatchResult>>? request)) return request(_stream);
+        if (_requests.TryDequeue(out Func<WatchStream, IEnumerable<WatchResult>>? request)) return request(_stream);
         if (!_isNews) return null;
         _isNews = false;
-        return _stream.LookAfterWoken();
+        return _stream.ProcessWoken();
     }
 }

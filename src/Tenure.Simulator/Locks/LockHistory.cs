@@ -3,7 +3,7 @@ using Tenure.Simulator.World;
 namespace Tenure.Simulator.Locks;
 
 /// <summary>Checks what the clients of one lock or election send and receive. It knows nothing of the store.</summary>
-/// <param name="keepsPlaces">Whether members learn at once that a client has given up. Otherwise they cannot distinguish
+/// <param name="keepsPlaces">Whether members learn at once that a client has given up. Otherwise they cannot know
 /// which call is the later one, and only the holder is protected.</param>
 internal sealed class LockHistory(bool keepsPlaces) : IChecker
 {

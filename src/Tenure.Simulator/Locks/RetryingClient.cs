@@ -131,7 +131,7 @@ internal sealed class RetryingClient(
         {
             _hasGivenUp |= reply is null;
             if (IsLost(reply)) world.Observations.Publish(new PlaceLost(name, _leaseEnd));
-            if (reply is { Status.IsOk: true }) succeeded(reply.Answer);
+            if (reply is { Status.IsOk: true }) succeeded(reply.Response);
             else failed();
         });
 

@@ -93,7 +93,7 @@ internal abstract class RecordProcess
         Tasks.End();
         Beacon?.Close();
         (_leadership, IsDead) = (null, true);
-        World.Observations.Publish(new LeadershipBelieved(ElectionName, Name, World.Scheduler.Now));
+        World.Observations.Publish(new LeadershipClaimed(ElectionName, Name, World.Scheduler.Now));
     }
 
     /// <summary>Publishes the deadline of the leadership in true time.</summary>
@@ -106,7 +106,7 @@ internal abstract class RecordProcess
             || World.Store.Deposed.Contains(_leadership.Token.Number);
         if (left <= TimeSpan.Zero || mayOverlap) _leadership = null;
         TimeSpan until = _leadership is null ? now : Clock.WhenItReads(Clock.Read(now) + left);
-        World.Observations.Publish(new LeadershipBelieved(ElectionName, Name, until));
+        World.Observations.Publish(new LeadershipClaimed(ElectionName, Name, until));
     }
 
     /// <summary>The program of the process. It starts after the constructor has returned.</summary>

@@ -79,7 +79,7 @@ internal sealed class TaleRecorder : IObserver
 
     private static string Describe(Configuration configuration) => string.Join(
         " ", configuration.Members.ToArray()
-            .Select(member => member.Standing == Standing.Voter ? $"n{member.Id}" : $"n{member.Id}:{member.Standing}"));
+            .Select(member => member.Suffrage == Suffrage.Voter ? $"n{member.Id}" : $"n{member.Id}:{member.Suffrage}"));
 
     private static string Seconds(TimeSpan span) => $"{span.TotalSeconds:0.000} s";
 }

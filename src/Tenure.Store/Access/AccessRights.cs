@@ -10,7 +10,7 @@ internal sealed class AccessRights
     private readonly AccessUser? _user;
     private readonly KeySet[] _readable = [];
     private readonly KeySet[] _writable = [];
-    private readonly StoreError? _stranger;
+    private readonly StoreError? _unauthenticated;
     private readonly bool _isUnlimited;
 
     private AccessRights() => _isUnlimited = true;
@@ -19,11 +19,11 @@ internal sealed class AccessRights
     {
         _name = caller.User;
         _user = rules.Users.GetValueOrDefault(caller.User);
-        _stranger = caller == Caller.Unproven ? StoreError.InvalidToken
+        _unauthenticated = caller == Caller.Unproven ? StoreError.InvalidToken
             : caller.User.IsEmpty ? StoreError.UserEmpty
             : caller.IsCertified || _user?.Since <= caller.KnownAt ? null
             : StoreError.InvalidToken;
-        if (_stranger is not null || _user is null) return;
+        if (_unauthenticated is not null || _user is null) return;
         _isUnlimited = _user.IsRoot;
         if (_isUnlimited) return;
         AccessRole[] roles = [.. _user.Roles.Select(name => rules.Roles.GetValueOrDefault(name)).OfType<AccessRole>()];
@@ -35,25 +35,25 @@ internal sealed class AccessRights
         !rules.IsEnabled || caller == Caller.Server ? All : new AccessRights(rules, caller);
 
     /// <summary>Whether the caller is this user.</summary>
-    public bool IsUser(Bytes name) => _stranger is null && !name.IsEmpty && _name == name;
+    public bool IsUser(Bytes name) => _unauthenticated is null && !name.IsEmpty && _name == name;
 
-    public bool HasRole(Bytes role) => _stranger is null && _user?.Roles.Contains(role) == true;
+    public bool HasRole(Bytes role) => _unauthenticated is null && _user?.Roles.Contains(role) == true;
 
     /// <summary>Everybody may do it who has proven to be a user.</summary>
-    public StoreError? RefuseStranger() => _isUnlimited ? null : _stranger;
+    public StoreError? RefuseUnauthenticated() => _isUnlimited ? null : _unauthenticated;
 
     /// <summary>Only users with the role root may do it.</summary>
     public StoreError? RefuseAdministration() =>
-        _isUnlimited ? null : _stranger ?? (_user is null ? StoreError.UserNotFound : StoreError.PermissionDenied);
+        _isUnlimited ? null : _unauthenticated ?? (_user is null ? StoreError.UserNotFound : StoreError.PermissionDenied);
 
-    public StoreError? RefuseRead(KeyRange range) => _isUnlimited ? null : _stranger ?? Refuse(_readable, range);
+    public StoreError? RefuseRead(KeyRange range) => _isUnlimited ? null : _unauthenticated ?? Refuse(_readable, range);
 
-    public StoreError? RefuseWrite(KeyRange range) => _isUnlimited ? null : _stranger ?? Refuse(_writable, range);
+    public StoreError? RefuseWrite(KeyRange range) => _isUnlimited ? null : _unauthenticated ?? Refuse(_writable, range);
 
     /// <summary>Whoever ends a lease, renews it or attaches a key to it needs the right to write all its keys.</summary>
     public StoreError? RefuseLease(LeaseId lease, in LeaseView leases)
     {
-        if (_isUnlimited || _stranger is not null || lease == LeaseId.None) return RefuseStranger();
+        if (_isUnlimited || _unauthenticated is not null || lease == LeaseId.None) return RefuseUnauthenticated();
         // Each put checks this, so one key represents all others of its permission. Else filling a lease would be quadratic.
         for (Bytes? next = Bytes.Empty; next is { } from && leases.FirstKeyOf(lease, from) is { } key;)
         {
@@ -73,7 +73,7 @@ internal sealed class AccessRights
             DeleteRangeCommand delete => RefuseWrite(delete.Range) ?? (delete.PrevKv ? RefuseRead(delete.Range) : null),
             RangeQuery query => RefuseRead(query.Range),
             TransactionCommand transaction => Refuse(transaction, leases),
-            LeaseGrantCommand => RefuseStranger(),
+            LeaseGrantCommand => RefuseUnauthenticated(),
             LeaseRevokeCommand revoke => RefuseLease(revoke.Lease, leases),
             _ => RefuseAdministration(),
         };
@@ -92,7 +92,7 @@ internal sealed class AccessRights
             if (Refuse(operation, leases) is { } refusal) return refusal;
         }
 
-        return RefuseStranger();
+        return RefuseUnauthenticated();
     }
 
     private static StoreError? Refuse(KeySet[] allowed, KeyRange range) =>

@@ -10,14 +10,14 @@ internal static class ChangeScan
     /// How many events one call reads, whether they belong to the range or not. Otherwise a watcher that is far behind
     /// on a quiet key would block its thread for the whole log.
     /// </summary>
-    public const int MaxEventsLookedAt = 65_536;
+    public const int MaxEventsScanned = 65_536;
 
     public static ChangesResult Run(EventLog events, Revision current, Revision from, KeyRange range, int maxEvents)
     {
         int first = events.FirstFrom(from);
         int end = first;
         int? firstFound = null;
-        for (int found = 0; end < events.Count && found < maxEvents && end - first < MaxEventsLookedAt; end++)
+        for (int found = 0; end < events.Count && found < maxEvents && end - first < MaxEventsScanned; end++)
         {
             if (!range.Contains(events[end].Key)) continue;
             firstFound ??= end;

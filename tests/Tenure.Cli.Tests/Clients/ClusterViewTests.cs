@@ -18,7 +18,7 @@ public sealed class ClusterViewTests
 
         view.Members.Select(each => each.Name).ShouldBe(["n1", "n2", "n3"]);
         view.Leader!.Name.ShouldBe("n1");
-        view.Find("n2")!.Answer.Problem.ShouldBe(problem);
+        view.Find("n2")!.Response.Problem.ShouldBe(problem);
     }
 
     [Theory]

@@ -48,7 +48,7 @@ public sealed class CheckTests
     [InlineData(2)]
     public void The_majority_is_lost_although_the_survivor_has_not_noticed_yet(ulong leader)
     {
-        MemberSnapshot survivor = Member(1, leader) with { QuorumReads = Look<RoundTrips>.Missing("no response") };
+        MemberSnapshot survivor = Member(1, leader) with { QuorumReads = Reading<RoundTrips>.Missing("no response") };
 
         CheckList.Run(Cluster(survivor, Member(2, problem: "gone"), Member(3, problem: "gone")))[0].Advice!
             .ShouldContain("start n1 once with `--force-new-cluster`");
@@ -112,7 +112,7 @@ public sealed class CheckTests
     {
         MemberSnapshot far = Member(2) with
         {
-            QuorumReads = Look<RoundTrips>.Found(new RoundTrips(Milliseconds(151), Milliseconds(200), 10)),
+            QuorumReads = Reading<RoundTrips>.Found(new RoundTrips(Milliseconds(151), Milliseconds(200), 10)),
         };
 
         Cluster(Member(1), far, Member(3)).Problems()
@@ -125,7 +125,7 @@ public sealed class CheckTests
         ClusterSnapshot automatic =
             Cluster(Timed(1, 25, 125, isAuto: true), Timed(2, 25, 140, isAuto: true), Timed(3, 100, 500, isAuto: true));
 
-        (automatic with { Writes = Look<RoundTrips>.Found(new RoundTrips(Milliseconds(120), Milliseconds(900), 20)) }).Problems()
+        (automatic with { Writes = Reading<RoundTrips>.Found(new RoundTrips(Milliseconds(120), Milliseconds(900), 20)) }).Problems()
             .ShouldBeEmpty();
         Cluster(Timed(1, 25, 125, isAuto: true), Timed(2, 100, 500), Timed(3, 100, 500)).Problems().ShouldBeEmpty();
         Cluster(Timed(1, 25, 125, isAuto: true), Timed(2, 500, 5000), Timed(3, 500, 5000)).Problems()
@@ -133,13 +133,13 @@ public sealed class CheckTests
 
         static MemberSnapshot Timed(ulong id, int heartbeat, int timeout, bool isAuto = false) => Member(id) with
         {
-            Timing = new(Milliseconds(heartbeat), Milliseconds(timeout), IsTold: true) { Ceiling = isAuto ? Milliseconds(3000) : null },
+            Timing = new(Milliseconds(heartbeat), Milliseconds(timeout), IsReported: true) { Ceiling = isAuto ? Milliseconds(3000) : null },
         };
     }
 
     [Fact]
     public void Writes_are_slow() =>
-        (Cluster() with { Writes = Look<RoundTrips>.Found(new RoundTrips(Milliseconds(120), Milliseconds(900), 20)) }).Problems()
+        (Cluster() with { Writes = Reading<RoundTrips>.Found(new RoundTrips(Milliseconds(120), Milliseconds(900), 20)) }).Problems()
             .ShouldBe(["Danger round-trips: a write takes: 120 ms; the election timeout is 1000 ms"]);
 
     [Fact]
@@ -147,7 +147,7 @@ public sealed class CheckTests
     {
         MemberSnapshot paused = Member(2) with
         {
-            LocalReads = Look<RoundTrips>.Found(new RoundTrips(Milliseconds(1), Milliseconds(700), 100)),
+            LocalReads = Reading<RoundTrips>.Found(new RoundTrips(Milliseconds(1), Milliseconds(700), 100)),
         };
 
         Cluster(Member(1), paused, Member(3)).Problems()
@@ -157,7 +157,7 @@ public sealed class CheckTests
     [Fact]
     public void The_members_have_different_timeouts()
     {
-        MemberSnapshot hasty = Member(2) with { Timing = new ServerTiming(Milliseconds(10), Milliseconds(500), IsTold: true) };
+        MemberSnapshot hasty = Member(2) with { Timing = new ServerTiming(Milliseconds(10), Milliseconds(500), IsReported: true) };
 
         Cluster(Member(1), hasty).Problems().ShouldContain(
             "Danger timeouts: the members have different heartbeat intervals and election timeouts: "
@@ -185,12 +185,12 @@ public sealed class CheckTests
 
     [Fact]
     public void A_key_is_written_often() =>
-        (Cluster() with { Keys = Look<KeySnapshot>.Found(Keys([Key("a", writes: 3), Key("jobs/progress", writes: 5000)])) }).Problems()
+        (Cluster() with { Keys = Reading<KeySnapshot>.Found(Keys([Key("a", writes: 3), Key("jobs/progress", writes: 5000)])) }).Problems()
         .ShouldBe(["Note hot-keys: the most-written keys are 'jobs/progress' (5000 writes), 'a' (3 writes)"]);
 
     [Fact]
     public void A_key_is_written_fast() =>
-        (Cluster() with { Keys = Look<KeySnapshot>.Found(Keys([Key("beat", writes: 900)], writesPerSecond: 250)) }).Problems()
+        (Cluster() with { Keys = Reading<KeySnapshot>.Found(Keys([Key("beat", writes: 900)], writesPerSecond: 250)) }).Problems()
             .ShouldBe(["Danger hot-keys: 'beat' is written 250 times a second; the most-written keys are 'beat' (900 writes)"]);
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class CheckTests
     {
         KeyValue[] keys = [Key("nightly/by-hand", created: 3), Key("nightly/694d81417acc4754", lease: 0x694d81417acc4754, created: 7)];
 
-        (Cluster() with { Keys = Look<KeySnapshot>.Found(Keys(keys)) }).Problems()
+        (Cluster() with { Keys = Reading<KeySnapshot>.Found(Keys(keys)) }).Problems()
             .ShouldBe(["Broken elections: the key 'nightly/by-hand' in the election 'nightly' has no lease, and it leads"]);
     }
 
@@ -210,7 +210,7 @@ public sealed class CheckTests
     {
         LeaseSnapshot leases = new(1, new Dictionary<long, TimeSpan>()) { Ids = new HashSet<long> { 0x694d81417acc4754 } };
 
-        (Cluster() with { Keys = Look<KeySnapshot>.Found(Keys([Key($"nightly/{lease:x}")])), Leases = Look<LeaseSnapshot>.Found(leases) })
+        (Cluster() with { Keys = Reading<KeySnapshot>.Found(Keys([Key($"nightly/{lease:x}")])), Leases = Reading<LeaseSnapshot>.Found(leases) })
             .Problems()
             .ShouldBe([$"Broken elections: the key 'nightly/{lease:x}' in the election 'nightly' has no lease, and it leads"], reason);
     }
@@ -220,7 +220,7 @@ public sealed class CheckTests
     [InlineData("users/2", "users/694d81417acc4754")]
     [InlineData("traces/80f198ee56343ba8-05e3ac9a4f6e3b90")]
     public void A_key_that_only_looks_like_a_candidates_is_left_alone(params string[] keys) =>
-        (Cluster() with { Keys = Look<KeySnapshot>.Found(Keys([.. keys.Select(key => Key(key))])) }).Problems().ShouldBeEmpty();
+        (Cluster() with { Keys = Reading<KeySnapshot>.Found(Keys([.. keys.Select(key => Key(key))])) }).Problems().ShouldBeEmpty();
 
     [Theory]
     [InlineData(3, true)]
@@ -231,8 +231,8 @@ public sealed class CheckTests
 
         (Cluster() with
         {
-            Keys = Look<KeySnapshot>.Found(Keys([Key("nightly/abc-1", lease: 0xabc)])),
-            Leases = Look<LeaseSnapshot>.Found(leases),
+            Keys = Reading<KeySnapshot>.Found(Keys([Key("nightly/abc-1", lease: 0xabc)])),
+            Leases = Reading<LeaseSnapshot>.Found(leases),
         }).Problems()
             .ShouldBe(isReported ? ["Danger elections: the leader of 'nightly' has a lease of 3 s"] : []);
     }
@@ -242,11 +242,11 @@ public sealed class CheckTests
     {
         MemberSnapshot slow = Member(1) with
         {
-            QuorumReads = Look<RoundTrips>.Found(new RoundTrips(Milliseconds(2), Milliseconds(800), 100)),
+            QuorumReads = Reading<RoundTrips>.Found(new RoundTrips(Milliseconds(2), Milliseconds(800), 100)),
         };
         LeaseSnapshot leases = new(4000, new Dictionary<long, TimeSpan> { [1] = TimeSpan.FromSeconds(2), [2] = TimeSpan.FromSeconds(60) });
 
-        (Cluster(slow, Member(2), Member(3)) with { Leases = Look<LeaseSnapshot>.Found(leases) }).Problems().ShouldBe([
+        (Cluster(slow, Member(2), Member(3)) with { Leases = Reading<LeaseSnapshot>.Found(leases) }).Problems().ShouldBe([
             "Danger leases: 1 lease of 2 last 2 s or little more; the slowest read took 800 ms",
             "Note leases: there are 4000 leases",
         ]);
@@ -261,7 +261,7 @@ public sealed class CheckTests
     public void Plain_http_leaves_the_machine()
     {
         MemberSnapshot open = Member(1);
-        open = open with { View = open.View with { Answer = open.View.Answer with { Url = "http://10.0.0.1:2379" } } };
+        open = open with { View = open.View with { Response = open.View.Response with { Url = "http://10.0.0.1:2379" } } };
 
         Cluster(open, Member(2), Member(3)).Problems().ShouldBe(["Note encryption: plain HTTP beyond this machine: http://10.0.0.1:2379"]);
     }

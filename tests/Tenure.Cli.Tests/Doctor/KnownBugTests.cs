@@ -42,7 +42,7 @@ public sealed class KnownBugTests
     {
         MemberSnapshot other = Member(1, status: status => status.Version = "3.4.2") with
         {
-            Metrics = Look<Metrics>.Found(Metrics.Read("etcd_server_version{server_version=\"3.4.2\"} 1\ntenure_raft_term 1")),
+            Metrics = Reading<Metrics>.Found(Metrics.Read("etcd_server_version{server_version=\"3.4.2\"} 1\ntenure_raft_term 1")),
         };
 
         Found(other).ShouldAllBe(finding => finding.Severity == Severity.Ok);

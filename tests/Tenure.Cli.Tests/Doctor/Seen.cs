@@ -15,9 +15,9 @@ internal static class Seen
         new(members.Length > 0 ? members : [Member(1), Member(2), Member(3)])
         {
             Now = Now,
-            Keys = Look<KeySnapshot>.Found(Keys([])),
-            Jobs = Look<JobSnapshot>.Found(new JobSnapshot([], IsPartial: false, KeptDays: null)),
-            Leases = Look<LeaseSnapshot>.Found(new LeaseSnapshot(0, new Dictionary<long, TimeSpan>())),
+            Keys = Reading<KeySnapshot>.Found(Keys([])),
+            Jobs = Reading<JobSnapshot>.Found(new JobSnapshot([], IsPartial: false, KeptDays: null)),
+            Leases = Reading<LeaseSnapshot>.Found(new LeaseSnapshot(0, new Dictionary<long, TimeSpan>())),
         };
 
     /// <param name="id">The member's id; its name is n and this number.</param>
@@ -51,9 +51,9 @@ internal static class Seen
             new MemberView(id, $"n{id}", new MemberResponse($"http://127.0.0.1:{id}", said, TimeSpan.Zero, problem), isVoter))
         {
             Later = said,
-            LocalReads = Look<RoundTrips>.Found(new RoundTrips(Milliseconds(1), Milliseconds(4), 100)),
-            QuorumReads = Look<RoundTrips>.Found(new RoundTrips(Milliseconds(2), Milliseconds(8), 100)),
-            Metrics = Look<Metrics>.Found(Metrics.Read($"""
+            LocalReads = Reading<RoundTrips>.Found(new RoundTrips(Milliseconds(1), Milliseconds(4), 100)),
+            QuorumReads = Reading<RoundTrips>.Found(new RoundTrips(Milliseconds(2), Milliseconds(8), 100)),
+            Metrics = Reading<Metrics>.Found(Metrics.Read($"""
                 etcd_server_version{"{"}server_version="3.6.12"{"}"} 1
                 etcd_server_quota_backend_bytes 2.147483648e+09
                 etcd_server_leader_changes_seen_total 1
@@ -61,13 +61,13 @@ internal static class Seen
                 {Histogram("etcd_disk_wal_fsync_duration_seconds", (0.001, 500), (0.002, 1000))}
                 {metrics}
                 """)),
-            Timing = ServerTiming.Default with { IsTold = true },
+            Timing = ServerTiming.Default with { IsReported = true },
             Clock = new ClockOffset(Milliseconds(-900), Milliseconds(900)),
         };
     }
 
     public static KeySnapshot Keys(IReadOnlyList<KeyValue> keys, double writesPerSecond = 0) =>
-        new(keys.Count, keys, Look<IReadOnlyList<KeyValue>>.Found([.. keys.OrderByDescending(key => key.Version)]), writesPerSecond);
+        new(keys.Count, keys, Reading<IReadOnlyList<KeyValue>>.Found([.. keys.OrderByDescending(key => key.Version)]), writesPerSecond);
 
     public static KeyValue Key(string name, long lease = 0, long created = 1, long writes = 1) =>
         new() { Key = ByteString.CopyFromUtf8(name), Lease = lease, CreateRevision = created, Version = writes };

@@ -20,7 +20,7 @@ public sealed partial class GuideTests
     public void Every_page_has_a_question_an_answer_and_a_command()
     {
         GuidePage.All.Select(page => page.Number).ShouldBe(Enumerable.Range(1, GuidePage.Count));
-        GuidePage.All.ShouldAllBe(page => page.Question.EndsWith('?') && page.Answer.Count > 0);
+        GuidePage.All.ShouldAllBe(page => page.Question.EndsWith('?') && page.Solution.Count > 0);
         string overview = Read("README.md");
         GuidePage.All.ShouldAllBe(page => overview.Contains($"({page.File})", StringComparison.Ordinal));
     }
@@ -28,7 +28,7 @@ public sealed partial class GuideTests
     /// <summary>The terminal shows the responses as they are.</summary>
     [Fact]
     public void Answers_have_no_markup() =>
-        GuidePage.All.SelectMany(page => page.Answer.Append(page.Question))
+        GuidePage.All.SelectMany(page => page.Solution.Append(page.Question))
             .ShouldAllBe(text => !text.Contains("](") && !text.Contains('*') && !text.Contains('`'));
 
     [SkippableTheory]

@@ -18,7 +18,7 @@ public sealed class LearnCommandTests
         foreach (GuidePage page in GuidePage.All.Skip(8))
         {
             text.ShouldContain(page.Question);
-            text.ShouldContain(page.Answer[^1]);
+            text.ShouldContain(page.Solution[^1]);
             learn.Lines.ShouldContain($"    {page.CommandLine}");
         }
 

@@ -36,7 +36,7 @@ public sealed class SignalSieveTests
     [Fact]
     public void A_stranger_may_have_meant_the_guard_alone()
     {
-        Delay(SignalSender.Stranger).ShouldBe(SignalSieve.Doubt);
+        Delay(SignalSender.Other).ShouldBe(SignalSieve.Doubt);
         Delay(SignalSender.Run).ShouldBeNull();
     }
 

@@ -289,7 +289,7 @@ public sealed class ServeSettingsTests
         NodeOptions options = ReadWith(variables, typed.Split(' ')).ToNodeOptions();
 
         options.Validate();
-        TimeSpan[] times = [options.EffectiveHeartbeatInterval, options.Tuning!.Floor, options.Tuning.Ceiling, options.ElectionTimeoutMax];
+        TimeSpan[] times = [options.EffectiveHeartbeatInterval, options.Tuning!.Min, options.Tuning.Max, options.ElectionTimeoutMax];
         times.Select(time => (int)time.TotalMilliseconds).ShouldBe([heartbeat, floor, ceiling, untuned]);
     }
 

@@ -78,9 +78,9 @@ internal static class FrameCases
     {
         Gen<ClusterMember> members =
             from id in Gen.Choose(1, 20)
-            from standing in Gen.Elements(Enum.GetValues<Standing>())
+            from suffrage in Gen.Elements(Enum.GetValues<Suffrage>())
             from context in Memory()
-            select new ClusterMember(new NodeId((ulong)id), standing, context);
+            select new ClusterMember(new NodeId((ulong)id), suffrage, context);
         return Any.ArrayOf(members, max: 5).Select(each => new Configuration(each.DistinctBy(member => member.Id)));
     }
 

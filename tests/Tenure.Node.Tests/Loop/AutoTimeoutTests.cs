@@ -34,7 +34,7 @@ public sealed class AutoTimeoutTests
         foreach (int pause in (int[])[30, 60, 150, 400, 1100])
         {
             _cluster.RunWithout(leader, Ms(pause));
-            leader.StoodStill(Ms(pause));
+            leader.Stalled(Ms(pause));
             _cluster.Run(Ms(500));
         }
 
@@ -46,7 +46,7 @@ public sealed class AutoTimeoutTests
     {
         NodeCore leader = Settle(_cluster);
 
-        leader.StoodStill(Ms(80));
+        leader.Stalled(Ms(80));
         _cluster.Run(Ms(100));
 
         _cluster.Alive.ShouldAllBe(core => core.ElectionTimeout > Ms(400));

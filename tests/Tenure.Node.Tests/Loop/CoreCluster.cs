@@ -170,8 +170,8 @@ internal sealed class CoreCluster
 
     public T Finish<T>(ClientRequest<T> request)
     {
-        RunUntil(() => request.Answer.IsCompleted, "an answer");
-        return request.Answer.GetAwaiter().GetResult();
+        RunUntil(() => request.Response.IsCompleted, "an answer");
+        return request.Response.GetAwaiter().GetResult();
     }
 
     public void RunUntil(Func<bool> reached, string what)
@@ -205,7 +205,7 @@ internal sealed class CoreCluster
         _underWay.Clear();
         foreach ((NodeId from, NodeId to, PeerFrame frame) in delivered)
             if (!Loses(to, frame) && !_dead.Contains(to) && !_cutOff.Contains(from) && !_cutOff.Contains(to))
-                _cores.GetValueOrDefault(to)?.Handle(new PeerSaid(from, Alters(to, frame)), Now);
+                _cores.GetValueOrDefault(to)?.Handle(new FrameReceived(from, Alters(to, frame)), Now);
     }
 
     private void Settle(NodeCore core)

@@ -43,7 +43,7 @@ public sealed class LaggingRulesTests
     {
         if (hasUsers) EnableUsers();
 
-        _leader.Handle(new PeerSaid(_follower.Id, new MembershipFrame(1, Addition, IsRepeated: false)), _cluster.Now);
+        _leader.Handle(new FrameReceived(_follower.Id, new MembershipFrame(1, Addition, IsRepeated: false)), _cluster.Now);
         _cluster.Run(TimeSpan.FromSeconds(1));
 
         _leader.Members.Members.Count.ShouldBe(members);
@@ -82,7 +82,7 @@ public sealed class LaggingRulesTests
 
         _cluster.Finish(ReadOrFallBack(_follower)).ShouldBeSameAs(_follower.Root);
 
-        ReadOrFallBack(_follower).IsAnswered.ShouldBeTrue();
+        ReadOrFallBack(_follower).IsCompleted.ShouldBeTrue();
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class LaggingRulesTests
 
         FailureOf(ReadOrFallBack(restarted)).ShouldBe(NodeFailure.RulesUnknown);
 
-        ReadOrFallBack(restarted).Answer.IsFaulted.ShouldBeTrue("the next request does not wait again");
+        ReadOrFallBack(restarted).Response.IsFaulted.ShouldBeTrue("the next request does not wait again");
 
         _cluster.Run(TimeSpan.FromSeconds(10));
         ClientRead read = ReadOrFallBack(restarted);

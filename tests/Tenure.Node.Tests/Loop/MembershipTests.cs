@@ -185,8 +185,8 @@ public sealed class MembershipTests
 
     private static NodeFailure Refusal(CoreCluster cluster, ClientMemberChange change)
     {
-        cluster.RunUntil(() => change.Answer.IsCompleted, "an answer");
-        return change.Answer.Exception!.InnerException.ShouldBeOfType<NodeException>().Failure;
+        cluster.RunUntil(() => change.Response.IsCompleted, "an answer");
+        return change.Response.Exception!.InnerException.ShouldBeOfType<NodeException>().Failure;
     }
 
     private void Put(NodeCore at) => _cluster.Finish(_cluster.Propose(at, new PutCommand(Bytes.Utf8("a"), Bytes.Utf8("x"))));

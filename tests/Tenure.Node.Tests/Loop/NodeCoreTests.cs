@@ -55,7 +55,7 @@ public sealed class NodeCoreTests
         _cluster.CutOff(old);
         ClientProposal proposal = _cluster.Propose(old, Put("a", "old"));
         _cluster.Run(TimeSpan.FromSeconds(2));
-        proposal.Answer.IsCompleted.ShouldBeFalse();
+        proposal.Response.IsCompleted.ShouldBeFalse();
         old.Role.ShouldNotBe(Role.Leader);
 
         _cluster.Heal();
@@ -96,7 +96,7 @@ public sealed class NodeCoreTests
         Transfer(leader, follower);
         _cluster.Finish(proposal).ShouldBeOfType<PutResult>();
         Transfer(follower, leader);
-        leader.Handle(new PeerSaid(follower.Id, late!), _cluster.Now);
+        leader.Handle(new FrameReceived(follower.Id, late!), _cluster.Now);
         _cluster.Run(TimeSpan.FromSeconds(1));
 
         leader.Role.ShouldBe(Role.Leader);
@@ -122,7 +122,7 @@ public sealed class NodeCoreTests
 
         ClientProposal proposal = _cluster.Propose(leader, Put("a", "1"));
         _cluster.Run(TimeSpan.FromSeconds(1));
-        proposal.Answer.IsCompleted.ShouldBeFalse();
+        proposal.Response.IsCompleted.ShouldBeFalse();
     }
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class NodeCoreTests
 
         _cluster.Run(TimeSpan.FromSeconds(2));
 
-        read.Answer.IsCompleted.ShouldBeFalse();
+        read.Response.IsCompleted.ShouldBeFalse();
         _cluster.Heal();
         _cluster.Finish(read).ShouldNotBeNull();
     }
@@ -205,7 +205,7 @@ public sealed class NodeCoreTests
 
         ClientLeaseQuestion question = _cluster.Ask(old, LeaseQuestionKind.TimeToLive, Lease);
         _cluster.Run(TimeSpan.FromSeconds(3));
-        question.Answer.IsCompleted.ShouldBeFalse("it reaches no quorum");
+        question.Response.IsCompleted.ShouldBeFalse("it reaches no quorum");
         _cluster.Heal();
 
         // By its own clock, which nobody renewed, there would be 17 seconds left.
@@ -221,7 +221,7 @@ public sealed class NodeCoreTests
 
         ClientLeaseQuestion renewal = _cluster.Ask(old, LeaseQuestionKind.KeepAlive, Lease);
         _cluster.Run(TimeSpan.FromSeconds(5));
-        renewal.Answer.IsCompleted.ShouldBeFalse("it reaches no quorum");
+        renewal.Response.IsCompleted.ShouldBeFalse("it reaches no quorum");
         _cluster.Heal();
 
         _cluster.Finish(renewal).ShouldBe(new LeaseResponse(60, 60));
@@ -293,7 +293,7 @@ public sealed class NodeCoreTests
 
         first.Handle(late, _cluster.Now);
 
-        late.IsAnswered.ShouldBeTrue();
+        late.IsCompleted.ShouldBeTrue();
         Failure(late).ShouldBe(NodeFailure.NotLeader);
         first.Role.ShouldBe(Role.Leader);
     }

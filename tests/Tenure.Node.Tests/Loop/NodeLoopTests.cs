@@ -40,7 +40,7 @@ public sealed class NodeLoopTests
             new MemoryDisk(), new LogIdentity(options.ClusterId, options.Id), options.ToFirstSnapshot(), salt: 0);
         await using var loop = new NodeLoop(options, storage, seed: 1, clock, NullLogger.Instance);
         loop.Start(new RecordingNetwork());
-        loop.Post(new PeerSaid(
+        loop.Post(new FrameReceived(
             leader,
             new RaftFrame(new AppendRequest(leader, options.Id, new Term(1), LogPosition.Start, [], LogIndex.Zero, 1))));
         SpinWait.SpinUntil(() => loop.Status.Leader == leader, Deadline).ShouldBeTrue();

@@ -20,7 +20,7 @@ public sealed class ProposalHandlerTests
 
         handler.Expire(new MonotonicTime(15));
 
-        lost.Answer.IsFaulted.ShouldBeTrue();
+        lost.Response.IsFaulted.ShouldBeTrue();
         handler.Ready().ShouldHaveSingleItem().ToArray().ShouldBe([2]);
     }
 
@@ -44,7 +44,7 @@ public sealed class ProposalHandlerTests
         else handler.Restored(new Term(1));
         handler.Add(large[2]);
 
-        large[1].Answer.Exception!.InnerException.ShouldBeOfType<NodeException>().Failure.ShouldBe(NodeFailure.TooManyRequests);
+        large[1].Response.Exception!.InnerException.ShouldBeOfType<NodeException>().Failure.ShouldBe(NodeFailure.TooManyRequests);
         handler.Ready().Select(envelope => envelope.Length).ShouldBe([100, 5000]);
     }
 }

@@ -136,8 +136,8 @@ public sealed class SnapshotTests
         _cluster.Loses = (_, _) => false;
         _cluster.RunUntil(() => follower.Applied == leader.Applied, "the follower to catch up");
 
-        proposal.Answer.IsFaulted.ShouldBeTrue();
-        proposal.Answer.Exception!.InnerException.ShouldBeOfType<NodeException>().Failure.ShouldBe(NodeFailure.TimedOut);
+        proposal.Response.IsFaulted.ShouldBeTrue();
+        proposal.Response.Exception!.InnerException.ShouldBeOfType<NodeException>().Failure.ShouldBe(NodeFailure.TimedOut);
         _cluster.Run(TimeSpan.FromSeconds(10));
         leader.Root.Find(Bytes.Utf8("once"))!.Version.ShouldBe(1);
     }

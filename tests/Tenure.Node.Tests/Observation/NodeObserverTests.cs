@@ -29,7 +29,7 @@ public sealed class NodeObserverTests
         Run(after: 5100, due: 100);
 
         _log.Lines.ShouldBe(["StoodStill: This member was paused for 5100 ms. Its process or its machine was paused, or too busy."]);
-        _observer.Troubles.ShouldHaveSingleItem()
+        _observer.Incidents.ShouldHaveSingleItem()
             .ShouldBe(new Incident(_clock.GetUtcNow(), IncidentKind.StoodStill, TimeSpan.FromMilliseconds(5100)));
     }
 

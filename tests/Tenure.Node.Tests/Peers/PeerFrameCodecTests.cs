@@ -12,8 +12,8 @@ public sealed class PeerFrameCodecTests
     private static readonly LogPosition Position = new(new Term(2), new LogIndex(9));
 
     private static readonly Configuration Members = new([
-        new ClusterMember(From, Standing.Voter, "here"u8.ToArray()),
-        new ClusterMember(To, Standing.Learner, default),
+        new ClusterMember(From, Suffrage.Voter, "here"u8.ToArray()),
+        new ClusterMember(To, Suffrage.Learner, default),
     ]);
 
     public static TheoryData<int> Frames { get; } = [.. Enumerable.Range(0, All().Length)];

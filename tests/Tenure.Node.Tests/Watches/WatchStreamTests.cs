@@ -102,7 +102,7 @@ public sealed class WatchStreamTests : IDisposable
         _node.Apply(Put("a", "1"));
 
         // The watch was not woken yet, and nobody has to wait for that.
-        Say(_stream.AnswerProgress()).ShouldBe(["0: a=1 through 2", "progress 2"]);
+        Say(_stream.RespondWithProgress()).ShouldBe(["0: a=1 through 2", "progress 2"]);
     }
 
     /// <summary>etcd issue 15220: the response overtook the changes of a watch that was still catching up.</summary>
@@ -111,12 +111,12 @@ public sealed class WatchStreamTests : IDisposable
     {
         _node.Apply([.. Enumerable.Range(0, 2500).Select(number => Put("a", $"{number}"))]);
         Say(_stream.Create(new WatchRequest(0, Key("a"), new Revision(2))));
-        Say(_stream.AnswerProgress()).ShouldBeEmpty("the watch has not begun");
+        Say(_stream.RespondWithProgress()).ShouldBeEmpty("the watch has not begun");
         _node.Register();
 
         // It begins in the middle of its past, and other keys change before the client has read all of it.
         List<string> said = [];
-        foreach (WatchResult answer in _stream.LookAfterWoken())
+        foreach (WatchResult answer in _stream.ProcessWoken())
         {
             if (said.Count == 0) _node.Apply(Put("a", "newest"), Put("b", "1"));
             said.AddRange(Say([answer]));
@@ -136,7 +136,7 @@ public sealed class WatchStreamTests : IDisposable
         _node.Apply(Put("a", "1"));
 
         List<string> said = [];
-        foreach (WatchResult answer in _stream.AnswerProgress())
+        foreach (WatchResult answer in _stream.RespondWithProgress())
         {
             if (said.Count == 0) _node.Apply(Put("b", "1"), Put("b", "2"), new CompactCommand(new Revision(4)));
             said.AddRange(Say([answer]));
@@ -152,7 +152,7 @@ public sealed class WatchStreamTests : IDisposable
     {
         _node.Apply(Put("b", "1"), Put("b", "2"));
         Say(_stream.Create(new WatchRequest(0, Key("a"), new Revision(2))));
-        Say(_stream.AnswerProgress()).ShouldBeEmpty("the watch has not begun");
+        Say(_stream.RespondWithProgress()).ShouldBeEmpty("the watch has not begun");
 
         _node.Register();
 
@@ -170,13 +170,13 @@ public sealed class WatchStreamTests : IDisposable
         Say(_stream.Create(new WatchRequest(0, Key("a"), new Revision(5))));
         _node.Register();
         Look().ShouldBeEmpty();
-        Say(_stream.AnswerProgress()).ShouldBeEmpty();
+        Say(_stream.RespondWithProgress()).ShouldBeEmpty();
 
         _node.Apply(Put("a", "2"), Put("a", "3"), Put("a", "4"));
         _node.WakeWatchers();
         Look().ShouldBeEmpty();
 
-        Say(_stream.AnswerProgress()).ShouldBe(["progress 4"], "the client goes on from 5 then, as it wanted");
+        Say(_stream.RespondWithProgress()).ShouldBe(["progress 4"], "the client goes on from 5 then, as it wanted");
         _node.Apply(Put("a", "5"));
         _node.WakeWatchers();
         Look().ShouldBe(["1: a=5 through 5"]);
@@ -193,7 +193,7 @@ public sealed class WatchStreamTests : IDisposable
         Watch("a");
         _node.Apply(Put("b", "1"), Put("b", "2"), new CompactCommand(new Revision(3)), Put("a", "1"));
 
-        Say(_stream.AnswerProgress()).ShouldBe(["0: a=1 through 4", "progress 4"]);
+        Say(_stream.RespondWithProgress()).ShouldBe(["0: a=1 through 4", "progress 4"]);
     }
 
     [Fact]
@@ -248,7 +248,7 @@ public sealed class WatchStreamTests : IDisposable
         while (_news > 0)
         {
             _news = 0;
-            said.AddRange(Say(_stream.LookAfterWoken()));
+            said.AddRange(Say(_stream.ProcessWoken()));
         }
 
         return [.. said];

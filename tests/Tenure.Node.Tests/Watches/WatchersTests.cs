@@ -12,7 +12,7 @@ public sealed class WatchersTests
         Watchers watchers = new(store.Root.Revision);
         CountingWatcher watcher = new();
         watchers.Add(KeyRange.Prefix(Bytes.Utf8("last")), watcher, store.Root);
-        Operation[] puts = [.. Enumerable.Range(0, ChangeScan.MaxEventsLookedAt).Select(i => new PutCommand(Bytes.Utf8($"{i}"), default))];
+        Operation[] puts = [.. Enumerable.Range(0, ChangeScan.MaxEventsScanned).Select(i => new PutCommand(Bytes.Utf8($"{i}"), default))];
 
         store.Apply(new TransactionCommand([], puts, []));
         store.Apply(new PutCommand(Bytes.Utf8("last"), default));

@@ -10,7 +10,7 @@ public sealed class ConfigurationFuzzTests
         input => ConfigurationCodec.TryRead(input) is not null,
         [
             ConfigurationCodec.Write(Configuration.OfVoters([new NodeId(1), new NodeId(2), new NodeId(3)])),
-            ConfigurationCodec.Write(Configuration.Empty.With(new ClusterMember(new NodeId(9), Standing.Joining, new byte[20]))),
+            ConfigurationCodec.Write(Configuration.Empty.With(new ClusterMember(new NodeId(9), Suffrage.Joining, new byte[20]))),
         ],
         allocation: 64);
 }

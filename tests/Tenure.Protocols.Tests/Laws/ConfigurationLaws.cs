@@ -10,9 +10,9 @@ public sealed class ConfigurationLaws
 {
     private static readonly Gen<ClusterMember> Members =
         from id in Gen.Choose(1, 20)
-        from standing in Gen.Elements(Enum.GetValues<Standing>())
+        from suffrage in Gen.Elements(Enum.GetValues<Suffrage>())
         from context in Any.Bytes
-        select new ClusterMember(new NodeId((ulong)id), standing, context);
+        select new ClusterMember(new NodeId((ulong)id), suffrage, context);
 
     /// <summary>No half is empty: nobody could decide anything then.</summary>
     private static readonly Gen<Configuration> Configurations = Any.ArrayOf(Members, max: 7)
@@ -96,5 +96,5 @@ public sealed class ConfigurationLaws
     private static string Text(Configuration configuration) =>
         string.Join(
             ' ',
-            configuration.Members.ToArray().Select(member => $"{member.Id} {member.Standing} {Convert.ToHexString(member.Context.Span)}"));
+            configuration.Members.ToArray().Select(member => $"{member.Id} {member.Suffrage} {Convert.ToHexString(member.Context.Span)}"));
 }

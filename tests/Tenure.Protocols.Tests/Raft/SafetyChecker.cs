@@ -97,11 +97,11 @@ internal sealed class SafetyChecker : IClusterObserver
     private bool IsDurableOnQuorum(Entry entry, Configuration configuration)
     {
         ClusterMember[] members = configuration.Members.ToArray();
-        return Majority(Standing.Voter, Standing.Incoming) && Majority(Standing.Voter, Standing.Outgoing);
+        return Majority(Suffrage.Voter, Suffrage.Incoming) && Majority(Suffrage.Voter, Suffrage.Outgoing);
 
-        bool Majority(Standing one, Standing other)
+        bool Majority(Suffrage one, Suffrage other)
         {
-            ClusterMember[] half = [.. members.Where(member => member.Standing == one || member.Standing == other)];
+            ClusterMember[] half = [.. members.Where(member => member.Suffrage == one || member.Suffrage == other)];
             return half.Count(member => IsDurableOn(Cluster![member.Id], entry)) * 2 > half.Length;
         }
     }

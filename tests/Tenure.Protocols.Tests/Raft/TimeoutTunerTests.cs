@@ -33,7 +33,7 @@ public sealed class TimeoutTunerTests
         Run(TimeSpan.FromSeconds(10));
         _tuner.Timeout.ShouldBeInRange(Ms(400), Ms(450));
         Run(TimeSpan.FromSeconds(80));
-        _tuner.Timeout.ShouldBe(Limits.Floor);
+        _tuner.Timeout.ShouldBe(Limits.Min);
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class TimeoutTunerTests
 
         Run(TimeSpan.FromSeconds(1));
 
-        _tuner.Timeout.ShouldBe(Limits.Floor);
+        _tuner.Timeout.ShouldBe(Limits.Min);
     }
 
     [Theory]
@@ -61,7 +61,7 @@ public sealed class TimeoutTunerTests
             HoldsVotesBack = holdsVotesBack,
         };
         RaftNode node = Start(options);
-        node.Tune(Limits.Floor, _now);
+        node.Tune(Limits.Min, _now);
 
         Follow(node);
 
@@ -72,7 +72,7 @@ public sealed class TimeoutTunerTests
     public void A_timeout_that_rises_extends_the_present_wait()
     {
         RaftNode node = Start(new RaftOptions { Id = Self, Tuning = Limits });
-        node.Tune(Limits.Floor, _now);
+        node.Tune(Limits.Min, _now);
         Follow(node);
 
         node.Tune(Ms(500), _now);

@@ -113,12 +113,12 @@ internal sealed class TracePrinter : IClusterObserver
     private static string Describe(ClusterMember member)
     {
         string context = Encoding.ASCII.GetString(member.Context.Span);
-        return Name(member.Id) + (context.Length > 0 ? $":{context}" : "") + member.Standing switch
+        return Name(member.Id) + (context.Length > 0 ? $":{context}" : "") + member.Suffrage switch
         {
-            Standing.Learner => "?",
-            Standing.Joining => ">",
-            Standing.Incoming => "+",
-            Standing.Outgoing => "-",
+            Suffrage.Learner => "?",
+            Suffrage.Joining => ">",
+            Suffrage.Incoming => "+",
+            Suffrage.Outgoing => "-",
             _ => "",
         };
     }

@@ -62,7 +62,7 @@ public sealed class ClientMemoryTests
         call.Features.Set(client);
         call.Features.Set<IHttpResponseBodyFeature>(new CancelledBody());
 
-        for (int i = 0; i < 10; i++) await Record.ExceptionAsync(() => call.AnswerAsync(200, "text/plain", new string('a', 20_000)));
+        for (int i = 0; i < 10; i++) await Record.ExceptionAsync(() => call.RespondAsync(200, "text/plain", new string('a', 20_000)));
 
         client.IsDropped.ShouldBeFalse();
     }

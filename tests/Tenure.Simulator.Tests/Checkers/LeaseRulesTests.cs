@@ -60,13 +60,13 @@ public sealed class LeaseRulesTests
     [Fact]
     public void Nothing_outlives_its_rule()
     {
-        _rules.Look(At(5)).ShouldBeNull();
-        _rules.Look(At(5.3))!.Text.ShouldContain("still exists");
+        _rules.FindOverdue(At(5)).ShouldBeNull();
+        _rules.FindOverdue(At(5.3))!.Text.ShouldContain("still exists");
 
         _rules.Disturbed(At(4));
-        _rules.Look(At(5.3)).ShouldBeNull("a new leader starts all leases anew");
-        _rules.Asked(Lease, TimeToLive, At(5), until: At(6));
-        _rules.Look(At(10)).ShouldBeNull("a renewal may have been carried out although nobody heard of it");
+        _rules.FindOverdue(At(5.3)).ShouldBeNull("a new leader starts all leases anew");
+        _rules.Requested(Lease, TimeToLive, At(5), until: At(6));
+        _rules.FindOverdue(At(10)).ShouldBeNull("a renewal may have been carried out although nobody heard of it");
     }
 
     [Fact]

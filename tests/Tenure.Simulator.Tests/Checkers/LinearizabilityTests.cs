@@ -153,7 +153,7 @@ public sealed class LinearizabilityTests
 
     private void Do(string client, double from, double? to, KeyValueRequest request, KeyValueResponse? answer)
     {
-        KeyValueOperation operation = new(client, TimeSpan.FromSeconds(from), request) { Answer = answer };
+        KeyValueOperation operation = new(client, TimeSpan.FromSeconds(from), request) { Response = answer };
         if (to is not null) operation.Returned = TimeSpan.FromSeconds(to.Value);
         _history.Add(operation);
     }

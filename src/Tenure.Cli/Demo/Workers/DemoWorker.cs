@@ -96,7 +96,7 @@ internal sealed class DemoWorker
         FencingToken token = leadership.Token;
         for (long n = 1 + await records.TakeOverAsync(token); records == _records && leadership.Remaining > TimeSpan.Zero; n++)
         {
-            StopHereIfTold(n, leadership);
+            StopHereIfRequested(n, leadership);
             await AppendAsync(new Record(n, _name, token.Number, Chronicle.Seconds(_time)), records, token);
             await Task.Delay(Pace, _time, leadership.Lost);
         }
@@ -112,7 +112,7 @@ internal sealed class DemoWorker
         {
             Notify(new TickStarted(_name, tick.Time, token.Number));
             long n = 1 + await _fenced.TakeOverAsync(token);
-            StopHereIfTold(n, leadership);
+            StopHereIfRequested(n, leadership);
             await AppendAsync(new Record(n, _name, token.Number, Chronicle.Seconds(_time)), _fenced, token);
         }
     }
@@ -135,7 +135,7 @@ internal sealed class DemoWorker
     /// Stops the process between the check of the lease and the write. No client can protect itself against a stop at
     /// this point.
     /// </summary>
-    private void StopHereIfTold(long n, Leadership leadership)
+    private void StopHereIfRequested(long n, Leadership leadership)
     {
         if (Interlocked.Exchange(ref _isToPause, 0) == 0) return;
         Notify(new AboutToWrite(_name, n, leadership.Token.Number, Math.Round(leadership.Remaining.TotalMilliseconds)));

@@ -4,7 +4,7 @@ using Tenure.Cli.Processes;
 namespace Tenure.Cli.Demo.Workers;
 
 /// <summary>The demo's side of a worker process.</summary>
-internal sealed class WorkerProcess(string name, IReadOnlyList<string> arguments, Action<DemoEvent> heard) : IAsyncDisposable
+internal sealed class WorkerProcess(string name, IReadOnlyList<string> arguments, Action<DemoEvent> onEvent) : IAsyncDisposable
 {
     private Child? _process;
     private bool _isEndWanted;
@@ -15,7 +15,7 @@ internal sealed class WorkerProcess(string name, IReadOnlyList<string> arguments
     {
         if (_process is not null) await _process.DisposeAsync();
         _isEndWanted = false;
-        _process = await Child.StartAsync(["demo-worker", "--name", name, .. arguments], line => heard(DemoJson.Read(line)));
+        _process = await Child.StartAsync(["demo-worker", "--name", name, .. arguments], line => onEvent(DemoJson.Read(line)));
         _ = ReportEndAsync(_process);
     }
 
@@ -43,6 +43,6 @@ internal sealed class WorkerProcess(string name, IReadOnlyList<string> arguments
     private async Task ReportEndAsync(Child process)
     {
         await process.WaitForExitAsync();
-        if (!_isEndWanted) heard(new Acted(DemoAction.Ended, name, process.Errors) { At = Chronicle.Seconds(TimeProvider.System) });
+        if (!_isEndWanted) onEvent(new Acted(DemoAction.Ended, name, process.Errors) { At = Chronicle.Seconds(TimeProvider.System) });
     }
 }

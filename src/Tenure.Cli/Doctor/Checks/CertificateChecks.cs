@@ -18,7 +18,7 @@ internal static class CertificateChecks
         if (all.Length == 0 || all[0].Key.ExpiresAt - seen.Now >= CertificateInUse.WarningPeriod)
         {
             return [all.Length > 0 ? Finding.Ok($"the first one expires on {all[0].First().Certificate.ExpiryText}")
-                : seen.Answering.Any(member => member.View.Answer.Url.StartsWith("https:", StringComparison.Ordinal))
+                : seen.Responding.Any(member => member.View.Response.Url.StartsWith("https:", StringComparison.Ordinal))
                     ? Finding.Unknown("no handshake completed in time")
                 : Finding.Ok("none is in use")];
         }

@@ -11,7 +11,7 @@ internal static class ClockChecks
     /// <summary>The clocks of the members agree with each other and with this machine's.</summary>
     public static IEnumerable<Finding> Clocks(ClusterSnapshot seen)
     {
-        MemberSnapshot[] members = [.. seen.Answering.Where(member => member.Clock is not null)];
+        MemberSnapshot[] members = [.. seen.Responding.Where(member => member.Clock is not null)];
         if (members.Length == 0)
         {
             yield return Finding.Unknown("no member reports its time");

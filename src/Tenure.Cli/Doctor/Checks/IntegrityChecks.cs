@@ -13,7 +13,7 @@ internal static class IntegrityChecks
         {
             Subject = member?.Name,
             Rule = "all members have the same data",
-            Reference = seen.Answering.Any(each => each.IsEtcd)
+            Reference = seen.Responding.Any(each => each.IsEtcd)
                 ? "https://etcd.io/docs/latest/op-guide/data_corruption"
                 : "docs/server/recovery.md#the-alarm-corrupt",
         };
@@ -27,7 +27,7 @@ internal static class IntegrityChecks
             return finding with { Advice = $"it is no longer a member, so disarm the alarm: {seen.Etcdctl("alarm disarm")}" };
 
         string add = $"add {AdviceCommands.Quote(member.Name)} --peer-urls {AdviceCommands.Quote(string.Join(',', member.View.PeerUrls))}";
-        ClusterSnapshot others = seen.Answering.Any(each => each != member)
+        ClusterSnapshot others = seen.Responding.Any(each => each != member)
             ? seen with { Members = [.. seen.Members.Where(each => each != member)] }
             : seen;
         return finding with
@@ -46,9 +46,9 @@ internal static class IntegrityChecks
     /// </summary>
     public static IEnumerable<Finding> Stalled(ClusterSnapshot seen, MemberSnapshot leader)
     {
-        MemberSnapshot[] stalled = [.. seen.Answering.Where(member => member is { Later: { Leader: not 0 } later, QuorumReads.Value: null }
+        MemberSnapshot[] stalled = [.. seen.Responding.Where(member => member is { Later: { Leader: not 0 } later, QuorumReads.Value: null }
             && later.RaftIndex == member.Status!.RaftIndex && later.RaftIndex < leader.Status!.RaftIndex)];
-        MemberSnapshot? successor = seen.Answering.Except(stalled).FirstOrDefault(member => member != leader && member.View.IsVoter);
+        MemberSnapshot? successor = seen.Responding.Except(stalled).FirstOrDefault(member => member != leader && member.View.IsVoter);
         foreach (MemberSnapshot member in stalled)
         {
             Finding finding = new(

@@ -12,7 +12,7 @@ internal static class LeaderChecks
     {
         MemberSnapshot[] before = Leading(seen, member => member.Status), now = Leading(seen, Latest);
         ulong term = now.Select(member => Latest(member)!.RaftTerm).DefaultIfEmpty().Max();
-        ulong followed = seen.Answering.Select(member => Latest(member)!.Leader).FirstOrDefault(leader => leader != 0);
+        ulong followed = seen.Responding.Select(member => Latest(member)!.Leader).FirstOrDefault(leader => leader != 0);
         if (now.Length == 0 && !seen.HasLostMajority && followed != 0
             && seen.Members.FirstOrDefault(member => member.View.Id == followed) is { } hidden)
         {
@@ -40,7 +40,7 @@ internal static class LeaderChecks
             };
         }
 
-        foreach (MemberSnapshot lost in seen.Answering.Where(member => Latest(member)!.Leader == 0))
+        foreach (MemberSnapshot lost in seen.Responding.Where(member => Latest(member)!.Leader == 0))
         {
             yield return new Finding(Severity.Danger, $"{lost.Name} knows of no leader, but {now[0].Name} leads")
             {
@@ -50,7 +50,7 @@ internal static class LeaderChecks
             };
         }
 
-        ulong earlier = seen.Answering.Max(member => member.Status!.RaftTerm);
+        ulong earlier = seen.Responding.Max(member => member.Status!.RaftTerm);
         yield return term > earlier
             ? new Finding(Severity.Danger, $"the leader changed during the check: from term {earlier} to {term}")
             {
@@ -64,7 +64,7 @@ internal static class LeaderChecks
     public static IEnumerable<Finding> Changes(ClusterSnapshot seen)
     {
         bool isKnown = false;
-        foreach (MemberSnapshot member in seen.Answering)
+        foreach (MemberSnapshot member in seen.Responding)
         {
             if (member.Metrics.Value is not { } metrics || metrics["etcd_server_leader_changes_seen_total"] is not { } changes) continue;
             isKnown = true;
@@ -98,7 +98,7 @@ internal static class LeaderChecks
         if (!seen.HasLostMajority) return finding with { Advice = "check the members' logs, and the network between their peer URLs" };
 
         // Every command that changes the members needs a majority, so the way out begins at a data directory.
-        MemberSnapshot survivor = seen.Answering.OrderByDescending(member => member.View.IsVoter || !member.IsEtcd)
+        MemberSnapshot survivor = seen.Responding.OrderByDescending(member => member.View.IsVoter || !member.IsEtcd)
             .ThenByDescending(member => Latest(member)!.RaftIndex).First();
         string restore = $"--name {AdviceCommands.Quote(survivor.Name)} --data-dir NEW-DIR "
             + $"--initial-cluster {AdviceCommands.Quote(string.Join(',', survivor.View.PeerUrls.Select(url => $"{survivor.Name}={url}")))} "
@@ -118,11 +118,11 @@ internal static class LeaderChecks
         };
     }
 
-    private static MemberSnapshot[] Leading(ClusterSnapshot seen, Func<MemberSnapshot, StatusResponse?> look) =>
+    private static MemberSnapshot[] Leading(ClusterSnapshot seen, Func<MemberSnapshot, StatusResponse?> statusOf) =>
     [
-        .. seen.Answering
-            .Where(member => look(member) is { } status && status.Leader != 0 && status.Leader == member.View.Id)
-            .OrderByDescending(member => look(member)!.RaftTerm),
+        .. seen.Responding
+            .Where(member => statusOf(member) is { } status && status.Leader != 0 && status.Leader == member.View.Id)
+            .OrderByDescending(member => statusOf(member)!.RaftTerm),
     ];
 
     private static StatusResponse? Latest(MemberSnapshot member) => member.Later ?? member.Status;

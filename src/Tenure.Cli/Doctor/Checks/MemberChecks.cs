@@ -14,7 +14,7 @@ internal static class MemberChecks
             bool isLastStraw = member.View.IsVoter && spare <= 0;
             Finding finding = new(
                 isLastStraw ? Severity.Broken : Severity.Danger,
-                $"{member.Name} does not respond: {member.View.Answer.Problem}")
+                $"{member.Name} does not respond: {member.View.Response.Problem}")
             {
                 Subject = member.Name,
                 Rule = seen.HasLostMajority ? "every member responds; the cluster has lost its majority"
@@ -45,7 +45,7 @@ internal static class MemberChecks
                 };
         }
 
-        if (seen.Answering.Count() == seen.Members.Count)
+        if (seen.Responding.Count() == seen.Members.Count)
             yield return Finding.Ok($"{Figures.Count(seen.Members.Count, "member")} responded");
     }
 
@@ -106,7 +106,7 @@ internal static class MemberChecks
 
         // We compare the member's last status with the leader's first one. So the entries had time to arrive.
         (MemberSnapshot Member, long Entries)[] behind =
-            [.. seen.Answering.Where(member => member.Later is not null)
+            [.. seen.Responding.Where(member => member.Later is not null)
                 .Select(member => (member, (long)leader.RaftIndex - (long)member.Later!.RaftAppliedIndex))];
         foreach ((MemberSnapshot member, long entries) in behind.Where(each => each.Entries > ToleratedLag))
         {

@@ -6,7 +6,7 @@ internal static class SecurityChecks
     public static IEnumerable<Finding> Encryption(ClusterSnapshot seen)
     {
         string[] open = [.. seen.Members
-            .Select(member => member.View.Answer.Url)
+            .Select(member => member.View.Response.Url)
             .Where(url => Uri.TryCreate(url, UriKind.Absolute, out Uri? address) && address is { Scheme: "http", IsLoopback: false })];
         yield return open.Length == 0
             ? Finding.Ok("no plain HTTP beyond this machine")

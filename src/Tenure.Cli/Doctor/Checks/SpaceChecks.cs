@@ -13,7 +13,7 @@ internal static class SpaceChecks
     /// <summary>No alarm is raised. Each member reports all alarms in its status.</summary>
     public static IEnumerable<Finding> Alarms(ClusterSnapshot seen)
     {
-        string[] alarms = [.. seen.Answering
+        string[] alarms = [.. seen.Responding
             .SelectMany(member => (member.Later ?? member.Status)!.Errors)
             .Where(error => error.Contains(Alarm, StringComparison.Ordinal))
             .Select(error => error.Trim())
@@ -44,7 +44,7 @@ internal static class SpaceChecks
     public static IEnumerable<Finding> Quota(ClusterSnapshot seen)
     {
         (MemberSnapshot Member, double Quota)[] limited =
-            [.. seen.Answering.Where(member => Limit(member) > 0).Select(member => (member, Limit(member)))];
+            [.. seen.Responding.Where(member => Limit(member) > 0).Select(member => (member, Limit(member)))];
         foreach ((MemberSnapshot member, double quota) in limited.Where(each => IsFull(each.Member, each.Quota)))
         {
             yield return new Finding(
@@ -59,7 +59,7 @@ internal static class SpaceChecks
             };
         }
 
-        MemberSnapshot[] large = [.. seen.Answering.Where(member => member.Status!.DbSize > Budget(member))];
+        MemberSnapshot[] large = [.. seen.Responding.Where(member => member.Status!.DbSize > Budget(member))];
         foreach (MemberSnapshot member in large)
         {
             string size = Figures.Size(member.Status!.DbSize), budget = Figures.Size(Budget(member));
@@ -76,7 +76,7 @@ internal static class SpaceChecks
 
         if (large.Length > 0) yield break;
         if (limited.Length == 0)
-            yield return seen.Answering.Any(member => member.IsEtcd)
+            yield return seen.Responding.Any(member => member.IsEtcd)
                 ? Finding.Unknown("no member reports its quota")
                 : Finding.Ok("there is none");
         else if (!limited.Any(each => IsFull(each.Member, each.Quota)))
@@ -86,7 +86,7 @@ internal static class SpaceChecks
     /// <summary>Most of the database file holds data.</summary>
     public static IEnumerable<Finding> Fragmentation(ClusterSnapshot seen)
     {
-        MemberSnapshot[] hollow = [.. seen.Answering.Where(
+        MemberSnapshot[] hollow = [.. seen.Responding.Where(
             member => member.IsEtcd && IsHollow(member.Status!.DbSize, member.Status.DbSizeInUse))];
         foreach (MemberSnapshot member in hollow)
         {
@@ -111,17 +111,17 @@ internal static class SpaceChecks
 
     /// <summary>Tenure keeps its data in memory, so a higher quota alone would end in a lack of memory.</summary>
     private static string RaiseQuota(ClusterSnapshot seen) =>
-        seen.Answering.Any(member => member.IsEtcd)
+        seen.Responding.Any(member => member.IsEtcd)
             ? "raise --quota-backend-bytes"
             : "give the members more memory, and raise --quota-backend-bytes if it is set";
 
     private static string Manual(ClusterSnapshot seen) =>
-        seen.Answering.Any(member => member.IsEtcd)
+        seen.Responding.Any(member => member.IsEtcd)
             ? "https://etcd.io/docs/latest/op-guide/maintenance"
             : "docs/server/recovery.md#the-alarm-nospace";
 
     private static string FreeSpace(ClusterSnapshot seen) =>
-        $"drop the history with {seen.Compact()} and {AdviceCommands.Defragment(seen.Answering)}";
+        $"drop the history with {seen.Compact()} and {AdviceCommands.Defragment(seen.Responding)}";
 
     /// <summary>Reads the id in "memberID:ID alarm:KIND"; zero if there is none.</summary>
     private static ulong MemberOf(string alarm) =>

@@ -22,7 +22,7 @@ internal static class TimingChecks
     public static IEnumerable<Finding> RoundTrips(ClusterSnapshot seen)
     {
         List<(string What, TimeSpan Time)> trips = [];
-        foreach (MemberSnapshot member in seen.Answering)
+        foreach (MemberSnapshot member in seen.Responding)
         {
             if (member is { LocalReads.Value: { } local, QuorumReads.Value: { } quorum })
                 trips.Add(($"a quorum confirms a read of {member.Name}", quorum.Median - local.Median));
@@ -33,7 +33,7 @@ internal static class TimingChecks
         if (seen.Writes?.Value is { } writes) trips.Add(("a write takes", writes.Median));
         if (trips.Count == 0)
         {
-            string? reason = seen.Answering.Select(member => member.QuorumReads.Problem).FirstOrDefault(problem => problem is not null);
+            string? reason = seen.Responding.Select(member => member.QuorumReads.Problem).FirstOrDefault(problem => problem is not null);
             yield return Finding.Unknown(reason ?? "no member served reads");
             yield break;
         }
@@ -55,7 +55,7 @@ internal static class TimingChecks
     public static IEnumerable<Finding> Pauses(ClusterSnapshot seen)
     {
         (MemberSnapshot Member, TimeSpan Slowest)[] reads =
-            [.. seen.Answering.Where(member => member.LocalReads.Value is not null)
+            [.. seen.Responding.Where(member => member.LocalReads.Value is not null)
                 .Select(member => (member, member.LocalReads.Value!.Slowest))];
         if (reads.Length == 0)
         {
@@ -82,8 +82,8 @@ internal static class TimingChecks
     /// <summary>All members have the same timeouts, or automatic ones that fit the fixed ones.</summary>
     public static IEnumerable<Finding> Timeouts(ClusterSnapshot seen)
     {
-        MemberSnapshot[] told = [.. seen.Answering.Where(member => member.Timing.IsTold)];
-        if (told.Length == 0)
+        MemberSnapshot[] reporting = [.. seen.Responding.Where(member => member.Timing.IsReported)];
+        if (reporting.Length == 0)
         {
             yield return Finding.Unknown(
                 "no member reports its timeouts, so the other checks assume the defaults: "
@@ -91,10 +91,10 @@ internal static class TimingChecks
             yield break;
         }
 
-        string[] values = [.. told.Select(member => $"{member.Name} {member.Timing.Heartbeat.Text()} and "
+        string[] values = [.. reporting.Select(member => $"{member.Name} {member.Timing.Heartbeat.Text()} and "
             + $"{member.Timing.ElectionTimeout.Text()}{(member.Timing.Ceiling is null ? "" : " (automatic)")}")];
-        ServerTiming[] configured = [.. told.Select(member => Configured(member.Timing))];
-        yield return configured.Distinct().Count() == 1 || told.All(member => member.Timing.Ceiling is not null)
+        ServerTiming[] configured = [.. reporting.Select(member => Configured(member.Timing))];
+        yield return configured.Distinct().Count() == 1 || reporting.All(member => member.Timing.Ceiling is not null)
             ? Finding.Ok($"heartbeat interval and election timeout: {values[0]}")
             : new Finding(Severity.Danger, $"the members have different heartbeat intervals and election timeouts: {Figures.Names(values)}")
             {
@@ -108,7 +108,7 @@ internal static class TimingChecks
     public static IEnumerable<Finding> Disk(ClusterSnapshot seen)
     {
         int measured = 0, slow = 0;
-        foreach (MemberSnapshot member in seen.Answering)
+        foreach (MemberSnapshot member in seen.Responding)
         {
             foreach ((string metric, string name, TimeSpan limit) in Syncs)
             {
@@ -136,20 +136,20 @@ internal static class TimingChecks
     {
         if (timing.Ceiling is null) return timing;
         TimeSpan heartbeat = TimeSpan.FromMilliseconds(Math.Max(timing.Heartbeat.TotalMilliseconds, 100));
-        return new ServerTiming(heartbeat, 5 * heartbeat, IsTold: true);
+        return new ServerTiming(heartbeat, 5 * heartbeat, IsReported: true);
     }
 
     /// <summary>Twice what the rule demands, because the next measurement will differ. Servers take no timeout above 50 s.</summary>
     private static ServerTiming Suited(TimeSpan roundTrip)
     {
         TimeSpan heartbeat = TimeSpan.FromMilliseconds(Math.Min(Math.Ceiling(2 * roundTrip.TotalMilliseconds / 10) * 10, 5000));
-        return new ServerTiming(heartbeat, RoundTripsPerTimeout * heartbeat, IsTold: true);
+        return new ServerTiming(heartbeat, RoundTripsPerTimeout * heartbeat, IsReported: true);
     }
 
     private static string Flags(ServerTiming timing) =>
         $"`--heartbeat-interval {timing.Heartbeat.TotalMilliseconds:0} --election-timeout {timing.ElectionTimeout.TotalMilliseconds:0}`";
 
     private static string Timeout(ClusterSnapshot seen) =>
-        $"the election timeout is {seen.ElectionTimeout.Text()}{(seen.Answering.Any(member => member.Timing.IsTold) ? "" : " (assumed)")}"
+        $"the election timeout is {seen.ElectionTimeout.Text()}{(seen.Responding.Any(member => member.Timing.IsReported) ? "" : " (assumed)")}"
         + (seen.ElectionTimeoutLimit > seen.ElectionTimeout ? $", and can rise to {seen.ElectionTimeoutLimit.Text()}" : "");
 }

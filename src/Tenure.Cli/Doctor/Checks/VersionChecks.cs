@@ -11,7 +11,7 @@ internal static class VersionChecks
     /// <summary>No member runs a version of etcd with a bug that harms elections or data.</summary>
     public static IEnumerable<Finding> KnownBugs(ClusterSnapshot seen)
     {
-        ILookup<Version, MemberSnapshot> versions = Versions(seen.Answering.Where(member => member.IsEtcd));
+        ILookup<Version, MemberSnapshot> versions = Versions(seen.Responding.Where(member => member.IsEtcd));
         bool isWell = true;
         foreach (IGrouping<Version, MemberSnapshot> members in versions.OrderBy(members => members.Key))
         {
@@ -47,7 +47,7 @@ internal static class VersionChecks
     /// <summary>All members run the same version.</summary>
     public static IEnumerable<Finding> Mixed(ClusterSnapshot seen)
     {
-        ILookup<Version, MemberSnapshot> versions = Versions(seen.Answering);
+        ILookup<Version, MemberSnapshot> versions = Versions(seen.Responding);
         if (versions.Count <= 1)
         {
             yield return Finding.Ok($"{versions.FirstOrDefault()?.Key}");

@@ -25,22 +25,22 @@ internal sealed class KeyModel : IEquatable<KeyModel>
     public KeyModel? After(KeyValueOperation operation, out bool changed)
     {
         changed = false;
-        KeyValueResponse? answer = operation.Answer;
-        if (answer is { IsRefused: true }) return NamesEndedLease(operation.Request.Then) ? this : null;
+        KeyValueResponse? response = operation.Response;
+        if (response is { IsRefused: true }) return NamesEndedLease(operation.Request.Then) ? this : null;
 
         bool holds = operation.Request.Conditions.All(
             condition => (_keys.GetValueOrDefault(condition.Key)?.Version ?? 0) == condition.Version);
-        if (answer is not null && answer.Succeeded != holds) return null;
+        if (response is not null && response.Succeeded != holds) return null;
 
         IReadOnlyList<KeyStep> steps = holds ? operation.Request.Then : operation.Request.Otherwise;
-        if (answer is not null && answer.Steps.Count != steps.Count) return null;
+        if (response is not null && response.Steps.Count != steps.Count) return null;
         // A put with an ended lease is refused together with the whole request. If there was a response, the request was
         // not refused.
-        if (NamesEndedLease(steps)) return answer is null ? this : null;
+        if (NamesEndedLease(steps)) return response is null ? this : null;
 
-        Draft draft = new(this, answer?.Revision ?? Unknown);
+        Draft draft = new(this, response?.Revision ?? Unknown);
         for (int i = 0; i < steps.Count; i++)
-            if (!draft.Take(steps[i], answer?.Steps[i])) return null;
+            if (!draft.Take(steps[i], response?.Steps[i])) return null;
         changed = draft.HasChanged;
         return draft.Result;
     }
@@ -76,11 +76,11 @@ internal sealed class KeyModel : IEquatable<KeyModel>
 
         public KeyModel Result => _isCopy ? new KeyModel(_keys, _endedLeases) : from;
 
-        public bool Take(KeyStep step, StepResponse? answer) => step.Kind switch
+        public bool Take(KeyStep step, StepResponse? response) => step.Kind switch
         {
-            KeyStepKind.Get => answer is null || Get(step.Key, answer.Value.Found),
+            KeyStepKind.Get => response is null || Get(step.Key, response.Value.Found),
             KeyStepKind.Put => Put(step),
-            KeyStepKind.Delete => Delete(step.Key, answer),
+            KeyStepKind.Delete => Delete(step.Key, response),
             _ => End(step.Lease),
         };
 
@@ -107,10 +107,10 @@ internal sealed class KeyModel : IEquatable<KeyModel>
             return true;
         }
 
-        private bool Delete(string key, StepResponse? answer)
+        private bool Delete(string key, StepResponse? response)
         {
             bool isThere = _keys.ContainsKey(key);
-            if (answer is not null && answer.Value.Deleted != (isThere ? 1 : 0)) return false;
+            if (response is not null && response.Value.Deleted != (isThere ? 1 : 0)) return false;
             if (!isThere) return true;
             Change().Remove(key);
             HasChanged = true;

@@ -5,7 +5,7 @@ namespace Tenure.Simulator.Checkers.Linearizability;
 /// <summary>The search in one part of a history: see <see cref="LinearizabilityChecker"/>.</summary>
 internal sealed class PartSearch
 {
-    private readonly List<KeyValueOperation> _answered;
+    private readonly List<KeyValueOperation> _completed;
     private readonly KeyValueOperation[] _open;
 
     /// <summary>
@@ -19,15 +19,15 @@ internal sealed class PartSearch
 
     public PartSearch(List<KeyValueOperation> part, int maxSteps)
     {
-        _answered = RevisionOrder.Of(part);
-        _open = [.. part.Where(operation => operation.Answer is null && operation.Request.Then.Concat(operation.Request.Otherwise)
+        _completed = RevisionOrder.Of(part);
+        _open = [.. part.Where(operation => operation.Response is null && operation.Request.Then.Concat(operation.Request.Otherwise)
             .Any(step => step.Kind is not KeyStepKind.Get))];
         _stepsLeft = maxSteps;
 
-        _mustBeginBy = new TimeSpan[_answered.Count + 1];
+        _mustBeginBy = new TimeSpan[_completed.Count + 1];
         _mustBeginBy[^1] = TimeSpan.MaxValue;
-        for (int i = _answered.Count - 1; i >= 0; i--)
-            _mustBeginBy[i] = _answered[i].Returned < _mustBeginBy[i + 1] ? _answered[i].Returned : _mustBeginBy[i + 1];
+        for (int i = _completed.Count - 1; i >= 0; i--)
+            _mustBeginBy[i] = _completed[i].Returned < _mustBeginBy[i + 1] ? _completed[i].Returned : _mustBeginBy[i + 1];
     }
 
     /// <summary>Whether the search stopped before it had tried everything.</summary>
@@ -44,39 +44,39 @@ internal sealed class PartSearch
         int furthest = -1;
         while (points.TryPop(out Point point))
         {
-            if (point.Answered == _answered.Count) return true;
+            if (point.Completed == _completed.Count) return true;
             if (!_tried.Add(point)) continue;
             if (--_stepsLeft <= 0) return false;
-            if (point.Answered > furthest)
+            if (point.Completed > furthest)
             {
-                furthest = point.Answered;
-                Explanation = $"no order of operations explains the response to: {_answered[furthest]}";
+                furthest = point.Completed;
+                Explanation = $"no order of operations explains the response to: {_completed[furthest]}";
             }
 
             // The stack is used from its end. So the completed operation is tried before all operations with an unknown
             // result.
             for (int i = _open.Length - 1; i >= 0; i--)
                 if (WithOpen(point, i) is { } before) points.Push(before);
-            if (WithAnswered(point) is { } next) points.Push(next);
+            if (WithCompleted(point) is { } next) points.Push(next);
         }
 
         return false;
     }
 
-    private Point? WithAnswered(in Point point)
+    private Point? WithCompleted(in Point point)
     {
         if (Room(point) < 0) return null;
-        KeyModel? model = point.Model.After(_answered[point.Answered], out _);
-        return model is null ? null : new Point(point.Answered + 1, point.Taken, model, 0);
+        KeyModel? model = point.Model.After(_completed[point.Completed], out _);
+        return model is null ? null : new Point(point.Completed + 1, point.Taken, model, 0);
     }
 
     /// <summary>An operation without a response takes effect at this point. Returns null if it would change nothing.</summary>
     private Point? WithOpen(in Point point, int index)
     {
         KeyValueOperation operation = _open[index];
-        if (point.Taken.Has(index) || operation.Invoked > _mustBeginBy[point.Answered] || Room(point) < 1) return null;
+        if (point.Taken.Has(index) || operation.Invoked > _mustBeginBy[point.Completed] || Room(point) < 1) return null;
         KeyModel model = point.Model.After(operation, out bool changed)!;
-        return changed ? new Point(point.Answered, point.Taken.With(index), model, point.Between + 1) : null;
+        return changed ? new Point(point.Completed, point.Taken.With(index), model, point.Between + 1) : null;
     }
 
     /// <summary>
@@ -84,9 +84,9 @@ internal sealed class PartSearch
     /// </summary>
     private long Room(in Point point)
     {
-        KeyValueOperation next = _answered[point.Answered];
-        long last = point.Answered == 0 ? 0 : _answered[point.Answered - 1].Answer!.Revision;
-        return next.Answer!.Revision - last - (RevisionOrder.HasChanged(next) ? 1 : 0) - point.Between;
+        KeyValueOperation next = _completed[point.Completed];
+        long last = point.Completed == 0 ? 0 : _completed[point.Completed - 1].Response!.Revision;
+        return next.Response!.Revision - last - (RevisionOrder.HasChanged(next) ? 1 : 0) - point.Between;
     }
 
     /// <summary>
@@ -94,7 +94,7 @@ internal sealed class PartSearch
     /// resulting model.
     /// </summary>
     /// <param name="Between">How many operations without a response took effect since the last completed one.</param>
-    private readonly record struct Point(int Answered, Selection Taken, KeyModel Model, int Between);
+    private readonly record struct Point(int Completed, Selection Taken, KeyModel Model, int Between);
 
     /// <summary>A set of operations without a response.</summary>
     private sealed class Selection : IEquatable<Selection>

@@ -10,8 +10,8 @@ internal static class RevisionOrder
 {
     public static List<KeyValueOperation> Of(IEnumerable<KeyValueOperation> operations) => [..
         from operation in operations
-        where operation.Answer is not null
-        orderby operation.Answer!.Revision, HasChanged(operation) ? 0 : 1, operation.Invoked
+        where operation.Response is not null
+        orderby operation.Response!.Revision, HasChanged(operation) ? 0 : 1, operation.Invoked
         select operation];
 
     /// <summary>
@@ -27,7 +27,7 @@ internal static class RevisionOrder
         KeyValueOperation? previous = null;
         foreach (KeyValueOperation now in Of(history))
         {
-            bool isHere = previous?.Answer!.Revision == now.Answer!.Revision;
+            bool isHere = previous?.Response!.Revision == now.Response!.Revision;
             if (isHere && HasChanged(now)) return $"two changes have the same revision: {previous}, and {now}";
             if (!isHere) latest = Later(latest, latestHere);
             if (latest is not null && now.Returned < latest.Invoked)
@@ -46,12 +46,12 @@ internal static class RevisionOrder
 
     public static bool HasChanged(KeyValueOperation operation)
     {
-        if (operation.Answer!.IsRefused) return false;
-        IReadOnlyList<KeyStep> steps = operation.Answer!.Succeeded ? operation.Request.Then : operation.Request.Otherwise;
+        if (operation.Response!.IsRefused) return false;
+        IReadOnlyList<KeyStep> steps = operation.Response!.Succeeded ? operation.Request.Then : operation.Request.Otherwise;
         for (int i = 0; i < steps.Count; i++)
         {
             if (steps[i].Kind == KeyStepKind.Put) return true;
-            if (steps[i].Kind is KeyStepKind.Delete or KeyStepKind.EndLease && operation.Answer.Steps[i].Deleted > 0) return true;
+            if (steps[i].Kind is KeyStepKind.Delete or KeyStepKind.EndLease && operation.Response.Steps[i].Deleted > 0) return true;
         }
 
         return false;

@@ -15,7 +15,7 @@ internal sealed class CandidateTable(Numbering<Word, Word> words, NumberedSets s
     public CampaignId CampaignOf(int candidate) => _candidates[candidate].Campaign;
 
     /// <summary>The numbers of the candidate's messages.</summary>
-    public int[] SaidBy(int candidate) => sets[_candidates[candidate].Said];
+    public int[] SentBy(int candidate) => sets[_candidates[candidate].Sent];
 
     public int Start(int place) => NumberOf(new Candidate(place, new LeaseHolder(LeaseClocks.Terms), default, NumberedSets.Empty));
 
@@ -26,8 +26,8 @@ internal sealed class CandidateTable(Numbering<Word, Word> words, NumberedSets s
     public int Keep(int candidate, Predicate<int> isKept)
     {
         Candidate before = _candidates[candidate];
-        int said = sets.Where(before.Said, isKept);
-        return said == before.Said ? candidate : NumberOf(before with { Said = said });
+        int sent = sets.Where(before.Sent, isKept);
+        return sent == before.Sent ? candidate : NumberOf(before with { Sent = sent });
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ internal sealed class CandidateTable(Numbering<Word, Word> words, NumberedSets s
     public IEnumerable<LeaseEvent> OwnEvents(int candidate, MonotonicTime now)
     {
         LeaseHolder holder = this[candidate];
-        if (holder.NextDeadline <= now) yield return new LeaseEvent(LeaseEventKind.Look);
+        if (holder.NextDeadline <= now) yield return new LeaseEvent(LeaseEventKind.Tick);
         if (holder.Stage is Stage.Draining or Stage.Lost) yield return new LeaseEvent(LeaseEventKind.Drained);
     }
 
@@ -70,10 +70,10 @@ internal sealed class CandidateTable(Numbering<Word, Word> words, NumberedSets s
         _effects.Clear();
         Call(holder, before.Campaign, happened, now);
         CampaignId campaign = _effects.OfType<StartCampaign>().LastOrDefault()?.Campaign ?? before.Campaign;
-        int said = before.Said;
+        int sent = before.Sent;
         foreach (LeaseEffect effect in _effects)
-            if (WordOf(effect, before.Place, now) is { } word) said = sets.With(said, words.NumberOf(word, word));
-        next = NumberOf(new Candidate(before.Place, holder, campaign, said));
+            if (WordOf(effect, before.Place, now) is { } word) sent = sets.With(sent, words.NumberOf(word, word));
+        next = NumberOf(new Candidate(before.Place, holder, campaign, sent));
         _next.Add((candidate, happened, now), next);
         return next;
     }
@@ -85,7 +85,7 @@ internal sealed class CandidateTable(Numbering<Word, Word> words, NumberedSets s
             case LeaseEventKind.Receive:
                 Receive(holder, words[happened.Detail], now);
                 break;
-            case LeaseEventKind.Look:
+            case LeaseEventKind.Tick:
                 holder.Tick(now, _effects);
                 break;
             case LeaseEventKind.Campaign:
@@ -122,7 +122,7 @@ internal sealed class CandidateTable(Numbering<Word, Word> words, NumberedSets s
 
     private static Word? WordOf(LeaseEffect effect, int place, MonotonicTime now) => effect switch
     {
-        StartCampaign start => new Word(WordKind.Ask, place, start.Campaign, now),
+        StartCampaign start => new Word(WordKind.Request, place, start.Campaign, now),
         SendRenewal renewal => new Word(WordKind.Renew, place, renewal.Campaign, renewal.Sent),
         Release release => new Word(WordKind.Release, place, release.Campaign, MonotonicTime.Zero),
         _ => null,
@@ -134,5 +134,5 @@ internal sealed class CandidateTable(Numbering<Word, Word> words, NumberedSets s
     /// A candidate. Two candidates are equal if all their values are. A stored lease holder is never called again, only
     /// its copies.
     /// </summary>
-    private sealed record Candidate(int Place, LeaseHolder Holder, CampaignId Campaign, int Said);
+    private sealed record Candidate(int Place, LeaseHolder Holder, CampaignId Campaign, int Sent);
 }

@@ -10,8 +10,8 @@ namespace Tenure.Simulator.Search.Leases;
 /// </summary>
 internal sealed class GrantorSnapshot
 {
-    private GrantorSnapshot(Grantor grantor, List<LeaseId> alive, List<LeaseId> ever, int said) =>
-        (Grantor, Alive, Ever, Said) = (grantor, alive, ever, said);
+    private GrantorSnapshot(Grantor grantor, List<LeaseId> alive, List<LeaseId> ever, int sent) =>
+        (Grantor, Alive, Ever, Sent) = (grantor, alive, ever, sent);
 
     public Grantor Grantor { get; set; }
 
@@ -22,7 +22,7 @@ internal sealed class GrantorSnapshot
     public List<LeaseId> Ever { get; }
 
     /// <summary>The set of the grantor's messages.</summary>
-    public int Said { get; set; }
+    public int Sent { get; set; }
 
     public static GrantorSnapshot Start()
     {
@@ -31,7 +31,7 @@ internal sealed class GrantorSnapshot
         return new GrantorSnapshot(grantor, [], [], NumberedSets.Empty);
     }
 
-    public GrantorSnapshot Copy() => new(Grantor.Copy(), [.. Alive], [.. Ever], Said);
+    public GrantorSnapshot Copy() => new(Grantor.Copy(), [.. Alive], [.. Ever], Sent);
 
     /// <summary>
     /// Returns a digest of 128 bits from two different calculations, so that two different states never count as the
@@ -50,7 +50,7 @@ internal sealed class GrantorSnapshot
             foreach (LeaseId lease in leases) hash.Add((ulong)lease.Value);
         }
 
-        hash.Add((ulong)Said);
+        hash.Add((ulong)Sent);
         return hash.Value;
     }
 }

@@ -16,7 +16,7 @@ internal sealed class GrantorTable(Numbering<Word, Word> words, NumberedSets set
     public GrantorSnapshot this[int grantor] => _snapshots[grantor];
 
     /// <summary>The numbers of the grantor's messages.</summary>
-    public int[] SaidBy(int grantor) => sets[this[grantor].Said];
+    public int[] SentBy(int grantor) => sets[this[grantor].Sent];
 
     public static LeaseId LeaseOf(int candidate, CampaignId campaign) => new(candidate * MaxCampaigns + campaign.Value);
 
@@ -25,10 +25,10 @@ internal sealed class GrantorTable(Numbering<Word, Word> words, NumberedSets set
     /// <summary>Returns the grantor with only some of its messages.</summary>
     public int Keep(int grantor, Predicate<int> isKept)
     {
-        int said = sets.Where(this[grantor].Said, isKept);
-        if (said == this[grantor].Said) return grantor;
+        int sent = sets.Where(this[grantor].Sent, isKept);
+        if (sent == this[grantor].Sent) return grantor;
         GrantorSnapshot after = this[grantor].Copy();
-        after.Said = said;
+        after.Sent = sent;
         return NumberOf(after);
     }
 
@@ -38,7 +38,7 @@ internal sealed class GrantorTable(Numbering<Word, Word> words, NumberedSets set
         LeaseId lease = LeaseOf(word.Candidate, word.Campaign);
         return word.Kind switch
         {
-            WordKind.Ask => !this[grantor].Ever.Contains(lease),
+            WordKind.Request => !this[grantor].Ever.Contains(lease),
             WordKind.Release => this[grantor].Alive.Contains(lease) || !this[grantor].Ever.Contains(lease),
             _ => true,
         };
@@ -75,7 +75,7 @@ internal sealed class GrantorTable(Numbering<Word, Word> words, NumberedSets set
             case LeaseEventKind.Receive:
                 Receive(grantor, words[happened.Detail], now);
                 break;
-            case LeaseEventKind.Look:
+            case LeaseEventKind.Tick:
                 grantor.Grantor.CollectDue(now, max: 10);
                 break;
             case LeaseEventKind.Revoke:
@@ -98,12 +98,12 @@ internal sealed class GrantorTable(Numbering<Word, Word> words, NumberedSets set
         LeaseId lease = LeaseOf(word.Candidate, word.Campaign);
         switch (word.Kind)
         {
-            case WordKind.Ask when !grantor.Ever.Contains(lease):
+            case WordKind.Request when !grantor.Ever.Contains(lease):
                 grantor.Ever.Add(lease);
                 grantor.Alive.Add(lease);
                 grantor.Grantor.Add(lease, Seconds, now);
                 Say(grantor, word with { Kind = WordKind.Granted });
-                TellFirst(grantor);
+                AnnounceFirst(grantor);
                 break;
             case WordKind.Renew:
                 bool renewed = grantor.Grantor.KeepAlive(lease, now) is not null;
@@ -119,17 +119,17 @@ internal sealed class GrantorTable(Numbering<Word, Word> words, NumberedSets set
     {
         if (!grantor.Alive.Remove(lease)) return;
         grantor.Grantor.Remove(lease);
-        TellFirst(grantor);
+        AnnounceFirst(grantor);
     }
 
-    private void TellFirst(GrantorSnapshot grantor)
+    private void AnnounceFirst(GrantorSnapshot grantor)
     {
         if (grantor.Alive.Count == 0) return;
         (long candidate, long campaign) = Math.DivRem(grantor.Alive[0].Value, MaxCampaigns);
         Say(grantor, new Word(WordKind.Won, (int)candidate, new CampaignId(campaign), MonotonicTime.Zero));
     }
 
-    private void Say(GrantorSnapshot grantor, Word word) => grantor.Said = sets.With(grantor.Said, words.NumberOf(word, word));
+    private void Say(GrantorSnapshot grantor, Word word) => grantor.Sent = sets.With(grantor.Sent, words.NumberOf(word, word));
 
     private int NumberOf(GrantorSnapshot snapshot) => _snapshots.NumberOf(snapshot.Digest(), snapshot);
 }

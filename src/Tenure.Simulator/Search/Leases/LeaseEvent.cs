@@ -13,7 +13,7 @@ internal enum LeaseEventKind : byte
     Lose,
 
     /// <summary>The candidate reads its clock, or the grantor looks for expired leases.</summary>
-    Look,
+    Tick,
 
     /// <summary>The candidate starts a campaign.</summary>
     Campaign,

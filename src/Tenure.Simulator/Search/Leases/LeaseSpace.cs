@@ -113,8 +113,8 @@ internal sealed class LeaseSpace : ISearchSpace<LeaseState>
         for (int place = 0; place < Candidates; place++)
         {
             opened = OfCandidate(opened, place, new LeaseEvent(LeaseEventKind.Campaign));
-            opened = OfGrantor(opened, new LeaseEvent(LeaseEventKind.Receive, _candidates.SaidBy(opened[place])[0]));
-            foreach (int word in _grantors.SaidBy(opened.Grantor).OrderBy(word => _words[word].Kind))
+            opened = OfGrantor(opened, new LeaseEvent(LeaseEventKind.Receive, _candidates.SentBy(opened[place])[0]));
+            foreach (int word in _grantors.SentBy(opened.Grantor).OrderBy(word => _words[word].Kind))
                 if (_words[word].Candidate == place) opened = OfCandidate(opened, place, new LeaseEvent(LeaseEventKind.Receive, word));
         }
 
@@ -132,15 +132,15 @@ internal sealed class LeaseSpace : ISearchSpace<LeaseState>
     private bool MayTimePass(LeaseState state) => state.Step < _bounds.Steps && OnTheirWay(state) <= _bounds.Late;
 
     private int OnTheirWay(LeaseState state) =>
-        _candidates.SaidBy(state.First).Length + _candidates.SaidBy(state.Second).Length + _grantors.SaidBy(state.Grantor).Length;
+        _candidates.SentBy(state.First).Length + _candidates.SentBy(state.Second).Length + _grantors.SentBy(state.Grantor).Length;
 
     /// <summary>Lets one step of time pass. Every process that is not paused reads its clock.</summary>
     private LeaseState Later(LeaseState state)
     {
         LeaseState later = state with { Step = (byte)(state.Step + 1) };
         for (int place = 0; place < Candidates; place++)
-            if (!state.IsPaused(place)) later = OfCandidate(later, place, new LeaseEvent(LeaseEventKind.Look));
-        return OfGrantor(later, new LeaseEvent(LeaseEventKind.Look));
+            if (!state.IsPaused(place)) later = OfCandidate(later, place, new LeaseEvent(LeaseEventKind.Tick));
+        return OfGrantor(later, new LeaseEvent(LeaseEventKind.Tick));
     }
 
     /// <summary>
@@ -166,7 +166,7 @@ internal sealed class LeaseSpace : ISearchSpace<LeaseState>
 
     private IEnumerable<LeaseEvent> EventsOfCandidate(LeaseState state, int place)
     {
-        foreach (int word in _candidates.SaidBy(state[place])) yield return new LeaseEvent(LeaseEventKind.Lose, word);
+        foreach (int word in _candidates.SentBy(state[place])) yield return new LeaseEvent(LeaseEventKind.Lose, word);
         if (state.IsPaused(place))
         {
             yield return new LeaseEvent(LeaseEventKind.Resume);
@@ -179,7 +179,7 @@ internal sealed class LeaseSpace : ISearchSpace<LeaseState>
         if (stage is Stage.Asking or Stage.Standing or Stage.Leading && state.Resignations < _bounds.Resignations)
             yield return new LeaseEvent(LeaseEventKind.Resign);
         foreach (LeaseEvent happened in _candidates.OwnEvents(state[place], Read(state, place))) yield return happened;
-        foreach (int word in _grantors.SaidBy(state.Grantor))
+        foreach (int word in _grantors.SentBy(state.Grantor))
             if (_words[word].Candidate == place) yield return new LeaseEvent(LeaseEventKind.Receive, word);
     }
 
@@ -187,9 +187,9 @@ internal sealed class LeaseSpace : ISearchSpace<LeaseState>
     {
         foreach (LeaseEvent happened in _grantors.OwnEvents(state.Grantor)) yield return happened;
         if (state.Failovers < _bounds.Failovers) yield return new LeaseEvent(LeaseEventKind.Failover);
-        foreach (int word in _grantors.SaidBy(state.Grantor)) yield return new LeaseEvent(LeaseEventKind.Lose, word);
+        foreach (int word in _grantors.SentBy(state.Grantor)) yield return new LeaseEvent(LeaseEventKind.Lose, word);
         for (int place = 0; place < Candidates; place++)
-            foreach (int word in _candidates.SaidBy(state[place])) yield return new LeaseEvent(LeaseEventKind.Receive, word);
+            foreach (int word in _candidates.SentBy(state[place])) yield return new LeaseEvent(LeaseEventKind.Receive, word);
     }
 
     private LeaseState OfCandidate(LeaseState state, int place, LeaseEvent happened)
@@ -226,7 +226,7 @@ internal sealed class LeaseSpace : ISearchSpace<LeaseState>
     private string Text(LeaseEvent happened) => happened.Kind switch
     {
         LeaseEventKind.Receive => $"receives: {_words[happened.Detail]}",
-        LeaseEventKind.Look => "reads its clock",
+        LeaseEventKind.Tick => "reads its clock",
         LeaseEventKind.Campaign => "is campaigning",
         LeaseEventKind.Resign => "resigns",
         LeaseEventKind.Drained => "has finished its work",

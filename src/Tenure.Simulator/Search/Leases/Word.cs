@@ -11,7 +11,7 @@ internal readonly record struct Word(WordKind Kind, int Candidate, CampaignId Ca
 {
     public override string ToString() => Kind switch
     {
-        WordKind.Ask => $"n{Candidate + 1} asks for a lease",
+        WordKind.Request => $"n{Candidate + 1} asks for a lease",
         WordKind.Renew => $"n{Candidate + 1} renews, sent at {Sent}",
         WordKind.Release => $"n{Candidate + 1} releases its lease",
         WordKind.Granted => $"n{Candidate + 1} is granted a lease, asked for at {Sent}",
@@ -23,7 +23,7 @@ internal readonly record struct Word(WordKind Kind, int Candidate, CampaignId Ca
 
 internal enum WordKind : byte
 {
-    Ask,
+    Request,
     Renew,
     Release,
     Granted,

@@ -89,7 +89,7 @@ internal sealed class MemberTable
         (int snapshot, int sent) = _members[member];
         if (sent == NumberedSets.Empty && this[member].Held.Count == 0) return member;
 
-        (int, int, int) key = (member, _relevance.StandingOf(_members[left].Snapshot), _relevance.StandingOf(_members[right].Snapshot));
+        (int, int, int) key = (member, _relevance.VoteStateOf(_members[left].Snapshot), _relevance.VoteStateOf(_members[right].Snapshot));
         if (_pruned.TryGetValue(key, out int pruned)) return pruned;
 
         MemberSnapshot sender = this[member];

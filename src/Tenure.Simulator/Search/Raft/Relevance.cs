@@ -9,20 +9,20 @@ namespace Tenure.Simulator.Search.Raft;
 /// </summary>
 internal sealed class Relevance(SnapshotTable snapshots, RaftBounds bounds)
 {
-    private readonly Numbering<Standing, Standing> _standings = new();
-    private readonly List<int> _standingOf = [];
+    private readonly Numbering<VoteState, VoteState> _voteStates = new();
+    private readonly List<int> _voteStateOf = [];
 
     /// <summary>Returns a number for everything that the responses below depend on.</summary>
-    public int StandingOf(int snapshot)
+    public int VoteStateOf(int snapshot)
     {
-        while (_standingOf.Count <= snapshot)
+        while (_voteStateOf.Count <= snapshot)
         {
-            MemberSnapshot member = snapshots[_standingOf.Count];
-            var standing = new Standing(member.Saved.Term, member.Node.Term, member.Node.Role, member.Saved.Vote);
-            _standingOf.Add(_standings.NumberOf(standing, standing));
+            MemberSnapshot member = snapshots[_voteStateOf.Count];
+            var voteState = new VoteState(member.Saved.Term, member.Node.Term, member.Node.Role, member.Saved.Vote);
+            _voteStateOf.Add(_voteStates.NumberOf(voteState, voteState));
         }
 
-        return _standingOf[snapshot];
+        return _voteStateOf[snapshot];
     }
 
     public bool MayMatter(Message message, MemberSnapshot sender, MemberSnapshot receiver) => message switch
@@ -65,8 +65,8 @@ internal sealed class Relevance(SnapshotTable snapshots, RaftBounds bounds)
     /// Whether a response that only contains a higher term can still teach it to the receiver, or matter to a leader or
     /// candidate of that term.
     /// </summary>
-    private bool MayLearn(MemberSnapshot asker, MemberSnapshot answerer) =>
-        asker.Saved.Term.Value < (ulong)bounds.Terms || asker.Node.Role is Role.Candidate or Role.Leader;
+    private bool MayLearn(MemberSnapshot requester, MemberSnapshot responder) =>
+        requester.Saved.Term.Value < (ulong)bounds.Terms || requester.Node.Role is Role.Candidate or Role.Leader;
 
-    private readonly record struct Standing(Term Saved, Term Term, Role Role, NodeId Vote);
+    private readonly record struct VoteState(Term Saved, Term Term, Role Role, NodeId Vote);
 }
