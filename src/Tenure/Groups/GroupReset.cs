@@ -9,7 +9,7 @@ internal static class GroupReset
     /// <exception cref="LeaderElectionException">A member runs, or a request failed.</exception>
     public static async Task RunAsync(LeaderElection election, CancellationToken cancellationToken)
     {
-        GroupRecord record = new(election);
+        GroupDocument record = new(election);
         while (await record.Stored.ReadAsync(cancellationToken) is { } found)
         {
             GroupState? state = GroupFormat.Read(found.Content.Span, out _);

@@ -11,7 +11,7 @@ namespace Tenure;
 /// <remarks>Failed requests and refused changes are thrown as <see cref="LeaderElectionException"/>.</remarks>
 public sealed partial class PartitionGroup
 {
-    private readonly GroupRecord _record;
+    private readonly GroupDocument _record;
     private readonly TimeProvider _time;
     private volatile GroupSnapshot? _current;
     private volatile GroupRunner? _member;
@@ -22,7 +22,7 @@ public sealed partial class PartitionGroup
     public PartitionGroup(ILeaderElection election, TimeProvider? timeProvider = null)
     {
         ArgumentNullException.ThrowIfNull(election);
-        (Name, _record, _time) = (election.Name, new GroupRecord(election), timeProvider ?? TimeProvider.System);
+        (Name, _record, _time) = (election.Name, new GroupDocument(election), timeProvider ?? TimeProvider.System);
     }
 
     /// <summary>The group's name.</summary>

@@ -11,7 +11,7 @@ namespace Tenure.Jobs;
 /// <param name="clock">The clock of the ticks.</param>
 internal sealed class JobMonitor(LeaderElection election, TimeProvider clock)
 {
-    private readonly ScheduleRecord _record = new(election);
+    private readonly ScheduleDocument _record = new(election);
     private readonly Lock _gate = new();
     private volatile Reading? _last;
     private (long Timestamp, long Instant)? _requested;

@@ -61,7 +61,7 @@ public static class JobTestingServiceProviderExtensions
     private static async Task<DateTimeOffset?> WaitUntilIdleAsync(
         LeaderElection job, TimeProvider clock, CancellationToken cancellationToken)
     {
-        ScheduleRecord record = new(job);
+        ScheduleDocument record = new(job);
         while (true)
         {
             ScheduleSnapshot seen = await record.ReadAsync(cancellationToken);

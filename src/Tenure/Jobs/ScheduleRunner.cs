@@ -22,7 +22,7 @@ internal sealed class ScheduleRunner
     private readonly LeaderElection _election;
     private readonly TimeProvider _clock;
     private readonly SchedulePlan _plan;
-    private readonly ScheduleRecord _record;
+    private readonly ScheduleDocument _record;
     private readonly ScheduleJournal _journal;
 
     /// <summary>The last run that has ended. It outlasts its leadership, because its result may not be stored yet.</summary>
@@ -36,7 +36,7 @@ internal sealed class ScheduleRunner
     public ScheduleRunner(LeaderElection election, ScheduleOptions options, TimeProvider clock, ScheduleJournal journal)
     {
         (_election, _clock, _journal) = (election, clock, journal);
-        _record = new ScheduleRecord(election);
+        _record = new ScheduleDocument(election);
         Timetable ticks = Timetable.Parse(options.Expression, Timetable.FindZone(options.TimeZone, out _)!, out _)!;
         _plan = new SchedulePlan(
             ticks.Expression,

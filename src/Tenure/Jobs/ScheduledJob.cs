@@ -16,7 +16,7 @@ public sealed class ScheduledJob
     /// <summary>A job that runs without a break writes twice for each tick, so a few conflicts are normal.</summary>
     private const int MaxAttempts = 50;
 
-    private readonly ScheduleRecord _record;
+    private readonly ScheduleDocument _record;
     private readonly TimeProvider _clock;
 
     /// <summary>Opens the job of an election. It sends nothing yet, and needs no campaign.</summary>
@@ -26,7 +26,7 @@ public sealed class ScheduledJob
     public ScheduledJob(ILeaderElection election, TimeProvider? timeProvider = null)
     {
         ArgumentNullException.ThrowIfNull(election);
-        (Name, _record, _clock) = (election.Name, new ScheduleRecord(election), timeProvider ?? TimeProvider.System);
+        (Name, _record, _clock) = (election.Name, new ScheduleDocument(election), timeProvider ?? TimeProvider.System);
     }
 
     /// <summary>The name of the job and its election.</summary>

@@ -119,7 +119,7 @@ public sealed class GroupFaultTests
         for (int seat = 0; seat < GroupLayout.MaxMembers; seat++)
             draft.Join(new((byte)seat, 777, "dead", default), new(GroupKind.Partitions, 4));
         new Placement(draft, weights: null).AssignUnowned();
-        await new GroupRecord(observer.Host.Get<ILeaderElection>()).TryWriteAsync(draft.Build(), expected: null, default);
+        await new GroupDocument(observer.Host.Get<ILeaderElection>()).TryWriteAsync(draft.Build(), expected: null, default);
 
         GroupHost a = await hosts.StartAsync(4);
 

@@ -19,7 +19,7 @@ internal sealed class GroupExclusion(LeaderElection election)
     private readonly ElectionRuntime _runtime = election.Runtime;
     private volatile string? _lastFailure;
 
-    private GroupRecord Record => field ??= new(election);
+    private GroupDocument Record => field ??= new(election);
 
     /// <summary>Reads as a standby, so that a takeover does not wait for a connection or the compiler.</summary>
     public void WarmUp() => _ = _runtime.Run(() => ReadAsync(retryFor: TimeSpan.Zero, CancellationToken.None));

@@ -13,7 +13,7 @@ namespace Tenure.Groups;
 /// <param name="wake">Called when a request has ended.</param>
 internal sealed class RecordChannel(LeaderElection election, GroupJournal journal, Action wake) : IDisposable
 {
-    private readonly GroupRecord _record = new(election);
+    private readonly GroupDocument _record = new(election);
     private readonly Backoff _backoff = new(election.Runtime);
     private Request? _request;
 

@@ -11,7 +11,7 @@ internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, Gr
     /// <summary>A free seat may be held by a process that died before it joined. Trying another one is quicker than its lease.</summary>
     private static readonly TimeSpan FirstTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly GroupRecord _record = new(election);
+    private readonly GroupDocument _record = new(election);
 
     /// <exception cref="LeaderElectionException">A request failed, or the group has another layout.</exception>
     public async Task<StoredGroup> ReadAsync(CancellationToken stopping)

@@ -3,7 +3,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>Reads and writes a job's record at the service of its election.</summary>
-internal sealed class ScheduleRecord(ILeaderElection election)
+internal sealed class ScheduleDocument(ILeaderElection election)
 {
     private readonly IVersionedObject _record = election.OpenRecord(ScheduleFormat.Key);
 

@@ -3,7 +3,7 @@ using Tenure.Protocols.Groups;
 namespace Tenure.Groups;
 
 /// <summary>Reads and writes a group's record at the service of its election.</summary>
-internal sealed class GroupRecord(ILeaderElection election)
+internal sealed class GroupDocument(ILeaderElection election)
 {
     public IVersionedObject Stored { get; } = election.OpenRecord(GroupFormat.Key);
 
