@@ -97,7 +97,7 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
     /// <summary>It does not parse the record first, because that may be damaged.</summary>
     public async Task<string> ResetAsync(CancellationToken cancellationToken)
     {
-        if (await new GroupDocument(election).Stored.ReadAsync(cancellationToken) is null) throw NoGroup();
+        if (await election.OpenRecord(GroupFormat.Key).ReadAsync(cancellationToken) is null) throw NoGroup();
         await GroupReset.RunAsync(election, cancellationToken);
         return $"'{Name}' is reset; the next member chooses the number of partitions";
     }

@@ -107,11 +107,8 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     public IVersionedObject OpenRecord(string key)
     {
         ServiceRecord.ThrowIfNotKey(key);
-        return OpenServiceRecord(key);
+        return new ServiceRecord(Backend.OpenRecord(key), Options.LeaseDuration, Runtime, Logger, _disposed.Token);
     }
-
-    internal ServiceRecord OpenServiceRecord(string key) =>
-        new(Backend.OpenRecord(key), Options.LeaseDuration, Runtime, Logger, _disposed.Token);
 
     /// <inheritdoc cref="IElectionBackend.GetLivingLeaderAsync"/>
     internal Task<LeaderInfo?> GetLivingLeaderAsync(CancellationToken cancellationToken) =>

@@ -1,30 +1,25 @@
 using Tenure.Protocols.Groups;
+using Tenure.Records;
 
 namespace Tenure.Groups;
 
-/// <summary>Reads and writes a group's record at the service of its election.</summary>
-internal sealed class GroupDocument(ILeaderElection election)
+/// <summary>A group's record at the service of its election.</summary>
+internal sealed class GroupDocument(ILeaderElection election) : Document<GroupState>(election.OpenRecord(GroupFormat.Key))
 {
-    public IVersionedObject Stored { get; } = election.OpenRecord(GroupFormat.Key);
+    /// <summary>Whether a damaged record is read as an empty group. Other formats are always refused.</summary>
+    public bool IgnoresDamage { get; init; }
 
-    /// <exception cref="LeaderElectionException">The request failed, or the record is not a group of this version.</exception>
-    public async Task<StoredGroup> ReadAsync(CancellationToken cancellationToken) => Parse(await Stored.ReadAsync(cancellationToken));
+    protected override GroupState Missing => GroupState.Empty;
 
-    /// <summary>Returns null if the record has changed since it had this version.</summary>
-    public async Task<StoredGroup?> TryWriteAsync(GroupState state, string? expected, CancellationToken cancellationToken) =>
-        await Stored.TryWriteAsync(GroupFormat.Write(state), expected, cancellationToken) is { } version ? new(state, version) : null;
+    protected override GroupState Parse(ReadOnlySpan<byte> content)
+    {
+        GroupState? state = GroupFormat.Read(content, out string problem);
+        if (state is null && IgnoresDamage && GroupFormat.IsThisFormat(content)) return GroupState.Empty;
+        return state ?? throw new GroupRefusedException(election.Name, $"{Name} {problem}");
+    }
 
-    /// <exception cref="GroupRefusedException">The record is not a group of this version.</exception>
-    public StoredGroup Parse(VersionedContent? found) => found is null
-        ? new(GroupState.Empty, Version: null)
-        : new(
-            GroupFormat.Read(found.Content.Span, out string problem)
-                ?? throw new GroupRefusedException(election.Name, $"{Stored.Name} {problem}"),
-            found.Version);
+    protected override byte[] Serialize(GroupState state) => GroupFormat.Write(state);
 }
-
-/// <summary>A group's record, and the version that the store gave to it; null if the record does not exist.</summary>
-internal sealed record StoredGroup(GroupState State, string? Version);
 
 /// <summary>A member or a change breaks a rule of the group, or its record cannot be used. Nothing was written.</summary>
 internal sealed class GroupRefusedException(string group, string problem)

@@ -7,18 +7,16 @@ internal static class GroupReset
 {
     /// <summary>Also replaces a damaged record. Its members are unknown, so they stop only when they read the new one.</summary>
     /// <exception cref="LeaderElectionException">A member runs, or a request failed.</exception>
-    public static async Task RunAsync(LeaderElection election, CancellationToken cancellationToken)
+    public static Task RunAsync(LeaderElection election, CancellationToken cancellationToken)
     {
-        GroupDocument record = new(election);
-        while (await record.Stored.ReadAsync(cancellationToken) is { } found)
+        return new GroupDocument(election) { IgnoresDamage = true }.UpdateAsync(EmptyAsync, cancellationToken);
+
+        async Task<GroupState?> EmptyAsync(Versioned<GroupState> seen)
         {
-            GroupState? state = GroupFormat.Read(found.Content.Span, out _);
-            if (state is null && !GroupFormat.IsThisFormat(found.Content.Span)) record.Parse(found);
-            state ??= GroupState.Empty;
-            await Task.WhenAll(state.Members.Select(member => ThrowIfRunningAsync(election, member, cancellationToken)));
+            if (seen.Version is null) return null;
+            await Task.WhenAll(seen.State.Members.Select(member => ThrowIfRunningAsync(election, member, cancellationToken)));
             long date = election.Runtime.Time.GetUtcNow().ToUnixTimeMilliseconds();
-            GroupDraft empty = new(GroupState.Empty with { Version = state.Version }, date);
-            if (await record.TryWriteAsync(empty.Build(), found.Version, cancellationToken) is not null) return;
+            return new GroupDraft(GroupState.Empty with { Version = seen.State.Version }, date).Build();
         }
     }
 

@@ -97,13 +97,14 @@ public sealed partial class PartitionGroup
     private async Task ChangeAsync(Action<GroupState, GroupDraft> change, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        while (true)
+        await _record.UpdateAsync(Next, cancellationToken);
+
+        GroupState? Next(Versioned<GroupState> seen)
         {
-            StoredGroup seen = await _record.ReadAsync(cancellationToken);
             if (seen.Version is null) throw Refuse("no member has joined it at this service");
             GroupDraft draft = new(seen.State, _time.GetUtcNow().ToUnixTimeMilliseconds());
             change(seen.State, draft);
-            if (!draft.IsChanged || await _record.TryWriteAsync(draft.Build(), seen.Version, cancellationToken) is not null) return;
+            return draft.IsChanged ? draft.Build() : null;
         }
     }
 }

@@ -59,12 +59,12 @@ public sealed partial class PartitionGroup
         CallerContext.Leave();
         while (true)
         {
-            StoredGroup stored = await ReadWithRetriesAsync(cancellationToken);
+            Versioned<GroupState> stored = await ReadWithRetriesAsync(cancellationToken);
             GroupSnapshot snapshot = new(stored.State);
             if (_member is null) _current = snapshot;
             yield return snapshot;
             CallerContext.Leave();
-            await _record.Stored.WaitForChangeAsync(stored.Version, cancellationToken);
+            await _record.WaitForChangeAsync(stored.Version, cancellationToken);
         }
     }
 
@@ -93,7 +93,7 @@ public sealed partial class PartitionGroup
 
     internal void Publish(GroupState state) => _current = new(state);
 
-    private async Task<StoredGroup> ReadWithRetriesAsync(CancellationToken cancellationToken)
+    private async Task<Versioned<GroupState>> ReadWithRetriesAsync(CancellationToken cancellationToken)
     {
         while (true)
         {

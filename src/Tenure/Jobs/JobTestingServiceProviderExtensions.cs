@@ -64,7 +64,7 @@ public static class JobTestingServiceProviderExtensions
         ScheduleDocument record = new(job);
         while (true)
         {
-            ScheduleSnapshot seen = await record.ReadAsync(cancellationToken);
+            Versioned<ScheduleState?> seen = await record.ReadAsync(cancellationToken);
             bool isRunning = seen.State?.Last?.Status == RunStatus.Running;
             if (!isRunning && seen.State is { IsRequested: false, ResumedAt: null } state && !(state.NextStart <= Timetable.Now(clock)))
                 return JobStatus.InstantOf(state.NextStart);
@@ -73,7 +73,7 @@ public static class JobTestingServiceProviderExtensions
             timeout.CancelAfter(RunTimeout);
             try
             {
-                await record.WaitForChangeAsync(seen, timeout.Token);
+                await record.WaitForChangeAsync(seen.Version, timeout.Token);
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {

@@ -1,30 +1,17 @@
 using Tenure.Protocols.Schedules;
+using Tenure.Records;
 
 namespace Tenure.Jobs;
 
-/// <summary>Reads and writes a job's record at the service of its election.</summary>
+/// <summary>A job's record at the service of its election. Its state is null until a replica has led the job.</summary>
 internal sealed class ScheduleDocument(ILeaderElection election)
+    : Document<ScheduleState?>(election.OpenRecord(ScheduleFormat.Key))
 {
-    private readonly IVersionedObject _record = election.OpenRecord(ScheduleFormat.Key);
+    protected override ScheduleState? Missing => null;
 
-    /// <exception cref="LeaderElectionException">The request failed, or the record is not a schedule of this version.</exception>
-    public async Task<ScheduleSnapshot> ReadAsync(CancellationToken cancellationToken)
-    {
-        if (await _record.ReadAsync(cancellationToken) is not { } found) return new(State: null, Version: null);
-        ScheduleState state = ScheduleFormat.Read(found.Content.Span, out string problem)
-            ?? throw new LeaderElectionException($"Job '{election.Name}': {_record.Name} {problem}", isTransient: false);
-        return new(state, found.Version);
-    }
+    protected override ScheduleState Parse(ReadOnlySpan<byte> content) =>
+        ScheduleFormat.Read(content, out string problem)
+        ?? throw new LeaderElectionException($"Job '{election.Name}': {Name} {problem}", isTransient: false);
 
-    /// <summary>Returns null if the record has changed since the snapshot.</summary>
-    public async Task<ScheduleSnapshot?> TryWriteAsync(ScheduleState state, ScheduleSnapshot seen, CancellationToken cancellationToken) =>
-        await _record.TryWriteAsync(ScheduleFormat.Write(state), seen.Version, cancellationToken) is { } version
-            ? new(state, version)
-            : null;
-
-    public Task WaitForChangeAsync(ScheduleSnapshot seen, CancellationToken cancellationToken) =>
-        _record.WaitForChangeAsync(seen.Version, cancellationToken);
+    protected override byte[] Serialize(ScheduleState? state) => ScheduleFormat.Write(state!);
 }
-
-/// <summary>A job's record and its version. Both are null if the record does not exist.</summary>
-internal sealed record ScheduleSnapshot(ScheduleState? State, string? Version);

@@ -63,7 +63,7 @@ internal sealed class ScheduleRunner
     {
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(stopping, leadership.Lost);
         JobScheduler scheduler = new(_plan, leadership.Token.Number, leadership.Token.Holder, _ended);
-        ScheduleSnapshot? seen = null;
+        Versioned<ScheduleState?>? seen = null;
         Exception? refusal = null;
         while (true)
         {
@@ -90,8 +90,8 @@ internal sealed class ScheduleRunner
     }
 
     /// <summary>Reads and writes the record until the scheduler has something else to do.</summary>
-    private async Task<(ScheduleStep Step, ScheduleSnapshot? Seen)> SettleAsync(
-        JobScheduler scheduler, ScheduleSnapshot? seen, Leadership leadership, CancellationToken stop)
+    private async Task<(ScheduleStep Step, Versioned<ScheduleState?>? Seen)> SettleAsync(
+        JobScheduler scheduler, Versioned<ScheduleState?>? seen, Leadership leadership, CancellationToken stop)
     {
         using CancellationTokenSource givenUp = new(Timeout.InfiniteTimeSpan, _election.Runtime.Time);
         await using CancellationTokenRegistration stopped = stop.Register(() => givenUp.CancelAfter(SettleTime));
@@ -109,7 +109,7 @@ internal sealed class ScheduleRunner
                         : LeadershipPhase.Leading;
                     ScheduleStep step = scheduler.Decide(seen.State, Now, phase);
                     if (step is not ScheduleStep.Write(ScheduleState state)) return (step, seen);
-                    seen = await _record.TryWriteAsync(state, seen, givenUp.Token);
+                    seen = await _record.TryWriteAsync(state, seen.Version, givenUp.Token);
                     // One conflict is normal: an operator has written during the run.
                     if (seen is null && ++refused > 2) await backoff.PauseAsync(givenUp.Token);
                 }
@@ -161,10 +161,10 @@ internal sealed class ScheduleRunner
     }
 
     /// <summary>Waits until the instant, the stop or a change of the record. Returns whether the record has changed.</summary>
-    private async Task<bool> WaitForChangeAsync(ScheduleSnapshot seen, long? until, CancellationToken stop)
+    private async Task<bool> WaitForChangeAsync(Versioned<ScheduleState?> seen, long? until, CancellationToken stop)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Task changed = _record.WaitForChangeAsync(seen, over.Token);
+        Task changed = _record.WaitForChangeAsync(seen.Version, over.Token);
         int restarts = 0;
         for (long now = Now; !changed.IsCompleted && !stop.IsCancellationRequested && !(until <= now); now = Now)
         {

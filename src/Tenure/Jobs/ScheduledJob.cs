@@ -62,14 +62,20 @@ public sealed class ScheduledJob
     private async Task ChangeAsync(Func<ScheduleState, ScheduleState> change, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        for (int attempt = 0; attempt < MaxAttempts; attempt++)
-        {
-            ScheduleSnapshot seen = await _record.ReadAsync(cancellationToken);
-            ScheduleState changed = change(seen.State ?? throw new LeaderElectionException(
-                $"Job '{Name}' does not exist: no replica has led it yet. Check the name, and start a replica", isTransient: false));
-            if (ReferenceEquals(changed, seen.State) || await _record.TryWriteAsync(changed, seen, cancellationToken) is not null) return;
-        }
+        int attempts = 0;
+        await _record.UpdateAsync(Next, cancellationToken);
 
-        throw new LeaderElectionException($"Job '{Name}': its record changed during each of {MaxAttempts} attempts", isTransient: true);
+        ScheduleState? Next(Versioned<ScheduleState?> seen)
+        {
+            if (++attempts > MaxAttempts) throw KeepsChanging();
+            ScheduleState changed = change(seen.State ?? throw NotFound());
+            return ReferenceEquals(changed, seen.State) ? null : changed;
+        }
     }
+
+    private LeaderElectionException NotFound() =>
+        new($"Job '{Name}' does not exist: no replica has led it yet. Check the name, and start a replica", isTransient: false);
+
+    private LeaderElectionException KeepsChanging() =>
+        new($"Job '{Name}': its record changed during each of {MaxAttempts} attempts", isTransient: true);
 }

@@ -6,9 +6,6 @@ namespace Tenure.Records;
 /// </summary>
 internal sealed class ConditionProbe(RecordClient client, ElectionRuntime runtime)
 {
-    /// <summary>It looks like an entity tag, but no store has issued it.</summary>
-    public const string UnknownVersion = "\"00000000000000000000000000000000\"";
-
     private const int ConcurrentWrites = 4;
 
     private volatile bool _hasPassed;
@@ -47,7 +44,7 @@ internal sealed class ConditionProbe(RecordClient client, ElectionRuntime runtim
 
     private async Task CheckRefusalsAsync(ElectionRecord record, CancellationToken cancellationToken)
     {
-        if (await IsAcceptedAsync(UnknownVersion)) throw Unfit("replaced the record although its version differed");
+        if (await IsAcceptedAsync(RecordVersion.NeverIssued)) throw Unfit("replaced the record although its version differed");
         // The first write is accepted rightly if somebody has just deleted the record.
         if (await IsAcceptedAsync(expected: null) && await IsAcceptedAsync(expected: null))
             throw Unfit("replaced the record although the write was only to create it");

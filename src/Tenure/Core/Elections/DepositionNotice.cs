@@ -10,24 +10,19 @@ namespace Tenure;
 /// not notice that, and its work goes on until its deadline. So the successor waits until the deposed leader clears the notice,
 /// or for one lease. An expiry and a fast takeover write no notice, and are not delayed.
 /// </summary>
-/// <remarks>The content is the number of the token in decimal digits. A cleared notice is empty.</remarks>
+/// <remarks>The content is the number of the token in decimal digits.</remarks>
 internal sealed partial class DepositionNotice(LeaderElection election)
 {
     private const string Key = "tenure-deposed";
+    private const string Cleared = "";
 
     private static readonly TimeSpan ClearTimeout = TimeSpan.FromSeconds(3);
 
-    private ServiceRecord Record => field ??= election.OpenServiceRecord(Key);
+    private NoticeDocument Record => field ??= new(election);
 
     /// <summary>Call it before the deposition, so that no successor can miss it.</summary>
-    public async Task WriteAsync(LeaderInfo leader, CancellationToken cancellationToken)
-    {
-        for (Backoff backoff = new(election.Runtime); ; await backoff.PauseAsync(cancellationToken))
-        {
-            VersionedContent? found = await Record.ReadAsync(cancellationToken);
-            if (await Record.TryWriteAsync(ContentOf(leader.TokenNumber), found?.Version, cancellationToken) is not null) return;
-        }
-    }
+    public async Task WriteAsync(LeaderInfo leader, CancellationToken cancellationToken) =>
+        await Record.UpdateAsync(_ => ContentOf(leader.TokenNumber), cancellationToken);
 
     /// <summary>Returns when no deposed leader's work can run, when the leadership is lost, or at the cancellation.</summary>
     public async Task WaitForFormerAsync(Leadership leadership, CancellationToken cancellationToken)
@@ -41,22 +36,21 @@ internal sealed partial class DepositionNotice(LeaderElection election)
     public async Task<bool> TryWaitAsync(CancellationToken cancellationToken)
     {
         if (election.Backend.Capabilities.DeposeAsync is null) return false;
-        using CancellationTokenSource expired = new(election.Options.LeaseDuration, election.Runtime.Time);
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(expired.Token, cancellationToken);
-        VersionedContent? notice = null;
+        using TimeoutScope over = election.Runtime.StartTimeout(election.Options.LeaseDuration, cancellationToken);
+        Versioned<string?>? notice = null;
         try
         {
             notice = await Record.ReadAsync(over.Token);
-            if (notice is { Content.IsEmpty: false })
+            if (notice.State is not (null or Cleared))
             {
                 DeposedLeaderAwaited(election.Logger, election.Name, election.Options.LeaseDuration);
                 await WaitUntilClearedAsync(notice, over.Token);
             }
         }
-        catch (OperationCanceledException) when (over.IsCancellationRequested)
+        catch (OperationCanceledException) when (over.Token.IsCancellationRequested)
         {
-            if (!expired.IsCancellationRequested) return false;
-            if (notice is not null) await ClearAsync(notice.Content);
+            if (!over.IsExpired) return false;
+            if (notice?.State is not null) await ClearAsync(notice.State);
         }
         catch (LeaderElectionException exception)
         {
@@ -76,26 +70,35 @@ internal sealed partial class DepositionNotice(LeaderElection election)
         "Election '{Election}': cannot read the record " + Key + ", so the work does not wait for a deposed leader: {Trouble}")]
     internal static partial void DepositionUnseen(ILogger logger, string election, string trouble);
 
-    private static byte[] ContentOf(long token) => Encoding.ASCII.GetBytes(token.ToString(CultureInfo.InvariantCulture));
+    private static string ContentOf(long token) => token.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>A store that has lost the record says nothing about the former leader.</summary>
-    private async Task WaitUntilClearedAsync(VersionedContent? notice, CancellationToken cancellationToken)
+    private async Task WaitUntilClearedAsync(Versioned<string?> notice, CancellationToken cancellationToken)
     {
-        while (notice is not { Content.IsEmpty: true })
-            notice = await Record.ReadNextAsync(notice?.Version, responded: () => { }, cancellationToken);
+        while (notice.State != Cleared)
+            notice = await Record.ReadNextAsync(notice.Version, responded: null, cancellationToken);
     }
 
-    private async Task ClearAsync(ReadOnlyMemory<byte> expected)
+    private async Task ClearAsync(string expected)
     {
         using CancellationTokenSource timeout = new(ClearTimeout, election.Runtime.Time);
         try
         {
-            if (await Record.ReadAsync(timeout.Token) is { } found && found.Content.Span.SequenceEqual(expected.Span))
-                await Record.TryWriteAsync(ReadOnlyMemory<byte>.Empty, found.Version, timeout.Token);
+            Versioned<string?> notice = await Record.ReadAsync(timeout.Token);
+            if (notice.State == expected) await Record.TryWriteAsync(Cleared, notice.Version, timeout.Token);
         }
         catch (Exception exception) when (exception is LeaderElectionException or OperationCanceledException)
         {
             // A notice that stays only makes the next leader wait.
         }
+    }
+
+    private sealed class NoticeDocument(LeaderElection election) : Document<string?>(election.OpenRecord(Key))
+    {
+        protected override string? Missing => null;
+
+        protected override string Parse(ReadOnlySpan<byte> content) => Encoding.ASCII.GetString(content);
+
+        protected override byte[] Serialize(string? state) => Encoding.ASCII.GetBytes(state!);
     }
 }

@@ -2,9 +2,15 @@ using System.Globalization;
 
 namespace Tenure.Records;
 
-/// <summary>The versions of services that count their changes: positive numbers, in decimal.</summary>
+/// <summary>Special versions, and those of services that count their changes: positive numbers, in decimal.</summary>
 internal static class RecordVersion
 {
+    /// <summary>No store issues this version, so a wait for a change from it is a read that is retried.</summary>
+    public const string Unknown = "";
+
+    /// <summary>It looks like an entity tag, so a store that checks conditions refuses it without an error.</summary>
+    public const string NeverIssued = "\"00000000000000000000000000000000\"";
+
     public static string Of(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>

@@ -13,9 +13,6 @@ internal sealed class ServiceRecord(
     IVersionedObject stored, TimeSpan readInterval, ElectionRuntime runtime, ILogger logger, CancellationToken disposed)
     : IVersionedObject
 {
-    /// <summary>No store issues this version, so a wait for a change from it is a read that is retried.</summary>
-    public const string UnknownVersion = "";
-
     /// <summary>The tightest service is Kubernetes, whose annotations hold 256 KiB of text.</summary>
     private const int MaxContentLength = 128 * 1024;
 
@@ -24,6 +21,8 @@ internal sealed class ServiceRecord(
     private const int MaxAttempts = 3;
 
     public string Name => stored.Name;
+
+    public ElectionRuntime Runtime => runtime;
 
     public static void ThrowIfNotKey(string key)
     {
@@ -51,11 +50,11 @@ internal sealed class ServiceRecord(
         WhileAliveAsync(alive => ReadChangeAsync(version, responded: null, alive), cancellationToken);
 
     /// <summary>Waits for a change like <see cref="WaitForChangeAsync"/>, and returns the record without a further read.</summary>
-    /// <param name="version">The version that the caller has just read or written, or <see cref="UnknownVersion"/>.</param>
+    /// <param name="version">The version that the caller has just read or written, or <see cref="RecordVersion.Unknown"/>.</param>
     /// <param name="responded">Called after each successful read, whatever it has found.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    public Task<VersionedContent?> ReadNextAsync(string? version, Action responded, CancellationToken cancellationToken) =>
-        WhileAliveAsync(async alive => Unwrap(await ReadChangeAsync(version, responded, alive)), cancellationToken);
+    public Task<VersionedContent?> ReadNextAsync(string? version, Action? responded, CancellationToken cancellationToken) =>
+        WhileAliveAsync(async alive => Unwrap(await ReadChangeAsync(version, responded ?? (() => { }), alive)), cancellationToken);
 
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
         WhileAliveAsync(stored.CheckStoreAsync, cancellationToken);
@@ -127,7 +126,7 @@ internal sealed class ServiceRecord(
         try
         {
             // A watch also reports a change from before its start, so a follower needs no read before it.
-            if (responded is not null && version != UnknownVersion) await WaitAsync(hint = WaitForHintAsync(version, over.Token));
+            if (responded is not null && version != RecordVersion.Unknown) await WaitAsync(hint = WaitForHintAsync(version, over.Token));
             while (true)
             {
                 // A watch that ends during the read may announce a change that the read has missed.

@@ -79,35 +79,30 @@ internal sealed class FastTakeover(LeaderElection election, CancellationToken di
         }
     }
 
-    private async Task PublishAsync(Leadership leadership, BeaconAddress beacon, CancellationToken cancellationToken)
+    private Task PublishAsync(Leadership leadership, BeaconAddress beacon, CancellationToken cancellationToken)
     {
-        ServiceRecord record = election.OpenServiceRecord(BeaconRecord.Key);
-        byte[] content = new BeaconRecord(new LeaderInfo(leadership.Token.Holder, leadership.Token.Number), beacon).ToBytes();
-        for (Backoff backoff = new(_runtime); ; await backoff.PauseAsync(cancellationToken))
-        {
-            VersionedContent? found = await record.ReadAsync(cancellationToken);
-            // A leader that was paused before the read must not replace its successor's beacon.
-            if (leadership.Remaining <= TimeSpan.Zero) return;
-            if (await record.TryWriteAsync(content, found?.Version, cancellationToken) is not null) return;
-        }
+        BeaconRecord own = new(new LeaderInfo(leadership.Token.Holder, leadership.Token.Number), beacon);
+        // A leader that was paused before the read must not replace its successor's beacon.
+        return new BeaconDocument(election).UpdateAsync(_ => leadership.Remaining > TimeSpan.Zero ? own : null, cancellationToken);
     }
 
     /// <summary>Watches the beacon that the record names, until the record names another one.</summary>
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
-        ServiceRecord record = election.OpenServiceRecord(BeaconRecord.Key);
+        BeaconDocument document = new(election);
+        string? version = RecordVersion.Unknown;
         CancellationTokenSource replaced = new();
         try
         {
-            for (string? version = ServiceRecord.UnknownVersion; ;)
+            while (true)
             {
-                VersionedContent? found = await record.ReadNextAsync(version, responded: () => { }, cancellationToken);
-                version = found?.Version;
+                Versioned<BeaconRecord?> found = await document.ReadNextAsync(version, responded: null, cancellationToken);
+                version = found.Version;
                 // A store that has lost the record says nothing about the leader.
-                if (found is null || BeaconRecord.Parse(found.Content.Span) is not { } published) continue;
+                if (found.State is null) continue;
                 _ = _runtime.CancelWorkAsync(replaced);
                 replaced = new();
-                Start(alive => WatchAsync(published, alive), replaced.Token);
+                Start(alive => WatchAsync(found.State, alive), replaced.Token);
             }
         }
         finally

@@ -23,7 +23,7 @@ internal sealed class ConditionalWriteProbe(IVersionedObject stored, string scop
     /// <exception cref="NotSupportedException">The store cannot have a fence.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await ThrowIfUncheckedAsync(ConditionProbe.UnknownVersion, "If-Match", cancellationToken);
+        await ThrowIfUncheckedAsync(RecordVersion.NeverIssued, "If-Match", cancellationToken);
         await ThrowIfUncheckedAsync(expected: null, "If-None-Match", cancellationToken);
         await ThrowIfRefusedAsync(cancellationToken);
         for (int round = 0; round < Rounds && await VersionOfEmptyAsync(cancellationToken) is { } version; round++)

@@ -14,7 +14,7 @@ internal sealed class GroupExclusion(LeaderElection election)
     /// <summary>Most names never have a group. Their leaders keep no watch, but read the record once in this many leases.</summary>
     private const int LeasesBetweenReads = 3;
 
-    private static readonly StoredGroup None = new(GroupState.Empty, Version: null);
+    private static readonly Versioned<GroupState> None = new(GroupState.Empty, Version: null);
 
     private readonly ElectionRuntime _runtime = election.Runtime;
     private volatile string? _lastFailure;
@@ -66,7 +66,7 @@ internal sealed class GroupExclusion(LeaderElection election)
     /// Returns null if the record can never be read. An election needs neither records nor a permission for them, so that is no
     /// reason to stop it. Nor is a failure that lasts while the lease is renewed: a store's adapter may call every error transient.
     /// </summary>
-    private async Task<StoredGroup?> ReadAsync(TimeSpan retryFor, CancellationToken cancellationToken)
+    private async Task<Versioned<GroupState>?> ReadAsync(TimeSpan retryFor, CancellationToken cancellationToken)
     {
         if (election.Backend.Capabilities.IsSingleElection) return null;
         long began = _runtime.Time.GetTimestamp();
@@ -102,7 +102,7 @@ internal sealed class GroupExclusion(LeaderElection election)
     }
 
     /// <summary>Once members were seen, no failure lets the work start.</summary>
-    private async Task<StoredGroup> OutlastAsync(StoredGroup seen, CancellationToken cancellationToken)
+    private async Task<Versioned<GroupState>> OutlastAsync(Versioned<GroupState> seen, CancellationToken cancellationToken)
     {
         election.Health.OtherKind = ElectionProblem.WaitsForGroup;
         election.Logger.WaitsForGroup(election.Name, seen.State.Members.Length);
@@ -127,26 +127,30 @@ internal sealed class GroupExclusion(LeaderElection election)
         LeaderElection candidate = election.OpenSeat(number, isOwn: false);
         candidate.SeatsAwaitDeposed = true;
         await using Seat seat = await Seat.WinAsync(candidate, number, cancellationToken);
-        for (TimeSpan pause = KindChange.PauseAfterCrash(election); ; pause = TimeSpan.Zero)
+        TimeSpan pause = KindChange.PauseAfterCrash(election);
+        await Record.UpdateAsync(RemoveAsync, cancellationToken);
+
+        async Task<GroupState?> RemoveAsync(Versioned<GroupState> seen)
         {
-            StoredGroup seen = await Record.ReadAsync(cancellationToken);
-            if (seen.State.MemberAt(number) is not { } member || seat.Leadership.Remaining <= TimeSpan.Zero) return;
-            await Task.Delay(pause, _runtime.Time, cancellationToken);
+            MemberState? member = seen.State.MemberAt(number);
+            if (member is null || seat.Leadership.Remaining <= TimeSpan.Zero) return null;
+            await _runtime.DelayAsync(pause, cancellationToken);
+            pause = TimeSpan.Zero;
             GroupDraft draft = new(seen.State, _runtime.Time.GetUtcNow().ToUnixTimeMilliseconds());
             draft.Remove(member, GroupEventKind.Expired);
-            if (await Record.TryWriteAsync(draft.Build(), seen.Version, cancellationToken) is not null) return;
+            return draft.Build();
         }
     }
 
     /// <summary>Members of earlier versions join whoever leads. They wait a moment before they start work in an empty group.</summary>
-    private async Task WatchAsync(StoredGroup seen, Leadership leadership)
+    private async Task WatchAsync(Versioned<GroupState> seen, Leadership leadership)
     {
         CancellationToken lost = leadership.Lost;
         while (seen.State.Members.IsEmpty)
         {
             Task change = seen.Version is null
                 ? Task.Delay(LeasesBetweenReads * election.Options.LeaseDuration, _runtime.Time, lost)
-                : Record.Stored.WaitForChangeAsync(seen.Version, lost);
+                : Record.WaitForChangeAsync(seen.Version, lost);
             await change.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
             if (lost.IsCancellationRequested) return;
             seen = (change.IsCompletedSuccessfully ? await ReadAsync(retryFor: TimeSpan.Zero, lost) : null) ?? None;

@@ -18,7 +18,7 @@ internal sealed class RecordChannel(LeaderElection election, GroupJournal journa
     private Request? _request;
 
     /// <summary>Null until a read has shown what came of a failed or refused write.</summary>
-    private StoredGroup? _known;
+    private Versioned<GroupState>? _known;
 
     private long _lastResponse = election.Runtime.Clock.Now.Ticks;
 
@@ -46,14 +46,13 @@ internal sealed class RecordChannel(LeaderElection election, GroupJournal journa
     public void Follow()
     {
         if (_request is not null) return;
-        string? version = _known is null ? ServiceRecord.UnknownVersion : _known.Version;
-        Send(isWrite: false, async cancellationToken =>
-            _record.Parse(await ((ServiceRecord)_record.Stored).ReadNextAsync(version, Responded, cancellationToken)));
+        string? version = _known is null ? RecordVersion.Unknown : _known.Version;
+        Send(isWrite: false, async cancellationToken => await _record.ReadNextAsync(version, Responded, cancellationToken));
     }
 
     public void Dispose() => Cancel();
 
-    private void Send(bool isWrite, Func<CancellationToken, Task<StoredGroup?>> send)
+    private void Send(bool isWrite, Func<CancellationToken, Task<Versioned<GroupState>?>> send)
     {
         Cancel();
         Request request = _request = new Request(isWrite);
@@ -65,7 +64,7 @@ internal sealed class RecordChannel(LeaderElection election, GroupJournal journa
         if (_request is not null) _ = election.Runtime.CancelWorkAsync(_request.Over);
     }
 
-    private async Task RunAsync(Request request, Func<CancellationToken, Task<StoredGroup?>> send)
+    private async Task RunAsync(Request request, Func<CancellationToken, Task<Versioned<GroupState>?>> send)
     {
         CancellationToken over = request.Over.Token;
         try
@@ -95,7 +94,7 @@ internal sealed class RecordChannel(LeaderElection election, GroupJournal journa
 
         public CancellationTokenSource Over { get; } = new();
 
-        public StoredGroup? Result { get; set; }
+        public Versioned<GroupState>? Result { get; set; }
 
         public bool IsDone
         {

@@ -14,9 +14,9 @@ internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, Gr
     private readonly GroupDocument _record = new(election);
 
     /// <exception cref="LeaderElectionException">A request failed, or the group has another layout.</exception>
-    public async Task<StoredGroup> ReadAsync(CancellationToken stopping)
+    public async Task<Versioned<GroupState>> ReadAsync(CancellationToken stopping)
     {
-        StoredGroup seen = await _record.ReadAsync(stopping);
+        Versioned<GroupState> seen = await _record.ReadAsync(stopping);
         journal.Observed(seen.State);
         if (!seen.State.Admits(layout)) throw GroupRefusedException.Mismatch(election.Name, seen.State.Layout, layout);
         return seen;
@@ -27,7 +27,7 @@ internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, Gr
     {
         for (int attempt = 0; ; attempt = Math.Min(attempt + 1, 10))
         {
-            StoredGroup seen = await ReadAsync(stopping);
+            Versioned<GroupState> seen = await ReadAsync(stopping);
             int[] free = [.. Enumerable.Range(0, GroupLayout.MaxMembers).Except(seen.State.Members.Select(member => (int)member.Seat))];
             if (free.Length == 0) journal.Full();
 
@@ -40,7 +40,7 @@ internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, Gr
         }
     }
 
-    private async Task<Seat?> TryWinAsync(byte number, StoredGroup seen, TimeSpan timeout, CancellationToken stopping)
+    private async Task<Seat?> TryWinAsync(byte number, Versioned<GroupState> seen, TimeSpan timeout, CancellationToken stopping)
     {
         LeaderElection candidate = election.OpenSeat(number, isOwn: true);
         if (candidate.Backend.Capabilities.MissingLease is { WaitsIfMissing: true } missing)
@@ -70,13 +70,13 @@ internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, Gr
         }
     }
 
-    private async Task CancelWhenTakenAsync(byte number, StoredGroup seen, CancellationTokenSource campaign)
+    private async Task CancelWhenTakenAsync(byte number, Versioned<GroupState> seen, CancellationTokenSource campaign)
     {
         try
         {
             for (MemberState? before = seen.State.MemberAt(number); seen.State.MemberAt(number)?.Token == before?.Token;)
             {
-                await _record.Stored.WaitForChangeAsync(seen.Version, campaign.Token);
+                await _record.WaitForChangeAsync(seen.Version, campaign.Token);
                 seen = await _record.ReadAsync(campaign.Token);
             }
 
