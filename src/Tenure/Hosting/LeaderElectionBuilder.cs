@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Tenure.Groups;
@@ -98,63 +97,6 @@ public sealed class LeaderElectionBuilder
         Services.AddKeyedSingleton(name, (provider, _) => connect(provider, provider.ContextOf(name)));
         return this;
     }
-
-    /// <summary>Uses the service that these options describe for the election.</summary>
-    internal LeaderElectionBuilder Use<[DynamicallyAccessedMembers(
-        DynamicallyAccessedMemberTypes.PublicParameterlessConstructor)] TOptions>(
-        Action<TOptions> configure)
-        where TOptions : class, IServiceOptions
-    {
-        return Use(configure, (_, context, service) => service.Connect(context));
-    }
-
-    /// <inheritdoc cref="Use{TOptions}(Action{TOptions})"/>
-    /// <param name="configure">Sets the options of the service.</param>
-    /// <param name="connect">Connects the candidate to the service. It gets valid options.</param>
-    internal LeaderElectionBuilder Use<[DynamicallyAccessedMembers(
-        DynamicallyAccessedMemberTypes.PublicParameterlessConstructor)] TOptions>(
-        Action<TOptions> configure, Func<IServiceProvider, ElectionContext, TOptions, IElectionBackend> connect)
-        where TOptions : class, IServiceOptions
-    {
-        string name = Name;
-        ArgumentNullException.ThrowIfNull(configure);
-        Services.AddOptions<TOptions>(name).Configure(configure);
-        Services.TryAddSingleton<SharedOptionsFactory<TOptions>>();
-        // Reading the options validates them. A test that has moved the elections to memory may not have the settings.
-        Services.AddOptions<StartupCheck>(name).ValidateOnStart().Configure<IServiceProvider>((_, provider) =>
-        {
-            if (provider.GetService<InMemoryOverride>() is null) provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(name);
-        });
-        Services.AddSingleton<IValidateOptions<TOptions>>(provider => new ServiceOptionsValidator<TOptions>(
-            name, IsGroup, provider.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>()));
-        return UseBuiltInBackend((provider, context) =>
-        {
-            TOptions service = provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(name);
-            (service as IRotatingCredentials<TOptions>)?.Follow(Latest<TOptions>(provider));
-            return connect(provider, context, service);
-        });
-    }
-
-    /// <summary>
-    /// Reads a service's options from a configuration. The host does not start if a key is unknown or a value is not
-    /// valid.
-    /// </summary>
-    internal Action<TOptions> Read<TOptions>(IConfiguration configuration)
-        where TOptions : class, IServiceOptions
-    {
-        ArgumentNullException.ThrowIfNull(configuration);
-        string name = Name;
-        return options => SettingsReader.Apply(name, configuration, options);
-    }
-
-    /// <summary>Returns a function that evaluates the service's options anew, for credentials that change.</summary>
-    private Func<TOptions> Latest<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicParameterlessConstructor)] TOptions>(
-        IServiceProvider provider)
-        where TOptions : class, IServiceOptions =>
-        new LatestOptions<TOptions>(
-            Name,
-            provider.GetRequiredService<SharedOptionsFactory<TOptions>>().Factory,
-            provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(Name)).Get;
 
     /// <summary>
     /// Runs the work whenever this host leads. The host campaigns, and runs the work when it wins. When the
