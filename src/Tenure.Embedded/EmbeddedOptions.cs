@@ -68,9 +68,9 @@ public sealed class EmbeddedOptions : IServiceOptions
     /// </summary>
     public bool AutoElectionTimeout { get; set; }
 
-    static string IServiceOptions.Service => "embedded";
+    string IServiceOptions.Service => "embedded";
 
-    IReadOnlyList<Setting> IServiceOptions.Settings =>
+    IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.Text(nameof(Name), value => Name = value),
         Setting.Text(nameof(DataDirectory), value => DataDirectory = value),
@@ -98,7 +98,7 @@ public sealed class EmbeddedOptions : IServiceOptions
     IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
         throw new InvalidOperationException("The elections of a process share a node; create them with the node.");
 
-    IEnumerable<string> IServiceOptions.Problems()
+    IEnumerable<string> IOptionTable.Problems()
     {
         foreach (string problem in MembershipProblems().Concat(DirectoryProblems()).Concat(TimingProblems())) yield return problem;
     }

@@ -41,9 +41,9 @@ public sealed class KubernetesOptions : IServiceOptions
     /// </summary>
     public TimeSpan PollInterval { get; set; } = TimeSpan.FromSeconds(2);
 
-    static string IServiceOptions.Service => "Kubernetes";
+    string IServiceOptions.Service => "Kubernetes";
 
-    IReadOnlyList<Setting> IServiceOptions.Settings =>
+    IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.Text(nameof(KubeConfig), value => KubeConfig = value),
         Setting.Text(nameof(Context), value => Context = value),
@@ -59,7 +59,7 @@ public sealed class KubernetesOptions : IServiceOptions
     IElectionBackend IServiceOptions.Connect(ElectionContext context) => new LeaseElectionBackend<LeaseSnapshot>(
         context, new KubernetesLeaseStore(context.Name, context.Options, this, context.Runtime, context.Logger));
 
-    IEnumerable<string> IServiceOptions.Problems()
+    IEnumerable<string> IOptionTable.Problems()
     {
         if (LeaseName is not null && ObjectNames.SubdomainProblem(LeaseName) is { } leaseProblem)
             yield return $"{nameof(LeaseName)}: {leaseProblem}.";

@@ -91,9 +91,9 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
     /// <summary>Returns the options as the configuration has them now; null if they cannot change.</summary>
     internal Func<PostgresOptions>? Latest { get; private set; }
 
-    static string IServiceOptions.Service => "PostgreSQL";
+    string IServiceOptions.Service => "PostgreSQL";
 
-    IReadOnlyList<Setting> IServiceOptions.Settings =>
+    IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.Text(nameof(ConnectionString), value => ConnectionString = value),
         Setting.Switch(nameof(Listen), value => Listen = value),
@@ -122,7 +122,7 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
                 + "themselves; call WithSqlFence or FenceDbContext.";
     }
 
-    IEnumerable<string> IServiceOptions.Problems()
+    IEnumerable<string> IOptionTable.Problems()
     {
         if (ConnectionProblem() is { } problem)
             yield return $"{nameof(ConnectionString)}: {problem}.";

@@ -33,9 +33,7 @@ public static class LeaderElectionServiceCollectionExtensions
         services.AddLogging();
         // A real service measures leases by a real clock, so the container's clock, which may be a fake, must not.
         services.TryAddSingleton(_ => ElectionRuntime.Of(time: null));
-        services.AddOptions<LeaderElectionOptions>(name).Configure(configure ?? (_ => { })).ValidateOnStart();
-        services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<IValidateOptions<LeaderElectionOptions>, LeaderElectionOptionsValidator>());
+        builder.AddOptions(configure);
         services.AddKeyedSingleton(name, (provider, _) => new HostedElection(Create(provider, name).JoinHost()));
         services.AddKeyedSingleton<ILeaderElection>(name, (provider, _) =>
         {

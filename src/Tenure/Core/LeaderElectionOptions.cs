@@ -6,7 +6,7 @@ using Tenure.Takeover;
 namespace Tenure;
 
 /// <summary>How a candidate takes part in an election.</summary>
-public sealed class LeaderElectionOptions
+public sealed class LeaderElectionOptions : IOptionTable
 {
     /// <summary>
     /// No duration needs to be this long. A configuration value that is a number alone means days, so this limit finds
@@ -107,8 +107,9 @@ public sealed class LeaderElectionOptions
     internal LeaseTerms Terms =>
         new(LeaseDuration, RenewInterval ?? LeaseDuration / 3, (int)Math.Clamp(ClockDrift * 1e6, -1, 1e6), DrainTimeout);
 
-    /// <summary>The options that a configuration can set.</summary>
-    internal IReadOnlyList<Setting> Settings =>
+    string IOptionTable.Title => "an election";
+
+    IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.Text(nameof(CandidateId), value => CandidateId = value),
         Setting.Url(nameof(Address), value => Address = value),
@@ -141,6 +142,10 @@ public sealed class LeaderElectionOptions
         (copy.FastTakeover, copy.WarmUp) = (false, false);
         return copy;
     }
+
+    string IOptionTable.Subject(string election) => $"Election '{election}'";
+
+    IEnumerable<string> IOptionTable.Problems() => Problems();
 
     /// <summary>One sentence for each broken rule. It begins with the option's name.</summary>
     internal IEnumerable<string> Problems()

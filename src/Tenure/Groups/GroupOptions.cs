@@ -3,7 +3,7 @@ using Tenure.Protocols.Groups;
 namespace Tenure;
 
 /// <summary>How a member takes part in a group. The lease and the drain timeout are in <see cref="LeaderElectionOptions"/>.</summary>
-public sealed class GroupOptions
+public sealed class GroupOptions : IOptionTable
 {
     /// <summary>
     /// How long the members must be unchanged before partitions move to balance the load; by default thirty seconds. Make
@@ -34,8 +34,10 @@ public sealed class GroupOptions
         set;
     } = GroupLayout.None;
 
+    string IOptionTable.Subject(string election) => $"Group '{election}'";
+
     /// <summary>One sentence for each broken rule. It begins with the option's name.</summary>
-    internal IEnumerable<string> Problems(string group, LeaderElectionOptions election)
+    internal IEnumerable<string> ProblemsOf(string group, LeaderElectionOptions election)
     {
         const int MaxGroupLength = 128;
         GroupLayout layout = Layout;

@@ -26,8 +26,9 @@ internal sealed record HostedGroup(
         string name = builder.Name;
         Register(
             builder, new(RunAsync, services => problem?.Invoke(services) ?? UnfitFence(services, name) ?? MissingRecords(services, name)));
-        builder.Services.AddOptions<GroupOptions>(name).Configure((options => options.Layout = layout) + configure).ValidateOnStart();
-        builder.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<GroupOptions>, Validator>());
+        builder.AddOptions(
+            (options => options.Layout = layout) + configure,
+            (services, options) => options.ProblemsOf(name, services.OptionsOf<LeaderElectionOptions>(name)));
         return builder;
 
         Task RunAsync(IServiceProvider services, IReadOnlyList<IFence> fences, CancellationToken stopping)
@@ -108,17 +109,6 @@ internal sealed record HostedGroup(
         catch (NotSupportedException exception)
         {
             return $"A group needs a backend with records. {exception.Message}";
-        }
-    }
-
-    private sealed class Validator(IOptionsMonitor<LeaderElectionOptions> elections) : IValidateOptions<GroupOptions>
-    {
-        public ValidateOptionsResult Validate(string? name, GroupOptions options)
-        {
-            string[] problems = [.. options.Problems(name ?? "", elections.Get(name)).Select(problem => $"Group '{name}': {problem}")];
-            return problems.Length == 0
-                ? ValidateOptionsResult.Success
-                : throw new BrokenOptionsException(name, typeof(GroupOptions), problems);
         }
     }
 }

@@ -55,12 +55,8 @@ public sealed class LeaderElectionBuilder
     /// not exist, a key is unknown or a value cannot be read.
     /// </summary>
     /// <param name="configuration">The election's own section.</param>
-    public LeaderElectionBuilder Configure(IConfiguration configuration)
-    {
-        ArgumentNullException.ThrowIfNull(configuration);
-        string name = Name;
-        return Configure(options => SettingsReader.Apply(name, configuration, options));
-    }
+    public LeaderElectionBuilder Configure(IConfiguration configuration) =>
+        Configure(this.Read<LeaderElectionOptions>(configuration));
 
     /// <summary>
     /// Uses a coordination service of your own for the election. Everything else works as with the services that this

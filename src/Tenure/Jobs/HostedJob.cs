@@ -27,8 +27,7 @@ internal static class HostedJob
         }
 
         builder.HasJob = true;
-        services.AddOptions<ScheduleOptions>(name).Configure(configure).ValidateOnStart();
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<ScheduleOptions>, Validator>());
+        builder.AddOptions(configure);
         services.AddKeyedSingleton(name, (provider, _) => new ScheduledJob(provider.Election(name), ClockOf(provider, name)));
         services.TryAddSingleton(provider => AmbiguousService.Single<ScheduledJob>(provider, "jobs", job => job.Name));
         services.AddKeyedSingleton(name, (provider, _) => CreateRunner(provider, name));
@@ -76,17 +75,6 @@ internal static class HostedJob
         catch (NotSupportedException exception)
         {
             return $"RunOnSchedule needs a backend with records. {exception.Message}";
-        }
-    }
-
-    private sealed class Validator : IValidateOptions<ScheduleOptions>
-    {
-        public ValidateOptionsResult Validate(string? name, ScheduleOptions options)
-        {
-            string[] problems = [.. options.Problems().Select(problem => $"Job '{name}': {problem}")];
-            return problems.Length == 0
-                ? ValidateOptionsResult.Success
-                : throw new BrokenOptionsException(name, typeof(ScheduleOptions), problems);
         }
     }
 }

@@ -3,7 +3,7 @@ using Tenure.Jobs;
 namespace Tenure;
 
 /// <summary>When a job runs, and what happens to ticks that fail or are missed.</summary>
-public sealed class ScheduleOptions
+public sealed class ScheduleOptions : IOptionTable
 {
     internal const int MaxAttempts = 1000;
 
@@ -34,8 +34,9 @@ public sealed class ScheduleOptions
     /// </summary>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The options that a configuration can set.</summary>
-    internal IReadOnlyList<Setting> Settings =>
+    string IOptionTable.Title => "a schedule";
+
+    IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.Text(nameof(Expression), value => Expression = value),
         Setting.Text(nameof(TimeZone), value => TimeZone = value),
@@ -43,6 +44,10 @@ public sealed class ScheduleOptions
         Setting.WholeNumber(nameof(Attempts), value => Attempts = int.CreateSaturating(value)),
         Setting.Duration(nameof(RetryDelay), value => RetryDelay = value),
     ];
+
+    string IOptionTable.Subject(string election) => $"Job '{election}'";
+
+    IEnumerable<string> IOptionTable.Problems() => Problems();
 
     /// <summary>One sentence for each broken rule. It begins with the option's name.</summary>
     internal IEnumerable<string> Problems()

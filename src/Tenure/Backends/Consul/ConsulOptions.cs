@@ -86,9 +86,9 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
     /// <summary>Returns these options with their present credentials; null if those cannot change.</summary>
     internal Func<ConsulOptions>? Latest { get; private set; }
 
-    static string IServiceOptions.Service => "Consul";
+    string IServiceOptions.Service => "Consul";
 
-    IReadOnlyList<Setting> IServiceOptions.Settings =>
+    IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.List(nameof(Addresses), Addresses),
         Setting.Text(nameof(Token), value => Token = value),
@@ -109,7 +109,7 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
 
     IElectionBackend IServiceOptions.Connect(ElectionContext context) => ConsulLeaseStore.Connect(context, this);
 
-    IEnumerable<string> IServiceOptions.Problems()
+    IEnumerable<string> IOptionTable.Problems()
     {
         if (Addresses.Count == 0)
             yield return $"{nameof(Addresses)}: set at least one address.";

@@ -61,9 +61,9 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
     /// <summary>Returns these options with their present credentials; null if those cannot change.</summary>
     internal Func<EtcdOptions>? Latest { get; private set; }
 
-    static string IServiceOptions.Service => "etcd";
+    string IServiceOptions.Service => "etcd";
 
-    IReadOnlyList<Setting> IServiceOptions.Settings =>
+    IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.List(nameof(Endpoints), Endpoints),
         Setting.Duration(nameof(AttemptTimeout), value => AttemptTimeout = value),
@@ -83,7 +83,7 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
         return cluster.Candidate(context.Name, context.Options, owned: cluster);
     }
 
-    IEnumerable<string> IServiceOptions.Problems()
+    IEnumerable<string> IOptionTable.Problems()
     {
         if (Endpoints.Count == 0)
             yield return $"{nameof(Endpoints)}: set at least one endpoint.";

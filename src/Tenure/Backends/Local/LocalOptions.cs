@@ -24,9 +24,9 @@ public sealed class LocalOptions : IServiceOptions
     /// </summary>
     public bool OnlyThisMachine { get; set; }
 
-    static string IServiceOptions.Service => "local";
+    string IServiceOptions.Service => "local";
 
-    IReadOnlyList<Setting> IServiceOptions.Settings =>
+    IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.Text(nameof(Directory), value => Directory = value),
         Setting.Switch(nameof(OnlyThisMachine), value => OnlyThisMachine = value),
@@ -40,7 +40,7 @@ public sealed class LocalOptions : IServiceOptions
             context.Runtime,
             context.Logger);
 
-    IEnumerable<string> IServiceOptions.Problems()
+    IEnumerable<string> IOptionTable.Problems()
     {
         if (string.IsNullOrWhiteSpace(Directory))
             yield return $"{nameof(Directory)}: set a directory. A default exists only if XDG_STATE_HOME or a home directory is known.";

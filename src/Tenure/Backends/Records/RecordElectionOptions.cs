@@ -21,9 +21,9 @@ public class RecordElectionOptions : IServiceOptions
     /// </summary>
     public bool WaitIfMissing { get; set; }
 
-    static string IServiceOptions.Service => "records";
+    string IServiceOptions.Service => "records";
 
-    IReadOnlyList<Setting> IServiceOptions.Settings => CommonSettings;
+    IReadOnlyList<Setting> IOptionTable.Settings => CommonSettings;
 
     private protected IReadOnlyList<Setting> CommonSettings =>
     [
@@ -44,7 +44,7 @@ public class RecordElectionOptions : IServiceOptions
         Records = records,
     };
 
-    IEnumerable<string> IServiceOptions.Problems() => CommonProblems();
+    IEnumerable<string> IOptionTable.Problems() => CommonProblems();
 
     private protected IEnumerable<string> CommonProblems()
     {

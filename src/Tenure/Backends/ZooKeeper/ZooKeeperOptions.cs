@@ -55,9 +55,9 @@ public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<Zoo
     /// <summary>Returns these options with their present credentials; null if those cannot change.</summary>
     internal Func<ZooKeeperOptions>? Latest { get; private set; }
 
-    static string IServiceOptions.Service => "ZooKeeper";
+    string IServiceOptions.Service => "ZooKeeper";
 
-    IReadOnlyList<Setting> IServiceOptions.Settings =>
+    IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         Setting.Text(nameof(ConnectString), value => ConnectString = value),
         Setting.Duration(nameof(AttemptTimeout), value => AttemptTimeout = value),
@@ -75,7 +75,7 @@ public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<Zoo
     IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
         new ZooKeeperElectionBackend(context.Name, context.Options, this, context.Runtime, context.Logger);
 
-    IEnumerable<string> IServiceOptions.Problems()
+    IEnumerable<string> IOptionTable.Problems()
     {
         if (ConnectString is null)
             yield return $"{nameof(ConnectString)}: set the servers, such as host:2181,host:2181/path.";

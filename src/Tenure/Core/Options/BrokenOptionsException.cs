@@ -11,4 +11,10 @@ internal sealed class BrokenOptionsException(string? election, Type options, IEn
     : OptionsValidationException(election ?? "", options, problems)
 {
     public override string? StackTrace => null;
+
+    public static void ThrowIfAny(string election, IOptionTable options, IEnumerable<string> problems)
+    {
+        string[] messages = [.. problems.Select(problem => $"{options.Subject(election)}: {problem}")];
+        if (messages.Length > 0) throw new BrokenOptionsException(election, options.GetType(), messages);
+    }
 }

@@ -4,16 +4,12 @@ namespace Tenure;
 /// The options of one coordination service. They check themselves, and they connect a candidate to the service. So
 /// every service works in the same way, with a host or without one.
 /// </summary>
-internal interface IServiceOptions
+internal interface IServiceOptions : IOptionTable
 {
     /// <summary>The service's name, for messages.</summary>
-    static abstract string Service { get; }
+    string Service { get; }
 
-    /// <summary>The options that a configuration can set: all public ones.</summary>
-    IReadOnlyList<Setting> Settings { get; }
-
-    /// <summary>One sentence for each broken rule. It begins with the option's name.</summary>
-    IEnumerable<string> Problems();
+    string IOptionTable.Subject(string election) => $"Election '{election}', {Service}";
 
     /// <summary>One sentence for each rule of this service that the election's name or the candidate's options break.</summary>
     IEnumerable<string> ProblemsOf(string election, LeaderElectionOptions options) => [];

@@ -10,43 +10,14 @@ namespace Tenure;
 /// </summary>
 internal static class SettingsReader
 {
-    /// <summary>Reads the options of a candidate.</summary>
     /// <exception cref="OptionsValidationException">The section does not exist, a key is unknown or a value is not
     /// valid.</exception>
-    public static void Apply(string election, IConfiguration configuration, LeaderElectionOptions options) =>
-        Apply(election, $"Election '{election}'", "an election", configuration, options.Settings, typeof(LeaderElectionOptions));
-
-    /// <summary>Reads the options of a job.</summary>
-    /// <inheritdoc cref="Apply(string, IConfiguration, LeaderElectionOptions)" path="/exception"/>
-    public static void Apply(string job, IConfiguration configuration, ScheduleOptions options) =>
-        Apply(job, $"Job '{job}'", "a schedule", configuration, options.Settings, typeof(ScheduleOptions));
-
-    /// <summary>Reads the options of a service.</summary>
-    /// <exception cref="OptionsValidationException">The section does not exist, a key is unknown or a value is not
-    /// valid.</exception>
-    public static void Apply<TOptions>(string election, IConfiguration configuration, TOptions options)
-        where TOptions : class, IServiceOptions =>
-        Apply(
-            election,
-            $"Election '{election}', {TOptions.Service}",
-            typeof(TOptions).Name,
-            configuration,
-            options.Settings,
-            typeof(TOptions));
-
-    private static void Apply(
-        string election,
-        string head,
-        string owner,
-        IConfiguration configuration,
-        IReadOnlyList<Setting> settings,
-        Type options)
+    public static void Apply(string election, IConfiguration configuration, IOptionTable options)
     {
-        IEnumerable<string> broken = Missing(configuration) is { } path
+        IEnumerable<string> problems = Missing(configuration) is { } path
             ? [$"the configuration has no section {path}."]
-            : configuration.GetChildren().Select(section => Problem(section, settings, owner)).OfType<string>();
-        string[] problems = [.. broken.Select(problem => $"{head}: {problem}")];
-        if (problems.Length > 0) throw new BrokenOptionsException(election, options, problems);
+            : configuration.GetChildren().Select(section => Problem(section, options.Settings, options.Title)).OfType<string>();
+        BrokenOptionsException.ThrowIfAny(election, options, problems);
     }
 
     /// <summary>

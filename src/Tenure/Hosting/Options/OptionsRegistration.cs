@@ -10,6 +10,23 @@ namespace Tenure;
 /// <summary>Adds options to a host, under the name of their election.</summary>
 internal static class OptionsRegistration
 {
+    /// <summary>Adds options that the host validates when it starts.</summary>
+    /// <param name="builder">The election.</param>
+    /// <param name="configure">Sets the options.</param>
+    /// <param name="problemsInHost">Checks the rules that depend on more than these options.</param>
+    public static void AddOptions<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
+        this LeaderElectionBuilder builder,
+        Action<TOptions>? configure,
+        Func<IServiceProvider, TOptions, IEnumerable<string>>? problemsInHost = null)
+        where TOptions : class, IOptionTable =>
+        Register(builder, configure, problemsInHost).ValidateOnStart();
+
+    /// <summary>Returns an election's options.</summary>
+    /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
+    public static TOptions OptionsOf<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
+        this IServiceProvider provider, string election) =>
+        provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(election);
+
     /// <summary>Uses the service that these options describe for the election.</summary>
     public static LeaderElectionBuilder Use<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
         this LeaderElectionBuilder builder, Action<TOptions> configure)
@@ -30,33 +47,58 @@ internal static class OptionsRegistration
     {
         string name = builder.Name;
         ArgumentNullException.ThrowIfNull(configure);
-        builder.Services.AddOptions<TOptions>(name).Configure(configure);
+        Register(builder, configure, (provider, service) =>
+            ProblemsOfElection(provider, name, service).Concat(builder.IsGroup ? service.GroupProblems() : []));
         builder.Services.TryAddSingleton<SharedOptionsFactory<TOptions>>();
         // Reading the options validates them. A test that has moved the elections to memory may not have the settings.
         builder.Services.AddOptions<LeaderElectionBuilder.StartupCheck>(name).ValidateOnStart().Configure<IServiceProvider>((_, provider) =>
         {
-            if (provider.GetService<InMemoryOverride>() is null) provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(name);
+            if (provider.GetService<InMemoryOverride>() is null) provider.OptionsOf<TOptions>(name);
         });
-        builder.Services.AddSingleton<IValidateOptions<TOptions>>(provider => new ServiceOptionsValidator<TOptions>(
-            name, builder.IsGroup, provider.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>()));
         return builder.UseBuiltInBackend((provider, context) =>
         {
-            TOptions service = provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(name);
+            TOptions service = provider.OptionsOf<TOptions>(name);
             (service as IRotatingCredentials<TOptions>)?.Follow(Latest<TOptions>(provider, name));
             return connect(provider, context, service);
         });
     }
 
     /// <summary>
-    /// Reads a service's options from a configuration. The host does not start if a key is unknown or a value is not
+    /// Reads options from a configuration. The host does not start if a key is unknown or a value is not
     /// valid.
     /// </summary>
     public static Action<TOptions> Read<TOptions>(this LeaderElectionBuilder builder, IConfiguration configuration)
-        where TOptions : class, IServiceOptions
+        where TOptions : class, IOptionTable
     {
         ArgumentNullException.ThrowIfNull(configuration);
         string name = builder.Name;
         return options => SettingsReader.Apply(name, configuration, options);
+    }
+
+    private static OptionsBuilder<TOptions> Register<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
+        LeaderElectionBuilder builder,
+        Action<TOptions>? configure,
+        Func<IServiceProvider, TOptions, IEnumerable<string>>? problemsInHost)
+        where TOptions : class, IOptionTable
+    {
+        builder.Services.AddSingleton<IValidateOptions<TOptions>>(provider =>
+            new OptionsValidator<TOptions>(builder.Name, options => problemsInHost?.Invoke(provider, options) ?? []));
+        OptionsBuilder<TOptions> named = builder.Services.AddOptions<TOptions>(builder.Name);
+        return configure is null ? named : named.Configure(configure);
+    }
+
+    private static IEnumerable<string> ProblemsOfElection(IServiceProvider provider, string name, IServiceOptions service)
+    {
+        try
+        {
+            LeaderElectionOptions candidate = provider.OptionsOf<LeaderElectionOptions>(name);
+            return service.ProblemsOf(PreferenceElection.LongestName(name, candidate), candidate);
+        }
+        catch (OptionsValidationException)
+        {
+            // The candidate's own options are invalid, and their validator reports that.
+            return [];
+        }
     }
 
     /// <summary>Returns a function that evaluates the service's options anew, for credentials that change.</summary>
@@ -66,5 +108,5 @@ internal static class OptionsRegistration
         new LatestOptions<TOptions>(
             name,
             provider.GetRequiredService<SharedOptionsFactory<TOptions>>().Factory,
-            provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(name)).Get;
+            provider.OptionsOf<TOptions>(name)).Get;
 }

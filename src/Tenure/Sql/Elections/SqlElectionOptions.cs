@@ -22,9 +22,9 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
     /// </summary>
     public SqlDialect? Dialect { get; set; }
 
-    static string IServiceOptions.Service => "SQL";
+    string IServiceOptions.Service => "SQL";
 
-    IReadOnlyList<Setting> IServiceOptions.Settings =>
+    IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         .. CommonSettings,
         Setting.Text(nameof(Table), value => Table = value),
@@ -54,7 +54,7 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
         };
     }
 
-    IEnumerable<string> IServiceOptions.Problems()
+    IEnumerable<string> IOptionTable.Problems()
     {
         foreach (string problem in CommonProblems()) yield return problem;
         if (Table is null || !FenceTable.IsName(Table))
