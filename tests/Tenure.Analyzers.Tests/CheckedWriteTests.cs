@@ -13,7 +13,7 @@ public sealed class CheckedWriteTests
         """));
 
     [Fact]
-    public Task A_name_that_asks_for_the_leader_is_a_check() => Analysis.FindsAsync("""
+    public Task A_name_that_queries_the_leader_is_a_check() => Analysis.FindsAsync("""
         class Service
         {
             private Leadership _leadership;

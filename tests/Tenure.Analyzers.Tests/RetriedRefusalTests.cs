@@ -20,7 +20,7 @@ public sealed class RetriedRefusalTests
         """));
 
     [Fact]
-    public Task A_clause_that_tells_a_refusal_apart_or_does_not_retry_is_fine() => Analysis.FindsAsync(Analysis.Worker($$"""
+    public Task A_clause_that_distinguishes_a_refusal_or_does_not_retry_is_fine() => Analysis.FindsAsync(Analysis.Worker($$"""
         try { {{Write}} } catch (IOException) { }
         while (!lost.IsCancellationRequested)
         {

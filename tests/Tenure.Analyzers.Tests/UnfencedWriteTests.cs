@@ -99,7 +99,7 @@ public sealed class UnfencedWriteTests
         """));
 
     [Fact]
-    public Task Statements_in_fields_are_told_apart_by_their_first_word() => Analysis.FindsAsync("""
+    public Task Statements_in_fields_are_distinguished_by_their_first_word() => Analysis.FindsAsync("""
         using System.Data.Common;
         using Dapper;
 

@@ -44,12 +44,12 @@ public sealed class LayerTests
     public static TheoryData<string> Projects => [.. Repository.Projects.Keys];
 
     [Fact]
-    public void Every_project_has_its_floor() =>
+    public void Every_project_has_its_layer() =>
         Repository.Projects.Keys.Order().ShouldBe(Knows.Keys.Order());
 
     [Theory]
     [MemberData(nameof(Projects))]
-    public void A_project_knows_only_what_its_floor_allows(string project)
+    public void A_project_knows_only_what_its_layer_allows(string project)
     {
         XDocument definition = XDocument.Load(Repository.Projects[project]);
         string[] references = ["ProjectReference", "PackageReference", "FrameworkReference"];
@@ -74,7 +74,7 @@ public sealed class LayerTests
     [InlineData("Tenure.Store")]
     [InlineData("Tenure.Wire")]
     [InlineData("Tenure.Explain")]
-    public void The_compiler_watches_over_floor_0(string project) =>
+    public void The_compiler_watches_over_layer_0(string project) =>
         Repository.Read($"src/{project}/{project}.csproj").ShouldContain("<Import Project=\"../Pure.props\" />");
 
     private static string Name(string include) =>

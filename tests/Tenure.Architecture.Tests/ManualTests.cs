@@ -37,7 +37,7 @@ public sealed partial class ManualTests
     private static IEnumerable<string> Pages => Repository.Files.Where(file => file.EndsWith(".md", StringComparison.Ordinal));
 
     [Fact]
-    public void There_are_pages_to_look_at() => Pages.Count().ShouldBeGreaterThan(20);
+    public void There_are_pages_to_check() => Pages.Count().ShouldBeGreaterThan(20);
 
     /// <summary>Tables, code blocks and lines that are one link may be longer, because they cannot be broken.</summary>
     [Fact]

@@ -25,7 +25,7 @@ public sealed class PurityTests
     [InlineData("Tenure.Protocols")]
     [InlineData("Tenure.Store")]
     [InlineData("Tenure.Wire")]
-    public void Floor_0_is_pure(string assembly) => ImpureUses(assembly).ShouldBeEmpty();
+    public void Layer_0_is_pure(string assembly) => ImpureUses(assembly).ShouldBeEmpty();
 
     [Fact]
     public void The_scan_sees_what_an_impure_assembly_uses()

@@ -28,7 +28,7 @@ public sealed partial class TidyTests
     private static IEnumerable<string> CSharp => Repository.Files.Where(file => file.EndsWith(".cs", StringComparison.Ordinal));
 
     [Fact]
-    public void The_tree_has_files_to_look_at() => CSharp.Count().ShouldBeGreaterThan(100);
+    public void The_tree_has_files_to_check() => CSharp.Count().ShouldBeGreaterThan(100);
 
     [Fact]
     public void No_source_file_is_too_long() => CSharp

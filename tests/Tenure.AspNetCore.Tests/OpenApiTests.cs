@@ -12,7 +12,7 @@ public sealed class OpenApiTests
     [InlineData("/taken", "put", true, "200,400,412,428")]
     [InlineData("/plain", "get", false, "200,400,412")]
     [InlineData("/controlled", "put", true, "200,400,412,428")]
-    public async Task A_fenced_endpoint_shows_its_header_and_answers(string path, string method, bool isRequired, string answers)
+    public async Task A_fenced_endpoint_shows_its_header_and_responses(string path, string method, bool isRequired, string answers)
     {
         await using WebApplication server = await WebHost.StartAsync(
             services => services.AddOpenApi().AddControllers().AddApplicationPart(typeof(ReportController).Assembly),

@@ -151,7 +151,7 @@ public sealed class RequireFencingTokenTests : IDisposable
     }
 
     [Fact]
-    public async Task A_fence_that_cannot_check_lets_nobody_pass_and_tells_no_path()
+    public async Task A_fence_that_cannot_check_lets_nobody_pass_and_reveals_no_path()
     {
         FencedDirectory fence = await FencedDirectory.ProvisionAsync(_folder.FullName, "report");
         await using WebApplication server = await ServeAsync(fence);

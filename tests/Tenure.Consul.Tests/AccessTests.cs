@@ -50,7 +50,7 @@ public sealed class AccessTests(AccessTests.GuardedConsul guarded) : ElectionTes
     [InlineData(KeyRule)]
     [InlineData(SessionRule)]
     [InlineData("key_prefix \"tenure/elections/\" { policy = \"read\" } " + SessionRule)] // This one is found by the transaction.
-    public async Task A_token_that_lacks_a_permission_is_told_which_it_needs(string rules) =>
+    public async Task A_token_that_lacks_a_permission_is_shown_which_it_needs(string rules) =>
         await DeniedAsync(await CandidateAsync(rules), "Permission denied");
 
     [SkippableFact]

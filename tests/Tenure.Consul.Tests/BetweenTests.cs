@@ -10,7 +10,7 @@ public sealed partial class BetweenTests(SharedConsul shared) : ElectionTestBase
     [InlineData("/v1/session/create")]
     [InlineData("/v1/txn")]
     [Trait("Category", "Liveness")]
-    public async Task An_attempt_whose_answer_was_lost_is_followed_by_one_that_wins_and_leaves_no_session_for_good(string path)
+    public async Task An_attempt_whose_response_was_lost_is_followed_by_one_that_wins_and_leaves_no_session_for_good(string path)
     {
         ConsulServer server = await shared.Server;
         int lost = 0;
@@ -27,7 +27,7 @@ public sealed partial class BetweenTests(SharedConsul shared) : ElectionTestBase
     }
 
     [SkippableFact]
-    public async Task A_release_whose_answer_was_lost_is_sent_again()
+    public async Task A_release_whose_response_was_lost_is_sent_again()
     {
         ConsulServer server = await shared.Server;
         int sent = 0;
@@ -67,7 +67,7 @@ public sealed partial class BetweenTests(SharedConsul shared) : ElectionTestBase
 
     [SkippableFact]
     [Trait("Category", "Liveness")]
-    public async Task A_leader_that_leaves_between_the_look_and_the_question_that_waits_is_followed()
+    public async Task A_leader_that_leaves_between_the_read_and_the_request_that_waits_is_followed()
     {
         ConsulServer server = await shared.Server;
         Leadership first = await CampaignAsync(Candidate(new ConsulCoordinator(server), "a", TimeSpan.FromMinutes(2)));
@@ -119,7 +119,7 @@ public sealed partial class BetweenTests(SharedConsul shared) : ElectionTestBase
     }
 
     [SkippableFact]
-    public async Task A_limit_on_requests_is_a_trouble_that_can_heal()
+    public async Task A_limit_on_requests_is_a_failure_that_can_heal()
     {
         ConsulServer server = await shared.Server;
         int refused = 0;

@@ -20,7 +20,7 @@ public sealed class ConnectionTests(ConnectionTests.SecureConsul secure) : Elect
     }
 
     [SkippableFact]
-    public async Task Who_is_not_trusted_is_told_apart_from_who_does_not_answer()
+    public async Task An_untrusted_server_is_distinguished_from_one_that_does_not_respond()
     {
         ConsulOptions options = await secure.OptionsAsync();
 

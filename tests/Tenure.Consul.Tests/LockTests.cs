@@ -18,7 +18,7 @@ public sealed class LockTests(SharedConsul shared) : ElectionTestBase, IClassFix
     }
 
     [SkippableFact]
-    public async Task An_attempt_that_is_made_again_is_answered_with_the_same_token()
+    public async Task An_attempt_that_is_made_again_gets_the_same_token()
     {
         IElectionSession session = (await BackendAsync()).OpenSession();
         (await session.TryAcquireLeaseAsync(CancellationToken.None)).ShouldBe(new LeaseGrant(Lease));
@@ -61,7 +61,7 @@ public sealed class LockTests(SharedConsul shared) : ElectionTestBase, IClassFix
     }
 
     [SkippableFact]
-    public async Task A_leader_whose_session_is_destroyed_is_told_and_nobody_follows_before_the_lock_delay_is_over()
+    public async Task A_leader_whose_session_is_destroyed_is_notified_and_nobody_follows_before_the_lock_delay_is_over()
     {
         ConsulServer server = await shared.Server;
         TimeSpan lockDelay = TimeSpan.FromSeconds(3);

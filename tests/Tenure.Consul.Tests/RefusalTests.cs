@@ -66,7 +66,7 @@ public sealed class RefusalTests(SharedConsul shared) : ElectionTestBase, IClass
             .Message.ShouldContain("must be valid Unicode text");
 
     [SkippableFact]
-    public async Task A_lease_that_is_shorter_than_the_servers_allow_is_told_with_their_rule()
+    public async Task A_lease_that_is_shorter_than_the_servers_allow_is_reported_with_their_rule()
     {
         string refused = await RefusedAsync(consul => consul.SessionTtlMin = TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(900));
 
@@ -92,7 +92,7 @@ public sealed class RefusalTests(SharedConsul shared) : ElectionTestBase, IClass
     }
 
     [SkippableFact]
-    public async Task A_key_that_somebody_writes_between_the_look_and_the_lock_is_left_as_it_is()
+    public async Task A_key_that_somebody_writes_between_the_read_and_the_lock_is_left_as_it_is()
     {
         ConsulServer server = await shared.Server;
         await using Between between = await Between.StartAsync(async context =>
@@ -110,7 +110,7 @@ public sealed class RefusalTests(SharedConsul shared) : ElectionTestBase, IClass
     }
 
     [SkippableFact]
-    public async Task A_server_of_another_kind_is_told_from_Consul()
+    public async Task A_server_of_another_kind_is_distinguished_from_Consul()
     {
         foreach ((int status, string body) in new[]
         {

@@ -35,7 +35,7 @@ public sealed class ServerTests : ElectionTestBase
     }
 
     [SkippableFact]
-    public async Task A_server_that_has_no_leader_is_a_trouble_that_can_heal()
+    public async Task A_server_that_has_no_leader_is_a_failure_that_can_heal()
     {
         await using ConsulServer server = ConsulServer.Prepare("bootstrap_expect = 2");
         server.Start();
@@ -56,7 +56,7 @@ public sealed class ServerTests : ElectionTestBase
     /// with it.
     /// </summary>
     [SkippableFact]
-    public async Task A_leader_whose_agent_leaves_is_told_by_another_agent()
+    public async Task A_leader_whose_agent_leaves_is_notified_by_another_agent()
     {
         await using ConsulServer server = await ConsulServer.StartAsync();
         await using ConsulServer agent = await server.StartClientAsync();
@@ -73,7 +73,7 @@ public sealed class ServerTests : ElectionTestBase
     }
 
     [SkippableFact]
-    public async Task A_server_whose_data_is_gone_begins_again_and_a_leader_of_before_is_told()
+    public async Task A_server_whose_data_is_gone_begins_again_and_a_leader_of_before_is_notified()
     {
         await using ConsulServer server = await ConsulServer.StartAsync();
         LeaderElection candidate = Candidate(new ConsulCoordinator(server), "a", LongLease);
@@ -89,7 +89,7 @@ public sealed class ServerTests : ElectionTestBase
     }
 
     [SkippableFact]
-    public async Task A_snapshot_that_is_restored_is_told_to_the_leader_and_takes_no_token_back()
+    public async Task A_snapshot_that_is_restored_is_reported_to_the_leader_and_takes_no_token_back()
     {
         await using ConsulServer server = await ConsulServer.StartAsync();
         using TempFolder folder = new();

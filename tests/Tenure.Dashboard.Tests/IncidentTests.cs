@@ -29,7 +29,7 @@ public sealed class IncidentTests(Browser browser)
     }
 
     [SkippableFact]
-    public async Task A_leader_that_stands_still()
+    public async Task A_leader_that_is_paused()
     {
         IBrowser chromium = await browser.StartAsync();
         await using TenureCluster cluster = await TenureCluster.StartAsync(LongTimeouts);
@@ -64,7 +64,7 @@ public sealed class IncidentTests(Browser browser)
     }
 
     [SkippableFact]
-    public async Task A_member_that_no_longer_answers_its_own_page()
+    public async Task A_member_that_no_longer_serves_its_own_page()
     {
         IBrowser chromium = await browser.StartAsync();
         await using TenureCluster cluster = await TenureCluster.StartAsync();

@@ -49,7 +49,7 @@ public sealed class EmbeddedRunTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Who_waits_for_a_majority_is_told()
+    public async Task A_member_that_waits_for_a_majority_is_notified()
     {
         Start("a");
 

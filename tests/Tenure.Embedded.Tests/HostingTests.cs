@@ -92,7 +92,7 @@ public sealed class HostingTests : IDisposable
     }
 
     [Fact]
-    public async Task Members_that_stand_for_different_elections_are_told_so()
+    public async Task Members_that_campaign_in_different_elections_are_notified()
     {
         await using EmbeddedNode a = new(_set.OptionsOf("a")), b = new(_set.OptionsOf("b"));
         using CancellationTokenSource deadline = new(Eventually.Deadline);

@@ -22,7 +22,7 @@ public sealed class LeaseTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_leader_believes_for_no_longer_than_followers_hold_their_votes_back()
+    public async Task A_leader_leads_for_no_longer_than_followers_hold_their_votes_back()
     {
         await using Leadership leadership = await CampaignAsync();
         TimeSpan highest = TimeSpan.Zero;

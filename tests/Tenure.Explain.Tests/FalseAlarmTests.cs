@@ -21,7 +21,7 @@ public sealed class FalseAlarmTests
     [InlineData("12:00:18 updated 0 rows token=33", null)]
     [InlineData("12:00:18 stale token 33, last accepted 34", "refused")]
     [InlineData("12:00:18 PUT /x token=33 -> 412", "refused")]
-    public void A_write_has_the_fate_that_its_line_tells(string line, string? fate) =>
+    public void A_write_has_the_fate_that_its_line_states(string line, string? fate) =>
         Replaced(line).StaleWrites.Select(write => Phrases.Name(write.Fate)).SingleOrDefault().ShouldBe(fate);
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed class FalseAlarmTests
         .StaleWrites.ShouldHaveSingleItem();
 
     [Fact]
-    public void A_killed_leader_believes_nothing() =>
+    public void A_killed_leader_no_longer_counts_as_leader() =>
         Explained.Logs(Explained.Incident("etcd-leader-killed")).Worst()!.Overlap.ShouldBeNull();
 
     [Fact]

@@ -72,7 +72,7 @@ public sealed class PlainLogTests
         "2026-12-22 02:00:00 acquired the lock\n2026-12-22 02:00:05 released the lock",
         "2026-12-23 02:00:00 acquired the lock",
         "a -> b: handover")]
-    public void No_more_is_said_than_the_lines_tell(string one, string other, string verdict) =>
+    public void No_more_is_said_than_the_lines_show(string one, string other, string verdict) =>
         Explained.Logs(("a.log", one), ("b.log", other)).Verdict().ShouldBe(verdict);
 
     [Theory]

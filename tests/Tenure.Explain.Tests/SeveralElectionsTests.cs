@@ -25,7 +25,7 @@ public sealed class SeveralElectionsTests
     }
 
     [Fact]
-    public void Elections_without_a_name_are_told_apart_by_their_tokens()
+    public void Elections_without_a_name_are_distinguished_by_their_tokens()
     {
         Explanation explanation = Explained.Log("""
             10:00:00 worker-2 acquired the lock, token=7
@@ -48,11 +48,11 @@ public sealed class SeveralElectionsTests
         "10:00:00 a-1 acquired the lock, token=33",
         "10:01:00 b-1 acquired the lock, token=7",
         "a-1 led with token 33, and later b-1 with token 7.")]
-    public void What_cannot_be_told_apart_is_said(string one, string other, string note) =>
+    public void What_cannot_be_distinguished_is_said(string one, string other, string note) =>
         Explained.Log($"{one}\n{other}").Notes.ShouldHaveSingleItem().ShouldStartWith(note);
 
     [Fact]
-    public void Two_clusters_are_told_apart_by_their_ids()
+    public void Two_clusters_are_distinguished_by_their_ids()
     {
         string Leads(string time, string member, int term) => $"2026-12-23 {time} I | raft: {member} became leader at term {term}";
         string[] Cluster(string id, string member, string peer, string from, string until) =>
@@ -70,7 +70,7 @@ public sealed class SeveralElectionsTests
     }
 
     [Fact]
-    public void Two_clusters_without_ids_are_told_apart_by_terms_that_begin_twice()
+    public void Two_clusters_without_ids_are_distinguished_by_terms_that_begin_twice()
     {
         string Leads(int server, string time) =>
             $"2026-12-23 {time},000 [myid:{server}] - INFO  [Leader@1] - Have quorum of supporters; "

@@ -47,7 +47,7 @@ public sealed class TenureLogTests
     }
 
     [Fact]
-    public void A_log_that_is_there_is_not_asked_for()
+    public void A_log_that_is_there_is_not_requested()
     {
         Explanation explanation = Explained.Logs(
             ("a.log", $"12:00:01 {Leads}"), ("b.log", "12:00:30 Election 'billing': 'b' leads with token 5"));

@@ -11,7 +11,7 @@ public sealed class WordFinderTests
     ];
 
     [Fact]
-    public void The_first_word_and_all_groups_are_found_as_by_a_look_at_each_place()
+    public void The_first_word_and_all_groups_are_found_as_by_a_search_at_each_place()
     {
         WordFinder finder = new(Words);
         Random random = new(1);

@@ -32,7 +32,7 @@ public sealed class AccessTests(SharedApiServer shared) : ElectionTestBase, ICla
     }
 
     [SkippableFact]
-    public async Task A_proxy_that_refuses_is_told_without_the_password()
+    public async Task A_proxy_that_refuses_is_reported_without_the_password()
     {
         ApiServer server = await shared.Server;
         await using StandInProxy proxy = new("me:secret");
@@ -88,7 +88,7 @@ public sealed class AccessTests(SharedApiServer shared) : ElectionTestBase, ICla
     }
 
     [SkippableFact]
-    public async Task A_plugin_that_fails_is_told_with_its_last_words_and_asked_again()
+    public async Task A_plugin_that_fails_is_reported_with_its_last_words_and_run_again()
     {
         string plugin = WritePlugin("echo first >&2; echo 'log in first' >&2; exit 3");
         string config = (await shared.Server).WriteKubeConfig(

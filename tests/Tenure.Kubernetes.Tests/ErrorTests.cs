@@ -26,7 +26,7 @@ public sealed class ErrorTests : ElectionTestBase
     [InlineData(500)]
     [InlineData(503)]
     [InlineData(504)]
-    public async Task What_is_about_the_moment_is_tried_again(int code)
+    public async Task What_is_about_the_moment_is_retried(int code)
     {
         int refusals = 3;
         _server.Intercept = async context =>
@@ -47,7 +47,7 @@ public sealed class ErrorTests : ElectionTestBase
     [InlineData(403)]
     [InlineData(405)]
     [InlineData(422)]
-    public async Task What_would_come_again_is_told_at_once(int code)
+    public async Task What_would_come_again_is_reported_at_once(int code)
     {
         _server.Intercept = async context =>
         {
@@ -117,7 +117,7 @@ public sealed class ErrorTests : ElectionTestBase
     }
 
     [Fact]
-    public async Task An_answer_that_never_comes_is_a_trouble_that_can_heal()
+    public async Task A_response_that_never_comes_is_a_failure_that_can_heal()
     {
         await _server.PauseAsync();
 
@@ -128,7 +128,7 @@ public sealed class ErrorTests : ElectionTestBase
     }
 
     [Fact]
-    public async Task An_attempt_that_was_carried_out_and_never_answered_is_recognised_and_released()
+    public async Task An_attempt_that_was_carried_out_and_got_no_response_is_recognised_and_released()
     {
         bool isAnswering = false;
         IElectionSession session = Backend(TimeSpan.FromSeconds(1)).OpenSession();
@@ -154,7 +154,7 @@ public sealed class ErrorTests : ElectionTestBase
     [Theory]
     [InlineData("<html>a wiki</html>", "the response is not JSON, but a Lease was expected")]
     [InlineData("[1, 2]", "the response is not a JSON object, but a Lease was expected")]
-    public async Task Another_kind_of_server_is_told(string answer, string expected)
+    public async Task Another_kind_of_server_is_reported(string answer, string expected)
     {
         _server.Intercept = async context =>
         {
@@ -166,7 +166,7 @@ public sealed class ErrorTests : ElectionTestBase
     }
 
     [Fact]
-    public async Task A_server_that_knows_no_Leases_is_told()
+    public async Task A_server_that_knows_no_Leases_is_reported()
     {
         _server.Intercept = async context =>
         {

@@ -59,7 +59,7 @@ public sealed class LeaseTests(SharedApiServer shared) : ElectionTestBase, IClas
     }
 
     [SkippableFact]
-    public async Task An_attempt_whose_answer_was_lost_is_made_again_at_once_and_with_a_higher_token()
+    public async Task An_attempt_whose_response_was_lost_is_made_again_at_once_and_with_a_higher_token()
     {
         IElectionSession session = (await BackendAsync()).OpenSession();
         long first = await AcquireAsync(session);

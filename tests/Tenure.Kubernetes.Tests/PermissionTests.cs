@@ -13,7 +13,7 @@ public sealed class PermissionTests : ElectionTestBase
     [InlineData("get", "create", "update", "watch")]
     [InlineData("create", "get", "update", "watch")]
     [InlineData("update", "get", "create", "watch")]
-    public async Task A_permission_that_is_missing_is_told_with_the_thing_and_the_rule(string missing, params string[] granted)
+    public async Task A_permission_that_is_missing_is_reported_with_the_thing_and_the_rule(string missing, params string[] granted)
     {
         await using ApiServer server = await ApiServer.StartAsync();
         await server.GrantAsync(granted);

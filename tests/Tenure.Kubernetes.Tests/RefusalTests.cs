@@ -44,7 +44,7 @@ public sealed class RefusalTests(SharedApiServer shared) : ElectionTestBase, ICl
     [InlineData("AttemptTimeout", "work", "default", 60_001, 1000)]
     [InlineData("PollInterval", "work", "default", 1000, 0)]
     [InlineData("PollInterval", "work", "default", 1000, 3_600_001)]
-    public async Task An_option_that_breaks_a_rule_is_told_with_its_key(string key, string lease, string scope, int attemptMs, int pollMs)
+    public async Task An_option_that_breaks_a_rule_is_reported_with_its_key(string key, string lease, string scope, int attemptMs, int pollMs)
     {
         KubernetesOptions broken = new()
         {
@@ -152,7 +152,7 @@ public sealed class RefusalTests(SharedApiServer shared) : ElectionTestBase, ICl
     }
 
     [SkippableFact]
-    public async Task A_namespace_that_is_missing_is_told() =>
+    public async Task A_namespace_that_is_missing_is_reported() =>
         (await RefusedAsync(kubernetes => kubernetes.Namespace = "missing"))
             .ShouldEndWith("namespaces \"missing\" not found (404 NotFound); create it by hand");
 

@@ -65,7 +65,7 @@ public sealed class WatchTests : ElectionTestBase
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task What_happens_between_a_look_and_the_beginning_of_the_watch_is_noticed(bool isDeleted)
+    public async Task What_happens_between_a_read_and_the_beginning_of_the_watch_is_noticed(bool isDeleted)
     {
         await _server.CreateAsync(Election, """{ "holderIdentity": "x", "leaseDurationSeconds": 2147483647 }""");
         TaskCompletionSource over = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -89,7 +89,7 @@ public sealed class WatchTests : ElectionTestBase
     [Theory]
     [InlineData("b")]
     [InlineData("a")]
-    public async Task A_leadership_that_passed_on_between_two_looks_of_its_leader_is_lost(string next)
+    public async Task A_leadership_that_passed_on_between_two_reads_of_its_leader_is_lost(string next)
     {
         await _server.GrantAsync(["get", "create", "update"]);
         void Configure(KubernetesOptions kubernetes)

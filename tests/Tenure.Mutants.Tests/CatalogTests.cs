@@ -14,7 +14,7 @@ public sealed class CatalogTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void What_a_mutant_replaces_stands_exactly_once_in_the_source(string name)
+    public void What_a_mutant_replaces_occurs_exactly_once_in_the_source(string name)
     {
         foreach (Replacement replacement in Sources.Locate(Catalog.Single(mutant => mutant.Name == name)).Replacements)
         {

@@ -74,7 +74,7 @@ public sealed class MutantFileTests
     [Theory]
     [InlineData("nothing of the kind", 0)]
     [InlineData("    dare();\n    dare();\n", 2)]
-    public void A_text_that_does_not_stand_there_once_is_refused(string source, int count) =>
+    public void A_text_that_does_not_occur_there_once_is_refused(string source, int count) =>
         Should.Throw<BadInputException>(
             () => MutantFile.Parse("timid", $"{Head}\n{Change}").ApplyTo("src/Tenure.Protocols/Raft/Candidate.cs", source))
             .Message.ShouldStartWith($"mutant timid: its text occurs {count} times in src/");

@@ -22,7 +22,7 @@ public sealed class FencedS3ObjectTests(Minio server) : ObjectStoreTests(server)
     private static readonly FencingToken Token = FencingToken.Create("work", 1, "a");
 
     [SkippableFact]
-    public async Task A_conflict_with_a_request_that_is_under_way_is_tried_again()
+    public async Task A_conflict_with_a_request_that_is_under_way_is_retried()
     {
         await server.BucketAsync();
         using AmazonResponse client = new(server.Port);

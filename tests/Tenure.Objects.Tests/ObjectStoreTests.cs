@@ -9,7 +9,7 @@ public abstract class ObjectStoreTests(ObjectServer server)
     private readonly string _scope = $"work-{Guid.NewGuid():n}";
 
     [SkippableFact]
-    public async Task A_write_whose_answer_was_lost_has_succeeded_although_the_next_leader_has_begun()
+    public async Task A_write_whose_response_was_lost_has_succeeded_although_the_next_leader_has_begun()
     {
         FencedObject direct = await ProvisionAsync();
         using Relay relay = new(server.Port);

@@ -96,7 +96,7 @@ public sealed class RefusalTests(SharedPostgres shared) : ElectionTestBase, ICla
     }
 
     [SkippableFact]
-    public async Task A_role_that_may_not_create_the_table_is_told_the_statement()
+    public async Task A_role_that_may_not_create_the_table_is_shown_the_statement()
     {
         PostgresServer server = await shared.Server;
         await server.AskAsync("CREATE ROLE humble LOGIN");
@@ -109,7 +109,7 @@ public sealed class RefusalTests(SharedPostgres shared) : ElectionTestBase, ICla
     }
 
     [SkippableFact]
-    public async Task A_role_without_grants_on_the_table_is_told_which_it_needs_and_with_them_it_leads()
+    public async Task A_role_without_grants_on_the_table_is_shown_which_it_needs_and_with_them_it_leads()
     {
         PostgresServer server = await shared.Server;
         await server.AskAsync("CREATE ROLE granted LOGIN");
@@ -124,7 +124,7 @@ public sealed class RefusalTests(SharedPostgres shared) : ElectionTestBase, ICla
     }
 
     [SkippableFact]
-    public async Task A_table_that_is_missing_or_of_another_shape_is_told_with_the_statement()
+    public async Task A_table_that_is_missing_or_of_another_shape_is_reported_with_the_statement()
     {
         PostgresServer server = await shared.Server;
         await server.AskAsync("CREATE TABLE other (election text PRIMARY KEY, leader text)");

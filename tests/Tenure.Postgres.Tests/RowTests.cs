@@ -18,7 +18,7 @@ public sealed class RowTests(SharedPostgres shared) : ElectionTestBase, IClassFi
     }
 
     [SkippableFact]
-    public async Task An_attempt_whose_answer_was_lost_is_answered_again_with_the_same_token()
+    public async Task An_attempt_whose_response_was_lost_is_repeated_and_gets_the_same_token()
     {
         IElectionSession session = (await BackendAsync()).OpenSession();
         await session.TryAcquireLeaseAsync(CancellationToken.None);
@@ -45,7 +45,7 @@ public sealed class RowTests(SharedPostgres shared) : ElectionTestBase, IClassFi
     }
 
     [SkippableFact]
-    public async Task A_leadership_that_passes_on_between_two_looks_of_the_former_leader_is_seen()
+    public async Task A_leadership_that_passes_on_between_two_reads_of_the_former_leader_is_seen()
     {
         IElectionSession session = (await BackendAsync()).OpenSession();
         await session.TryAcquireLeaseAsync(CancellationToken.None);
@@ -59,7 +59,7 @@ public sealed class RowTests(SharedPostgres shared) : ElectionTestBase, IClassFi
 
     /// <summary>Who watches is held up between its first read and the moment from which it hears something.</summary>
     [SkippableFact]
-    public async Task A_change_between_a_look_and_the_beginning_of_listening_is_seen()
+    public async Task A_change_between_a_read_and_the_beginning_of_listening_is_seen()
     {
         await BackendAsync();
         await WriteAsync("6, NULL, NULL, '-infinity'"); // A missing row would be read again after one lease.
@@ -102,7 +102,7 @@ public sealed class RowTests(SharedPostgres shared) : ElectionTestBase, IClassFi
     }
 
     [SkippableFact]
-    public async Task A_row_that_another_transaction_locks_is_a_trouble_that_can_heal_and_the_server_ends_the_wait()
+    public async Task A_row_that_another_transaction_locks_is_a_failure_that_can_heal_and_the_server_ends_the_wait()
     {
         PostgresServer server = await shared.Server;
         IElectionSession session = (await BackendAsync()).OpenSession();

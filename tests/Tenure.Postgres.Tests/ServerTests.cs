@@ -34,7 +34,7 @@ public sealed class ServerTests : ElectionTestBase
     }
 
     [SkippableFact]
-    public async Task A_row_that_was_taken_is_free_again_where_the_answer_comes_when_the_attempt_has_been_given_up()
+    public async Task A_row_that_was_taken_is_free_again_where_the_response_comes_when_the_attempt_has_been_given_up()
     {
         await using PostgresServer server = await PostgresServer.StartAsync();
         LeaderElection candidate = Candidate(new PostgresCoordinator(server), "a", Deadline * 2);

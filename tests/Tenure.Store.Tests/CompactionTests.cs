@@ -35,7 +35,7 @@ public class CompactionTests
     }
 
     [Fact]
-    public void A_watch_from_exactly_the_compact_revision_replays_it_deletes_included_and_one_from_below_is_told()
+    public void A_watch_from_exactly_the_compact_revision_replays_it_deletes_included_and_one_from_below_is_notified()
     {
         StoreMachine machine = With("a", "b");
         machine.Apply(Delete("a"));
@@ -88,7 +88,7 @@ public class CompactionTests
     }
 
     [Fact]
-    public void The_hash_does_not_tell_whether_the_sweep_has_been_there()
+    public void The_hash_does_not_show_whether_the_sweep_has_been_there()
     {
         StoreState state = StoreRoot.Empty.Thaw();
         var sweep = new CompactionSweep(state);

@@ -11,7 +11,7 @@ public class ModelTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Every_answer_is_the_naive_stores(int seed)
+    public void Every_response_is_the_naive_stores(int seed)
     {
         var commands = new RandomCommands(seed);
         var machine = new StoreMachine();

@@ -37,7 +37,7 @@ public class WatchTests
     }
 
     [Fact]
-    public void A_watcher_of_a_quiet_key_looks_at_the_log_in_bounded_pieces_and_finds_the_one_change()
+    public void A_watcher_of_a_quiet_key_scans_the_log_in_bounded_pieces_and_finds_the_one_change()
     {
         var machine = new StoreMachine();
         for (int i = 0; i < ChangeScan.MaxEventsScanned + 10; i++) machine.Apply(Put("noisy"));

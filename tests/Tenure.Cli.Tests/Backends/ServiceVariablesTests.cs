@@ -13,7 +13,7 @@ public sealed class ServiceVariablesTests
     [InlineData("CONSUL_HTTP_SSL=true CONSUL_HTTP_ADDR=h:1", "https://h:1")]
     [InlineData("CONSUL_HTTP_SSL=true CONSUL_HTTP_ADDR=HTTP://h:1,https://g:1", "https://h:1 https://g:1")]
     [InlineData("CONSUL_HTTP_ADDR=unix:///run/consul.sock", "unix:///run/consul.sock")]
-    public void An_agents_address_is_secure_where_TLS_is_asked_for(string environment, string addresses) =>
+    public void An_agents_address_is_secure_where_TLS_is_requested(string environment, string addresses) =>
         string.Join(' ', Consul(environment).Addresses).ShouldBe(addresses);
 
     [Fact]

@@ -10,7 +10,7 @@ public sealed class ClusterViewTests
     [Theory]
     [InlineData(0xC2, 2, "a member of another cluster responds at this URL")]
     [InlineData(Cluster, 9, "the server at this URL is not a member of the cluster")]
-    public void Who_answers_at_a_members_address_and_is_none_leads_nothing(ulong cluster, ulong member, string problem)
+    public void A_server_that_responds_at_a_members_address_and_is_none_leads_nothing(ulong cluster, ulong member, string problem)
     {
         ClusterView view = ClusterView.Of(
             ThreeMembers(),
@@ -25,7 +25,7 @@ public sealed class ClusterViewTests
     [InlineData(1, 0, "no quorum: 1 of 3 members respond")]
     [InlineData(2, 0, null)]
     [InlineData(1, 3, null)] // It hears a leader who does not answer here.
-    public void A_lost_quorum_is_told_where_those_that_answer_know_of_no_leader(int answering, ulong leader, string? told)
+    public void A_lost_quorum_is_reported_where_those_that_respond_know_of_no_leader(int answering, ulong leader, string? told)
     {
         MemberResponse[] answers = [.. Enumerable.Range(1, answering).Select(id => Answer((ulong)id, leader, term: 5))];
 

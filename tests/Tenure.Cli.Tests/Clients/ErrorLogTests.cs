@@ -11,7 +11,7 @@ public sealed class ErrorLogTests
     public ErrorLogTests() => _log = new ErrorLog(_output);
 
     [Fact]
-    public void Troubles_that_take_turns_are_told_once_each()
+    public void Failures_that_take_turns_are_reported_once_each()
     {
         for (int round = 0; round < 3; round++)
         {
@@ -23,7 +23,7 @@ public sealed class ErrorLogTests
     }
 
     [Fact]
-    public void A_trouble_is_told_again_when_it_changes_or_comes_back()
+    public void A_failure_is_reported_again_when_it_changes_or_comes_back()
     {
         Warn(4, "refused");
         Warn(4, "timed out");

@@ -11,7 +11,7 @@ public sealed class ClientCommandTests : IDisposable
     public void Dispose() => _nobody.Dispose();
 
     [Fact]
-    public async Task Who_waits_for_a_cluster_that_does_not_answer_is_told()
+    public async Task A_user_who_waits_for_a_cluster_that_does_not_respond_is_notified()
     {
         string endpoint = $"127.0.0.1:{_nobody.Number}";
         await using ChildProcess run = TenureCommand.Start("run", "nightly", "--endpoints", endpoint, "--", "true");

@@ -51,7 +51,7 @@ public sealed class DevCommandTests
     }
 
     [Fact]
-    public async Task A_data_directory_that_is_made_and_each_leader_are_told()
+    public async Task A_data_directory_that_is_made_and_each_leader_are_reported()
     {
         using var temporary = new TempFolder();
         await using ChildProcess dev = TenureCommand.Start("dev", "--base-port", "0", "--json", "--data-dir", temporary["new"]);

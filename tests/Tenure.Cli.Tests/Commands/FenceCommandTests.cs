@@ -46,7 +46,7 @@ public sealed class FenceCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Append_adds_to_a_file_with_the_same_answers_as_put()
+    public async Task Append_adds_to_a_file_with_the_same_results_as_put()
     {
         await RunAsync("", "fence", "provision", Fenced, "--scope", "nightly");
 

@@ -10,7 +10,7 @@ public sealed class SimulateCommandTests
     /// one.
     /// </summary>
     [Fact]
-    public async Task A_seed_tells_the_same_story_in_every_process()
+    public async Task A_seed_gives_the_same_history_in_every_process()
     {
         CommandOutput once = await TenureCommand.RunAsync("simulate", "--seed", "7");
         CommandOutput again = await TenureCommand.RunAsync("simulate", "--seed", "7");

@@ -10,7 +10,7 @@ public sealed class LeadershipAuditTests
         LeadershipAudit.FindOverlap([Leads("w1", 5, at: 1), Lost("w1", 5, at: 2), Leads("w2", 9, at: 2.5)]).ShouldBeNull();
 
     [Fact]
-    public void A_leader_that_believes_on_overlaps_with_the_next() =>
+    public void A_leader_that_does_not_step_down_overlaps_with_the_next() =>
         LeadershipAudit.FindOverlap([Leads("w1", 5, at: 1), Leads("w2", 9, at: 2), Lost("w1", 5, at: 3)])
             .ShouldBe("w2 led from 2.000 s, w1 until 3.000 s");
 

@@ -25,7 +25,7 @@ public sealed class RecordAuditTests
         RecordAudit.FindFault([], [.. File, Line(4, "w1", 5)]).ShouldBe("record 4 with token 5 comes after record 3 with token 9");
 
     [Fact]
-    public void A_record_that_stands_twice_is_found() => RecordAudit.FindFault([], [.. File, File[^1]]).ShouldNotBeNull();
+    public void A_record_that_occurs_twice_is_found() => RecordAudit.FindFault([], [.. File, File[^1]]).ShouldNotBeNull();
 
     [Fact]
     public void An_old_leaders_record_between_two_of_a_newer_one_is_an_interleaving()

@@ -38,7 +38,7 @@ public sealed class CheckTests
         .ShouldBe("Broken leader: nobody leads: 1 of 3 voters respond");
 
     [Fact]
-    public void No_new_cluster_is_advised_while_the_members_that_answer_follow_a_leader() =>
+    public void No_new_cluster_is_advised_while_the_members_that_respond_follow_a_leader() =>
         CheckList.Run(Cluster(Member(1), Member(2, problem: "gone"), Member(3, problem: "gone")))
             .Select(finding => finding.Advice).OfType<string>().Distinct()
             .ShouldBe(["start it again; if it runs, check the network between it and this machine"]);
@@ -55,7 +55,7 @@ public sealed class CheckTests
     }
 
     [Fact]
-    public void The_leader_does_not_answer() => Cluster(Member(1, problem: "gone"), Member(2), Member(3)).Problems()
+    public void The_leader_does_not_respond() => Cluster(Member(1, problem: "gone"), Member(2), Member(3)).Problems()
         .ShouldBe(["Broken members: n1 does not respond: gone", "Danger leader: n1 leads, but does not respond"]);
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class CheckTests
         .ShouldBe(["Danger leader: n3 knows of no leader, but n1 leads"]);
 
     [Fact]
-    public void The_leader_changes_while_the_doctor_looks() =>
+    public void The_leader_changes_while_the_doctor_runs() =>
         Cluster(Member(1), Member(2) with { Later = Member(2, leader: 2, term: 6).Status }, Member(3)).Problems()
         .ShouldContain("Danger leader: the leader changed during the check: from term 5 to 6");
 

@@ -33,7 +33,7 @@ public sealed class DoctorCommandTests
     }
 
     [Fact]
-    public async Task Nobody_answers()
+    public async Task Nobody_responds()
     {
         using PortLease nobody = PortLease.Take();
 

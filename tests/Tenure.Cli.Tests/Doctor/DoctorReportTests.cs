@@ -39,7 +39,7 @@ public sealed class DoctorReportTests
         """);
 
     [Fact]
-    public void People_can_ask_for_all_values() => DoctorReport.Text([.. Findings.Skip(2)], isVerbose: true).ShouldBe("""
+    public void People_can_request_all_values() => DoctorReport.Text([.. Findings.Skip(2)], isVerbose: true).ShouldBe("""
         No problems found.
 
         unknown disk: no member reports it

@@ -19,7 +19,7 @@ public sealed class KnownBugTests
         Found(Member(1, status: status => status.Version = version)).Sum(finding => finding.Details.Count).ShouldBe(bugs);
 
     [Fact]
-    public void Each_bug_names_its_page_and_the_advice_mends_them_all()
+    public void Each_bug_names_its_page_and_the_advice_fixes_them_all()
     {
         Finding worst = Found(
             Member(1, status: status => status.Version = "3.5.1"),

@@ -17,7 +17,7 @@ public sealed partial class GuideTests
     public static TheoryData<int> Pages => [.. Enumerable.Range(1, GuidePage.Count)];
 
     [Fact]
-    public void Every_page_has_a_question_an_answer_and_a_command()
+    public void Every_page_has_a_question_a_solution_and_a_command()
     {
         GuidePage.All.Select(page => page.Number).ShouldBe(Enumerable.Range(1, GuidePage.Count));
         GuidePage.All.ShouldAllBe(page => page.Question.EndsWith('?') && page.Solution.Count > 0);
@@ -27,7 +27,7 @@ public sealed partial class GuideTests
 
     /// <summary>The terminal shows the responses as they are.</summary>
     [Fact]
-    public void Answers_have_no_markup() =>
+    public void Solutions_have_no_markup() =>
         GuidePage.All.SelectMany(page => page.Solution.Append(page.Question))
             .ShouldAllBe(text => !text.Contains("](") && !text.Contains('*') && !text.Contains('`'));
 

@@ -9,7 +9,7 @@ public sealed class LearnCommandTests
     private const string CtrlC = "\u0003";
 
     [Fact]
-    public async Task Without_a_terminal_it_prints_questions_answers_and_commands_and_waits_for_nobody()
+    public async Task Without_a_terminal_it_prints_questions_solutions_and_commands_and_waits_for_nobody()
     {
         CommandOutput learn = await Command.RunAsync("sh", ["-c", $"{TenureCommand.Program} '{TenureCommand.File}' learn 9 <&-"]);
 
@@ -49,7 +49,7 @@ public sealed class LearnCommandTests
     }
 
     [SkippableFact]
-    public async Task At_a_terminal_it_waits_for_an_answer_and_then_runs_the_command()
+    public async Task At_a_terminal_it_waits_for_input_and_then_runs_the_command()
     {
         await using ChildProcess learn = OpenTerminal(10, new Dictionary<string, string>());
         await SeeAsync(learn, "Then press Enter.");

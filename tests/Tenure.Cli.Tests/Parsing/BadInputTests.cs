@@ -268,7 +268,7 @@ public sealed class BadInputTests
     [InlineData("observe e --endpoints a:1,b:1", "on etcd at a:1, b:1")]
     [InlineData("resign e --backend zookeeper", "on zookeeper at 127.0.0.1:2181")]
     [InlineData("leader e --connection Host=db;Username=app;Password=secret", "on postgres at db:5432/app, public.tenure_election")]
-    public void Who_finds_nobody_is_told_where(string typed, string expected)
+    public void An_election_without_a_leader_is_reported_with_its_place(string typed, string expected)
     {
         ParseResult parsed = CommandLine.Parse(typed.Split(' '), out _);
 
@@ -290,7 +290,7 @@ public sealed class BadInputTests
     }
 
     [Fact]
-    public void Help_shows_where_the_options_of_run_stand() =>
+    public void Help_shows_where_the_options_of_run_belong() =>
         CommandLine.Help(CommandLine.Parse(["run", "--help"], out _)).ShouldContain(" run <ELECTION> [options] -- <COMMAND>...");
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class LedgerTests : IDisposable
     }
 
     [Fact]
-    public async Task Two_candidates_on_one_file_tell_one_story()
+    public async Task Two_candidates_on_one_file_record_one_history()
     {
         await using ChildProcess first = Run("first", "echo up; exec sleep 600");
         await first.Output.WaitForLinesAsync(1);

@@ -10,7 +10,7 @@ public sealed class PlaceTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Who_names_no_place_is_told_once_that_other_machines_take_no_part()
+    public async Task A_user_who_names_no_place_is_warned_once_that_other_machines_take_no_part()
     {
         CommandOutput run = await RunAsync("TENURE_POSTGRES", "Host=db", "run", "nightly", "--", "echo", "leads");
 

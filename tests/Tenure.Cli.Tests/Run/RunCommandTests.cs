@@ -73,7 +73,7 @@ public sealed class RunCommandTests : IAsyncLifetime, IDisposable
 
     [Fact]
     [Trait("Category", "Liveness")]
-    public async Task A_guard_that_stands_still_keeps_no_command_alive_after_the_loss()
+    public async Task A_guard_that_is_paused_keeps_no_command_alive_after_the_loss()
     {
         await using ChildProcess run = Run("echo $$ $PPID; sleep 600");
         int[] group = Pids((await run.Output.WaitForLinesAsync(1))[0]);
@@ -193,7 +193,7 @@ public sealed class RunCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_service_that_does_not_answer_is_a_failure_and_no_reason_to_skip()
+    public async Task A_service_that_does_not_respond_is_a_failure_and_no_reason_to_skip()
     {
         using PortLease nobody = PortLease.Take();
 

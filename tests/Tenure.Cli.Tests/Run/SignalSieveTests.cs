@@ -10,7 +10,7 @@ public sealed class SignalSieveTests
     public SignalSieveTests() => _sieve = new SignalSieve(_time);
 
     [Fact]
-    public void What_a_service_manager_sends_the_command_has_heard()
+    public void What_a_service_manager_sends_the_command_has_received()
     {
         Delay(SignalSender.Manager).ShouldBeNull();
         Delay(SignalSender.Run).ShouldBeNull("it is the same signal, which came to `tenure run` too");
@@ -34,7 +34,7 @@ public sealed class SignalSieveTests
     }
 
     [Fact]
-    public void A_stranger_may_have_meant_the_guard_alone()
+    public void Another_sender_may_have_meant_the_guard_alone()
     {
         Delay(SignalSender.Other).ShouldBe(SignalSieve.Doubt);
         Delay(SignalSender.Run).ShouldBeNull();

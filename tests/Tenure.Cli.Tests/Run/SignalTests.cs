@@ -38,7 +38,7 @@ public sealed class SignalTests : IDisposable
     }
 
     [Fact]
-    public async Task A_service_manager_that_signals_every_process_is_heard_once()
+    public async Task A_service_manager_that_signals_every_process_is_counted_once()
     {
         await using ChildProcess run = Run(
             "sh",

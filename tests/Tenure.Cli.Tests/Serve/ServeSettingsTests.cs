@@ -147,7 +147,7 @@ public sealed class ServeSettingsTests
     [InlineData(
         "ETCD_WAL_DIR=f",
         "ETCD_WAL_DIR: the log is always in --data-dir, and it would not be safe to ignore this setting (see tenure serve --help)")]
-    public void A_variable_that_is_malformed_or_asks_for_a_safety_that_there_is_not_is_refused_by_its_name(string variable, string rule)
+    public void A_variable_that_is_malformed_or_requires_a_safety_that_there_is_not_is_refused_by_its_name(string variable, string rule)
     {
         CommandFailedException refusal = Should.Throw<CommandFailedException>(() => ReadWith(variable));
 
@@ -162,7 +162,7 @@ public sealed class ServeSettingsTests
         Should.Throw<CommandFailedException>(() => Read(typed.Split(' '))).Message.ShouldStartWith(rule);
 
     [Fact]
-    public void What_has_no_effect_is_named_and_what_asks_for_nothing_is_not()
+    public void What_has_no_effect_is_named_and_what_requests_nothing_is_not()
     {
         ServeSettings settings = ReadWith(
             "ETCD_AUTO_TLS=false ETCD_CERT_FILE= ETCD_AUTH_TOKEN=simple ETCD_LOGGER=zap ETCD_CORS=x ETCD_NAMES=secret "
@@ -212,7 +212,7 @@ public sealed class ServeSettingsTests
     [InlineData("--listen-client-urls http://0.0.0.0:1", "http://0.0.0.0:1")]
     [InlineData("--listen-client-urls http://[::]:1", "http://[::]:1")]
     [InlineData("--listen-client-urls http://0.0.0.0:1 --advertise-client-urls http://0.0.0.0:1", "http://0.0.0.0:1")]
-    public void Clients_are_not_told_to_come_to_all_addresses(string typed, string nowhere)
+    public void Clients_are_not_directed_to_all_addresses(string typed, string nowhere)
     {
         ServeSettings settings = Read(typed.Split(' '));
 
@@ -223,7 +223,7 @@ public sealed class ServeSettingsTests
     }
 
     [Fact]
-    public void A_server_that_listens_at_one_address_tells_that_and_no_other() =>
+    public void A_server_that_listens_at_one_address_advertises_that_and_no_other() =>
         Read(
             "--listen-client-urls",
             "http://127.0.0.1:1",
@@ -272,7 +272,7 @@ public sealed class ServeSettingsTests
     [InlineData("--election-timeout 5000", 100, 5000)]
     [InlineData("--election-timeout 300", 60, 300)]
     [InlineData("--heartbeat-interval 200 --election-timeout 300", 200, 300)]
-    public void The_default_of_one_time_gives_way_to_the_other(string typed, int heartbeat, int election)
+    public void The_default_of_one_time_yields_to_the_other(string typed, int heartbeat, int election)
     {
         ServeSettings settings = Read(typed.Split(' '));
 

@@ -19,7 +19,7 @@ public sealed class ServiceManagerTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_member_is_ready_when_the_cluster_answers_through_it_and_says_that_it_stops(bool isInNoFolder)
+    public async Task A_member_is_ready_when_the_cluster_responds_through_it_and_says_that_it_stops(bool isInNoFolder)
     {
         string address = isInNoFolder ? $"@tenure-test-{Guid.NewGuid():n}" : _folder["notify"];
         using Socket manager = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);

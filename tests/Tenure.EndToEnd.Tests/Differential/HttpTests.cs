@@ -9,7 +9,7 @@ public sealed class HttpTests
     private static readonly string[] OfTheServerAlone = ["cluster_id", "member_id", "raft_term"];
 
     [SkippableFact]
-    public async Task Calls_in_json_are_answered_alike()
+    public async Task Calls_in_json_get_the_same_responses()
     {
         await using ServerPair servers = await ServerPair.StartAsync();
         foreach ((string path, string body) in Calls())
@@ -25,7 +25,7 @@ public sealed class HttpTests
     }
 
     [SkippableFact]
-    public async Task A_watch_in_json_is_a_line_for_each_answer()
+    public async Task A_watch_in_json_is_a_line_for_each_response()
     {
         await using ServerPair servers = await ServerPair.StartAsync();
         await servers.CompareAsync("a watch in JSON", async member =>
@@ -45,7 +45,7 @@ public sealed class HttpTests
     }
 
     [SkippableFact]
-    public async Task Probes_are_answered_alike()
+    public async Task Probes_get_the_same_responses()
     {
         await using ServerPair servers = await ServerPair.StartAsync();
         foreach ((string method, string path) in ((string, string)[])

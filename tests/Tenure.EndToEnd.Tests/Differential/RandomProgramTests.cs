@@ -20,7 +20,7 @@ public sealed class RandomProgramTests
     [InlineData(EtcdRelease.Installed)]
     [InlineData(EtcdRelease.Unpacked)]
     [Trait("Category", "Liveness")]
-    public async Task Random_programs_are_answered_alike(EtcdRelease release)
+    public async Task Random_programs_get_the_same_responses(EtcdRelease release)
     {
         int programs = Math.Max(1, Operations / 2 / OperationsInProgram);
         await Parallel.ForEachAsync(

@@ -75,7 +75,7 @@ public sealed class ScriptedTests
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_large_answer_to_a_watch_comes_in_the_same_parts(bool takesParts)
+    public async Task A_large_response_to_a_watch_comes_in_the_same_parts(bool takesParts)
     {
         await using ServerPair servers = await ServerPair.StartAsync();
         foreach (string key in (string[])["a1", "a2", "a3"]) await PutAsync(servers, key, new string('x', 900_000));
@@ -121,7 +121,7 @@ public sealed class ScriptedTests
     }
 
     [SkippableFact]
-    public async Task A_delete_without_an_end_may_stand_beside_a_put()
+    public async Task A_delete_without_an_end_may_occur_beside_a_put()
     {
         await using ServerPair servers = await ServerPair.StartAsync();
         var all = new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = Zero, RangeEnd = Zero, PrevKv = true } };

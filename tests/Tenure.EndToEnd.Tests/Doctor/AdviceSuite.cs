@@ -9,7 +9,7 @@ public abstract class AdviceSuite
 
     [SkippableFact]
     [FollowsAdvice("correct the endpoint", "start it again; if its data is lost", "it cannot be replaced without a majority")]
-    public async Task Members_that_do_not_answer_are_started_again_or_replaced()
+    public async Task Members_that_do_not_respond_are_started_again_or_replaced()
     {
         await using EtcdCompatibleCluster cluster = await StartAsync(Three);
         (string url, ClusterMember second, ClusterMember third) = (cluster.Members[0].ClientUrl, cluster.Members[1], cluster.Members[2]);

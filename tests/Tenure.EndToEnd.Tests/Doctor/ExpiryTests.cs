@@ -30,7 +30,7 @@ public sealed class ExpiryTests
 
     [SkippableFact]
     [FollowsAdvice("issue a new certificate", "add the renewed authority")]
-    public async Task Authorities_are_named_in_the_log_and_the_metrics_and_so_is_what_has_expired_when_no_member_answers()
+    public async Task Authorities_are_named_in_the_log_and_the_metrics_and_so_is_what_has_expired_when_no_member_responds()
     {
         await using SingleServer server = new(SingleServer.Tenure);
         string expiring = _authority.Root(3), former = new Holder("former one").Root(-1);

@@ -40,7 +40,7 @@ public abstract class ClusterSuite(SharedCluster shared) : EtcdctlSuite(shared)
     }
 
     [SkippableFact]
-    public async Task Endpoint_status_tells_version_size_term_and_index()
+    public async Task Endpoint_status_reports_version_size_term_and_index()
     {
         JsonElement status = (await Ctl.JsonAsync("endpoint", "status"))[0].GetProperty("Status");
         status.GetProperty("version").GetString().ShouldNotBeNullOrEmpty();
@@ -75,7 +75,7 @@ public abstract class ClusterSuite(SharedCluster shared) : EtcdctlSuite(shared)
     }
 
     [SkippableFact]
-    public async Task Leadership_does_not_move_to_a_stranger() =>
+    public async Task Leadership_does_not_move_to_a_non_member() =>
         (await CtlOfAll.RefusedAsync("move-leader", "abc")).ShouldBe((1, "Error: etcdserver: bad leader transferee"));
 
     private static async Task<MemberStatus> StatusAsync(ClusterMember member) =>

@@ -41,7 +41,7 @@ public abstract class ElectionSuite(SharedCluster shared) : EtcdctlSuite(shared)
 
     [SkippableFact]
     [Trait("Category", "Liveness")]
-    public async Task A_listener_hears_of_each_leader()
+    public async Task A_listener_is_notified_of_each_leader()
     {
         await using ChildProcess listener = Ctl.Start("elect", "--listen", Key("e"));
         await using ChildProcess first = Ctl.Start("elect", Key("e"), "first");

@@ -6,7 +6,7 @@ namespace Tenure.EndToEnd.Tests.Etcdctl;
 public abstract partial class LeaseSuite(SharedCluster shared) : EtcdctlSuite(shared)
 {
     [SkippableFact]
-    public async Task A_lease_is_granted_with_the_time_that_was_asked_for()
+    public async Task A_lease_is_granted_with_the_time_that_was_requested()
     {
         (await Ctl.RunAsync("lease", "grant", "100"))[0].ShouldMatch("^lease [0-9a-f]{16} granted with TTL\\(100s\\)$");
     }
@@ -20,7 +20,7 @@ public abstract partial class LeaseSuite(SharedCluster shared) : EtcdctlSuite(sh
     }
 
     [SkippableFact]
-    public async Task Timetolive_tells_what_is_left_and_which_keys_are_attached()
+    public async Task Timetolive_reports_what_is_left_and_which_keys_are_attached()
     {
         string lease = await GrantAsync(100);
         await Ctl.RunAsync("put", "--lease", lease, Key("a"), "1");

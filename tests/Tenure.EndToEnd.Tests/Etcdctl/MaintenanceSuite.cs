@@ -39,7 +39,7 @@ public abstract class MaintenanceSuite(SharedCluster server) : EtcdctlSuite(serv
     }
 
     [SkippableFact]
-    public async Task The_status_tells_the_size()
+    public async Task The_status_reports_the_size()
     {
         await PutAsync(("a", "1"));
 

@@ -46,7 +46,7 @@ public abstract class TransactionSuite(SharedCluster shared) : EtcdctlSuite(shar
     }
 
     [SkippableFact]
-    public async Task Operations_see_the_writes_before_them_and_their_answers_come_in_order()
+    public async Task Operations_see_the_writes_before_them_and_their_responses_come_in_order()
     {
         await PutAsync(("b", "goes"));
         IReadOnlyList<string> lines = await TransactAsync(

@@ -99,7 +99,7 @@ public abstract class WatchSuite(SharedCluster shared) : EtcdctlSuite(shared)
     }
 
     [SkippableFact]
-    public async Task Several_watches_share_an_interactive_session_and_progress_can_be_asked_for()
+    public async Task Several_watches_share_an_interactive_session_and_progress_can_be_requested()
     {
         await using ChildProcess watch = Ctl.Start("watch", "--interactive");
         await watch.WriteLineAsync($"watch {Key("a")}");

@@ -84,7 +84,7 @@ public abstract class FailureSuite(SharedCluster server)
     }
 
     [SkippableFact]
-    public async Task A_leader_that_was_paused_does_not_answer_with_the_past()
+    public async Task A_leader_that_was_paused_does_not_respond_with_stale_data()
     {
         await using EtcdCompatibleCluster cluster = await server.StartAsync(Three);
         ClusterMember paused = await cluster.LeaderAsync();

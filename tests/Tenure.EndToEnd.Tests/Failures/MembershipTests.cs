@@ -65,7 +65,7 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public async Task A_member_that_nobody_added_is_told_so()
+    public async Task A_member_that_nobody_added_is_notified()
     {
         await using EtcdCompatibleCluster cluster = await TenureCluster.StartAsync(new ClusterOptions());
         ClusterMember stranger = cluster.Prepare("n1");

@@ -10,7 +10,7 @@ namespace Tenure.EndToEnd.Tests.Failures;
 public sealed class SecretTests
 {
     [SkippableFact]
-    public async Task No_secret_is_in_a_log_a_page_or_an_answer()
+    public async Task No_secret_is_in_a_log_a_page_or_a_response()
     {
         using TempFolder folder = new();
         await using TenureCluster cluster = await TenureCluster.StartAsync(flags: ["--log-level", "debug", "--ledger", folder["ledger"]]);

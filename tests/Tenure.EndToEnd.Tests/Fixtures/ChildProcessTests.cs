@@ -18,7 +18,7 @@ public sealed class ChildProcessTests
     }
 
     [Fact]
-    public async Task A_process_outlives_the_thread_that_asked_for_it()
+    public async Task A_process_outlives_the_thread_that_requested_it()
     {
         ChildProcess? process = null;
         var asker = new Thread(() => process = ChildProcess.Start("cat", []));

@@ -16,7 +16,7 @@ public sealed class AnalyzerTests
         """;
 
     [Fact]
-    public async Task The_compiler_warns_of_a_write_without_a_token_and_the_sdk_mends_it()
+    public async Task The_compiler_warns_of_a_write_without_a_token_and_the_sdk_fixes_it()
     {
         using Newcomer user = await Newcomer.ArriveAsync();
         await user.TypeAsync("work", $"""

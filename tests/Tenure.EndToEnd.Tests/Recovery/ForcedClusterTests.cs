@@ -12,7 +12,7 @@ public sealed partial class ForcedClusterTests
     private const string Join = "tenure serve --initial-cluster-state existing";
 
     [SkippableFact]
-    public async Task Former_members_stop_and_join_as_they_are_told_and_a_flag_that_was_left_breaks_nothing()
+    public async Task Former_members_stop_and_join_as_instructed_and_a_flag_that_was_left_breaks_nothing()
     {
         await using Site site = await Site.CreateAsync();
         await site.StartAsync();
@@ -132,7 +132,7 @@ public sealed partial class ForcedClusterTests
     }
 
     [SkippableFact]
-    public async Task A_removed_member_with_an_empty_directory_joins_as_it_is_told()
+    public async Task A_removed_member_with_an_empty_directory_joins_as_instructed()
     {
         await using Site site = await Site.CreateAsync();
         await site.StartAsync();

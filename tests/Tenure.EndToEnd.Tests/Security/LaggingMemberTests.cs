@@ -18,7 +18,7 @@ public sealed class LaggingMemberTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [SkippableFact]
-    public async Task A_member_that_was_down_when_users_were_enabled_tells_only_its_status()
+    public async Task A_member_that_was_down_when_users_were_enabled_reports_only_its_status()
     {
         await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(Members: 3));
         ClusterMember late = cluster.Members[2];

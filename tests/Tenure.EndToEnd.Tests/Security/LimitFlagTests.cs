@@ -31,7 +31,7 @@ public sealed class LimitFlagTests
     }
 
     [Fact]
-    public async Task A_client_is_told_how_many_calls_it_may_open()
+    public async Task A_client_is_notified_how_many_calls_it_may_open()
     {
         await using TenureCluster cluster = await StartAsync("--max-concurrent-streams=7");
 

@@ -240,7 +240,7 @@ public sealed class LimitTests : IAsyncLifetime
     [Theory]
     [InlineData(EtcdMethods.Range)]
     [InlineData(EtcdMethods.Watch)]
-    public async Task A_client_that_reads_none_of_a_thousand_large_answers_loses_its_connection(string method)
+    public async Task A_client_that_reads_none_of_a_thousand_large_responses_loses_its_connection(string method)
     {
         await StartAsync(LittleMemory);
         await OthersAreServedAsync();

@@ -62,7 +62,7 @@ public sealed class OperatorTests
     }
 
     [SkippableFact]
-    public async Task No_certificate_is_blamed_when_a_member_dies_that_has_answered_on_an_earlier_connection()
+    public async Task No_certificate_is_blamed_when_a_member_dies_that_has_responded_on_an_earlier_connection()
     {
         await using SecureCluster cluster = await SecureCluster.StartAsync();
         using X509Certificate2 authority = X509Certificate2.CreateFromPem(cluster.Authority.Pem);

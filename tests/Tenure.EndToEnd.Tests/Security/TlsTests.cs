@@ -154,7 +154,7 @@ public sealed class TlsTests
     [SkippableTheory]
     [InlineData("--client-cert-auth", "root")]
     [InlineData("--client-cert-auth=false", "")]
-    public async Task A_certificate_is_a_login_only_where_the_flag_asks_for_it(string flag, string users)
+    public async Task A_certificate_is_a_login_only_where_the_flag_requires_it(string flag, string users)
     {
         // An empty value must not take the next flag in its place.
         await using SecureCluster cluster =

@@ -51,7 +51,7 @@ public sealed class KubeConfigTests : IDisposable
     }
 
     [Fact]
-    public void Another_context_can_be_asked_for_and_paths_begin_at_the_files_folder()
+    public void Another_context_can_be_requested_and_paths_begin_at_the_files_folder()
     {
         using Access access = Find(Write("config", Contexts + Clusters + Users), context: "two");
 
@@ -201,7 +201,7 @@ public sealed class KubeConfigTests : IDisposable
     }
 
     [Fact]
-    public async Task Nobody_hears_a_secret_in_clear_text()
+    public async Task Nobody_receives_a_secret_in_clear_text()
     {
         using Access access = Find(Write("config", Contexts + Clusters.Replace("https", "http", StringComparison.Ordinal) + Users));
 
@@ -265,7 +265,7 @@ public sealed class KubeConfigTests : IDisposable
         Refusal(text).ShouldContain(expected);
 
     [Fact]
-    public void What_is_not_there_is_told()
+    public void What_is_not_there_is_reported()
     {
         Refused(_folder["missing"]).ShouldBe($"KubeConfig: there is no file {_folder["missing"]}.");
         Refused(null)

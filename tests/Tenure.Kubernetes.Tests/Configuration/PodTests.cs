@@ -48,7 +48,7 @@ public sealed class PodTests(SharedApiServer shared) : ElectionTestBase, IClassF
     }
 
     [Fact]
-    public void A_pod_without_a_service_account_is_told_what_its_spec_must_say()
+    public void A_pod_without_a_service_account_is_shown_what_its_spec_must_say()
     {
         _variables["KUBERNETES_SERVICE_PORT"] = "443";
         Refused().ShouldContain("token is missing: its spec must not set automountServiceAccountToken to false");

@@ -36,7 +36,7 @@ public sealed class HashCheckTests
     }
 
     [Fact]
-    public void The_follower_that_differs_is_named_and_told()
+    public void The_follower_that_differs_is_named_and_notified()
     {
         NodeCore leader = _cluster.ElectLeader();
         NodeCore follower = Corrupt(_cluster.Follower);

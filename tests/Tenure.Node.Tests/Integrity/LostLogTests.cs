@@ -81,7 +81,7 @@ public sealed class LostLogTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_follower_reports_a_leader_that_ignores_its_rejections_but_not_one_that_does_not_hear_it(bool isHeard)
+    public void A_follower_reports_a_leader_that_ignores_its_rejections_but_not_one_that_does_not_receive_from_it(bool isHeard)
     {
         NodeCore leader = _cluster.ElectLeader();
         NodeCore follower = GoBack(_cluster.Follower, puts: 3);

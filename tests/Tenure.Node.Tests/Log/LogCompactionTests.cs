@@ -106,7 +106,7 @@ public sealed class LogCompactionTests
     }
 
     [Fact]
-    public void A_full_segment_gives_way_to_a_snapshot_in_a_new_one_that_goes_on_where_the_full_one_ends()
+    public void A_full_segment_is_replaced_by_a_snapshot_in_a_new_one_that_goes_on_where_the_full_one_ends()
     {
         using (WriteAheadLog log = OpenSmall(LogPosition.Start)) AppendEach(log, from: 1, to: 20);
         using (WriteAheadLog log = OpenSmall(At(2, 100)))

@@ -23,7 +23,7 @@ public sealed class LaggingRulesTests
     }
 
     [Fact]
-    public void The_leader_refuses_a_change_that_was_asked_for_before_the_member_knew_of_users()
+    public void The_leader_refuses_a_change_that_was_requested_before_the_member_knew_of_users()
     {
         _cluster.CutOff(_follower);
         ClientMemberChange change = _cluster.Change(_follower, Addition, Caller.Anonymous);
@@ -50,7 +50,7 @@ public sealed class LaggingRulesTests
     }
 
     [Fact]
-    public void A_member_that_was_paused_asks_for_the_rules_before_it_uses_them()
+    public void A_member_that_was_paused_requests_the_rules_before_it_uses_them()
     {
         _follower.IsRootRecent(_cluster.Now).ShouldBeTrue();
         _cluster.Loses = (to, _) => to == _follower.Id;
@@ -63,7 +63,7 @@ public sealed class LaggingRulesTests
     }
 
     [Fact]
-    public void A_member_that_hears_the_leader_and_gets_no_entries_does_not_fall_back()
+    public void A_member_that_is_in_contact_with_the_leader_and_gets_no_entries_does_not_fall_back()
     {
         _cluster.Loses = (to, frame) => to == _follower.Id && frame is RaftFrame { Message: AppendRequest { Entries.Length: > 0 } };
         EnableUsers();

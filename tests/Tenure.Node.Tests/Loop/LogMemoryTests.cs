@@ -93,7 +93,7 @@ public sealed class LogMemoryTests
     }
 
     [Fact]
-    public void A_follower_that_does_not_answer_is_sent_only_so_many_bytes()
+    public void A_follower_that_does_not_respond_is_sent_only_so_many_bytes()
     {
         var cluster = new CoreCluster(3, maxInflightBytes: 10_000);
         NodeCore leader = cluster.ElectLeader(), follower = cluster.Follower;

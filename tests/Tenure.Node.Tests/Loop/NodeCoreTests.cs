@@ -13,7 +13,7 @@ public sealed class NodeCoreTests
     private readonly CoreCluster _cluster = new(3);
 
     [Fact]
-    public void A_proposal_is_answered_where_it_was_made_once_it_is_applied_there()
+    public void A_proposal_is_completed_where_it_was_made_once_it_is_applied_there()
     {
         _cluster.ElectLeader();
         NodeCore follower = _cluster.Follower;
@@ -154,7 +154,7 @@ public sealed class NodeCoreTests
     }
 
     [Fact]
-    public void A_leader_that_was_cut_off_answers_no_read()
+    public void A_leader_that_was_cut_off_serves_no_read()
     {
         NodeCore old = _cluster.ElectLeader();
         _cluster.CutOff(old);
@@ -213,7 +213,7 @@ public sealed class NodeCoreTests
     }
 
     [Fact]
-    public void A_renewal_that_a_leader_took_before_it_was_deposed_is_answered_by_the_new_one()
+    public void A_renewal_that_a_leader_took_before_it_was_deposed_is_served_by_the_new_one()
     {
         NodeCore old = _cluster.ElectLeader();
         GrantWithKey(old, ttlSeconds: 60);
@@ -245,7 +245,7 @@ public sealed class NodeCoreTests
     }
 
     [Fact]
-    public void A_leader_that_stood_still_ends_no_lease_when_it_wakes()
+    public void A_leader_that_was_paused_ends_no_lease_when_it_wakes()
     {
         var alone = new CoreCluster(1);
         NodeCore leader = alone.ElectLeader();
@@ -259,7 +259,7 @@ public sealed class NodeCoreTests
     }
 
     [Fact]
-    public void An_unknown_lease_is_answered_with_nothing()
+    public void An_unknown_lease_gets_an_empty_response()
     {
         _cluster.ElectLeader();
 

@@ -14,7 +14,7 @@ public sealed class NodeLoopTests
 
     /// <summary>A port that is listened on brings frames before the member has started, and the first batch says whom to dial.</summary>
     [Fact]
-    public async Task What_comes_before_the_start_waits_for_the_network_that_must_be_told_whom_to_dial()
+    public async Task What_comes_before_the_start_waits_for_the_network_that_must_learn_whom_to_dial()
     {
         NodeOptions options = Options();
         NodeStorage storage = NodeStorage.Open(

@@ -31,7 +31,7 @@ public sealed class ReadHandlerTests
     /// first one then confirmed reads that had begun after it.
     /// </summary>
     [Fact]
-    public void A_late_answer_to_a_round_that_failed_confirms_no_read_that_joined_its_repetition()
+    public void A_late_response_to_a_round_that_failed_confirms_no_read_that_joined_its_repetition()
     {
         ReadHandler handler = new(lastRound: 0);
         handler.Add(new Waiter());

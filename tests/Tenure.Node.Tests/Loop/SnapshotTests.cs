@@ -124,7 +124,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void A_proposal_whose_entry_may_be_in_a_received_snapshot_is_answered_as_unknown_and_never_proposed_again()
+    public void A_proposal_whose_entry_may_be_in_a_received_snapshot_is_reported_as_unknown_and_never_proposed_again()
     {
         NodeCore leader = _cluster.ElectLeader();
         NodeCore follower = _cluster.Follower;

@@ -23,7 +23,7 @@ public sealed class NodeObserverTests
     public NodeObserverTests() => _observer = new NodeObserver(Options, _clock, _log);
 
     [Fact]
-    public void A_member_that_stood_still_says_for_how_long()
+    public void A_member_that_was_paused_says_for_how_long()
     {
         Run(after: 0, due: 100);
         Run(after: 5100, due: 100);
@@ -44,7 +44,7 @@ public sealed class NodeObserverTests
     }
 
     [Fact]
-    public void A_member_that_had_nothing_to_do_did_not_stand_still()
+    public void A_member_that_had_nothing_to_do_was_not_paused()
     {
         Run(after: 0, due: 5000);
         Run(after: 5050, due: 5000);

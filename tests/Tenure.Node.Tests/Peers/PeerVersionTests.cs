@@ -19,7 +19,7 @@ public sealed class PeerVersionTests
     [InlineData(2, 3)]
     [InlineData(3, 2)]
     [InlineData(3, 3)]
-    public async Task Members_hear_each_other_where_they_have_a_version_in_common(int callersNewest, int listenersNewest)
+    public async Task Members_reach_each_other_where_they_have_a_version_in_common(int callersNewest, int listenersNewest)
     {
         var log = new EventLog();
         var heard = new CountingSink();

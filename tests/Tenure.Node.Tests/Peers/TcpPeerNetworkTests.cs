@@ -30,7 +30,7 @@ public sealed class TcpPeerNetworkTests : IDisposable
     }
 
     [Fact]
-    public async Task A_guest_is_answered_until_its_newest_connection_ends()
+    public async Task A_guest_is_served_until_its_newest_connection_ends()
     {
         _guestsPort.Start();
         var log = new EventLog();

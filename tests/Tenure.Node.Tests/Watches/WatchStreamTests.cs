@@ -61,7 +61,7 @@ public sealed class WatchStreamTests : IDisposable
     }
 
     [Fact]
-    public void A_watch_that_had_seen_all_is_told_what_was_compacted_before_it_could_look()
+    public void A_watch_that_had_seen_all_learns_what_was_compacted_before_it_could_read()
     {
         Watch("a");
         _node.Apply(Put("a", "1"), Put("a", "2"), Put("a", "3"), new CompactCommand(new Revision(4)));
@@ -74,7 +74,7 @@ public sealed class WatchStreamTests : IDisposable
     }
 
     [Fact]
-    public void What_happened_between_a_compaction_and_the_look_is_not_lost_behind_it()
+    public void What_happened_between_a_compaction_and_the_read_is_not_lost_behind_it()
     {
         Watch("a");
         _node.Apply(Put("a", "1"), Put("a", "2"), new CompactCommand(new Revision(3)), Put("a", "3"));
@@ -129,7 +129,7 @@ public sealed class WatchStreamTests : IDisposable
 
     /// <summary>etcd's Go client goes on from the reported revision after a broken connection, also if that is a step back.</summary>
     [Fact]
-    public void Progress_is_not_behind_a_change_that_came_while_it_was_answered()
+    public void Progress_is_not_behind_a_change_that_came_while_it_was_reported()
     {
         Watch("a");
         Watch("b");
@@ -148,7 +148,7 @@ public sealed class WatchStreamTests : IDisposable
 
     /// <summary>etcd issue 17507: a new watch whose keys do not change kept the whole stream from a response.</summary>
     [Fact]
-    public void Progress_is_answered_although_a_new_watch_has_nothing_to_show()
+    public void Progress_is_reported_although_a_new_watch_has_nothing_to_show()
     {
         _node.Apply(Put("b", "1"), Put("b", "2"));
         Say(_stream.Create(new WatchRequest(0, Key("a"), new Revision(2))));
@@ -164,7 +164,7 @@ public sealed class WatchStreamTests : IDisposable
     /// connection it went on from there, and got changes that it had not asked for.
     /// </summary>
     [Fact]
-    public void Progress_is_not_answered_before_the_revision_at_which_a_watch_wants_to_begin()
+    public void Progress_is_not_reported_before_the_revision_at_which_a_watch_wants_to_begin()
     {
         Watch("b");
         Say(_stream.Create(new WatchRequest(0, Key("a"), new Revision(5))));
@@ -197,7 +197,7 @@ public sealed class WatchStreamTests : IDisposable
     }
 
     [Fact]
-    public void A_quiet_watch_hears_how_far_it_has_come_if_it_wants_to()
+    public void A_quiet_watch_learns_how_far_it_has_come_if_it_wants_to()
     {
         Watch("a", wantsProgress: true);
         _node.Apply(Put("b", "1"), Put("b", "2"), new CompactCommand(new Revision(3)));

@@ -29,7 +29,7 @@ public sealed class CandidateSeatTests
     }
 
     [Fact]
-    public void The_others_are_told_who_stands_and_who_leads()
+    public void The_others_learn_who_campaigns_and_who_leads()
     {
         Take(First, Follower);
         _seat.Next(Follower).ShouldBe(new Notify(Record(0)));
@@ -99,7 +99,7 @@ public sealed class CandidateSeatTests
     }
 
     [Fact]
-    public void A_member_that_stops_keeps_its_record_until_nobody_believes_in_the_lease()
+    public void A_member_that_stops_keeps_its_record_until_nobody_relies_on_the_lease()
     {
         Lead(First, 7);
         _seat.TryExtend(First, At(2));

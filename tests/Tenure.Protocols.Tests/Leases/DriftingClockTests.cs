@@ -24,7 +24,7 @@ public sealed class DriftingClockTests
 
     /// <summary>The checker itself: with clocks beyond ρ, the two beliefs do meet.</summary>
     [Fact]
-    public void With_clocks_that_drift_far_more_than_they_are_trusted_the_beliefs_do_overlap()
+    public void With_clocks_that_drift_far_more_than_they_are_trusted_the_leaderships_do_overlap()
     {
         Should.Throw<ShouldAssertException>(() =>
         {

@@ -40,7 +40,7 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void A_renewal_extends_by_what_its_own_send_justifies_however_late_its_answer_comes()
+    public void A_renewal_extends_by_what_its_own_send_justifies_however_late_its_response_comes()
     {
         Lead();
         RenewAt(3.4);
@@ -52,7 +52,7 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void An_answer_to_an_older_send_changes_nothing()
+    public void A_response_to_an_older_send_changes_nothing()
     {
         Lead();
         RenewAt(3.4);
@@ -68,7 +68,7 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void Without_an_answer_the_work_stops_at_the_deadline_and_nothing_is_renewed_any_more()
+    public void Without_a_response_the_work_stops_at_the_deadline_and_nothing_is_renewed_any_more()
     {
         Lead();
         _holder.Tick(At(3.4), _effects);
@@ -87,7 +87,7 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void A_good_answer_after_the_deadline_revives_nothing()
+    public void A_good_response_after_the_deadline_revives_nothing()
     {
         Lead();
         RenewAt(9.5);
@@ -112,7 +112,7 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void A_renewal_that_failed_is_tried_again_soon()
+    public void A_renewal_that_failed_is_retried_soon()
     {
         Lead();
         RenewAt(3.4);
@@ -125,7 +125,7 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void An_answer_that_grants_nothing_ends_the_leadership_also_when_it_is_old()
+    public void A_response_that_grants_nothing_ends_the_leadership_also_when_it_is_old()
     {
         Lead();
         RenewAt(3.4);
@@ -184,7 +184,7 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void A_candidate_whose_turn_comes_after_its_belief_renews_before_it_leads()
+    public void A_candidate_whose_turn_comes_after_its_deadline_renews_before_it_leads()
     {
         _holder.Campaign(_effects);
         _holder.Granted(First, At(0), Full, At(0.1), _effects);
@@ -200,7 +200,7 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void A_waiting_candidate_whose_lease_is_gone_leaves_and_can_stand_again()
+    public void A_waiting_candidate_whose_lease_is_gone_leaves_and_can_campaign_again()
     {
         _holder.Campaign(_effects);
         _holder.Granted(First, At(0), Full, At(0.1), _effects);
@@ -244,7 +244,7 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void A_leader_that_hands_over_says_why_and_renews_until_it_is_told_that_its_work_has_ended()
+    public void A_leader_that_hands_over_says_why_and_renews_until_it_is_notified_that_its_work_has_ended()
     {
         Lead();
         _holder.HandOver(At(1), _effects);
@@ -315,7 +315,7 @@ public sealed class LeaseHolderTests
     }
 
     [Fact]
-    public void Answers_to_an_earlier_campaign_change_nothing()
+    public void Responses_to_an_earlier_campaign_change_nothing()
     {
         Lead();
         RenewAt(3.4);

@@ -5,7 +5,7 @@ namespace Tenure.Protocols.Tests.Leases;
 public sealed class LeaseTermsTests
 {
     [Fact]
-    public void A_lease_of_ten_seconds_is_believed_in_for_its_time_less_two_percent_and_a_hundredth()
+    public void A_lease_of_ten_seconds_is_relied_on_for_its_time_less_two_percent_and_a_hundredth()
     {
         // 10 s * 0.99 / 1.01 = 9.80198 s, and the margin is 100 ms.
         TimeSpan validity = LeaseTerms.For(TimeSpan.FromSeconds(10)).Validity(TimeSpan.FromSeconds(10));

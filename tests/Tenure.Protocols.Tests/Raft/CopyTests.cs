@@ -12,7 +12,7 @@ public sealed class CopyTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void A_copy_goes_the_same_way_and_its_hash_tells_states_apart(ulong seed)
+    public void A_copy_goes_the_same_way_and_its_hash_distinguishes_states(ulong seed)
     {
         var twins = new Twins();
 

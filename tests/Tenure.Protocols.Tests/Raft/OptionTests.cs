@@ -27,7 +27,7 @@ public sealed class OptionTests
     [Theory]
     [InlineData(-1)]
     [InlineData(1_000_000)]
-    public void A_clock_that_stands_still_is_none(int drift) =>
+    public void A_clock_that_does_not_advance_is_none(int drift) =>
         (Leases with { ClockDriftPerMillion = drift }).Problem()!.ShouldStartWith($"the clocks' drift is {drift} ppm");
 
     [Fact]

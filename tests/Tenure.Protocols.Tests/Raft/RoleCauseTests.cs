@@ -32,7 +32,7 @@ public sealed class RoleCauseTests
     }
 
     [Fact]
-    public void A_leader_whose_port_refuses_connections_is_told_from_a_silent_one()
+    public void A_leader_whose_port_refuses_connections_is_distinguished_from_a_silent_one()
     {
         Receive(After(100));
 

@@ -12,7 +12,7 @@ public sealed class StaleResponseTests
     private MonotonicTime _now;
 
     [Fact]
-    public void A_request_of_an_old_term_that_is_answered_in_a_new_one_confirms_no_read_there()
+    public void A_request_of_an_old_term_that_gets_its_response_in_a_new_one_confirms_no_read_there()
     {
         Lead();
         AppendRequest delayed = Heartbeats(rounds: 50);

@@ -25,7 +25,7 @@ public sealed class TimeoutTunerTests
     }
 
     [Fact]
-    public void The_timeout_falls_slowly_to_the_floor()
+    public void The_timeout_falls_slowly_to_the_minimum()
     {
         Run(TimeSpan.FromMinutes(2));
         Observe(83);

@@ -28,7 +28,7 @@ public sealed class PasswordTests : IDisposable
     }
 
     [Fact]
-    public async Task Whoever_guesses_cannot_tell_the_right_password_by_a_quick_answer()
+    public async Task Whoever_guesses_cannot_recognise_the_right_password_by_a_quick_response()
     {
         Secret? stored = await _passwords.HashAsync("right", default);
         await _passwords.VerifyAsync(stored, "ann", "right", default);

@@ -44,7 +44,7 @@ public sealed class LeadershipsTests
     }
 
     [Fact]
-    public void A_cluster_without_a_leader_has_lost_it_when_the_last_member_heard_it_last()
+    public void A_cluster_without_a_leader_has_lost_it_at_the_last_contact_with_any_member()
     {
         MemberReport silent = Report("a", [
             new(At(0), Role.Follower, 1, "b", RoleCause.LeaderHeard, null),

@@ -55,7 +55,7 @@ public sealed class ClientMemoryTests
     }
 
     [Fact]
-    public async Task Answers_of_cancelled_calls_no_longer_count()
+    public async Task Responses_of_cancelled_calls_no_longer_count()
     {
         ClientConnection client = Connect();
         DefaultHttpContext call = new();

@@ -25,7 +25,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_unary_call_is_answered()
+    public async Task A_unary_call_is_served()
     {
         LockResponse answer = await Client.CallAsync(EchoServer.Unary, Named("hello"), LockResponse.Parser);
 
@@ -152,7 +152,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
         GrpcOutcome outcome = await Client.SendAsync(EchoServer.Nested, [0, .. length, .. nested]);
 
         outcome.Status.Code.ShouldBe(GrpcStatusCode.Internal);
-        await A_unary_call_is_answered();
+        await A_unary_call_is_served();
     }
 
     [Fact]
@@ -161,7 +161,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
         GrpcStatus status = await Client.StatusOfAsync(EchoServer.Fail, Named(""));
 
         status.Code.ShouldBe(GrpcStatusCode.Internal);
-        await A_unary_call_is_answered();
+        await A_unary_call_is_served();
     }
 
     [Fact]
@@ -171,7 +171,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
 
         status.Code.ShouldBe(GrpcStatusCode.Unavailable);
         status.Message.ShouldEndWith("a write may have been applied");
-        await A_unary_call_is_answered();
+        await A_unary_call_is_served();
     }
 
     [Theory]
@@ -217,7 +217,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Streamed_answers_arrive_in_order_and_then_the_status()
+    public async Task Streamed_responses_arrive_in_order_and_then_the_status()
     {
         using GrpcTestCall call = Client.Open(EchoServer.Repeat);
         await call.WriteAsync(new LockRequest { Name = ByteString.CopyFromUtf8("n"), Lease = 3 });
@@ -231,7 +231,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
-    public async Task A_stream_can_end_with_a_refusal_before_and_after_answers(int answers)
+    public async Task A_stream_can_end_with_a_refusal_before_and_after_responses(int answers)
     {
         GrpcOutcome outcome = await Client.SendAsync(EchoServer.Repeat, GrpcTestClient.Frame(new LockRequest { Lease = answers }));
 
@@ -239,7 +239,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Requests_and_answers_interleave_on_a_bidirectional_call()
+    public async Task Requests_and_responses_interleave_on_a_bidirectional_call()
     {
         using GrpcTestCall call = Client.Open(EchoServer.Both);
         foreach (string name in new[] { "a", "b", "c" })
@@ -261,7 +261,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
         stuck.CompleteRequests();
         await stuck.ReadAsync(LockResponse.Parser);
 
-        await A_unary_call_is_answered();
+        await A_unary_call_is_served();
     }
 
     [Fact]
@@ -288,7 +288,7 @@ public sealed class GrpcPipelineTests : IAsyncLifetime
 
         (await Client.SendAsync(EchoServer.Unary, GrpcTestClient.Frame(Named("")), NeedsLeader)).Status.ShouldBe(EtcdErrors.NoLeader);
         (await Client.SendAsync(EchoServer.Hold, GrpcTestClient.Frame(Named("")), NeedsLeader)).Status.ShouldBe(EtcdErrors.NoLeader);
-        await A_unary_call_is_answered();
+        await A_unary_call_is_served();
     }
 
     /// <summary>What a leader that comes back in time would still have answered is left to its deadline.</summary>

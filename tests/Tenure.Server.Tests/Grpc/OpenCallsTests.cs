@@ -10,7 +10,7 @@ public sealed class OpenCallsTests
     private const byte Data = 0, Headers = 1, Reset = 3, Last = 1;
 
     [Fact]
-    public async Task A_call_counts_from_its_first_headers_until_a_reset_or_the_end_of_its_answer()
+    public async Task A_call_counts_from_its_first_headers_until_a_reset_or_the_end_of_its_response()
     {
         byte[] likeHeaders = Frame(Headers, 99, []);
         byte[] sent =

@@ -24,7 +24,7 @@ public sealed class AboutServicesTests : ServiceTest
     [Theory]
     [InlineData("", ServingStatus.Serving)]
     [InlineData("nothing", ServingStatus.ServiceUnknown)]
-    public async Task A_watch_of_the_health_answers_at_once_and_lasts_until_the_server_stops(string service, object expected)
+    public async Task A_watch_of_the_health_responds_at_once_and_lasts_until_the_server_stops(string service, object expected)
     {
         using GrpcTestCall call = Client.Open(EtcdMethods.HealthWatch);
         await call.WriteAsync(new HealthCheckRequest { Service = service });

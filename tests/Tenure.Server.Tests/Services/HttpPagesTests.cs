@@ -15,11 +15,11 @@ public sealed class HttpPagesTests : ServiceTest
     [InlineData("/livez?verbose", "[+]serializable_read ok\nok\n")]
     [InlineData("/readyz?verbose&exclude=linearizable_read&exclude=data_corruption", "[+]serializable_read ok\n[+]non_learner ok\nok\n")]
     [InlineData("/readyz/linearizable_read", "ok\n")]
-    public async Task Probes_of_orchestrators_are_answered(string path, string answer) =>
+    public async Task Probes_of_orchestrators_are_served(string path, string answer) =>
         (await FetchAsync(path)).ShouldBe((HttpStatusCode.OK, answer));
 
     [Fact]
-    public async Task Metrics_tell_of_the_leader_and_the_revision()
+    public async Task Metrics_report_the_leader_and_the_revision()
     {
         await PutAsync("a", "1");
 

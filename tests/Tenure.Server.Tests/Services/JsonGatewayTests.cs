@@ -19,7 +19,7 @@ public sealed class JsonGatewayTests : ServiceTest
         (await PostAsync("kv/put", $$"""{"key":"YQ==","value":"{{new string('A', 6 << 20)}}"}""")).ShouldContain("\"revision\":\"2\"");
 
     [Fact]
-    public async Task The_deepest_transaction_gets_its_answer()
+    public async Task The_deepest_transaction_gets_its_response()
     {
         string request = """{"success":[{"request_put":{"key":"YQ=="}}]}""";
         for (int level = 0; level < 20; level++) request = $$"""{"success":[{"request_txn":{{request}}}]}""";

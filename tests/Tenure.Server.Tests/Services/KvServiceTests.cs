@@ -29,7 +29,7 @@ public sealed class KvServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task The_header_says_who_answered()
+    public async Task The_header_says_who_responded()
     {
         ResponseHeader header = (await PutAsync("k", "v")).Header;
 
@@ -112,7 +112,7 @@ public sealed class KvServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task Serializable_reads_are_answered_from_the_member_itself()
+    public async Task Serializable_reads_are_served_from_the_member_itself()
     {
         await PutAsync("k", "v");
 
@@ -134,7 +134,7 @@ public sealed class KvServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task A_transaction_answers_with_the_branch_that_it_took()
+    public async Task A_transaction_responds_with_the_branch_that_it_took()
     {
         TxnRequest request = new()
         {
@@ -189,7 +189,7 @@ public sealed class KvServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task Numbers_that_stand_for_nothing_are_refused_and_do_not_reach_the_store()
+    public async Task Numbers_that_mean_nothing_are_refused_and_do_not_reach_the_store()
     {
         RangeRequest sorted = new() { Key = Text("k"), SortTarget = (RangeRequest.Types.SortTarget)99 };
         Compare compare = new() { Key = Text("k"), Result = (Compare.Types.CompareResult)99 };

@@ -70,7 +70,7 @@ public sealed class LeaseServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task Each_keepalive_gets_an_answer_and_an_unknown_lease_gets_zero()
+    public async Task Each_keepalive_gets_a_response_and_an_unknown_lease_gets_zero()
     {
         long lease = await GrantAsync(ttl: 60);
         using GrpcTestCall call = Client.Open(EtcdMethods.LeaseKeepAlive);

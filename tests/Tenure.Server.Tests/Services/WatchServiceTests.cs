@@ -10,7 +10,7 @@ public sealed class WatchServiceTests : ServiceTest
     private GrpcTestCall _stream = null!;
 
     [Fact]
-    public async Task Ids_count_from_zero_and_the_created_answer_shows_the_present_revision()
+    public async Task Ids_count_from_zero_and_the_created_response_shows_the_present_revision()
     {
         long revision = (await PutAsync("k", "v")).Header.Revision;
 
@@ -61,7 +61,7 @@ public sealed class WatchServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task History_is_replayed_from_the_revision_asked_for_and_goes_over_into_the_present()
+    public async Task History_is_replayed_from_the_revision_requested_and_goes_over_into_the_present()
     {
         long start = (await PutAsync("k", "1")).Header.Revision;
         await PutAsync("k", "2");
@@ -105,7 +105,7 @@ public sealed class WatchServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task A_transaction_arrives_in_one_answer_in_the_order_of_its_operations()
+    public async Task A_transaction_arrives_in_one_response_in_the_order_of_its_operations()
     {
         await CreateAsync(new() { Key = Text("a"), RangeEnd = Text("z") });
 
@@ -227,7 +227,7 @@ public sealed class WatchServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task A_quiet_watch_that_asked_for_it_is_told_of_progress()
+    public async Task A_quiet_watch_that_requested_it_is_notified_of_progress()
     {
         await CreateAsync(new() { Key = Text("k") });
         await CreateAsync(new() { Key = Text("k"), ProgressNotify = true });
@@ -242,7 +242,7 @@ public sealed class WatchServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task Keys_that_go_with_their_lease_arrive_in_one_answer_in_key_order()
+    public async Task Keys_that_go_with_their_lease_arrive_in_one_response_in_key_order()
     {
         long lease = await GrantAsync();
         foreach (string key in new[] { "b", "c", "a" }) await PutAsync(key, "v", lease);
@@ -254,7 +254,7 @@ public sealed class WatchServiceTests : ServiceTest
     }
 
     [Fact]
-    public async Task A_client_that_has_said_all_still_hears_of_changes()
+    public async Task A_client_that_has_sent_all_is_still_notified_of_changes()
     {
         await CreateAsync(new() { Key = Text("k") });
         _stream.CompleteRequests();

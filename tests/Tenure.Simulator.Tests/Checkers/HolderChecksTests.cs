@@ -5,7 +5,7 @@ namespace Tenure.Simulator.Tests.Checkers;
 public sealed class HolderChecksTests
 {
     [Fact]
-    public void Beliefs_do_not_overlap()
+    public void Leaderships_do_not_overlap()
     {
         HolderOverlap overlap = new();
         overlap.ConsidersItselfLeader("e", "a", At(0), until: At(10)).ShouldBeNull();

@@ -23,14 +23,14 @@ public sealed class LeaseRulesTests
     public void It_does_not_end_before_its_time() => Ended(2.9)!.Text.ShouldContain("was promised");
 
     [Fact]
-    public void A_renewal_counts_from_when_it_was_asked_for()
+    public void A_renewal_counts_from_when_it_was_requested()
     {
         _rules.Renewed(Lease, TimeToLive, At(2), At(2.5)).ShouldBeNull();
         Ended(4.9).ShouldNotBeNull();
     }
 
     [Fact]
-    public void An_answer_that_comes_late_was_a_promise_all_the_same()
+    public void A_response_that_comes_late_was_a_promise_all_the_same()
     {
         Ended(3.1).ShouldBeNull();
         _rules.Renewed(Lease, TimeToLive, At(2), At(3.2)).ShouldNotBeNull();
@@ -51,7 +51,7 @@ public sealed class LeaseRulesTests
     }
 
     [Fact]
-    public void While_the_leader_stands_still_no_time_passes()
+    public void While_the_leader_is_paused_no_time_passes()
     {
         _rules.LeaderStalled(At(1), At(6));
         Ended(6.1).ShouldNotBeNull();
@@ -70,7 +70,7 @@ public sealed class LeaseRulesTests
     }
 
     [Fact]
-    public void Nobody_is_told_before_its_time_that_it_is_gone()
+    public void Nobody_is_notified_before_its_time_that_it_is_gone()
     {
         _rules.Gone(Lease, At(2.9)).ShouldNotBeNull();
         _rules.Gone(Lease, At(3)).ShouldBeNull();

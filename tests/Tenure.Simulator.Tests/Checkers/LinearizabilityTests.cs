@@ -31,7 +31,7 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
-    public void A_write_without_an_answer_may_take_effect_later_or_never()
+    public void A_write_without_a_response_may_take_effect_later_or_never()
     {
         Put("a", "1", 0, 1, revision: 2);
         Put("a", "2", 2, null, revision: 0);
@@ -46,7 +46,7 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
-    public void A_write_without_an_answer_takes_effect_once()
+    public void A_write_without_a_response_takes_effect_once()
     {
         Put("a", "1", 0, null, revision: 0);
         Get("a", See("1", 2, 2, 1), 1, 2, revision: 2);
@@ -127,7 +127,7 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
-    public void Many_lost_answers_are_decided_quickly()
+    public void Many_lost_responses_are_decided_quickly()
     {
         for (int i = 0; i < 200; i++) Put("a", $"lost {i}", i, null, revision: 0);
         for (int i = 0; i < 200; i++) Put("a", $"{i}", i, i + 1, revision: i + 2);

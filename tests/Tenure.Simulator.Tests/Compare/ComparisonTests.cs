@@ -13,7 +13,7 @@ public sealed class ComparisonTests
     [InlineData("kill")]
     [InlineData("pause")]
     [InlineData("partition")]
-    public void Whoever_holds_a_lease_never_believes_beside_another(string scene) =>
+    public void Whoever_holds_a_lease_never_leads_beside_another(string scene) =>
         Play(scene, "lease").TwoLeaders.Max.ShouldBe(0);
 
     [Theory]

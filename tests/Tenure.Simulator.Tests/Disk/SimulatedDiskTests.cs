@@ -187,7 +187,7 @@ public sealed class SimulatedDiskTests
     }
 
     [Fact]
-    public void A_fingerprint_tells_contents_lengths_and_names_apart()
+    public void A_fingerprint_distinguishes_contents_lengths_and_names()
     {
         string[] contents = ["", ".", "a", "a100", "a100.412", "ab", "ba"];
         IEnumerable<ulong> prints =

@@ -24,7 +24,7 @@ public sealed class SearchTests
         ShouldHold((RaftScene.Elections with { Bounds = OneTerm with { PreVote = true } }).Run(MaxStates, progress: null), minStates: 1000);
 
     [Fact]
-    public void Two_candidates_never_believe_at_once_in_any_state() =>
+    public void Two_candidates_never_lead_at_once_in_any_state() =>
         ShouldHold(
             (LeaseScene.Paused with
             {

@@ -18,7 +18,7 @@ public abstract class PausedSampleSuite : IDisposable
     protected abstract string Sample { get; }
 
     [SkippableFact]
-    public async Task A_leader_that_stood_still_is_refused()
+    public async Task A_leader_that_was_paused_is_refused()
     {
         string[] place = await ArgumentsAsync();
         (await Start(["provision", .. place]).WaitForExitAsync()).ShouldBe(0);

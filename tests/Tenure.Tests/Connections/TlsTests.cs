@@ -59,7 +59,7 @@ public sealed class TlsTests : IDisposable
     /// before it comes to the server's.
     /// </summary>
     [Fact]
-    public async Task A_stranger_is_refused_also_beneath_a_false_signature_of_the_trusted_authority()
+    public async Task An_untrusted_certificate_is_refused_also_beneath_a_false_signature_of_the_trusted_authority()
     {
         using TestAuthority other =
             new("other"), strangersRoot = new("root", signedBy: other), stranger = new("between", signedBy: strangersRoot);
@@ -120,7 +120,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stranger_with_the_name_of_a_trusted_authority_is_refused_by_name()
+    public async Task An_untrusted_certificate_with_the_name_of_a_trusted_authority_is_refused_by_name()
     {
         using TestAuthority stranger = new("between");
         AuthenticationException refused =
@@ -129,7 +129,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stranger_is_refused_by_name()
+    public async Task An_untrusted_certificate_is_refused_by_name()
     {
         using TestAuthority stranger = new("stranger");
         AuthenticationException refused =

@@ -104,7 +104,7 @@ public sealed class LeadershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_service_that_answers_later_than_the_next_renewal_is_due_keeps_its_leader()
+    public async Task A_service_that_responds_later_than_the_next_renewal_is_due_keeps_its_leader()
     {
         await using Leadership leadership = await _election.CampaignAsync();
         _backend.Unanswered = [];
@@ -240,7 +240,7 @@ public sealed class LeadershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_campaign_that_fails_is_tried_again()
+    public async Task A_campaign_that_fails_is_retried()
     {
         _backend.Failure = MemoryBackend.Unreachable;
         Task<Leadership> campaign = _election.CampaignAsync().AsTask();

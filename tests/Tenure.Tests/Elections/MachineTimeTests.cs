@@ -6,7 +6,7 @@ namespace Tenure.Tests.Elections;
 public sealed class MachineTimeTests
 {
     [Fact]
-    public void It_stands_for_the_system_clock_and_for_no_other()
+    public void It_represents_the_system_clock_and_for_no_other()
     {
         ManualTime manual = new();
         ElectionRuntime.Of(null).Time.ShouldBeSameAs(MachineTime.Instance);

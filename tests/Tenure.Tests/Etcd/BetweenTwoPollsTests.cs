@@ -35,7 +35,7 @@ public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared) : 
     /// late.
     /// </summary>
     [SkippableFact]
-    public async Task A_former_leader_whose_key_has_come_back_is_told_that_another_one_leads()
+    public async Task A_former_leader_whose_key_has_come_back_is_notified_that_another_one_leads()
     {
         TaskCompletionSource<Leadership> passedOn = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Channel.BeforeWatch = async _ =>
@@ -61,7 +61,7 @@ public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared) : 
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_put_that_is_tried_again_while_its_first_answer_is_on_its_way_counts_once(bool isCarriedOutAtOnce)
+    public async Task A_put_that_is_retried_while_its_first_response_is_on_its_way_counts_once(bool isCarriedOutAtOnce)
     {
         using LeaderElection other = Own(Election + "-other"), election = Own(Election);
         await using Leadership sharesTheLease = await CampaignAsync(other);

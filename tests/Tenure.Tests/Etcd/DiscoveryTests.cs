@@ -54,7 +54,7 @@ public sealed class DiscoveryTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(3600)]
-    public async Task What_answers_at_a_told_address_and_does_not_know_this_process_hears_of_no_election(long answer)
+    public async Task A_server_at_a_discovered_address_and_does_not_know_this_process_learns_of_no_election(long answer)
     {
         _strangers[new Uri("http://b:1")] = answer;
         _members.Add("http://c:1");
@@ -66,7 +66,7 @@ public sealed class DiscoveryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_told_address_that_is_another_clusters_by_now_has_to_prove_itself_again()
+    public async Task A_discovered_address_that_is_another_clusters_by_now_has_to_prove_itself_again()
     {
         await RenewAsync();
         await AsksAsync("http://a:1/", "http://b:1/");

@@ -7,7 +7,7 @@ public sealed class EtcdAccessTests : Contract.ElectionTestBase
 
     /// <summary>The proxy passes on what etcd says, and not its code.</summary>
     [SkippableFact]
-    public async Task Whoever_may_not_is_told_so_at_once_behind_the_proxy_too()
+    public async Task A_user_without_permission_is_refused_at_once_behind_the_proxy_too()
     {
         await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync(new(InMemory: true), "--bcrypt-cost", "4");
         await EtcdUserSuite.AddUsersAsync(cluster, "another-election");
@@ -40,7 +40,7 @@ public sealed class EtcdAccessTests : Contract.ElectionTestBase
     }
 
     [SkippableFact]
-    public async Task A_cluster_that_asks_for_certificates_is_led_with_them_and_not_without()
+    public async Task A_cluster_that_requires_certificates_is_led_with_them_and_not_without()
     {
         await using SecureEtcd etcd = await SecureEtcd.StartAsync();
         using LeaderElection election =

@@ -53,7 +53,7 @@ public abstract class EtcdUserSuite : Contract.ElectionTestBase
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Category", "Liveness")]
-    public async Task Whoever_stands_after_the_token_of_the_open_watches_is_forgotten_leads_in_his_turn(bool areTokensSigned)
+    public async Task Whoever_campaigns_after_the_token_of_the_open_watches_is_forgotten_leads_in_his_turn(bool areTokensSigned)
     {
         using TempFolder keys = new();
         await using EtcdCompatibleCluster cluster = await WithUsersAsync(areTokensSigned ? ["--auth-token", Signing(keys)] : []);
@@ -80,7 +80,7 @@ public abstract class EtcdUserSuite : Contract.ElectionTestBase
     }
 
     [SkippableFact]
-    public async Task Whoever_may_not_is_told_so_at_once()
+    public async Task A_user_without_permission_is_refused_at_once()
     {
         await using EtcdCompatibleCluster cluster = await StartAsync([]);
         await new Etcdctl(cluster.Endpoints).RunAsync("user", "add", "stranger:secret");

@@ -29,7 +29,7 @@ public sealed class ReleaseTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lease_that_was_granted_and_cannot_be_given_back_is_told_of()
+    public async Task A_lease_that_was_granted_and_cannot_be_given_back_is_reported()
     {
         _channel.IsReachable = true;
         await _session.TryAcquireLeaseAsync(CancellationToken.None);

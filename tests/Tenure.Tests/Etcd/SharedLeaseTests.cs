@@ -26,7 +26,7 @@ public sealed class SharedLeaseTests : IDisposable
     public void Dispose() => _client.Dispose();
 
     [Fact]
-    public async Task Those_who_ask_within_a_twelfth_of_the_lease_share_an_answer_and_are_told_its_age()
+    public async Task Those_who_ask_within_a_twelfth_of_the_lease_share_a_response_and_learn_its_age()
     {
         LeaseShare[] shares = [.. Enumerable.Range(0, 1000).Select(_ => _leases.Join("work", Lease))];
         shares.Select(share => share.LeaseId).Distinct().ShouldHaveSingleItem();
@@ -42,7 +42,7 @@ public sealed class SharedLeaseTests : IDisposable
     }
 
     [Fact]
-    public async Task Time_that_only_the_wall_clock_saw_makes_an_answer_older()
+    public async Task Time_that_only_the_wall_clock_saw_makes_a_response_older()
     {
         LeaseShare share = _leases.Join("work", Lease);
         await share.KeepAsync(default);
@@ -53,7 +53,7 @@ public sealed class SharedLeaseTests : IDisposable
     }
 
     [Fact]
-    public async Task Whoever_asks_while_a_request_is_under_way_gets_its_answer()
+    public async Task Whoever_asks_while_a_request_is_under_way_gets_its_response()
     {
         LeaseShare first = _leases.Join("work", Lease), second = _leases.Join("work", Lease);
         await first.KeepAsync(default);
@@ -128,7 +128,7 @@ public sealed class SharedLeaseTests : IDisposable
     }
 
     [Fact]
-    public async Task A_sweep_that_threw_is_told_of_and_followed_by_others()
+    public async Task A_sweep_that_threw_is_reported_and_followed_by_others()
     {
         LeaseShare silent = Standing(), alive = Standing();
         await silent.KeepAsync(default);
@@ -143,7 +143,7 @@ public sealed class SharedLeaseTests : IDisposable
 
     /// <summary>A member that was stopped goes on, and with it what it has received.</summary>
     [Fact]
-    public async Task A_put_that_is_carried_out_hours_later_is_taken_back_and_the_keys_of_those_who_stand_stay()
+    public async Task A_put_that_is_carried_out_hours_later_is_taken_back_and_the_keys_of_those_who_campaign_stay()
     {
         LeaseShare leaving = Standing(), staying = Standing();
         await staying.KeepAsync(default);

@@ -22,7 +22,7 @@ public sealed class TwinEtcdTests : IDisposable
     }
 
     [SkippableFact]
-    public async Task Another_etcd_at_the_told_address_is_not_asked_while_the_own_one_hangs()
+    public async Task Another_etcd_at_the_discovered_address_is_not_asked_while_the_own_one_hangs()
     {
         await using ChildProcess own = Start("own", _port, _peers), other = Start("other", _told, _otherPeers);
         foreach (PortLease port in new[] { _port, _told })

@@ -11,7 +11,7 @@ public sealed class FencedKeysLateRequestTests(FencedKeysOnEtcdTests.Server shar
 {
     /// <summary>A refusal says that nothing was changed, so it would be wrong here.</summary>
     [SkippableFact]
-    public async Task A_write_that_landed_without_an_answer_is_not_called_refused_when_the_leadership_ends()
+    public async Task A_write_that_landed_without_a_response_is_not_called_refused_when_the_leadership_ends()
     {
         using LeaderElection election = LeaderElection.CreateEtcd("landed", Cluster);
         await using Leadership leadership = await election.CampaignAsync();
@@ -36,7 +36,7 @@ public sealed class FencedKeysLateRequestTests(FencedKeysOnEtcdTests.Server shar
     [SkippableTheory]
     [InlineData(1)]
     [InlineData(2)]
-    public async Task A_write_that_was_not_answered_cannot_land_over_a_later_one(int unanswered)
+    public async Task A_write_that_got_no_response_cannot_land_over_a_later_one(int unanswered)
     {
         string name = $"late-{unanswered}", key = $"{name}-key";
         using LeaderElection election = LeaderElection.CreateEtcd(name, Cluster);

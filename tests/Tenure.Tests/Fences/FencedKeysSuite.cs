@@ -7,7 +7,7 @@ namespace Tenure.Tests.Fences;
 public abstract partial class FencedKeysSuite(EtcdCompatibleServer shared) : FencedKeysContract(shared)
 {
     [SkippableFact]
-    public async Task A_leader_that_nobody_has_followed_is_told_that_its_lease_has_ended()
+    public async Task A_leader_that_nobody_has_followed_is_notified_that_its_lease_has_ended()
     {
         using FencedKeys keys = FencedKeys.Open(Scope, Etcd.Options);
         await using Leadership keepsTheLease = await LeadAsync(Scope + "-other", "a"), ended = await LeadAsync(Scope, "a");

@@ -108,7 +108,7 @@ public sealed class HostHealthTests
     }
 
     [Fact]
-    public async Task Metrics_tell_a_failing_election_from_a_healthy_one()
+    public async Task Metrics_distinguish_a_failing_election_from_a_healthy_one()
     {
         ConcurrentDictionary<string, long> measured = [];
         using MeterListener listener = new() { InstrumentPublished = (instrument, own) => own.EnableMeasurementEvents(instrument) };

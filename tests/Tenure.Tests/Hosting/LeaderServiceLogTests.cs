@@ -46,7 +46,7 @@ public sealed class LeaderServiceLogTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Work_that_does_not_end_when_it_is_told_to_is_named(bool stopsHost)
+    public async Task Work_that_does_not_end_when_it_is_cancelled_is_named(bool stopsHost)
     {
         await _host.StartAsync();
         ScriptedWork work = await _script.NextAsync();

@@ -49,7 +49,7 @@ public sealed class LeaderServiceTests : IDisposable
 
     [Fact]
     [Trait("Category", "Liveness")]
-    public async Task Work_is_told_of_a_loss_and_only_when_it_has_ended_the_host_stands_again()
+    public async Task Work_is_notified_of_a_loss_and_only_when_it_has_ended_the_host_campaigns_again()
     {
         await _host.StartAsync();
         ScriptedWork work = await _script.NextAsync();
@@ -70,7 +70,7 @@ public sealed class LeaderServiceTests : IDisposable
     [InlineData(true)]
     [InlineData(false)]
     [Trait("Category", "Liveness")]
-    public async Task Work_that_throws_or_returns_resigns_and_the_host_stands_again(bool throws)
+    public async Task Work_that_throws_or_returns_resigns_and_the_host_campaigns_again(bool throws)
     {
         await _host.StartAsync();
         ScriptedWork work = await _script.NextAsync();

@@ -24,7 +24,7 @@ public sealed class RegistrationTests
     }
 
     [Fact]
-    public void Several_elections_are_asked_for_by_name()
+    public void Several_elections_are_requested_by_name()
     {
         _services.AddLeaderElection("a").UseEtcd("http://127.0.0.1:2379");
         _services.AddLeaderElection("b").UseEtcd("127.0.0.1:2379", "127.0.0.1:22379");
@@ -300,7 +300,7 @@ public sealed class RegistrationTests
     }
 
     [Fact]
-    public async Task An_election_of_which_nobody_says_where_it_is_held_is_told_of_once()
+    public async Task An_election_of_which_nobody_says_where_it_is_held_is_reported_once()
     {
         LineLog log = new();
         foreach (string name in new[] { "nowhere", "nowhere", "here" })

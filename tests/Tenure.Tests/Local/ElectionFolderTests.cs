@@ -196,7 +196,7 @@ public sealed class ElectionFolderTests : IDisposable
     [InlineData(122, true)] // EDQUOT
     [InlineData(24, true)] // EMFILE
     [InlineData(5, true)] // EIO
-    public void What_no_other_try_can_mend_is_final(int error, bool canHeal) =>
+    public void What_no_other_try_can_fix_is_final(int error, bool canHeal) =>
         LocalErrors.Of(_temp.FullName, new IOException("trouble", error)).IsTransient.ShouldBe(canHeal);
 
     [Fact]

@@ -21,7 +21,7 @@ public sealed class LocalHandoverTests : IDisposable
     /// makes it look again.
     /// </summary>
     [Fact]
-    public async Task A_change_between_a_look_and_the_beginning_of_the_watch_is_seen()
+    public async Task A_change_between_a_read_and_the_beginning_of_the_watch_is_seen()
     {
         using LocalElectionBackend backend = Backend("b", new TimeWithoutTimers());
         using CancellationTokenSource deadline = new(Eventually.Deadline);
@@ -37,7 +37,7 @@ public sealed class LocalHandoverTests : IDisposable
     }
 
     [Fact]
-    public async Task A_leadership_that_passes_on_between_two_looks_of_the_former_leader_is_seen()
+    public async Task A_leadership_that_passes_on_between_two_reads_of_the_former_leader_is_seen()
     {
         using LocalElectionBackend backend = Backend("a", TimeProvider.System);
         IElectionSession session = backend.OpenSession();

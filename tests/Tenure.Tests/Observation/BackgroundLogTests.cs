@@ -17,7 +17,7 @@ public sealed class BackgroundLogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_log_that_stands_still_holds_up_no_loss()
+    public async Task A_log_that_blocks_holds_up_no_loss()
     {
         using LeaderElection election = Election(new MisbehavingLog(_blocked.Wait));
         Leadership leadership = await election.CampaignAsync().AsTask().WaitAsync(Eventually.Deadline);

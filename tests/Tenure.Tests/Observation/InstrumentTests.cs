@@ -155,7 +155,7 @@ public sealed class InstrumentTests : IDisposable
 
     /// <summary>OpenTelemetry's own buckets begin at 0, 5 and 10, for it takes milliseconds.</summary>
     [Fact]
-    public void Histograms_say_which_seconds_to_tell_apart()
+    public void Histograms_say_which_seconds_to_distinguish()
     {
         Histogram<double>[] histograms =
             [Instruments.Default.TimeToLead, Instruments.Default.RenewalDuration, Instruments.Default.RemainingAtRenewal];

@@ -67,7 +67,7 @@ public sealed class LedgerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_leader_that_stood_still_says_how_long_and_one_whose_renewal_came_late_how_much_was_left()
+    public async Task A_leader_that_was_paused_says_how_long_and_one_whose_renewal_came_late_how_much_was_left()
     {
         ManualTime time = new();
         MemoryBackend backend = new();

@@ -69,7 +69,7 @@ public sealed class JobRegistrationTests
     [Theory]
     [InlineData(true, "The container's TimeProvider has not moved")]
     [InlineData(false, "The leases follow the fake clock")]
-    public async Task A_test_that_is_set_up_wrongly_is_told_so(bool hasRealLeases, string message)
+    public async Task A_test_that_is_set_up_wrongly_is_notified(bool hasRealLeases, string message)
     {
         if (hasRealLeases) _builder.Services.UseInMemoryElections();
         _builder.Services.AddLeaderElection("a").UseInMemory().RunOnSchedule<Job>("@daily");

@@ -42,7 +42,7 @@ public sealed class ZooKeeperAccessTests(ZooKeeperElectionTests.SharedServer sha
     }
 
     [SkippableFact]
-    public async Task Candidates_with_and_without_credentials_stand_in_one_election_and_are_told_that_it_is_open()
+    public async Task Candidates_with_and_without_credentials_campaign_in_one_election_and_are_warned_that_it_is_open()
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
         Leadership first = await CampaignAsync(Candidate(coordinator, "a", LongLease));

@@ -95,7 +95,7 @@ public sealed class ZooKeeperElectionTests(ZooKeeperElectionTests.SharedServer s
 
     [SkippableFact]
     [Trait("Category", "Liveness")]
-    public async Task An_ensemble_that_has_lost_its_data_is_stood_for_anew()
+    public async Task An_ensemble_that_has_lost_its_data_gets_a_new_campaign()
     {
         await using ZooKeeperCoordinator coordinator = new(await ZooKeeperServers.StartAsync(1));
         await using Leadership first = await CampaignAsync(Candidate(coordinator, "a"));

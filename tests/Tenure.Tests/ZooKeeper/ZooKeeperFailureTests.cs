@@ -99,7 +99,7 @@ public sealed class ZooKeeperFailureTests(ZooKeeperElectionTests.SharedServer sh
     }
 
     [SkippableFact]
-    public async Task A_candidate_that_may_not_create_is_told_the_path_and_the_rule()
+    public async Task A_candidate_that_may_not_create_is_shown_the_path_and_the_rule()
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
         await coordinator.CreateAsync("/closed", permissions: 1);
@@ -113,7 +113,7 @@ public sealed class ZooKeeperFailureTests(ZooKeeperElectionTests.SharedServer sh
     }
 
     [SkippableFact]
-    public async Task A_candidate_below_an_ephemeral_znode_is_told_the_rule()
+    public async Task A_candidate_below_an_ephemeral_znode_is_shown_the_rule()
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
         await coordinator.CreateAsync("/ephemeral", CreateMode.Ephemeral);

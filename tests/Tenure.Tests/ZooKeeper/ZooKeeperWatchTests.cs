@@ -10,7 +10,7 @@ public sealed class ZooKeeperWatchTests(ZooKeeperElectionTests.SharedServer shar
     : ElectionTestBase
 {
     [SkippableFact]
-    public async Task A_leader_that_leaves_between_the_look_and_the_watch_is_followed()
+    public async Task A_leader_that_leaves_between_the_read_and_the_watch_is_followed()
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
         Leadership first = await CampaignAsync(Candidate(coordinator, "a"));

@@ -3,7 +3,7 @@ using Tenure.Local;
 
 namespace Tenure.Tests.Local;
 
-public sealed class LivenessProbeTests
+public sealed class ClaimSocketTests
 {
     /// <summary>
     /// Otherwise a waiting candidate would look again and again without a pause, as long as the leader leads.
