@@ -14,7 +14,7 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
     public async Task RunAsync(IReadOnlyList<string> words, string machineLock, CancellationToken stopping)
     {
         TimeProvider time = TimeProvider.System;
-        ScheduleRunner runner = new(election, schedule, time, new ScheduleJournal(election, loggers.CreateLogger<LeaderElection>()));
+        ScheduleRunner runner = new(election, schedule, time);
         GroupExclusion exclusion = new(election);
         await using ScheduledCommand command = new(
             () => GuardedCommand.Prepare(words, machineLock, election.Name, election),
@@ -35,7 +35,7 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
         }
         finally
         {
-            BackgroundLog.WaitForAll(StopSignals.LogTimeout);
+            BackgroundLogger.WaitForAll(StopSignals.LogTimeout);
         }
 
         async Task LeadAsync(Leadership leadership)

@@ -1,6 +1,5 @@
-using Microsoft.Extensions.Logging.Abstractions;
-using Tenure.Protocols.Schedules;
 using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
 using Tenure.Simulator.Clocks;
 using Tenure.Simulator.Records;
 
@@ -80,7 +79,7 @@ internal sealed class ScheduleCandidate : RecordProcess
             Attempts = _job.Attempts,
             RetryDelay = TimeSpan.FromMilliseconds(_job.RetryDelay),
         };
-        ScheduleRunner runner = new(Election, options, _ticks, new ScheduleJournal(Election, NullLogger.Instance));
+        ScheduleRunner runner = new(Election, options, _ticks);
         try
         {
             while (true)

@@ -16,6 +16,9 @@ internal sealed class ElectionContext(string name, LeaderElectionOptions options
     /// <summary>The user's logger, which may block or throw.</summary>
     public ILogger Logger => logger;
 
+    /// <summary>Writes to <see cref="Logger"/> in the background, so that it can neither delay nor end an election.</summary>
+    public ILogger Log { get; private init; } = new BackgroundLogger(logger, runtime);
+
     public Instruments Instruments { get; init; } = Instruments.Default;
 
     /// <summary>Creates the context of a candidate without a host.</summary>
@@ -25,5 +28,5 @@ internal sealed class ElectionContext(string name, LeaderElectionOptions options
 
     /// <summary>Returns the context of this candidate in another election at the same service.</summary>
     public ElectionContext For(string election, LeaderElectionOptions? otherOptions = null) =>
-        new(election, otherOptions ?? options, runtime, logger);
+        new(election, otherOptions ?? options, runtime, logger) { Log = Log };
 }

@@ -57,8 +57,7 @@ internal static class HostedJob
         return new ScheduleRunner(
             election,
             provider.GetRequiredService<IOptionsMonitor<ScheduleOptions>>().Get(name),
-            clock,
-            new ScheduleJournal(election, provider.GetRequiredService<ILogger<LeaderElection>>()));
+            clock);
     }
 
     /// <summary>Ticks follow the container's clock, so that a test can let a week pass without ending a lease.</summary>

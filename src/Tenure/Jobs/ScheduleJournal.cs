@@ -4,9 +4,9 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>Reports what happens to one candidate's job to the log, the metrics, the traces and the health check.</summary>
-internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)
+internal sealed class ScheduleJournal(LeaderElection election)
 {
-    private readonly BackgroundLog _log = new(logger, election.Runtime);
+    private readonly ILogger _log = election.Context.Log;
     private readonly string _job = election.Name;
     private ScheduleState? _last;
 
@@ -30,12 +30,11 @@ internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)
         {
             if (before?.Last is { Status: RunStatus.Running } && state.Last is { Status: RunStatus.Interrupted, Ended: null } abandoned)
                 Abandoned(abandoned, isRepeated: state.RetryAt is not null);
-            string next = Next;
-            _log.Write(log => log.JobClaimed(_job, state.Expression, state.TimeZone, next));
+            _log.JobClaimed(_job, state.Expression, state.TimeZone, Next);
         }
         else if (state.Skipped - before.Skipped is > 0 and var skipped)
         {
-            _log.Write(log => log.TicksSkipped(_job, skipped, RunText.Instant(before.Next ?? before.Cursor)));
+            _log.TicksSkipped(_job, skipped, RunText.Instant(before.Next ?? before.Cursor));
             Instruments.SkippedTicks.Add(skipped, Tags);
         }
     }
@@ -43,10 +42,10 @@ internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)
     /// <summary>The caller runs the work within the returned scope.</summary>
     public RunScope Started(RunState run, long token)
     {
-        _log.Write(log => log.RunStarted(_job, RunText.Instant(run.Tick), run.Attempt, token));
+        _log.RunStarted(_job, RunText.Instant(run.Tick), run.Attempt, token);
         // The tick of a requested run is its start, and a later attempt is delayed on purpose.
         if (run is { Attempt: 1, IsManual: false }) Instruments.StartDelay.Record((run.Started - run.Tick) / 1000.0, Tags);
-        return new RunScope(election, logger, run, token);
+        return new RunScope(election, run, token);
     }
 
     /// <param name="scope">What <see cref="Started"/> has returned.</param>
@@ -55,31 +54,30 @@ internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)
     /// <param name="isRepeated">Whether the tick has another attempt if this one did not succeed.</param>
     public void Ended(RunScope scope, RunState run, Exception? failure, bool isRepeated)
     {
-        (string tick, string result, string next) = (RunText.Instant(run.Tick), RunText.Result(run), Next);
+        string tick = RunText.Instant(run.Tick);
+        string result = RunText.Result(run);
+        string next = Next;
         string outlook = Outlook(isRepeated);
         TimeSpan took = RunText.Duration(run)!.Value;
         Exception? thrown = failure is RunFailedException ? null : failure;
-        _log.Write(run.Status switch
-        {
-            RunStatus.Succeeded => log => log.RunSucceeded(_job, tick, result, took, run.Attempt, next),
-            RunStatus.Interrupted => log => log.RunInterrupted(_job, tick, result, run.Attempt, outlook, took, next),
-            _ => log => log.RunFailed(_job, tick, result, run.Attempt, run.Error!, outlook, took, next, thrown),
-        });
+        if (run.Status == RunStatus.Succeeded) _log.RunSucceeded(_job, tick, result, took, run.Attempt, next);
+        else if (run.Status == RunStatus.Interrupted) _log.RunInterrupted(_job, tick, result, run.Attempt, outlook, took, next);
+        else _log.RunFailed(_job, tick, result, run.Attempt, run.Error!, outlook, took, next, thrown);
         Instruments.Runs.Add(1, TagsOf(run));
         Instruments.RunDuration.Record(took.TotalSeconds, TagsOf(run));
         scope.Ended(run, failure);
     }
 
-    public void Draining(Tick tick, TimeSpan limit) => _log.Write(log => log.RunDraining(_job, Tick.Format(tick.Time), limit));
+    public void Draining(Tick tick, TimeSpan limit) => _log.RunDraining(_job, Tick.Format(tick.Time), limit);
 
-    public void RequestFailed(Exception exception) => _log.Write(log => log.ScheduleUnreachable(_job, exception.Message));
+    public void RequestFailed(Exception exception) => _log.ScheduleUnreachable(_job, exception.Message);
 
     private static string Outlook(bool isRepeated) => isRepeated ? "will be retried" : "will not be retried";
 
     private void Abandoned(RunState run, bool isRepeated)
     {
-        _log.Write(log => log.RunAbandoned(
-            _job, RunText.Instant(run.Tick), RunText.Result(run), run.Attempt, run.Runner, Outlook(isRepeated)));
+        _log.RunAbandoned(
+            _job, RunText.Instant(run.Tick), RunText.Result(run), run.Attempt, run.Runner, Outlook(isRepeated));
         Instruments.Runs.Add(1, TagsOf(run));
     }
 

@@ -31,11 +31,12 @@ internal sealed class ScheduleRunner
     /// <param name="election">The job's candidate.</param>
     /// <param name="options">Valid options.</param>
     /// <param name="clock">The clock of the ticks. Leases and timeouts follow the election's clock.</param>
-    /// <param name="journal">Reports what happens.</param>
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
-    public ScheduleRunner(LeaderElection election, ScheduleOptions options, TimeProvider clock, ScheduleJournal journal)
+    public ScheduleRunner(LeaderElection election, ScheduleOptions options, TimeProvider clock)
     {
-        (_election, _clock, _journal) = (election, clock, journal);
+        _election = election;
+        _clock = clock;
+        _journal = new ScheduleJournal(election);
         _record = new ScheduleDocument(election);
         Timetable ticks = Timetable.Parse(options.Expression, Timetable.FindZone(options.TimeZone, out _)!, out _)!;
         _plan = new SchedulePlan(

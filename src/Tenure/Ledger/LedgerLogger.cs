@@ -13,7 +13,7 @@ internal sealed class LedgerLogger(LedgerSource source, Action<byte[]> write) : 
         if (!IsEnabled(logLevel)) return;
         IReadOnlyList<KeyValuePair<string, object?>> values = state as IReadOnlyList<KeyValuePair<string, object?>> ?? [];
         write(LedgerLine.Write(
-            BackgroundLog.Happened ?? DateTimeOffset.UtcNow,
+            BackgroundLogger.Happened ?? DateTimeOffset.UtcNow,
             logLevel,
             eventId,
             source.Of(eventId, values),

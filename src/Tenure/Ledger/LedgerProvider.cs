@@ -48,7 +48,7 @@ internal sealed class LedgerProvider : ILoggerProvider
 
     private void NoteSignal()
     {
-        BackgroundLog.WaitForAll(SignalTimeout);
+        BackgroundLogger.WaitForAll(SignalTimeout);
         new LedgerLogger(_source, _writer.Add).AskedToEnd();
         _writer.Flush(SignalTimeout);
     }
@@ -57,7 +57,7 @@ internal sealed class LedgerProvider : ILoggerProvider
     private void Close(object? sender, EventArgs arguments)
     {
         if (Interlocked.Exchange(ref _isClosed, 1) != 0) return;
-        BackgroundLog.WaitForAll(ExitTimeout);
+        BackgroundLogger.WaitForAll(ExitTimeout);
         new LedgerLogger(_source, _writer.Add).LedgerClosed();
         _writer.Dispose();
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Tenure.Tests.Elections;
 
@@ -41,25 +42,22 @@ public sealed class BackgroundLogTests : IDisposable
     [Fact]
     public async Task Lines_come_in_their_order()
     {
-        List<int> lines = [];
-        TaskCompletionSource last = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        BackgroundLog log = new(new MisbehavingLog(() => { }), ElectionRuntime.Of(_time));
+        ConcurrentQueue<int> lines = [];
+        BackgroundLogger log = new(new MisbehavingLog(() => { }), ElectionRuntime.Of(_time));
 
-        for (int line = 0; line < 500; line++)
-        {
-            int number = line;
-            log.Write(_ =>
-            {
-                lines.Add(number);
-                if (number == 499) last.SetResult();
-            });
-        }
+        for (int line = 0; line < 500; line++) log.Log(LogLevel.Information, default, line, null, Note);
 
-        await last.Task.WaitAsync(Eventually.Deadline);
+        await Eventually.IsTrueAsync("all lines", () => lines.Count == 500);
         lines.ShouldBe(Enumerable.Range(0, 500));
+
+        string Note(int line, Exception? exception)
+        {
+            lines.Enqueue(line);
+            return "";
+        }
     }
 
-    private LeaderElection Election(ILogger log) => new("work", new LeaderElectionOptions(), _backend, ElectionRuntime.Of(_time), log);
+    private LeaderElection Election(ILogger log) => new(new("work", new LeaderElectionOptions(), ElectionRuntime.Of(_time), log), _backend);
 
     private sealed class MisbehavingLog(Action write) : ILogger
     {
@@ -70,7 +68,11 @@ public sealed class BackgroundLogTests : IDisposable
             EventId eventId,
             TState state,
             Exception? exception,
-            Func<TState, Exception?, string> formatter) => write();
+            Func<TState, Exception?, string> formatter)
+        {
+            formatter(state, exception);
+            write();
+        }
 
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using Tenure.Cli.Clients;
 using Tenure.Cli.Demo.Events;
@@ -105,7 +104,7 @@ internal sealed class DemoWorker
     private Task RunJobAsync(Leadership leadership)
     {
         FencingToken token = leadership.Token;
-        ScheduleRunner runner = new(_election, new() { Expression = "@every 1s" }, _time, new(_election, NullLogger.Instance));
+        ScheduleRunner runner = new(_election, new() { Expression = "@every 1s" }, _time);
         return runner.RunAsync(leadership, (tick, _) => Task.Run(() => RunTickAsync(tick), default), CancellationToken.None);
 
         async Task RunTickAsync(Tick tick)

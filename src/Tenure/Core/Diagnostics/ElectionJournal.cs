@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Microsoft.Extensions.Logging;
 using Tenure.Groups;
 
 namespace Tenure;
@@ -6,7 +7,7 @@ namespace Tenure;
 /// <summary>Reports what happens to one candidate to the log, the metrics, and the health check.</summary>
 internal sealed class ElectionJournal(ElectionContext context)
 {
-    private readonly BackgroundLog _log = new(context.Logger, context.Runtime);
+    private readonly ILogger _log = context.Log;
     private readonly string _candidate = context.Options.CandidateId;
     private volatile bool _isHosted;
 
@@ -20,7 +21,7 @@ internal sealed class ElectionJournal(ElectionContext context)
     /// <summary>Where fences log their verdicts on this candidate's tokens.</summary>
     public WriteJournal Writes => LazyInitializer.EnsureInitialized(ref field, () => new WriteJournal(context.Logger, context.Runtime, Refused));
 
-    private StarvationLog Starvation => LazyInitializer.EnsureInitialized(ref field, () => new StarvationLog(context.Name, _log, context.Runtime));
+    private StarvationLog Starvation => LazyInitializer.EnsureInitialized(ref field, () => new StarvationLog(context));
 
     /// <summary>Whether the candidate belongs to a host, and has not been disposed of.</summary>
     public bool IsHosted => _isHosted;
@@ -62,18 +63,18 @@ internal sealed class ElectionJournal(ElectionContext context)
     /// <summary>Logs the start, so that nobody thinks that a waiting candidate hangs.</summary>
     public void CampaignBegan()
     {
-        _log.Write(log => log.Standing(context.Name, _candidate));
+        _log.Standing(context.Name, _candidate);
         Health.CampaignBegan();
     }
 
     public void CampaignEnded() => Health.CampaignEnded();
 
-    public void Waiting(LeaderInfo leader) => _log.Write(log => log.Waiting(context.Name, _candidate, leader.CandidateId, leader.TokenNumber));
+    public void Waiting(LeaderInfo leader) => _log.Waiting(context.Name, _candidate, leader.CandidateId, leader.TokenNumber);
 
     public void CampaignFailed(Exception exception, bool isFatal)
     {
-        if (isFatal) _log.Write(log => log.CampaignGivenUp(context.Name, exception.Message));
-        else _log.Write(log => log.CampaignFailed(context.Name, exception.Message));
+        if (isFatal) _log.CampaignGivenUp(context.Name, exception.Message);
+        else _log.CampaignFailed(context.Name, exception.Message);
         context.Instruments.CampaignFailures.Add(1, Tags);
         Health.RequestFailed(exception.Message, isFatal);
     }
@@ -83,7 +84,7 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void Elected(Leadership leadership, TimeSpan took)
     {
-        _log.Write(log => log.Elected(context.Name, _candidate, leadership.Token.Number));
+        _log.Elected(context.Name, _candidate, leadership.Token.Number);
         context.Instruments.TimeToLead.Record(took.TotalSeconds);
         context.Instruments.Leaderships.Add(1, Tags);
         Health.Leads(leadership);
@@ -93,12 +94,12 @@ internal sealed class ElectionJournal(ElectionContext context)
     /// <param name="isLate">Whether so little was left that the next failure could have ended the leadership.</param>
     public void Extended(long token, TimeSpan left, bool isLate)
     {
-        if (isLate) _log.Write(log => log.RenewalLate(context.Name, token, left));
+        if (isLate) _log.RenewalLate(context.Name, token, left);
         context.Instruments.RemainingAtRenewal.Record(left.TotalSeconds);
     }
 
     /// <summary>The leader did not do what was due, for this time. It may have stalled for longer.</summary>
-    public void Paused(long token, TimeSpan pause) => _log.Write(log => log.StoodStill(context.Name, token, pause));
+    public void Paused(long token, TimeSpan pause) => _log.StoodStill(context.Name, token, pause);
 
     public void Renewed(TimeSpan took, bool isGone)
     {
@@ -110,7 +111,7 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void RenewalFailed(TimeSpan took, Exception exception)
     {
-        _log.Write(log => log.RenewalFailed(context.Name, exception.Message));
+        _log.RenewalFailed(context.Name, exception.Message);
         Starvation.Check();
         context.Instruments.RenewalDuration.Record(took.TotalSeconds, new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, "failed"));
         Health.RequestFailed(exception.Message, isFatal: false);
@@ -118,10 +119,10 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void LeadershipEnded(long token, LossReason reason, string? failure)
     {
-        if (reason == LossReason.Resigned) _log.Write(log => log.Resigning(context.Name, token));
-        else if (failure == ElectionProblem.OtherKind) _log.Write(log => log.YieldsToGroup(context.Name, token));
-        else if (reason == LossReason.HandedOver) _log.Write(log => log.HandingOver(context.Name, token));
-        else _log.Write(log => log.Lost(context.Name, token, reason));
+        if (reason == LossReason.Resigned) _log.Resigning(context.Name, token);
+        else if (failure == ElectionProblem.OtherKind) _log.YieldsToGroup(context.Name, token);
+        else if (reason == LossReason.HandedOver) _log.HandingOver(context.Name, token);
+        else _log.Lost(context.Name, token, reason);
         if (reason == LossReason.DeadlinePassed) Starvation.Check();
         context.Instruments.Leaderships.Add(-1, Tags);
         context.Instruments.Losses.Add(
@@ -134,13 +135,13 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void WorkStalled(long token, TimeSpan timeout)
     {
-        _log.Write(log => log.WorkStalled(context.Name, token, timeout));
+        _log.WorkStalled(context.Name, token, timeout);
         Health.WorkFailed($"the work reported no progress for {timeout}", timeout);
     }
 
     public void WorkStillRuns(long token, TimeSpan grace)
     {
-        _log.Write(log => log.WorkStillRuns(context.Name, token, grace));
+        _log.WorkStillRuns(context.Name, token, grace);
         Health.WorkHangs($"the work of token {token} was cancelled, but is still running");
     }
 
@@ -157,15 +158,15 @@ internal sealed class ElectionJournal(ElectionContext context)
     public void Overlapped(long token, LossReason? reason)
     {
         // If the leadership was taken away, the line about the loss has already reported this.
-        if (!reason.IsTakenAway()) _log.Write(log => log.Overlapped(context.Name, token));
+        if (!reason.IsTakenAway()) _log.Overlapped(context.Name, token);
         context.Instruments.Overlaps.Add(1, Tags);
     }
 
-    public void DrainTimedOut(long token, TimeSpan limit) => _log.Write(log => log.DrainTimedOut(context.Name, token, limit));
+    public void DrainTimedOut(long token, TimeSpan limit) => _log.DrainTimedOut(context.Name, token, limit);
 
-    public void LostCallbackThrew(long token, Exception callback) => _log.Write(log => log.LostCallbackThrew(context.Name, token, callback));
+    public void LostCallbackThrew(long token, Exception callback) => _log.LostCallbackThrew(context.Name, token, callback);
 
-    public void ReleaseFailed(Exception exception) => _log.Write(log => log.ReleaseFailed(context.Name, exception.Message));
+    public void ReleaseFailed(Exception exception) => _log.ReleaseFailed(context.Name, exception.Message);
 
     private static string TagOf(LossReason reason) => reason switch
     {

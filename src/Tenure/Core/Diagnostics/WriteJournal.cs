@@ -11,7 +11,7 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
     private static readonly TimeSpan CountFor = TimeSpan.FromSeconds(1);
 
     /// <summary>Not the election's own queue: many writes must not push out the lines about leaderships.</summary>
-    private readonly BackgroundLog _log = new(logger, runtime);
+    private readonly BackgroundLogger _log = new(logger, runtime);
 
     private readonly Lock _gate = new();
 
@@ -34,7 +34,7 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
         if (_log.IsEnabled(LogLevel.Information)) Add(new Verdict(fence, status.Scope, token, problem, status.Highest));
     }
 
-    public void TickSkipped(Tick tick, string lastTick) => _log.Write(log => log.TickAlreadyCommitted(tick.Job, tick.Id, lastTick));
+    public void TickSkipped(Tick tick, string lastTick) => _log.TickAlreadyCommitted(tick.Job, tick.Id, lastTick);
 
     /// <summary>Logs what has been counted. Returns whether verdicts still come.</summary>
     public bool LogCounts()
@@ -80,9 +80,9 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
     {
         (FencingToken token, FencingToken? highest) = (verdict.Token, verdict.Highest);
         if (verdict.Problem is not { } problem)
-            _log.Write(log => log.WriteAccepted(token.Scope, verdict.Fence, verdict.Scope, token.Holder, token.Number, token.Number, count));
-        else _log.Write(log => log.WriteRefused(
-            token.Scope, verdict.Fence, verdict.Scope, token.Holder, token.Number, problem, highest?.Number, highest?.Holder, count));
+            _log.WriteAccepted(token.Scope, verdict.Fence, verdict.Scope, token.Holder, token.Number, token.Number, count);
+        else _log.WriteRefused(
+            token.Scope, verdict.Fence, verdict.Scope, token.Holder, token.Number, problem, highest?.Number, highest?.Holder, count);
     }
 
     private readonly record struct Verdict(string Fence, string Scope, FencingToken Token, FenceProblem? Problem, FencingToken? Highest);

@@ -7,10 +7,10 @@ namespace Tenure.Groups;
 internal sealed class GroupJournal
 {
     private readonly LeaderElection _election;
-    private readonly BackgroundLog _log;
+    private readonly ILogger _log;
 
     /// <summary>Thousands of partitions can fail at once. Their lines must not push out those about the group.</summary>
-    private readonly BackgroundLog _partitionLog;
+    private readonly BackgroundLogger _partitionLog;
 
     private readonly GroupMonitor _monitor;
     private volatile string? _lastFailure;
@@ -23,8 +23,10 @@ internal sealed class GroupJournal
 
     public GroupJournal(LeaderElection election, PartitionGroup group)
     {
-        (_election, Group) = (election, group);
-        (_log, _partitionLog) = (new(election.Logger, election.Runtime), new(election.Logger, election.Runtime));
+        _election = election;
+        Group = group;
+        _log = election.Context.Log;
+        _partitionLog = new BackgroundLogger(election.Logger, election.Runtime);
         election.Health.Group = _monitor = new GroupMonitor(election, group);
     }
 
@@ -56,9 +58,9 @@ internal sealed class GroupJournal
     public void Compare(GroupState? before, GroupState state, GroupMember self)
     {
         HasJoined = true;
-        if (before is null) _log.Write(log => log.GroupJoined(Name, self.CandidateId, self.Seat, state.Members.Length));
+        if (before is null) _log.GroupJoined(Name, self.CandidateId, self.Seat, state.Members.Length);
         foreach (GroupEvent change in state.Events.Except((before ?? state).Events).Where(change => change.Kind == GroupEventKind.Expired))
-            _log.Write(log => log.MemberExpired(Name, change.Member));
+            _log.MemberExpired(Name, change.Member);
 
         (int owned, int gained) = (0, 0);
         ReadOnlySpan<byte> owners = state.Owners.AsSpan(), former = before is null ? [] : before.Owners.AsSpan();
@@ -70,23 +72,25 @@ internal sealed class GroupJournal
         }
 
         int given = former.Count((byte)self.Seat) + gained - owned;
-        if (gained + given > 0) _log.Write(log => log.OwnershipChanged(Name, owned, state.Layout.Count, state.Version, gained, given));
+        if (gained + given > 0) _log.OwnershipChanged(Name, owned, state.Layout.Count, state.Version, gained, given);
     }
 
-    public void MembershipEnded(GroupMember self, string reason, bool isPlanned) => _log.Write(isPlanned
-        ? log => log.GroupLeft(Name, self.CandidateId)
-        : log => log.MembershipLost(Name, self.CandidateId, self.Seat, reason));
+    public void MembershipEnded(GroupMember self, string reason, bool isPlanned)
+    {
+        if (isPlanned) _log.GroupLeft(Name, self.CandidateId);
+        else _log.MembershipLost(Name, self.CandidateId, self.Seat, reason);
+    }
 
     /// <param name="leader">Null when the wait is over.</param>
     public void WaitsForLeader(LeaderInfo? leader)
     {
         _election.Health.OtherKind = leader is null ? null : "waits until no replica runs this name as a leader or a job";
-        if (leader is not null) _log.Write(log => log.WaitsForLeader(Name, leader.CandidateId));
+        if (leader is not null) _log.WaitsForLeader(Name, leader.CandidateId);
     }
 
     public void ClaimRefused(Exception exception)
     {
-        if (Interlocked.Exchange(ref _hasLoggedClaim, 1) == 0) _log.Write(log => log.ClaimRefused(Name, exception.Message));
+        if (Interlocked.Exchange(ref _hasLoggedClaim, 1) == 0) _log.ClaimRefused(Name, exception.Message);
     }
 
     public void Full() => RequestFailed(new GroupRefusedException(
@@ -96,7 +100,7 @@ internal sealed class GroupJournal
     public void RequestFailed(Exception exception)
     {
         string reason = exception.Message.Replace($"Group '{Name}': ", "", StringComparison.Ordinal);
-        if (_lastFailure != reason) _log.Write(log => log.GroupRequestFailed(Name, reason));
+        if (_lastFailure != reason) _log.GroupRequestFailed(Name, reason);
         _lastFailure = reason;
         _monitor.RequestFailed(reason, isRefusal: exception is GroupRefusedException);
     }
@@ -110,19 +114,18 @@ internal sealed class GroupJournal
     public void Started(FencingToken token)
     {
         Instruments.Starts.Add(1, _election.Journal.Tags);
-        if (_partitionLog.IsEnabled(LogLevel.Debug)) _partitionLog.Write(log => log.PartitionStarted(token.Scope, token.Number));
+        _partitionLog.PartitionStarted(token.Scope, token.Number);
     }
 
     public void Ended(Leadership leadership, bool wasOverdue)
     {
         if (wasOverdue && Interlocked.Decrement(ref _overdue) == 0) _election.Health.WorkHangs(null);
-        if (_partitionLog.IsEnabled(LogLevel.Debug))
-            _partitionLog.Write(log => log.PartitionEnded(leadership.Token.Scope, leadership.Token.Number, leadership.LossReason));
+        _partitionLog.PartitionEnded(leadership.Token.Scope, leadership.Token.Number, leadership.LossReason);
     }
 
     public void Returned(FencingToken token)
     {
-        if (Interlocked.Exchange(ref _hasLoggedReturn, 1) == 0) _log.Write(log => log.PartitionReturned(token.Scope, token.Number));
+        if (Interlocked.Exchange(ref _hasLoggedReturn, 1) == 0) _log.PartitionReturned(token.Scope, token.Number);
     }
 
     /// <summary>After a loss, errors are to be expected, and are no problem of this member.</summary>
@@ -134,33 +137,33 @@ internal sealed class GroupJournal
             is { Problem: FenceProblem.StaleToken or FenceProblem.HeldByAnother or FenceProblem.LeaseEnded } refusal)
         {
             string advice = stillOwns ? RefusalAdvice(refusal) : "";
-            _partitionLog.Write(log => log.PartitionRefused(token.Scope, token.Number, $"{refusal.Message} {advice}".TrimEnd()));
+            _partitionLog.PartitionRefused(token.Scope, token.Number, $"{refusal.Message} {advice}".TrimEnd());
             if (stillOwns) _election.Health.TokenRefused($"a fence refuses the token {token.Number} of a partition. {advice}");
             return;
         }
 
-        _partitionLog.Write(log => log.PartitionFailed(token.Scope, token.Number, exception));
+        _partitionLog.PartitionFailed(token.Scope, token.Number, exception);
         // A tenant's name is the application's data, like the exception's message, so the health check has neither.
         if (stillOwns) _election.Health.WorkFailed($"the work of a partition failed with {exception.GetType().Name}", TimeSpan.Zero);
     }
 
     public void RaiseFailed(int count, Exception exception)
     {
-        _log.Write(log => log.GroupRaiseFailed(Name, count, exception));
+        _log.GroupRaiseFailed(Name, count, exception);
         Instruments.Failures.Add(count, _election.Journal.Tags);
         _election.Health.WorkFailed($"raising the fences failed with {exception.GetType().Name}", TimeSpan.Zero);
     }
 
     public void Stalled(FencingToken token, TimeSpan timeout)
     {
-        _partitionLog.Write(log => log.PartitionStalled(token.Scope, token.Number, timeout));
+        _partitionLog.PartitionStalled(token.Scope, token.Number, timeout);
         Instruments.Failures.Add(1, _election.Journal.Tags);
         _election.Health.WorkFailed($"the work of a partition reported no progress for {timeout}", timeout);
     }
 
     public void Overdue(FencingToken token)
     {
-        _partitionLog.Write(log => log.PartitionOverdue(token.Scope, token.Number));
+        _partitionLog.PartitionOverdue(token.Scope, token.Number);
         Interlocked.Increment(ref _overdue);
         _election.Health.WorkHangs("the work of a partition was cancelled, but is still running");
     }
@@ -168,7 +171,7 @@ internal sealed class GroupJournal
     public void NamesRead(string?[] invalid)
     {
         int count = invalid.Length;
-        if (count > 0 && count != _ignoredNames) _log.Write(log => log.NamesIgnored(Name, count, Quote(invalid[0])));
+        if (count > 0 && count != _ignoredNames) _log.NamesIgnored(Name, count, Quote(invalid[0]));
         _ignoredNames = count;
         _monitor.NamesProblem = count switch
         {
@@ -180,19 +183,19 @@ internal sealed class GroupJournal
 
     public void NamesOwned(int owned, int listed)
     {
-        if (_ownedNames != (owned, listed)) _log.Write(log => log.NamesOwned(Name, owned, listed));
+        if (_ownedNames != (owned, listed)) _log.NamesOwned(Name, owned, listed);
         _ownedNames = (owned, listed);
     }
 
     public void NamesAlike((string First, string Second)? pair)
     {
-        if (pair is { } alike && pair != _alikeNames) _log.Write(log => log.NamesAlike(Name, alike.First, alike.Second));
+        if (pair is { } alike && pair != _alikeNames) _log.NamesAlike(Name, alike.First, alike.Second);
         _alikeNames = pair;
     }
 
     public void NamesFailed(Exception exception)
     {
-        _log.Write(log => log.NamesFailed(Name, exception));
+        _log.NamesFailed(Name, exception);
         _monitor.NamesProblem = $"reading the names failed with {exception.GetType().Name}";
     }
 

@@ -6,7 +6,7 @@ namespace Tenure;
 /// Writes log lines in the background, in their order. A log may block (for example, a console that nobody reads) or
 /// throw. Neither may delay or end an election.
 /// </summary>
-internal sealed class BackgroundLog(ILogger logger, ElectionRuntime runtime)
+internal sealed class BackgroundLogger(ILogger logger, ElectionRuntime runtime) : ILogger
 {
     /// <summary>How many lines may wait while the log blocks. Later lines are dropped.</summary>
     private const int Capacity = 1000;
@@ -18,7 +18,7 @@ internal sealed class BackgroundLog(ILogger logger, ElectionRuntime runtime)
     private static DateTimeOffset? _happened;
 
     private readonly Lock _gate = new();
-    private readonly Queue<(Action<ILogger> Line, DateTimeOffset Time)> _lines = [];
+    private readonly Queue<Line> _lines = [];
     private bool _isWriting;
 
     /// <summary>
@@ -30,15 +30,21 @@ internal sealed class BackgroundLog(ILogger logger, ElectionRuntime runtime)
     /// <summary>Waits until all lines so far are written, because the process is about to end.</summary>
     public static void WaitForAll(TimeSpan maxWait) => SpinWait.SpinUntil(() => Volatile.Read(ref _waiting) == 0, maxWait);
 
-    public bool IsEnabled(LogLevel level) => logger.IsEnabled(level);
+    public bool IsEnabled(LogLevel logLevel) => logger.IsEnabled(logLevel);
 
-    public void Write(Action<ILogger> line)
+    /// <summary>A scope does not reach the thread that writes.</summary>
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    /// <summary>The state is formatted later, so it must be immutable, as that of a generated log method is.</summary>
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (!logger.IsEnabled(LogLevel.Critical)) return; // No log is listening.
+        Line line = new(() => logger.Log(logLevel, eventId, state, exception, formatter), runtime.Time.GetUtcNow());
         lock (_gate)
         {
             if (_lines.Count == Capacity) return;
-            _lines.Enqueue((line, runtime.Time.GetUtcNow()));
+            _lines.Enqueue(line);
             Interlocked.Increment(ref _waiting);
             if (_isWriting) return;
             _isWriting = true;
@@ -54,7 +60,7 @@ internal sealed class BackgroundLog(ILogger logger, ElectionRuntime runtime)
             try
             {
                 _happened = next.Time;
-                next.Line(logger);
+                next.Write();
             }
             catch (Exception)
             {
@@ -68,12 +74,14 @@ internal sealed class BackgroundLog(ILogger logger, ElectionRuntime runtime)
         }
     }
 
-    private (Action<ILogger> Line, DateTimeOffset Time)? Next()
+    private Line? Next()
     {
         lock (_gate)
         {
-            _isWriting = _lines.TryDequeue(out (Action<ILogger> Line, DateTimeOffset Time) next);
-            return _isWriting ? next : null;
+            _isWriting = _lines.TryDequeue(out Line? next);
+            return next;
         }
     }
+
+    private sealed record Line(Action Write, DateTimeOffset Time);
 }
