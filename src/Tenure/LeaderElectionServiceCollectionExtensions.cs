@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Tenure;
+using Tenure.Groups;
 using Tenure.InMemory;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -34,7 +35,12 @@ public static class LeaderElectionServiceCollectionExtensions
         // A real service measures leases by a real clock, so the container's clock, which may be a fake, must not.
         services.TryAddSingleton(_ => ElectionRuntime.Of(time: null));
         builder.AddOptions(configure);
-        services.AddKeyedSingleton(name, (provider, _) => new HostedElection(Create(provider, name).JoinHost()));
+        services.AddKeyedSingleton(name, (provider, _) =>
+        {
+            LeaderElection election = Create(provider, name).JoinHost();
+            election.Health.SetMonitor(new OtherKindMonitor(election.Health));
+            return new HostedElection(election);
+        });
         services.AddKeyedSingleton<ILeaderElection>(name, (provider, _) =>
         {
             LeaderElection election = provider.GetRequiredKeyedService<HostedElection>(name).Election;

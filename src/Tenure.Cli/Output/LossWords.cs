@@ -4,7 +4,7 @@ namespace Tenure.Cli.Output;
 internal static class LossWords
 {
     public static string InWords(this LossReason reason, Leadership leadership) =>
-        leadership.Failure == ElectionProblem.OtherKind ? "it handed over to a group of the same name" : reason.InWords();
+        leadership.Cause?.Reason == ElectionProblem.OtherKind ? "it handed over to a group of the same name" : reason.InWords();
 
     public static string InWords(this LossReason reason) => reason switch
     {

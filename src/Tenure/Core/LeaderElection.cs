@@ -124,7 +124,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     internal LeaderElection OpenSeat(int number, bool isOwn)
     {
         string name = Seat.NameOf(Name, number);
-        Instruments instruments = isOwn ? Journal.Instruments : Instruments.Disabled;
+        Instruments instruments = isOwn ? Context.Instruments : Instruments.Disabled;
         DetailLog logger = new(Logger, keepsProblems: isOwn);
         ElectionContext context = new(name, Options.WithoutTokensAbove(), Runtime, logger) { Instruments = instruments };
         return new(context, _connect!(Context.For(name)))

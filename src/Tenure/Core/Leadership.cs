@@ -99,8 +99,8 @@ public sealed partial class Leadership : IAsyncDisposable
         return new Watchdog(timeout, _clock.Time, () => _owner.Stall(timeout), Lost);
     }
 
-    /// <summary>Why a host resigns although it does not stop, as a value of <see cref="TenureDiagnostics.ReasonTag"/>.</summary>
-    internal string? Failure { get; set; }
+    /// <summary>Set it before the leadership ends.</summary>
+    internal EndCause? Cause { get; set; }
 
     /// <summary>Notifies a waiting successor that the work has ended: see <see cref="DepositionNotice"/>.</summary>
     internal Func<Task>? ConfirmDeposition { get; set; }

@@ -1,6 +1,4 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Tenure.Groups;
-using Tenure.Jobs;
 
 namespace Tenure;
 
@@ -14,26 +12,31 @@ internal sealed class LeaderElectionHealthCheck(LeaderElection election) : IHeal
     {
         election.Monitor.StartPolling();
         long? token = election.Health.Leadership?.Token.Number;
-        JobReport? job = election.Health.Job?.Report();
-        ElectionProblem[] problems = [.. election.Health.Problems(), .. job?.Problems() ?? []];
+        WorkloadStatus workload = election.Health.GetStatus();
+        IReadOnlyList<ElectionProblem> problems = workload.Problems;
+
         Dictionary<string, object> data = new() { ["election"] = election.Name, ["leads"] = token is not null };
         if (token is not null) data.Add("token", token.Value);
-        if (problems.Length > 0) data.Add("problems", string.Join(',', problems.Select(problem => problem.Kind)));
-        foreach ((string key, object? value) in job?.Data() ?? [])
+        if (problems.Count > 0) data.Add("problems", string.Join(',', problems.Select(problem => problem.Kind)));
+        foreach ((string key, object? value) in workload.Data)
         {
             if (value is not null) data.Add(key, value);
         }
 
-        GroupMonitor? group = election.Health.Group;
-        if (group is not null) (data["members"], data["partitions"]) = (group.Members, group.Running);
-        bool waits = election.Health.IsCampaigning || election.Health.OtherKind is not null;
-        string role = group?.Role
-            ?? (token is not null ? $"leads with token {token}" : waits ? "stands by" : "is not campaigning");
-        string description = string.Join(
-            "; ", [$"'{election.Name}': {role}", .. problems.Select(problem => problem.Message), .. job?.Describe() ?? []]);
-        HealthStatus status = problems.Any(problem => problem.IsFatal) ? context.Registration.FailureStatus
-            : problems.Length > 0 ? HealthStatus.Degraded
-            : HealthStatus.Healthy;
-        return Task.FromResult(new HealthCheckResult(status, description, data: data));
+        string role = $"'{election.Name}': {workload.Role ?? RoleOfCandidate(token)}";
+        string description = string.Join("; ", [role, .. problems.Select(problem => problem.Message), .. workload.Details]);
+        return Task.FromResult(new HealthCheckResult(StatusOf(problems, context), description, data: data));
+    }
+
+    private static HealthStatus StatusOf(IReadOnlyList<ElectionProblem> problems, HealthCheckContext context)
+    {
+        if (problems.Any(problem => problem.IsFatal)) return context.Registration.FailureStatus;
+        return problems.Count > 0 ? HealthStatus.Degraded : HealthStatus.Healthy;
+    }
+
+    private string RoleOfCandidate(long? token)
+    {
+        if (token is not null) return $"leads with token {token}";
+        return election.Health.IsCampaigning || election.Health.WaitsForOtherKind ? "stands by" : "is not campaigning";
     }
 }

@@ -53,7 +53,6 @@ internal static class HostedJob
     private static ScheduleRunner CreateRunner(IServiceProvider provider, string name)
     {
         (LeaderElection election, TimeProvider clock) = (provider.Election(name), ClockOf(provider, name));
-        election.Health.Job = new JobMonitor(election, clock);
         return new ScheduleRunner(
             election,
             provider.GetRequiredService<IOptionsMonitor<ScheduleOptions>>().Get(name),

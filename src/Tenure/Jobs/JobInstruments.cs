@@ -5,11 +5,9 @@ namespace Tenure.Jobs;
 /// <summary>The metrics of scheduled jobs.</summary>
 internal sealed class JobInstruments
 {
-    /// <param name="meter">The library's meter.</param>
-    /// <param name="seconds">Histogram boundaries up to a day.</param>
-    /// <param name="reports">Reports each job of a host.</param>
-    public JobInstruments(Meter meter, InstrumentAdvice<double> seconds, Func<IEnumerable<JobReport>> reports)
+    private JobInstruments(Meter meter)
     {
+        InstrumentAdvice<double> seconds = Instruments.SecondsToDays;
         Runs = meter.CreateCounter<long>(TenureDiagnostics.JobRuns, "{run}", "Runs of a job that ended, by result.");
         RunDuration = meter.CreateHistogram(TenureDiagnostics.JobRunDuration, "s", "The duration of a job's run.", tags: null, seconds);
         StartDelay = meter.CreateHistogram(
@@ -22,7 +20,7 @@ internal sealed class JobInstruments
         // Several hosts in one process can have the same job.
         void Gauge(string name, string description, Func<JobReport, long?> instantOf) => meter.CreateObservableGauge(
             name,
-            () => from job in reports().GroupBy(report => report.Job)
+            () => from job in Reports().GroupBy(report => report.Job)
                   let instant = instantOf(job.MaxBy(report => report.AsOf)!)
                   where instant is not null
                   select new Measurement<double>(
@@ -32,6 +30,8 @@ internal sealed class JobInstruments
             description);
     }
 
+    public static JobInstruments Default { get; } = new(Instruments.Default.Meter);
+
     public Counter<long> Runs { get; }
 
     public Histogram<double> RunDuration { get; }
@@ -39,4 +39,6 @@ internal sealed class JobInstruments
     public Histogram<double> StartDelay { get; }
 
     public Counter<long> SkippedTicks { get; }
+
+    private static IEnumerable<JobReport> Reports() => Instruments.Default.Monitors<JobMonitor>().Select(monitor => monitor.Report());
 }

@@ -9,7 +9,7 @@ namespace Tenure.Jobs;
 /// </summary>
 /// <param name="election">The job's candidate.</param>
 /// <param name="clock">The clock of the ticks.</param>
-internal sealed class JobMonitor(LeaderElection election, TimeProvider clock)
+internal sealed class JobMonitor(LeaderElection election, TimeProvider clock) : IWorkloadMonitor
 {
     private readonly ScheduleDocument _record = new(election);
     private readonly Lock _gate = new();
@@ -17,12 +17,20 @@ internal sealed class JobMonitor(LeaderElection election, TimeProvider clock)
     private (long Timestamp, long Instant)? _requested;
     private bool _isReading;
 
+    public IEnumerable<string> ProblemKinds => JobReport.ProblemKinds;
+
     private TimeSpan Lease => election.Options.LeaseDuration;
 
     private long Now => Timetable.Now(clock);
 
     /// <summary>The leader has read or written the record.</summary>
     public void Observed(ScheduleState? state) => _last = new Reading(state, Now, Error: null);
+
+    public WorkloadStatus GetStatus()
+    {
+        JobReport report = Report();
+        return new([.. report.Problems()]) { Details = report.Describe(), Data = report.Data() };
+    }
 
     public JobReport Report()
     {

@@ -11,6 +11,13 @@ namespace Tenure.Jobs;
 /// <param name="Grace">How late a tick may start.</param>
 internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, string? Error, long Now, long Grace)
 {
+    private const string Overdue = "job_overdue";
+    private const string Failing = "job_failing";
+    private const string InFuture = "job_in_future";
+    private const string Unreadable = "job_unreadable";
+
+    public static readonly string[] ProblemKinds = [Overdue, Failing, InFuture, Unreadable];
+
     public long? NextTick => State is { IsPaused: false } ? State.Next : null;
 
     /// <summary>Zero if runs have ended and none has succeeded, so that an alert on its age also fires for such a job.</summary>
@@ -20,25 +27,25 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
 
     public IEnumerable<ElectionProblem> Problems()
     {
-        if (Error is not null) yield return new(ElectionProblem.JobUnreadable, $"the job's record cannot be read: {Error}");
+        if (Error is not null) yield return new(Unreadable, $"the job's record cannot be read: {Error}");
         if (State is null) yield break;
         JobCondition condition = JobCondition.Of(State, Grace);
         if (condition.IsOverdue(AsOf!.Value))
         {
             string cause = State.Last is { Status: RunStatus.Running } ? ", because its last run has not ended" : "";
-            yield return new(ElectionProblem.JobOverdue, $"the job is overdue since {RunText.Instant(condition.Due!.Value)}{cause}");
+            yield return new(Overdue, $"the job is overdue since {RunText.Instant(condition.Due!.Value)}{cause}");
         }
 
         if (condition.IsFailing)
         {
             string success = State.SucceededAt is { } at ? $"its last success was at {RunText.Instant(at)}" : "it has never succeeded";
-            yield return new(ElectionProblem.JobFailing, $"the job is failing, and {success}");
+            yield return new(Failing, $"the job is failing, and {success}");
         }
 
         if (condition.IsInFuture(Now))
         {
             yield return new(
-                ElectionProblem.JobInFuture,
+                InFuture,
                 $"the job's last tick, {RunText.Instant(State.Cursor)}, lies in the future, and no tick starts before then. "
                 + $"If this clock is right, reset the job with {nameof(ScheduledJob)}.{nameof(ScheduledJob.ResetAsync)} or: "
                 + $"tenure schedule {Job} --reset");

@@ -4,13 +4,15 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>Reports what happens to one candidate's job to the log, the metrics, the traces and the health check.</summary>
-internal sealed class ScheduleJournal(LeaderElection election)
+internal sealed class ScheduleJournal(LeaderElection election, TimeProvider clock)
 {
     private readonly ILogger _log = election.Context.Log;
     private readonly string _job = election.Name;
     private ScheduleState? _last;
 
-    private JobInstruments Instruments => election.Journal.Instruments.Jobs;
+    public JobMonitor Monitor { get; } = new(election, clock);
+
+    private JobInstruments Instruments { get; } = JobInstruments.Default;
 
     private KeyValuePair<string, object?>[] Tags => election.Journal.Tags;
 
@@ -24,7 +26,7 @@ internal sealed class ScheduleJournal(LeaderElection election)
     {
         ScheduleState? before = _last;
         _last = state;
-        election.Health.Job?.Observed(state);
+        Monitor.Observed(state);
         if (state?.Token != token) return;
         if (before?.Token != token)
         {

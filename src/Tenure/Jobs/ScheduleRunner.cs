@@ -36,7 +36,8 @@ internal sealed class ScheduleRunner
     {
         _election = election;
         _clock = clock;
-        _journal = new ScheduleJournal(election);
+        _journal = new ScheduleJournal(election, clock);
+        election.Health.SetMonitor(_journal.Monitor);
         _record = new ScheduleDocument(election);
         Timetable ticks = Timetable.Parse(options.Expression, Timetable.FindZone(options.TimeZone, out _)!, out _)!;
         _plan = new SchedulePlan(

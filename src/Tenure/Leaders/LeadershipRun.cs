@@ -30,15 +30,16 @@ internal sealed class LeadershipRun(LeaderElection election, Leadership leadersh
         using Watchdog? drain = stopping.IsCancellationRequested ? null : leadership.StartWatchdog(drainTimeout);
         await ((Task)run.WaitAsync(grace, _time, CancellationToken.None))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!run.IsCompleted) election.Journal.WorkStillRuns(leadership.Token.Number, grace);
+        bool isOverdue = !run.IsCompleted;
+        if (isOverdue) election.Journal.WorkStillRuns(leadership.Token.Number, grace);
 
         bool haveReturned = await run;
         // A work may have left tasks running that watch its token. Once the source is disposed, nothing would cancel them.
         await ended.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        election.Health.WorkHangs(null);
+        if (isOverdue) election.Health.HungWorkEnded();
         if (!haveReturned) return;
         logger.WorkEnded(election.Name, leadership.Token.Number);
-        if (leadership.LossReason != LossReason.Stalled) election.Health.WorkSucceeded();
+        if (leadership.LossReason != LossReason.Stalled) election.Health.Problems.Clear(ElectionProblem.WorkFailing);
     }
 
     /// <summary>Returns whether all works have returned.</summary>
@@ -100,7 +101,7 @@ internal sealed class LeadershipRun(LeaderElection election, Leadership leadersh
             logger.WorkRefused(election.Name, refusal.Presented.Number, refusal.Highest?.Number, refusal.Message + advice);
             if (!isUnexplained) return;
             election.Journal.Refused(refusal.Presented, refusal.Problem, refusal.Status);
-            leadership.Failure = ElectionProblem.TokenRefused;
+            leadership.Cause = new(ElectionProblem.TokenRefused);
             return;
         }
 
@@ -108,6 +109,6 @@ internal sealed class LeadershipRun(LeaderElection election, Leadership leadersh
         // After a loss, errors are to be expected: the next leader ends this one's database connections.
         if (!stillLeads) return;
         election.Journal.WorkFailed(exception, _time.GetElapsedTime(_began));
-        leadership.Failure = "work_failed";
+        leadership.Cause = new("work_failed");
     }
 }

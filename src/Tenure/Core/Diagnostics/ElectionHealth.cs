@@ -1,61 +1,78 @@
-using Tenure.Groups;
-using Tenure.Jobs;
+using System.Collections.Immutable;
 
 namespace Tenure;
 
-/// <summary>The state of one candidate: whether it campaigns, whether it leads, and which problems it has.</summary>
+/// <summary>The state of one candidate: whether it campaigns, whether it leads, and which problems it and its work have.</summary>
 internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider time)
 {
     /// <summary>Work that fails after a long run fails rarely, and is not reported until its next failure.</summary>
     private static readonly TimeSpan MaxRunAllowance = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
+    private ImmutableArray<IWorkloadMonitor> _monitors = [];
     private volatile Leadership? _leadership;
-    private volatile ElectionError? _service;
-    private volatile ElectionError? _work;
-    private volatile ElectionError? _refusal;
-    private volatile string? _hungWork;
+    private volatile LeaderInfo? _polledLeader;
+    private volatile ElectionProblem? _hungWork;
     private volatile bool _hasReachedService;
-    private volatile bool _isBehindGroup;
+    private long? _requestFailedAt;
     private long? _vacantSince;
     private int _campaigns;
+    private int _hungWorks;
+
+    /// <summary>The raised problems. <see cref="GetStatus"/> adds those that follow from a state, such as a long vacancy.</summary>
+    public ProblemSet Problems { get; } = new(time);
+
+    public ImmutableArray<IWorkloadMonitor> Monitors => _monitors;
+
+    /// <summary>All kinds of problems that this candidate can have.</summary>
+    public IEnumerable<string> ProblemKinds => ElectionProblem.Kinds.Union(_monitors.SelectMany(monitor => monitor.ProblemKinds));
 
     /// <summary>Whether a campaign of this candidate waits.</summary>
     public bool IsCampaigning => Volatile.Read(ref _campaigns) > 0;
 
-    /// <summary>The present leadership; null if the candidate does not lead, or waits for a group.</summary>
-    public Leadership? Leadership =>
-        OtherKind is null && _leadership is { LossReason: null } leadership && leadership.Left > TimeSpan.Zero ? leadership : null;
+    /// <inheritdoc cref="ElectionProblem.OtherKind"/>
+    public bool WaitsForOtherKind => Problems.Find(ElectionProblem.OtherKind) is not null;
+
+    /// <summary>The present leadership; null if the candidate does not lead, or its work may not start yet.</summary>
+    public Leadership? Leadership
+    {
+        get
+        {
+            Leadership? last = _leadership;
+            bool lasts = last is not null && last.LossReason is null && last.Left > TimeSpan.Zero;
+            return lasts && !WaitsForOtherKind ? last : null;
+        }
+    }
 
     /// <summary>The token number of the candidate's last leadership, which may still last.</summary>
     public long? LastToken => _leadership?.Token.Number;
 
-    /// <summary>Why requests to the coordination service fail; null if they succeed.</summary>
-    public ElectionError? ServiceError => _service;
+    /// <summary>The result of the last poll since this candidate's last victory.</summary>
+    public LeaderInfo? PolledLeader => _polledLeader;
+
+    /// <summary>Why requests to the coordination service fail; null if they succeed. Each failure is a new object.</summary>
+    public ElectionProblem? ServiceError => Problems.Find(ElectionProblem.ServiceUnreachable);
 
     /// <summary>Whether the service has ever accepted a request, and so the candidate's settings and credentials.</summary>
     public bool HasReachedService => _hasReachedService;
 
-    /// <summary>Reports the election's job; null if a host runs none.</summary>
-    public JobMonitor? Job { get; set; }
-
-    /// <summary>Reports the group with the election's name; null if the candidate belongs to none.</summary>
-    public GroupMonitor? Group { get; set; }
-
-    /// <summary>Says that the work waits for replicas that use its name for another kind; null if it does not.</summary>
-    public string? OtherKind { get; set; }
-
-    /// <summary>The problems that the candidate has now, without those of its job.</summary>
-    public IEnumerable<ElectionProblem> Problems()
+    /// <summary>Replaces a monitor of the same type, because a host can be started again.</summary>
+    public void SetMonitor(IWorkloadMonitor monitor)
     {
-        if (_service is { } service) yield return new(ElectionProblem.ServiceUnreachable, service.Message, service.IsFatal);
-        if (Vacancy() is { } vacancy && vacancy > options.LeaseDuration)
-            yield return new(ElectionProblem.NoLeader, $"nobody has led for {vacancy.TotalSeconds:0} s");
-        if ((_hungWork ?? Recent(_work)) is { } work) yield return new(ElectionProblem.WorkFailing, work);
-        if (Recent(_refusal) is { } refusal) yield return new(ElectionProblem.TokenRefused, refusal);
-        if ((_isBehindGroup && IsCampaigning ? ElectionProblem.WaitsForGroup : OtherKind) is { } wait)
-            yield return new(ElectionProblem.OtherKind, wait);
-        foreach (ElectionProblem problem in Group?.Problems() ?? []) yield return problem;
+        lock (_gate) _monitors = _monitors.RemoveAll(other => other.GetType() == monitor.GetType()).Add(monitor);
+    }
+
+    /// <summary>Combines the candidate's own problems with the readings of its monitors.</summary>
+    public WorkloadStatus GetStatus()
+    {
+        WorkloadStatus[] readings = [.. _monitors.Select(monitor => monitor.GetStatus())];
+        IEnumerable<ElectionProblem> own = ProblemKinds.Select(FindProblem).OfType<ElectionProblem>();
+        return new WorkloadStatus([.. own, .. readings.SelectMany(reading => reading.Problems)])
+        {
+            Role = readings.Select(reading => reading.Role).FirstOrDefault(role => role is not null),
+            Details = readings.SelectMany(reading => reading.Details),
+            Data = readings.SelectMany(reading => reading.Data),
+        };
     }
 
     public void CampaignBegan() => Interlocked.Increment(ref _campaigns);
@@ -68,64 +85,106 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
 
     public void Leads(Leadership leadership)
     {
-        (_leadership, _isBehindGroup) = (leadership, false);
+        _leadership = leadership;
+        _polledLeader = null;
         lock (_gate) _vacantSince = null;
         RequestSucceeded();
     }
 
-    /// <summary>
-    /// A campaign or a renewal has failed. A campaign that keeps failing does so at least once in its longest retry
-    /// delay.
-    /// </summary>
-    public void RequestFailed(string message, bool isFatal) =>
-        _service = new(message, time.GetTimestamp(), options.RetryDelay * 1.5, isFatal);
+    /// <summary>A campaign or a renewal has failed.</summary>
+    public void RequestFailed(string message, bool isFatal)
+    {
+        lock (_gate)
+        {
+            _requestFailedAt = time.GetTimestamp();
+            Problems.Raise(new(ElectionProblem.ServiceUnreachable, message, isFatal));
+        }
+    }
 
     /// <summary>The service has granted or renewed a lease.</summary>
-    public void RequestSucceeded() => (_hasReachedService, _service) = (true, null);
+    public void RequestSucceeded()
+    {
+        _hasReachedService = true;
+        lock (_gate)
+        {
+            _requestFailedAt = null;
+            Problems.Clear(ElectionProblem.ServiceUnreachable);
+        }
+    }
 
     public void PollFailed(string message)
     {
-        lock (_gate) _vacantSince = null;
-        if (Recent(_service) is null && _service is not { IsFatal: true }) _service = new(message, time.GetTimestamp(), TimeSpan.Zero);
+        lock (_gate)
+        {
+            _vacantSince = null;
+            if (!AreRequestsFailing()) Problems.Raise(new(ElectionProblem.ServiceUnreachable, message));
+        }
     }
 
     /// <summary>
-    /// The service has reported who leads. That does not show that it accepts writes, so a campaign's error remains until the
+    /// The service has said who leads. That does not show that it accepts writes, so a campaign's error remains until the
     /// campaign would have failed again.
     /// </summary>
     public void PollSucceeded(LeaderInfo? leader)
     {
         _hasReachedService = true;
-        _isBehindGroup = leader is not null && NameClaim.IsGroup(leader);
-        if (Recent(_service) is null && _service is not { IsFatal: true }) _service = null;
-        lock (_gate) _vacantSince = leader is null && IsCampaigning && Leadership is null ? _vacantSince ?? time.GetTimestamp() : null;
+        _polledLeader = leader;
+        lock (_gate)
+        {
+            if (!AreRequestsFailing()) Problems.Clear(ElectionProblem.ServiceUnreachable);
+            bool isVacant = leader is null && IsCampaigning && Leadership is null;
+            if (isVacant) _vacantSince ??= time.GetTimestamp();
+            else _vacantSince = null;
+        }
     }
 
     /// <summary>
     /// The work has failed after it ran for this long. The problem lasts until the work could have had its turn and failed
     /// again. So it has no gaps while the work keeps failing, and it also ends if another candidate leads from now on.
     /// </summary>
-    public void WorkFailed(string message, TimeSpan ran) => _work = Recurring(message, ran);
+    public void WorkFailed(string message, TimeSpan ran) => Problems.Raise(new(ElectionProblem.WorkFailing, message), RecursWithin(ran));
 
-    public void WorkSucceeded() => _work = null;
+    /// <summary>A work does not end although it was cancelled. Call <see cref="HungWorkEnded"/> if it ends after all.</summary>
+    public void WorkHangs(string message)
+    {
+        lock (_gate)
+        {
+            _hungWorks++;
+            _hungWork = new(ElectionProblem.WorkFailing, message);
+        }
+    }
 
-    /// <summary>The work does not end although it was signalled to. Null means that it has ended after all.</summary>
-    public void WorkHangs(string? message) => _hungWork = message;
+    public void HungWorkEnded()
+    {
+        lock (_gate)
+        {
+            if (--_hungWorks == 0) _hungWork = null;
+        }
+    }
 
     /// <summary>A fence has refused the token of a leadership that still lasts. It is reported as long as failed work.</summary>
-    public void TokenRefused(string message) => _refusal = Recurring(message, TimeSpan.Zero);
+    public void TokenRefused(string message) => Problems.Raise(new(ElectionProblem.TokenRefused, message), RecursWithin(TimeSpan.Zero));
 
-    private ElectionError Recurring(string message, TimeSpan ran) =>
-        new(
-            message,
-            time.GetTimestamp(),
-            options.RetryDelay + options.LeaseDuration + (ran * 2 < MaxRunAllowance ? ran * 2 : MaxRunAllowance));
+    private TimeSpan RecursWithin(TimeSpan ran) => options.RetryDelay + options.LeaseDuration + (ran * 2).AtMost(MaxRunAllowance);
 
-    private string? Recent(ElectionError? error) =>
-        error is not null && time.GetElapsedTime(error.At) < error.RecursWithin ? error.Message : null;
-
-    private TimeSpan? Vacancy()
+    /// <summary>A campaign that keeps failing does so at least once in its longest retry delay, unless it was given up.</summary>
+    private bool AreRequestsFailing()
     {
-        lock (_gate) return _vacantSince is { } since ? time.GetElapsedTime(since) : null;
+        if (_requestFailedAt is null) return false;
+        return ServiceError?.IsFatal == true || time.GetElapsedTime(_requestFailedAt.Value) < options.RetryDelay * 1.5;
+    }
+
+    private ElectionProblem? FindProblem(string kind) => kind switch
+    {
+        ElectionProblem.NoLeader => FindVacancy() ?? Problems.Find(kind),
+        ElectionProblem.WorkFailing => _hungWork ?? Problems.Find(kind),
+        _ => Problems.Find(kind),
+    };
+
+    private ElectionProblem? FindVacancy()
+    {
+        TimeSpan vacancy;
+        lock (_gate) vacancy = _vacantSince is null ? TimeSpan.Zero : time.GetElapsedTime(_vacantSince.Value);
+        return vacancy > options.LeaseDuration ? new(ElectionProblem.NoLeader, $"nobody has led for {vacancy.TotalSeconds:0} s") : null;
     }
 }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
-using Tenure.Groups;
 
 namespace Tenure;
 
@@ -13,7 +12,9 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public ElectionContext Context => context;
 
-    public Instruments Instruments => context.Instruments;
+    private string Name => context.Name;
+
+    private Instruments Instruments => context.Instruments;
 
     /// <summary>The tags of the counters. Only a host's elections have one, because their number is fixed at its startup.</summary>
     public KeyValuePair<string, object?>[] Tags { get; private set; } = [];
@@ -45,37 +46,38 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void JoinHost()
     {
-        (Tags, _isHosted) = ([new(TenureDiagnostics.ElectionTag, context.Name)], true);
-        context.Instruments.HostedElections[Health] = context.Name;
+        Tags = [new(TenureDiagnostics.ElectionTag, Name)];
+        _isHosted = true;
+        Instruments.HostedElections[Health] = Name;
     }
 
     public void LeaveHost()
     {
         _isHosted = false;
-        context.Instruments.HostedElections.TryRemove(Health, out _);
+        Instruments.HostedElections.TryRemove(Health, out _);
     }
 
     /// <summary>Starts an activity for a trace. Returns null if nobody listens.</summary>
-    public Activity? Begin(string activity) => context.Instruments.Activities?.StartActivity(activity)
-        ?.SetTag(TenureDiagnostics.ElectionTag, context.Name)
+    public Activity? Begin(string activity) => Instruments.Activities?.StartActivity(activity)
+        ?.SetTag(TenureDiagnostics.ElectionTag, Name)
         .SetTag(TenureDiagnostics.CandidateTag, _candidate);
 
     /// <summary>Logs the start, so that nobody thinks that a waiting candidate hangs.</summary>
     public void CampaignBegan()
     {
-        _log.Standing(context.Name, _candidate);
+        _log.Standing(Name, _candidate);
         Health.CampaignBegan();
     }
 
     public void CampaignEnded() => Health.CampaignEnded();
 
-    public void Waiting(LeaderInfo leader) => _log.Waiting(context.Name, _candidate, leader.CandidateId, leader.TokenNumber);
+    public void Waiting(LeaderInfo leader) => _log.Waiting(Name, _candidate, leader.CandidateId, leader.TokenNumber);
 
     public void CampaignFailed(Exception exception, bool isFatal)
     {
-        if (isFatal) _log.CampaignGivenUp(context.Name, exception.Message);
-        else _log.CampaignFailed(context.Name, exception.Message);
-        context.Instruments.CampaignFailures.Add(1, Tags);
+        if (isFatal) _log.CampaignGivenUp(Name, exception.Message);
+        else _log.CampaignFailed(Name, exception.Message);
+        Instruments.CampaignFailures.Add(1, Tags);
         Health.RequestFailed(exception.Message, isFatal);
     }
 
@@ -84,9 +86,9 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void Elected(Leadership leadership, TimeSpan took)
     {
-        _log.Elected(context.Name, _candidate, leadership.Token.Number);
-        context.Instruments.TimeToLead.Record(took.TotalSeconds);
-        context.Instruments.Leaderships.Add(1, Tags);
+        _log.Elected(Name, _candidate, leadership.Token.Number);
+        Instruments.TimeToLead.Record(took.TotalSeconds);
+        Instruments.Leaderships.Add(1, Tags);
         Health.Leads(leadership);
     }
 
@@ -94,16 +96,16 @@ internal sealed class ElectionJournal(ElectionContext context)
     /// <param name="isLate">Whether so little was left that the next failure could have ended the leadership.</param>
     public void Extended(long token, TimeSpan left, bool isLate)
     {
-        if (isLate) _log.RenewalLate(context.Name, token, left);
-        context.Instruments.RemainingAtRenewal.Record(left.TotalSeconds);
+        if (isLate) _log.RenewalLate(Name, token, left);
+        Instruments.RemainingAtRenewal.Record(left.TotalSeconds);
     }
 
     /// <summary>The leader did not do what was due, for this time. It may have stalled for longer.</summary>
-    public void Paused(long token, TimeSpan pause) => _log.StoodStill(context.Name, token, pause);
+    public void Paused(long token, TimeSpan pause) => _log.StoodStill(Name, token, pause);
 
     public void Renewed(TimeSpan took, bool isGone)
     {
-        context.Instruments.RenewalDuration.Record(
+        Instruments.RenewalDuration.Record(
             took.TotalSeconds,
             new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, isGone ? "gone" : "renewed"));
         Health.RequestSucceeded();
@@ -111,23 +113,22 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void RenewalFailed(TimeSpan took, Exception exception)
     {
-        _log.RenewalFailed(context.Name, exception.Message);
+        _log.RenewalFailed(Name, exception.Message);
         Starvation.Check();
-        context.Instruments.RenewalDuration.Record(took.TotalSeconds, new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, "failed"));
+        Instruments.RenewalDuration.Record(took.TotalSeconds, new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, "failed"));
         Health.RequestFailed(exception.Message, isFatal: false);
     }
 
-    public void LeadershipEnded(long token, LossReason reason, string? failure)
+    public void LeadershipEnded(long token, LossReason reason, EndCause? cause)
     {
-        if (reason == LossReason.Resigned) _log.Resigning(context.Name, token);
-        else if (failure == ElectionProblem.OtherKind) _log.YieldsToGroup(context.Name, token);
-        else if (reason == LossReason.HandedOver) _log.HandingOver(context.Name, token);
-        else _log.Lost(context.Name, token, reason);
+        if (reason == LossReason.Resigned) _log.Resigning(Name, token);
+        else if (cause?.LogEnd is not null) cause.LogEnd(_log);
+        else if (reason == LossReason.HandedOver) _log.HandingOver(Name, token);
+        else _log.Lost(Name, token, reason);
         if (reason == LossReason.DeadlinePassed) Starvation.Check();
-        context.Instruments.Leaderships.Add(-1, Tags);
-        context.Instruments.Losses.Add(
-            1,
-            [.. Tags, new(TenureDiagnostics.ReasonTag, reason == LossReason.Resigned && failure is not null ? failure : TagOf(reason))]);
+        Instruments.Leaderships.Add(-1, Tags);
+        string tag = reason == LossReason.Resigned && cause is not null ? cause.Reason : TagOf(reason);
+        Instruments.Losses.Add(1, [.. Tags, new(TenureDiagnostics.ReasonTag, tag)]);
     }
 
     /// <summary>The health check names only the exception's type, because its message can contain the application's data.</summary>
@@ -135,13 +136,13 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void WorkStalled(long token, TimeSpan timeout)
     {
-        _log.WorkStalled(context.Name, token, timeout);
+        _log.WorkStalled(Name, token, timeout);
         Health.WorkFailed($"the work reported no progress for {timeout}", timeout);
     }
 
     public void WorkStillRuns(long token, TimeSpan grace)
     {
-        _log.WorkStillRuns(context.Name, token, grace);
+        _log.WorkStillRuns(Name, token, grace);
         Health.WorkHangs($"the work of token {token} was cancelled, but is still running");
     }
 
@@ -151,22 +152,22 @@ internal sealed class ElectionJournal(ElectionContext context)
         if (Health.Leadership?.Token != token || problem == FenceProblem.LeaseEnded) return;
         Health.TokenRefused(problem == FenceProblem.WrongScope
             ? $"a fence for the election '{fence.Scope}' refuses the token"
-            : $"a fence refuses the token {token.Number}. {RefusalAdvice(context.Name, fence)}");
+            : $"a fence refuses the token {token.Number}. {RefusalAdvice(Name, fence)}");
     }
 
     /// <summary>Another candidate could lead before this candidate's work had ended.</summary>
     public void Overlapped(long token, LossReason? reason)
     {
         // If the leadership was taken away, the line about the loss has already reported this.
-        if (!reason.IsTakenAway()) _log.Overlapped(context.Name, token);
-        context.Instruments.Overlaps.Add(1, Tags);
+        if (!reason.IsTakenAway()) _log.Overlapped(Name, token);
+        Instruments.Overlaps.Add(1, Tags);
     }
 
-    public void DrainTimedOut(long token, TimeSpan limit) => _log.DrainTimedOut(context.Name, token, limit);
+    public void DrainTimedOut(long token, TimeSpan limit) => _log.DrainTimedOut(Name, token, limit);
 
-    public void LostCallbackThrew(long token, Exception callback) => _log.LostCallbackThrew(context.Name, token, callback);
+    public void LostCallbackThrew(long token, Exception callback) => _log.LostCallbackThrew(Name, token, callback);
 
-    public void ReleaseFailed(Exception exception) => _log.ReleaseFailed(context.Name, exception.Message);
+    public void ReleaseFailed(Exception exception) => _log.ReleaseFailed(Name, exception.Message);
 
     private static string TagOf(LossReason reason) => reason switch
     {

@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
-using Tenure.Groups;
-using Tenure.Jobs;
 
 namespace Tenure;
 
@@ -18,7 +16,7 @@ internal sealed class Instruments
     };
 
     /// <summary>Histogram boundaries up to days, because a candidate may wait that long, and a job may run that long.</summary>
-    private static readonly InstrumentAdvice<double> SecondsToDays = new()
+    public static readonly InstrumentAdvice<double> SecondsToDays = new()
     {
         HistogramBucketBoundaries = [0.01, 0.05, 0.1, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 900, 3600, 21_600, 86_400],
     };
@@ -27,6 +25,7 @@ internal sealed class Instruments
 
     private Instruments(Meter meter, ActivitySource? activities)
     {
+        Meter = meter;
         Activities = activities;
         TimeToLead = meter.CreateHistogram<double>(
             TenureDiagnostics.TimeToLead, "s", "The time from the start of a campaign until it wins.", tags: null, SecondsToDays);
@@ -48,8 +47,6 @@ internal sealed class Instruments
             Seconds);
         meter.CreateObservableGauge(
             TenureDiagnostics.Problems, MeasureProblems, "{problem}", "1 while an election of a host has the problem, and otherwise 0.");
-        Jobs = new JobInstruments(meter, SecondsToDays, () => ReportJobs(HostedElections.Keys));
-        Groups = new GroupInstruments(meter, () => HostedElections.Keys.Select(health => health.Group).OfType<GroupMonitor>());
     }
 
     /// <summary>The metrics that users can see.</summary>
@@ -62,6 +59,9 @@ internal sealed class Instruments
     /// them.
     /// </summary>
     public static Instruments Disabled { get; } = new(DisposedMeter(), activities: null);
+
+    /// <summary>Each kind of work creates its own instruments here.</summary>
+    public Meter Meter { get; }
 
     public ActivitySource? Activities { get; }
 
@@ -79,26 +79,18 @@ internal sealed class Instruments
 
     public Histogram<double> RemainingAtRenewal { get; }
 
-    public JobInstruments Jobs { get; }
-
-    public GroupInstruments Groups { get; }
-
     /// <summary>The elections that <see cref="TenureDiagnostics.Problems"/> reports, with their names.</summary>
     public ConcurrentDictionary<ElectionHealth, string> HostedElections { get; } = [];
 
+    /// <summary>The monitors of one kind of work in all hosts of this process, for its gauges.</summary>
+    public IEnumerable<TMonitor> Monitors<TMonitor>() => HostedElections.Keys.SelectMany(health => health.Monitors).OfType<TMonitor>();
+
     private IEnumerable<Measurement<long>> MeasureProblems() =>
         from election in HostedElections.GroupBy(hosted => hosted.Value, hosted => hosted.Key)
-        let jobs = ReportJobs(election)
-        let present = election.SelectMany(health => health.Problems()).Concat(jobs.SelectMany(job => job.Problems()))
-            .Select(problem => problem.Kind).ToHashSet()
-        from kind in jobs.Length > 0 ? ElectionProblem.KindsWithJob
-            : election.Any(health => health.Group is not null) ? ElectionProblem.KindsWithGroup
-            : ElectionProblem.Kinds
+        let present = election.SelectMany(health => health.GetStatus().Problems).Select(problem => problem.Kind).ToHashSet()
+        from kind in election.SelectMany(health => health.ProblemKinds).Distinct()
         select new Measurement<long>(
             present.Contains(kind) ? 1 : 0, new(TenureDiagnostics.ElectionTag, election.Key), new(TenureDiagnostics.ProblemTag, kind));
-
-    private static JobReport[] ReportJobs(IEnumerable<ElectionHealth> elections) =>
-        [.. elections.Select(health => health.Job?.Report()).OfType<JobReport>()];
 
     private static Meter DisposedMeter()
     {

@@ -274,7 +274,7 @@ internal sealed class Candidacy : ILeadershipOwner
             _ => LossReason.Removed,
         };
         _leadership!.End(reason);
-        _journal.LeadershipEnded(_number, reason, _leadership.Failure);
+        _journal.LeadershipEnded(_number, reason, _leadership.Cause);
         // Stop watching now, because the owner may never dispose of the leadership.
         if (!reason.IsGivenBack()) _campaign!.Stop();
     }

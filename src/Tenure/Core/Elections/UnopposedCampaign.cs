@@ -57,7 +57,7 @@ internal sealed class UnopposedCampaign(LeaderElection election, LeaderElectionO
     private async Task<LeaderInfo> FindRivalAsync(CancellationToken over)
     {
         long began = time.GetTimestamp(), vacant = began;
-        ElectionError? earlier = election.Health.ServiceError;
+        ElectionProblem? earlier = election.Health.ServiceError;
         while (true)
         {
             await Task.Delay(PollInterval, time, over);
@@ -70,8 +70,10 @@ internal sealed class UnopposedCampaign(LeaderElection election, LeaderElectionO
 
             // A service can serve reads and refuse writes, as a read-only replica does. The campaign would retry for ever.
             vacant = time.GetTimestamp();
-            if (election.Health.ServiceError is { } error && error != earlier && time.GetElapsedTime(began) >= retryFor)
-                throw new LeaderElectionException(error.Message, isTransient: true);
+            ElectionProblem? error = election.Health.ServiceError;
+            bool hasFailedSince = error is not null && !ReferenceEquals(error, earlier);
+            if (hasFailedSince && time.GetElapsedTime(began) >= retryFor)
+                throw new LeaderElectionException(error!.Message, isTransient: true);
         }
     }
 

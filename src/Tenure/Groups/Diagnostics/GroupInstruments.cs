@@ -5,9 +5,7 @@ namespace Tenure.Groups;
 /// <summary>The metrics of groups. None has a tag for the partition, because there can be thousands.</summary>
 internal sealed class GroupInstruments
 {
-    /// <param name="meter">The library's meter.</param>
-    /// <param name="groups">Returns each group of a host.</param>
-    public GroupInstruments(Meter meter, Func<IEnumerable<GroupMonitor>> groups)
+    private GroupInstruments(Meter meter)
     {
         Starts = meter.CreateCounter<long>(TenureDiagnostics.GroupStarts, "{partition}", "Starts of a partition's work.");
         Failures = meter.CreateCounter<long>(TenureDiagnostics.GroupFailures, "{partition}", "Failures of a partition's work or fence.");
@@ -19,12 +17,14 @@ internal sealed class GroupInstruments
         void Gauge(
             string name, string unit, string description, Func<IEnumerable<GroupMonitor>, long> measure) => meter.CreateObservableGauge(
             name,
-            () => groups().GroupBy(each => each.Name)
+            () => Instruments.Default.Monitors<GroupMonitor>().GroupBy(each => each.Name)
                 .Select(same => new Measurement<long>(
                     measure(same), KeyValuePair.Create(TenureDiagnostics.ElectionTag, (object?)same.Key))),
             unit,
             description);
     }
+
+    public static GroupInstruments Default { get; } = new(Instruments.Default.Meter);
 
     public Counter<long> Starts { get; }
 

@@ -17,7 +17,6 @@ internal sealed class GroupJournal
     private int _hasLoggedClaim;
     private int _hasLoggedReturn;
     private int _ignoredNames;
-    private int _overdue;
     private (int Owned, int Listed)? _ownedNames;
     private (string, string)? _alikeNames;
 
@@ -27,7 +26,8 @@ internal sealed class GroupJournal
         Group = group;
         _log = election.Context.Log;
         _partitionLog = new BackgroundLogger(election.Logger, election.Runtime);
-        election.Health.Group = _monitor = new GroupMonitor(election, group);
+        _monitor = new GroupMonitor(election, group);
+        election.Health.SetMonitor(_monitor);
     }
 
     public PartitionGroup Group { get; }
@@ -43,7 +43,7 @@ internal sealed class GroupJournal
 
     private string Name => _election.Name;
 
-    private GroupInstruments Instruments => _election.Journal.Instruments.Groups;
+    private GroupInstruments Instruments { get; } = GroupInstruments.Default;
 
     public void Observed(GroupState state)
     {
@@ -81,12 +81,13 @@ internal sealed class GroupJournal
         else _log.MembershipLost(Name, self.CandidateId, self.Seat, reason);
     }
 
-    /// <param name="leader">Null when the wait is over.</param>
-    public void WaitsForLeader(LeaderInfo? leader)
+    public void WaitsForLeader(LeaderInfo leader)
     {
-        _election.Health.OtherKind = leader is null ? null : "waits until no replica runs this name as a leader or a job";
-        if (leader is not null) _log.WaitsForLeader(Name, leader.CandidateId);
+        _election.Health.Problems.Raise(OtherKindMonitor.WaitsForLeader);
+        _log.WaitsForLeader(Name, leader.CandidateId);
     }
+
+    public void NameIsFree() => _election.Health.Problems.Clear(ElectionProblem.OtherKind);
 
     public void ClaimRefused(Exception exception)
     {
@@ -119,7 +120,7 @@ internal sealed class GroupJournal
 
     public void Ended(Leadership leadership, bool wasOverdue)
     {
-        if (wasOverdue && Interlocked.Decrement(ref _overdue) == 0) _election.Health.WorkHangs(null);
+        if (wasOverdue) _election.Health.HungWorkEnded();
         _partitionLog.PartitionEnded(leadership.Token.Scope, leadership.Token.Number, leadership.LossReason);
     }
 
@@ -164,7 +165,6 @@ internal sealed class GroupJournal
     public void Overdue(FencingToken token)
     {
         _partitionLog.PartitionOverdue(token.Scope, token.Number);
-        Interlocked.Increment(ref _overdue);
         _election.Health.WorkHangs("the work of a partition was cancelled, but is still running");
     }
 
@@ -173,12 +173,9 @@ internal sealed class GroupJournal
         int count = invalid.Length;
         if (count > 0 && count != _ignoredNames) _log.NamesIgnored(Name, count, Quote(invalid[0]));
         _ignoredNames = count;
-        _monitor.NamesProblem = count switch
-        {
-            0 => null,
-            1 => "1 name is not valid, and is ignored",
-            _ => $"{count} names are not valid, and are ignored",
-        };
+        string message = count == 1 ? "1 name is not valid, and is ignored" : $"{count} names are not valid, and are ignored";
+        if (count == 0) _monitor.Problems.Clear(GroupMonitor.NamesFailing);
+        else _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, message));
     }
 
     public void NamesOwned(int owned, int listed)
@@ -196,7 +193,7 @@ internal sealed class GroupJournal
     public void NamesFailed(Exception exception)
     {
         _log.NamesFailed(Name, exception);
-        _monitor.NamesProblem = $"reading the names failed with {exception.GetType().Name}";
+        _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, $"reading the names failed with {exception.GetType().Name}"));
     }
 
     private static string Quote(string? name) =>

@@ -3,11 +3,12 @@ using Tenure.Protocols.Groups;
 namespace Tenure.Groups;
 
 /// <summary>What the health check and the gauges say about a group. It uses only what the process already knows.</summary>
-internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group)
+internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group) : IWorkloadMonitor
 {
-    private volatile Failure? _failure;
+    public const string NamesFailing = "names_failing";
+    private const string GroupRefused = "group_refused";
+
     private volatile ElectionHealth? _seat;
-    private volatile string? _namesProblem;
 
     /// <summary>When partitions were first seen without an owner; 0 while all have one.</summary>
     private long _unownedSince;
@@ -21,11 +22,10 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
         set => _seat = value;
     }
 
-    public string? NamesProblem
-    {
-        get => _namesProblem;
-        set => _namesProblem = value;
-    }
+    /// <summary>Apart from the election's, because a successful poll of the election says nothing about the group's record.</summary>
+    public ProblemSet Problems { get; } = new(election.Runtime.Time);
+
+    public IEnumerable<string> ProblemKinds => [GroupRefused, NamesFailing];
 
     public int Members => group.Current?.Members.Count ?? 0;
 
@@ -34,28 +34,15 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
 
     public int Unowned => group.Current is { } snapshot ? UnownedIn(snapshot.State) : 0;
 
-    public string Role => group.Member is null ? $"observes {Members} members"
-        : group.Self is not { } self ? "is not a member yet"
-        : $"is one of {Members} members{(self.IsDraining ? ", is draining" : "")}, and runs {Works}";
-
-    private string Works => Running is var count && count == 1 ? $"1 {Unit}" : $"{count} {Unit}s";
-
-    private string Unit => group.Member?.Names is null ? "partition" : "name";
-
     private TimeProvider Time => election.Runtime.Time;
 
-    public IEnumerable<ElectionProblem> Problems()
+    /// <summary>A request that keeps failing is retried within this time.</summary>
+    private TimeSpan Recurrence => election.Options.RetryDelay + election.Options.LeaseDuration;
+
+    public WorkloadStatus GetStatus()
     {
-        // A request that keeps failing is retried within this time.
-        TimeSpan recurrence = election.Options.RetryDelay + election.Options.LeaseDuration;
-        if (_failure is { } failure && Time.GetElapsedTime(failure.At) < recurrence)
-            yield return new(failure.IsRefusal ? ElectionProblem.GroupRefused : ElectionProblem.ServiceUnreachable, failure.Message);
-        else if (_seat?.ServiceError is { } error) yield return new(ElectionProblem.ServiceUnreachable, error.Message);
-        if (_namesProblem is { } names) yield return new(ElectionProblem.NamesFailing, names);
-        if (election.Health.OtherKind is not null) yield break;
-        if (Volatile.Read(ref _unownedSince) is var since and not 0 && Time.GetElapsedTime(since) > recurrence)
-            yield return new(
-                ElectionProblem.NoLeader, $"{Unowned} partitions have had no owner for {Time.GetElapsedTime(since).TotalSeconds:0} s");
+        ElectionProblem?[] problems = [FindFailure(), Problems.Find(NamesFailing), FindUnowned()];
+        return new([.. problems.OfType<ElectionProblem>()]) { Role = Role(), Data = [("members", Members), ("partitions", Running)] };
     }
 
     public void Observed(GroupState state)
@@ -64,13 +51,47 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
         else Interlocked.CompareExchange(ref _unownedSince, Math.Max(1, Time.GetTimestamp()), 0);
     }
 
-    public void RequestFailed(string message, bool isRefusal) => _failure = new(message, isRefusal, Time.GetTimestamp());
+    public void RequestFailed(string message, bool isRefusal)
+    {
+        Problems.Raise(new(isRefusal ? GroupRefused : ElectionProblem.ServiceUnreachable, message), Recurrence);
+        if (!isRefusal) Problems.Clear(GroupRefused);
+    }
 
-    public void RequestSucceeded() => _failure = null;
+    public void RequestSucceeded()
+    {
+        Problems.Clear(ElectionProblem.ServiceUnreachable);
+        Problems.Clear(GroupRefused);
+    }
+
+    private string Role()
+    {
+        if (group.Member is null) return $"observes {Members} members";
+        GroupMember? self = group.Self;
+        if (self is null) return "is not a member yet";
+        int running = Running;
+        string unit = group.Member.Names is null ? "partition" : "name";
+        string draining = self.IsDraining ? ", is draining" : "";
+        return $"is one of {Members} members{draining}, and runs {running} {unit}{(running == 1 ? "" : "s")}";
+    }
+
+    private ElectionProblem? FindFailure()
+    {
+        ElectionProblem? failure = Problems.Find(GroupRefused) ?? Problems.Find(ElectionProblem.ServiceUnreachable) ?? _seat?.ServiceError;
+
+        // After a campaign that was given up, the member takes another seat.
+        return failure is null ? null : failure with { IsFatal = false };
+    }
+
+    private ElectionProblem? FindUnowned()
+    {
+        long since = Volatile.Read(ref _unownedSince);
+        if (since == 0 || election.Health.WaitsForOtherKind) return null;
+        TimeSpan vacancy = Time.GetElapsedTime(since);
+        if (vacancy <= Recurrence) return null;
+        return new(ElectionProblem.NoLeader, $"{Unowned} partitions have had no owner for {vacancy.TotalSeconds:0} s");
+    }
 
     /// <summary>A free place is no problem: there are only fewer members than places.</summary>
     private static int UnownedIn(GroupState state) =>
         state.Layout.Kind == GroupKind.Places ? 0 : state.Owners.AsSpan().Count(GroupState.Nobody);
-
-    private sealed record Failure(string Message, bool IsRefusal, long At);
 }

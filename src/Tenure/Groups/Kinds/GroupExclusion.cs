@@ -58,7 +58,7 @@ internal sealed class GroupExclusion(LeaderElection election)
         }
         finally
         {
-            election.Health.OtherKind = null;
+            election.Health.Problems.Clear(ElectionProblem.OtherKind);
         }
     }
 
@@ -104,7 +104,7 @@ internal sealed class GroupExclusion(LeaderElection election)
     /// <summary>Once members were seen, no failure lets the work start.</summary>
     private async Task<Versioned<GroupState>> OutlastAsync(Versioned<GroupState> seen, CancellationToken cancellationToken)
     {
-        election.Health.OtherKind = ElectionProblem.WaitsForGroup;
+        election.Health.Problems.Raise(OtherKindMonitor.WaitsForGroup);
         election.Logger.WaitsForGroup(election.Name, seen.State.Members.Length);
         for (Backoff backoff = new(election.Options.RetryDelay, _runtime); ; await backoff.PauseAsync(cancellationToken))
         {
@@ -156,7 +156,7 @@ internal sealed class GroupExclusion(LeaderElection election)
             seen = (change.IsCompletedSuccessfully ? await ReadAsync(retryFor: TimeSpan.Zero, lost) : null) ?? None;
         }
 
-        leadership.Failure = ElectionProblem.OtherKind;
+        leadership.Cause = new(ElectionProblem.OtherKind) { LogEnd = log => log.YieldsToGroup(election.Name, leadership.Token.Number) };
         leadership.HandOver();
     }
 }

@@ -62,7 +62,7 @@ internal sealed class NameClaim : IAsyncDisposable
             await Task.Delay(KindChange.PauseAfterLeader(_candidate), _runtime.Time, stopping);
         }
 
-        _journal.WaitsForLeader(null);
+        _journal.NameIsFree();
         _following = _runtime.Run(() => RetryAsync(FollowAsync, _over.Token));
     }
 
