@@ -41,4 +41,8 @@ internal static partial class ScheduleLogMessages
 
     [LoggerMessage(178, LogLevel.Information, "Job '{Election}': before it resigns, this candidate lets tick {Tick} run for up to {Limit}")]
     public static partial void RunDraining(this ILogger logger, string election, string tick, TimeSpan limit);
+
+    [LoggerMessage(180, LogLevel.Information,
+        "Election '{Election}': the transaction of tick {Tick} is skipped, because the database has committed the tick {LastTick}")]
+    public static partial void TickAlreadyCommitted(this ILogger logger, string election, string tick, string lastTick);
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure;
 
-/// <summary>All log messages of the library. Users filter by event id, so an id never changes.</summary>
+/// <summary>The log events of all elections. Users filter by event id, so an id never changes.</summary>
 internal static partial class LogMessages
 {
     private static readonly Action<ILogger, string, long, string, Exception?> RefusedWithoutHighest =
@@ -36,17 +36,6 @@ internal static partial class LogMessages
 
     [LoggerMessage(8, LogLevel.Error, "Election '{Election}': a callback threw an exception after the loss of token {Token}")]
     public static partial void LostCallbackThrew(this ILogger logger, string election, long token, Exception exception);
-
-    [LoggerMessage(9, LogLevel.Error,
-        "Election '{Election}': the leader's work threw an exception; resigning the leadership with token {Token}")]
-    public static partial void WorkThrew(this ILogger logger, string election, long token, Exception exception);
-
-    [LoggerMessage(10, LogLevel.Information,
-        "Election '{Election}': the leader's work has finished; resigning the leadership with token {Token}")]
-    public static partial void WorkEnded(this ILogger logger, string election, long token);
-
-    [LoggerMessage(11, LogLevel.Debug, "etcd at {Endpoint}: {Method} failed: {Trouble}")]
-    public static partial void CallFailed(this ILogger logger, string endpoint, string method, string trouble);
 
     [LoggerMessage(12, LogLevel.Warning, "Election '{Election}': cannot read the current leader: {Trouble}")]
     public static partial void ObservationFailed(this ILogger logger, string election, string trouble);
@@ -82,18 +71,6 @@ internal static partial class LogMessages
 
     [LoggerMessage(19, LogLevel.Information, "Election '{Election}': '{Candidate}' is campaigning")]
     public static partial void Standing(this ILogger logger, string election, string candidate);
-
-    [LoggerMessage(20, LogLevel.Warning,
-        "Election '{Election}' has no coordination service and works only among the processes of {Reach}. "
-        + "To share it, call UseEtcd, UseKubernetes, "
-        + "UsePostgres or another service; if you want it to be local, call UseLocal()")]
-    public static partial void HeldAlone(this ILogger logger, string election, string reach);
-
-    [LoggerMessage(21, LogLevel.Warning,
-        "Election '{Election}': the host stops its services after {ShutdownTimeout}, but the work may need its "
-        + "DrainTimeout of {DrainTimeout}. "
-        + "Set a longer HostOptions.ShutdownTimeout, or others may have to wait until the lease expires")]
-    public static partial void DrainCutShort(this ILogger logger, string election, TimeSpan shutdownTimeout, TimeSpan drainTimeout);
 
     [LoggerMessage(22, LogLevel.Warning,
         "Election '{Election}': the work of token {Token} is still running {Patience} after its cancellation. "
@@ -133,68 +110,16 @@ internal static partial class LogMessages
         long? highest,
         string? leader, long writes);
 
-    [LoggerMessage(180, LogLevel.Information,
-        "Election '{Election}': the transaction of tick {Tick} is skipped, because the database has committed the tick {LastTick}")]
-    public static partial void TickAlreadyCommitted(this ILogger logger, string election, string tick, string lastTick);
-
     [LoggerMessage(60, LogLevel.Error, "Election '{Election}': the work of token {Token} reported no progress for {Limit}; stepping down")]
     public static partial void WorkStalled(this ILogger logger, string election, long token, TimeSpan limit);
-
-    [LoggerMessage(30, LogLevel.Information, "The ledger is closed, because the process is exiting")]
-    public static partial void LedgerClosed(this ILogger logger);
-
-    [LoggerMessage(31, LogLevel.Warning, "The ledger has lost {Lines} lines here, because the disk was too slow")]
-    public static partial void LedgerLinesLost(this ILogger logger, long lines);
-
-    [LoggerMessage(32, LogLevel.Information, "This process has received SIGTERM")]
-    public static partial void AskedToEnd(this ILogger logger);
-
-    [LoggerMessage(40, LogLevel.Debug, "{Trouble}; trying the next server")]
-    public static partial void ZooKeeperConnectionFailed(this ILogger logger, string trouble);
-
-    [LoggerMessage(41, LogLevel.Warning,
-        "Election '{Election}': ZooKeeper grants a session timeout of {Granted}, but the lease asks for {Asked}. "
-        + "Change minSessionTimeout and maxSessionTimeout on the server, which are 2 and 20 ticks by default")]
-    public static partial void ZooKeeperTimeoutDiffers(this ILogger logger, string election, TimeSpan granted, TimeSpan asked);
-
-    [LoggerMessage(42, LogLevel.Warning,
-        "Election '{Election}': ignoring {Path}, which is not a candidate: "
-        + "candidates are ephemeral nodes with a name from the election recipe")]
-    public static partial void ZooKeeperStranger(this ILogger logger, string election, string path);
-
-    [LoggerMessage(43, LogLevel.Warning,
-        "Election '{Election}': anyone can write below {Path} and remove the leader, because the node was created "
-        + "without this candidate's Access. "
-        + "Set its ACL with setAcl")]
-    public static partial void ZooKeeperElectionOpen(this ILogger logger, string election, string path);
 
     [LoggerMessage(85, LogLevel.Warning,
         "Election '{Election}': the thread pool of this process is starved, with {WorkItems} work items waiting. "
         + "The renewal may have waited for the pool and not for the service. Limit the parallelism of blocking work")]
     public static partial void ThreadPoolStarved(this ILogger logger, string election, long workItems);
 
-    [LoggerMessage(50, LogLevel.Error,
-        "Could not clean up the keys of candidates that have left or stopped responding; the next renewal tries again")]
-    public static partial void SweepThrew(this ILogger logger, Exception exception);
-
-    [LoggerMessage(55, LogLevel.Information, "Ignoring a member that the cluster advertised: {Trouble}")]
-    public static partial void MemberUnproven(this ILogger logger, string trouble);
-
-    [LoggerMessage(100, LogLevel.Warning, "Election '{Election}': the store of '{Record}' can lose writes: {Reason}")]
-    public static partial void StoreUnsafe(this ILogger logger, string election, string record, string reason);
-
-    [LoggerMessage(101, LogLevel.Warning,
-        "Election '{Election}': the store has lost the write of token {Token} to '{Record}'. "
-        + "This candidate waits for one lease duration, and continues above that token")]
-    public static partial void RecordLost(this ILogger logger, string election, string record, long token);
-
     [LoggerMessage(102, LogLevel.Debug, "Election '{Election}': polling, because notifications failed: {Reason}")]
     public static partial void NotificationsFailed(this ILogger logger, string election, string reason);
-
-    [LoggerMessage(103, LogLevel.Information,
-        "Election '{Election}': '{Record}' does not exist. Because of WaitIfMissing, this candidate waits for one "
-        + "lease duration, in case the store has lost the record of a leader")]
-    public static partial void RecordMissing(this ILogger logger, string election, string record);
 
     [LoggerMessage(115, LogLevel.Warning, "Cannot read {Record}; the wait for its change continues: {Reason}")]
     public static partial void RecordUnreadable(this ILogger logger, string record, string reason);

@@ -18,6 +18,9 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
     /// <summary>How many equal responses came since the last line about them.</summary>
     private readonly Dictionary<Verdict, long> _counts = [];
 
+    /// <summary>For a fence's other lines about this candidate's writes.</summary>
+    public ILogger Logger => _log;
+
     /// <summary>The token of the candidate's latest leadership.</summary>
     public FencingToken? NewestToken { get; set; }
 
@@ -33,8 +36,6 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
         refused?.Invoke(token, problem, status);
         if (_log.IsEnabled(LogLevel.Information)) Add(new Verdict(fence, status.Scope, token, problem, status.Highest));
     }
-
-    public void TickSkipped(Tick tick, string lastTick) => _log.TickAlreadyCommitted(tick.Job, tick.Id, lastTick);
 
     /// <summary>Logs what has been counted. Returns whether verdicts still come.</summary>
     public bool LogCounts()

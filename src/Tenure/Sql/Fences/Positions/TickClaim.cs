@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Tenure.Jobs;
 
 namespace Tenure;
 
@@ -121,7 +122,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
                 + $"{nameof(SqlFence.BeginOnceAsync)}, or give each schema or context a table of fences of its own.");
         }
 
-        token.Writes?.TickSkipped(tick, stored);
+        token.Writes?.Logger.TickAlreadyCommitted(tick.Job, tick.Id, stored);
         return null;
     }
 }

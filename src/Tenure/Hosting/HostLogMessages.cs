@@ -1,0 +1,19 @@
+using Microsoft.Extensions.Logging;
+
+namespace Tenure;
+
+/// <summary>The log events of a host. Their ids, names and fields never change.</summary>
+internal static partial class HostLogMessages
+{
+    [LoggerMessage(20, LogLevel.Warning,
+        "Election '{Election}' has no coordination service and works only among the processes of {Reach}. "
+        + "To share it, call UseEtcd, UseKubernetes, "
+        + "UsePostgres or another service; if you want it to be local, call UseLocal()")]
+    public static partial void HeldAlone(this ILogger logger, string election, string reach);
+
+    [LoggerMessage(21, LogLevel.Warning,
+        "Election '{Election}': the host stops its services after {ShutdownTimeout}, but the work may need its "
+        + "DrainTimeout of {DrainTimeout}. "
+        + "Set a longer HostOptions.ShutdownTimeout, or others may have to wait until the lease expires")]
+    public static partial void DrainCutShort(this ILogger logger, string election, TimeSpan shutdownTimeout, TimeSpan drainTimeout);
+}
