@@ -39,10 +39,9 @@ internal sealed class PartitionCommands(LeaderElection election, IReadOnlyList<s
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, _failed.Token);
         CancellationToken leaving = either.Token;
         GroupWork work = new((partition, leadership) => RunInSlotAsync(partition, leadership, leaving));
-        election.SeatsAwaitDeposed = true;
         try
         {
-            await new GroupRunner(election, options, work, new PartitionGroup(election)).RunAsync(leaving);
+            await new GroupRunner(election, options, work, new PartitionGroup(election)) { AwaitsDeposed = true }.RunAsync(leaving);
         }
         catch (OperationCanceledException) when (_failed.IsCancellationRequested)
         {

@@ -1,7 +1,5 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
-using Tenure.Groups;
 using Tenure.Records;
 using Tenure.Takeover;
 
@@ -21,7 +19,6 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     private readonly FastTakeover? _takeover;
     private readonly BackendFactory? _connect;
     private readonly CancellationTokenSource _disposed = new();
-    private LeaderElection? _claimant;
     private int _isDisposed;
 
     /// <param name="preferenceBackend">The backend of the preference election; null if the candidate has no preference.</param>
@@ -68,11 +65,8 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     /// <summary>Knows who leads, after somebody has started it.</summary>
     internal LeaderMonitor Monitor { get; }
 
-    /// <summary>Whether a victory for a seat of this group waits for a <see cref="DepositionNotice"/>.</summary>
-    internal bool SeatsAwaitDeposed { get; set; }
-
-    /// <summary>A member's candidate for its <see cref="NameClaim"/>. It lasts as long as this one, and may share its client.</summary>
-    internal LeaderElection Claimant => _claimant ??= OpenClaimant(Options.ForNameClaim());
+    /// <summary>Cancelled when this candidate is disposed of, before its connections are closed.</summary>
+    internal CancellationToken Disposed => _disposed.Token;
 
     /// <inheritdoc/>
     public async ValueTask<Leadership> CampaignAsync(CancellationToken cancellationToken = default)
@@ -118,21 +112,12 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     internal Task<LeaderInfo?> DeposeAsync(CancellationToken cancellationToken) =>
         Backend.Capabilities.DeposeAsync!(cancellationToken);
 
-    /// <summary>Creates a candidate for a seat of the group with this election's name. Dispose of it before this one.</summary>
-    /// <param name="number">The seat's number.</param>
-    /// <param name="isOwn">False for another member's seat, whose campaigns users do not see in logs and metrics.</param>
-    internal LeaderElection OpenSeat(int number, bool isOwn)
-    {
-        string name = Seat.NameOf(Name, number);
-        Instruments instruments = isOwn ? Context.Instruments : Instruments.Disabled;
-        DetailLog logger = new(Logger, keepsProblems: isOwn);
-        ElectionContext context = new(name, Options.WithoutTokensAbove(), Runtime, logger) { Instruments = instruments };
-        return new(context, _connect!(Context.For(name)))
-        {
-            DefaultWarmUp = DefaultWarmUp,
-            SeatsAwaitDeposed = SeatsAwaitDeposed,
-        };
-    }
+    /// <summary>
+    /// Creates another candidate at the same service, without a preference. Its backend writes to this candidate's log. Dispose
+    /// of it before this one.
+    /// </summary>
+    internal LeaderElection OpenSibling(ElectionContext sibling) =>
+        new(sibling, _connect!(Context.For(sibling.Name, sibling.Options))) { DefaultWarmUp = DefaultWarmUp };
 
     /// <summary>Makes this candidate part of a host, which reports its health and outlasts credentials that stop working.</summary>
     internal LeaderElection JoinHost()
@@ -148,13 +133,9 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
         _disposed.Cancel();
         Journal.LeaveHost();
         Monitor.Dispose();
-        _claimant?.Dispose();
         Backend.Dispose();
         _preference?.Dispose();
     }
-
-    private LeaderElection OpenClaimant(LeaderElectionOptions options) =>
-        new(new(Name, options, Runtime, NullLogger.Instance) { Instruments = Instruments.Disabled }, _connect!(Context.For(Name, options)));
 
     private ValueTask<Leadership> RunCampaignAsync(CancellationToken cancellationToken) =>
         _takeover is null ? RunCandidacyAsync(cancellationToken) : _takeover.CampaignAsync(RunCandidacyAsync, cancellationToken);

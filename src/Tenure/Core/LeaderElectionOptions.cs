@@ -125,7 +125,7 @@ public sealed class LeaderElectionOptions : IOptionTable
         Setting.Endpoint(nameof(FastTakeoverEndpoint), value => FastTakeoverEndpoint = value),
     ];
 
-    /// <summary>The options for the preference election and for a group's seats, whose tokens no fence sees.</summary>
+    /// <summary>Returns a copy for an auxiliary election, such as the preference election, whose tokens no fence sees.</summary>
     internal LeaderElectionOptions WithoutTokensAbove()
     {
         var copy = (LeaderElectionOptions)MemberwiseClone();

@@ -11,8 +11,8 @@ public sealed partial class Leadership : IAsyncDisposable
 {
     private readonly ILeadershipOwner _owner;
 
-    /// <summary>For a partition, the leadership of its member's seat. Its deadline is also this one's.</summary>
-    private readonly Leadership? _seat;
+    /// <summary>For a leadership without a lease of its own, the one that has the lease. Its deadline is also this one's.</summary>
+    private readonly Leadership? _parent;
 
     private readonly ElapsedClock _clock;
     private readonly ElectionRuntime _runtime;
@@ -34,8 +34,8 @@ public sealed partial class Leadership : IAsyncDisposable
         Extend(deadline);
     }
 
-    internal Leadership(ILeadershipOwner owner, FencingToken token, Leadership seat)
-        : this(owner, token, seat._clock, seat._runtime, MonotonicTime.Never) => _seat = seat;
+    internal Leadership(ILeadershipOwner owner, FencingToken token, Leadership parent)
+        : this(owner, token, parent._clock, parent._runtime, MonotonicTime.Never) => _parent = parent;
 
     /// <summary>The number to send with every write. A fence uses it to refuse writes after this leadership is over.</summary>
     public FencingToken Token { get; }
@@ -109,18 +109,18 @@ public sealed partial class Leadership : IAsyncDisposable
     internal TimeSpan Left => Deadline - _clock.Now;
 
     private MonotonicTime Deadline =>
-        MonotonicTime.Earlier(new(Volatile.Read(ref _deadline)), _seat?.Deadline ?? MonotonicTime.Never);
+        MonotonicTime.Earlier(new(Volatile.Read(ref _deadline)), _parent?.Deadline ?? MonotonicTime.Never);
 
     internal void Extend(MonotonicTime deadline) => Volatile.Write(ref _deadline, deadline.Ticks);
 
     /// <summary>
-    /// Makes a partition's deadline stop following its seat's. Returns the longest time that its work may still rely on, even if
+    /// Makes the deadline stop following the parent's. Returns the longest time that its work may still rely on, even if
     /// this leadership was forfeited.
     /// </summary>
     internal TimeSpan Freeze()
     {
         Extend(Deadline);
-        return _seat!.Left;
+        return _parent!.Left;
     }
 
     /// <summary>Sets the remaining time to zero, because the lease was given back or taken away.</summary>
@@ -137,7 +137,7 @@ public sealed partial class Leadership : IAsyncDisposable
     {
         Volatile.Write(ref _reason, (int)reason);
         if (!reason.IsGivenBack()) Forfeit();
-        _callbacks = _seat is null ? _runtime.CancelAsync(_lost) : _runtime.CancelWorkAsync(_lost);
+        _callbacks = _parent is null ? _runtime.CancelAsync(_lost) : _runtime.CancelWorkAsync(_lost);
     }
 
     /// <summary>Completes when all callbacks have returned, and fails if one of them threw.</summary>

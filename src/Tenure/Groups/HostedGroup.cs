@@ -39,9 +39,8 @@ internal sealed record HostedGroup(
                 Names = names is null ? null : cancellationToken => GetNamesAsync(services, cancellationToken),
             };
             GroupOptions options = services.GetRequiredService<IOptionsMonitor<GroupOptions>>().Get(name);
-            services.Election(name).SeatsAwaitDeposed = true;
             return new GroupRunner(services.Election(name), options, groupWork, services.GetRequiredKeyedService<PartitionGroup>(name))
-                .RunAsync(stopping);
+            { AwaitsDeposed = true }.RunAsync(stopping);
         }
 
         async Task RunInScopeAsync(IServiceProvider services, Partition partition, Leadership leadership)

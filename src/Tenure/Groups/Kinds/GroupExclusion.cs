@@ -125,8 +125,7 @@ internal sealed class GroupExclusion(LeaderElection election)
     private async Task VacateAsync(byte number, CancellationToken cancellationToken)
     {
         LeaderElection candidate = election.OpenSeat(number, isOwn: false);
-        candidate.SeatsAwaitDeposed = true;
-        await using Seat seat = await Seat.WinAsync(candidate, number, cancellationToken);
+        await using Seat seat = await Seat.WinAsync(candidate, number, awaitsDeposed: true, cancellationToken);
         TimeSpan pause = KindChange.PauseAfterCrash(election);
         await Record.UpdateAsync(RemoveAsync, cancellationToken);
 

@@ -31,10 +31,13 @@ internal sealed class NameClaim : IAsyncDisposable
     private volatile bool _isConfirmed;
 
     /// <param name="election">The candidate with the group's name.</param>
+    /// <param name="claimant">The candidate for the claim.</param>
     /// <param name="journal">Receives the reasons for waiting.</param>
-    public NameClaim(LeaderElection election, GroupJournal journal)
+    public NameClaim(LeaderElection election, LeaderElection claimant, GroupJournal journal)
     {
-        (_candidate, _journal, _runtime) = (election.Claimant, journal, election.Runtime);
+        _candidate = claimant;
+        _journal = journal;
+        _runtime = election.Runtime;
         // Where a lease expires by the reader's clock, the campaign must share that timer. Elsewhere, this saves a connection.
         _reader = (election.Backend.Capabilities.HasQueue ? election : _candidate).Backend;
     }

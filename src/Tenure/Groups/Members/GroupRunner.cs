@@ -24,7 +24,9 @@ internal sealed class GroupRunner
     /// <param name="group">Receives each state that this member reads or writes.</param>
     public GroupRunner(LeaderElection election, GroupOptions options, GroupWork work, PartitionGroup group)
     {
-        (Election, Work, Journal) = (election, work, new GroupJournal(election, group));
+        Election = election;
+        Work = work;
+        Journal = new GroupJournal(election, group);
         Settings = new(options.Layout, options.SettleTime, election.Options.RetryDelay, election.Options.TokensAbove);
         Replica = options.ReplicaId ?? election.Runtime.NewGuid();
         Names = work.Names is null ? null : new NameList(work.Names, options.NamesInterval, election.Runtime, Journal);
@@ -46,6 +48,11 @@ internal sealed class GroupRunner
 
     /// <summary>Null while the process has no seat.</summary>
     public Membership? Membership => _membership;
+
+    /// <summary>Whether a victory for a seat waits for a <see cref="DepositionNotice"/>.</summary>
+    public bool AwaitsDeposed { get; init; }
+
+    private LeaderElection Claimant => field ??= Election.OpenClaimant();
 
     /// <summary>Ends only with an exception: the cancellation, after the member has left, or a refusal of its first join.</summary>
     /// <exception cref="LeaderElectionException">The service or the group refuses this process, and it was never a member.</exception>
@@ -80,15 +87,15 @@ internal sealed class GroupRunner
 
     private async Task RunOneMembershipAsync(Backoff backoff, CancellationToken stopping)
     {
-        SeatFinder seats = new(Election, Settings.Layout, Journal);
-        await using NameClaim claim = new(Election, Journal);
+        SeatFinder seats = new(Election, Settings.Layout, Journal, AwaitsDeposed);
+        await using NameClaim claim = new(Election, Claimant, Journal);
         // The read comes first, so that a wrong layout stops a deployment while its old replicas still run.
         await claim.BeginAsync(hasRecord: (await seats.ReadAsync(stopping)).Version is not null, stopping);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stopping, claim.Lost);
         try
         {
             // The name is also free after an operator has deposed a leader whose work still runs.
-            if (Election.SeatsAwaitDeposed) await new DepositionNotice(Election).TryWaitAsync(either.Token);
+            if (AwaitsDeposed) await new DepositionNotice(Election).TryWaitAsync(either.Token);
             await using Seat seat = await seats.TakeAsync(either.Token);
             await claim.WaitAsync(either.Token);
             backoff.Begin();

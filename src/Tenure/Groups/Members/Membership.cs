@@ -50,7 +50,7 @@ internal sealed class Membership
         // A leader of an earlier version does not wait for this member to leave.
         await using CancellationTokenRegistration taken = _claim.Lost.UnsafeRegister(_ => Runs.EndAll(LossReason.HandedOver), null);
         await using CancellationTokenRegistration stop = stopping.UnsafeRegister(_ => Wake(), null);
-        SeatWatchers watchers = new(_runner.Election, Wake);
+        SeatWatchers watchers = new(_runner.Election, _runner.AwaitsDeposed, Wake);
         try
         {
             using RecordChannel record = new(_runner.Election, _journal, Wake);

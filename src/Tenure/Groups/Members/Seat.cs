@@ -9,13 +9,14 @@ internal sealed record Seat(byte Number, LeaderElection Election, Leadership Lea
 
     /// <param name="election">A candidate for the seat. The result owns it, and it is disposed of if there is no result.</param>
     /// <param name="number">The seat's number.</param>
+    /// <param name="awaitsDeposed">Whether the victory waits for a <see cref="DepositionNotice"/>.</param>
     /// <param name="cancellationToken">Ends the campaign.</param>
-    public static async Task<Seat> WinAsync(LeaderElection election, byte number, CancellationToken cancellationToken)
+    public static async Task<Seat> WinAsync(LeaderElection election, byte number, bool awaitsDeposed, CancellationToken cancellationToken)
     {
         try
         {
             Leadership leadership = await election.CampaignAsync(cancellationToken);
-            if (election.SeatsAwaitDeposed) await WaitForFormerAsync(election, leadership, cancellationToken);
+            if (awaitsDeposed) await WaitForFormerAsync(election, leadership, cancellationToken);
             return new(number, election, leadership);
         }
         catch

@@ -3,7 +3,7 @@ using Tenure.Protocols.Groups;
 namespace Tenure.Groups;
 
 /// <summary>Wins a seat that the record does not list. Low numbers are used again, so that no rows or Leases pile up.</summary>
-internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, GroupJournal journal)
+internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, GroupJournal journal, bool awaitsDeposed)
 {
     /// <summary>Members that start together choose at random among this many seats, and among twice as many after each collision.</summary>
     private const int FirstChoices = 4;
@@ -57,7 +57,7 @@ internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, Gr
         Task rival = CancelWhenTakenAsync(number, seen, either);
         try
         {
-            return await Seat.WinAsync(candidate, number, either.Token);
+            return await Seat.WinAsync(candidate, number, awaitsDeposed, either.Token);
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {

@@ -9,7 +9,7 @@ namespace Tenure.Groups;
 /// </summary>
 /// <param name="election">The candidate with the group's name.</param>
 /// <param name="wake">Called after each victory.</param>
-internal sealed class SeatWatchers(LeaderElection election, Action wake) : IAsyncDisposable
+internal sealed class SeatWatchers(LeaderElection election, bool awaitsDeposed, Action wake) : IAsyncDisposable
 {
     private const int Neighbours = 2;
 
@@ -78,7 +78,8 @@ internal sealed class SeatWatchers(LeaderElection election, Action wake) : IAsyn
         {
             try
             {
-                await using Seat seat = await Seat.WinAsync(election.OpenSeat(watcher.Seat, isOwn: false), watcher.Seat, over);
+                LeaderElection candidate = election.OpenSeat(watcher.Seat, isOwn: false);
+                await using Seat seat = await Seat.WinAsync(candidate, watcher.Seat, awaitsDeposed, over);
                 watcher.Victory = seat.Leadership;
                 wake();
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(over, seat.Leadership.Lost);
