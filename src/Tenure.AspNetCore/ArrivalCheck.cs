@@ -28,7 +28,7 @@ internal static class ArrivalCheck
 
         FenceStatus status = fence is IGroupFence group
             ? await group.GetPartitionStatusAsync(
-                GroupScope.PartitionOf(group.Group, token.Scope) ?? throw GroupTokens.Foreign("group", group.Group, token),
+                GroupScope.PartitionOf(group.Group, token.Scope) ?? throw GroupScope.RefuseForeign("group", group.Group, token),
                 context.RequestAborted)
             : await fence.GetStatusAsync(context.RequestAborted);
         status.ThrowIfRefused(token);

@@ -37,5 +37,5 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
 
     private Leadership? IfFencing(Leadership? leadership) => leadership is not null && FenceOf(leadership) is not null ? leadership : null;
 
-    private SqlFence? FenceOf(Leadership leadership) => GroupScope.FindFence(leadership.Token.Scope, _byElection.GetValueOrDefault);
+    private SqlFence? FenceOf(Leadership leadership) => SqlFence.FindForScope(leadership.Token.Scope, _byElection.GetValueOrDefault);
 }

@@ -72,7 +72,7 @@ public sealed class GroupFence<TFence> : IGroupFence
     /// <exception cref="ArgumentException">The text cannot name a partition.</exception>
     public TFence ForPartition(string partition)
     {
-        _ = GroupTokens.ScopeOf(Group, partition);
+        _ = GroupScope.OfChecked(Group, partition);
         return _open(partition);
     }
 
@@ -92,7 +92,7 @@ public sealed class GroupFence<TFence> : IGroupFence
         IReadOnlyList<FencingToken> tokens, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        GroupTokens.ThrowIfRepeated(tokens);
+        GroupScope.ThrowIfRepeated(tokens);
         if (tokens.Where(token => GroupScope.Contains(Group, token.Scope)).MaxBy(token => token.Number) is { } highest)
             await RecordAsync(highest, cancellationToken);
         ConcurrentQueue<FencingToken> waiting = new(tokens);
@@ -113,7 +113,7 @@ public sealed class GroupFence<TFence> : IGroupFence
     public async Task<FenceStatus> GetPartitionStatusAsync(string partition, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        string scope = GroupTokens.ScopeOf(Group, partition);
+        string scope = GroupScope.OfChecked(Group, partition);
         try
         {
             return Index?.Read(partition) ?? await _open(partition).GetStatusAsync(cancellationToken);
@@ -127,7 +127,7 @@ public sealed class GroupFence<TFence> : IGroupFence
 
     private TFence Open(FencingToken token) => _open(GroupScope.PartitionOf(Group, token.Scope) ?? throw Foreign(token));
 
-    private FenceRefusedException Foreign(FencingToken token) => GroupTokens.Foreign("group", Group, token);
+    private FenceRefusedException Foreign(FencingToken token) => GroupScope.RefuseForeign("group", Group, token);
 
     private async Task RaiseEachAsync(
         ConcurrentQueue<FencingToken> waiting, ConcurrentQueue<FenceRefusedException> refused, CancellationToken cancellationToken)

@@ -12,19 +12,47 @@ internal static class GroupScope
         scope.Length > group.Length + 1 && scope[group.Length] == '/' && scope.StartsWith(group, StringComparison.Ordinal)
         && IsWellFormed(scope);
 
-    /// <summary>Finds the fence of a scope: that of its election, or else that of the group with the longest name.</summary>
-    /// <param name="scope">The scope of a token.</param>
-    /// <param name="find">Returns the fence of an election or a group, or null.</param>
-    public static SqlFence? FindFence(string scope, Func<string, SqlFence?> find)
-    {
-        if (find(scope) is { IsGroup: false } own) return own;
-        return GroupsOf(scope).Select(find).FirstOrDefault(fence => fence is { IsGroup: true });
-    }
-
     /// <summary>Returns the names of the groups that could have a partition with this scope, the longest first.</summary>
     public static IEnumerable<string> GroupsOf(string scope)
     {
         for (int slash = scope.LastIndexOf('/'); slash > 0; slash = scope.LastIndexOf('/', slash - 1)) yield return scope[..slash];
+    }
+
+    public static void ThrowIfRepeated(IReadOnlyList<FencingToken> tokens)
+    {
+        ArgumentNullException.ThrowIfNull(tokens);
+        HashSet<string> scopes = new(tokens.Count);
+        foreach (FencingToken token in tokens)
+        {
+            ArgumentNullException.ThrowIfNull(token, nameof(tokens));
+            if (!scopes.Add(token.Scope))
+                throw new ArgumentException($"A batch may have one token for '{token.Scope}', but this one has more.", nameof(tokens));
+        }
+    }
+
+    /// <summary><see cref="Of"/>, for a name that a caller has passed.</summary>
+    /// <exception cref="ArgumentException">The text cannot name a partition.</exception>
+    public static string OfChecked(string group, string partition)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(partition);
+        string scope = Of(group, partition);
+        return FencingToken.IsName(scope) && Contains(group, scope)
+            ? scope
+            : throw new ArgumentException(
+                $"A partition of '{group}' cannot have this name: it is too long, or has a control character or invalid UTF-16.",
+                nameof(partition));
+    }
+
+    /// <summary>Logs the refusal of a token that is not for a partition of the group, and returns it.</summary>
+    public static FenceRefusedException RefuseForeign(string fence, string group, FencingToken token)
+    {
+        FenceStatus status = new(group, Highest: null);
+        token.Writes?.Refused(fence, token, FenceProblem.WrongScope, status);
+        return new FenceRefusedException(
+            FenceProblem.WrongScope,
+            token,
+            status,
+            $"The fence is for the partitions of the group '{group}' and refuses the token {token}.");
     }
 
     /// <summary>A store would replace half a surrogate pair, so that two names could share a fence.</summary>

@@ -48,10 +48,10 @@ public sealed partial class SqlFence
     {
         CallerContext.Leave();
         ThrowIfNoGroup();
-        GroupTokens.ThrowIfRepeated(tokens);
+        GroupScope.ThrowIfRepeated(tokens);
         GroupRows rows = Rows(connection);
         List<FenceRefusedException> refused =
-            [.. tokens.Where(token => !IsPartition(token.Scope)).Select(token => GroupTokens.Foreign("sql", Scope, token))];
+            [.. tokens.Where(token => !IsPartition(token.Scope)).Select(token => GroupScope.RefuseForeign("sql", Scope, token))];
         foreach (FencingToken[] batch in tokens.Where(token => IsPartition(token.Scope)).Chunk(BatchRaise.MaxSize))
             refused.AddRange(await new BatchRaise(rows, Raiser, _options).RunAsync([.. batch], cancellationToken));
         return refused;
@@ -71,6 +71,16 @@ public sealed partial class SqlFence
         GroupRows rows = Rows(connection);
         await rows.Own.ReadAsync(cancellationToken);
         return await rows.RowOf(scope).ReadAsync(cancellationToken);
+    }
+
+    /// <summary>Finds the fence of a scope: that of its election, or else that of the group with the longest name.</summary>
+    /// <param name="scope">The scope of a token.</param>
+    /// <param name="findByName">Returns the fence of an election or a group, or null.</param>
+    internal static SqlFence? FindForScope(string scope, Func<string, SqlFence?> findByName)
+    {
+        SqlFence? own = findByName(scope);
+        if (own is not null && !own.IsGroup) return own;
+        return GroupScope.GroupsOf(scope).Select(findByName).FirstOrDefault(fence => fence?.IsGroup == true);
     }
 
     /// <summary>Returns a query for the highest token of the election, or of any partition of the group.</summary>
@@ -95,7 +105,7 @@ public sealed partial class SqlFence
         if (_partitions.TryGetValue(token, out FenceRaiser? known)) return known;
         return IsPartition(token.Scope)
             ? _partitions.GetOrAdd(token, new FenceRaiser(token.Scope, _options, group: Scope))
-            : throw GroupTokens.Foreign("sql", Scope, token);
+            : throw GroupScope.RefuseForeign("sql", Scope, token);
     }
 
     private bool IsPartition(string scope) =>
@@ -104,7 +114,7 @@ public sealed partial class SqlFence
     private string ScopeOf(string partition)
     {
         ThrowIfNoGroup();
-        return GroupTokens.ScopeOf(Scope, partition);
+        return GroupScope.OfChecked(Scope, partition);
     }
 
     private void ThrowIfNoGroup()

@@ -51,7 +51,7 @@ public static class SqlLeaderElectionBuilderExtensions
         // A singleton is created outside the leadership of the work that needs it.
         if ((Leadership.Current ?? Leadership.Replaced)?.Token.Scope is { } election)
         {
-            return GroupScope.FindFence(election, services.GetKeyedService<SqlFence>) ?? throw new InvalidOperationException(
+            return SqlFence.FindForScope(election, services.GetKeyedService<SqlFence>) ?? throw new InvalidOperationException(
                 $"Election '{election}' has no {nameof(SqlFence)}, and that of another election would refuse its "
                 + $"tokens. Add {nameof(WithSqlFence)}() to it.");
         }
