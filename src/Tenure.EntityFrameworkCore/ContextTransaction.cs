@@ -22,7 +22,8 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         DbContext context, Tick? tick, Func<CancellationToken, Task<T>> work, IsolationLevel level, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        (string name, string method) = (context.GetType().Name, MethodFor(tick is not null));
+        string name = context.GetType().Name;
+        string method = MethodFor(tick is not null);
         LeaderContext leader = ContextFences.Of(context)?.Find(context) ?? throw new InvalidOperationException(
             $"{name} is not fenced here. Call {method} in the leader work of an election with FenceDbContext<{name}>().");
         if (tick is not null) leader.Fence.ThrowIfForeign(tick);

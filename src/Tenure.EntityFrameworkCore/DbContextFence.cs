@@ -114,13 +114,14 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
     {
         string name = typeof(TContext).Name;
         if (!isRegistered) return $"it is not registered. Call services.AddDbContext<{name}>(...).";
-        if (context is null ? !TakesOptions() : ContextFences.Of(context) is null)
+        bool usesOptions = context is null ? TakesOptions() : ContextFences.Of(context) is not null;
+        if (!usesOptions)
             return "it does not use the options of AddDbContext. Give it a constructor that passes "
                 + $"DbContextOptions<{name}> to its base class.";
         if (context is null) return null;
-        return context.Database.IsRelational() && (dialect ?? Providers.DefaultDialect(context.Database.ProviderName)) is not null
-            ? null
-            : Providers.Unsupported(context.Database.ProviderName);
+        string? provider = context.Database.ProviderName;
+        bool hasDialect = dialect is not null || Providers.DefaultDialect(provider) is not null;
+        return context.Database.IsRelational() && hasDialect ? null : Providers.Unsupported(provider);
     }
 
     private static bool TakesOptions() => typeof(TContext).GetConstructors().SelectMany(constructor => constructor.GetParameters())

@@ -7,7 +7,8 @@ internal static class MissingFence
 {
     public static FenceException Of(DbContext context, SqlFence fence, FenceException cause, string advice = "")
     {
-        (string kind, string create) = fence.IsGroup ? ("group", "CreateGroupFence") : ("election", "CreateFence");
+        string kind = fence.IsGroup ? "group" : "election";
+        string create = fence.IsGroup ? "CreateGroupFence" : "CreateFence";
         return new FenceException(
             cause.Problem,
             $"The database '{context.Database.GetDbConnection().Database}' of {context.GetType().Name} has no fence for the {kind} "

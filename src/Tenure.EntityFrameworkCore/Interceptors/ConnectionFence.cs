@@ -90,7 +90,8 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     private LeaderContext? OnOpened(ConnectionEndEventData eventData)
     {
         if (fences.Find(eventData.Context) is not { } leader) return null;
-        (leader.State.IsOpening, leader.State.MayHaveChangedSchema) = (false, false);
+        leader.State.IsOpening = false;
+        leader.State.MayHaveChangedSchema = false;
         return leader;
     }
 

@@ -15,7 +15,8 @@ internal static partial class Writes
     /// </remarks>
     public static bool MayWrite(DbCommand command, CommandEventData eventData)
     {
-        (DbContext context, string text) = (eventData.Context!, command.CommandText);
+        DbContext context = eventData.Context!;
+        string text = command.CommandText;
         if (eventData.CommandSource == CommandSource.FromSqlQuery) return FunctionsCanWrite(context) || !QueryText.OnlySelects(text);
         if (eventData.CommandSource != CommandSource.LinqQuery) return true;
         if (!FunctionsCanWrite(context)) return false;

@@ -41,7 +41,10 @@ public sealed class GroupFence<TFence> : IGroupFence
         ArgumentNullException.ThrowIfNull(own);
         ArgumentNullException.ThrowIfNull(open);
         ArgumentNullException.ThrowIfNull(provision);
-        (Group, _own, _open, _provision) = (group, own, open, provision);
+        Group = group;
+        _own = own;
+        _open = open;
+        _provision = provision;
     }
 
     /// <summary>The group's name.</summary>

@@ -30,21 +30,23 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
         lock (Gate) return _highest >= token;
     }
 
-    public bool HasRaised(FenceRow row, FencingToken token) => In(row.Place).Raised == token;
+    public bool HasRaised(FenceRow row, FencingToken token) => ProgressIn(row.Place).Raised == token;
 
     /// <summary>Call this when the row is behind. A database that was restored may have accepted former leaders again.</summary>
     public void Forget((string Server, string Database) place, FencingToken token)
     {
-        Progress progress = In(place);
+        Progress progress = ProgressIn(place);
         if (progress.Raised == token) Conditions.OnTokenLost();
-        (progress.Cleared, progress.Raised) = (null, null);
+        progress.Cleared = null;
+        progress.Raised = null;
     }
 
     /// <summary>Call this when the row has the token durably, and the sessions of former leaders have ended.</summary>
     public void OnRaised((string Server, string Database) place, FencingToken token)
     {
-        Progress progress = In(place);
-        (progress.Cleared, progress.Raised) = (token, token);
+        Progress progress = ProgressIn(place);
+        progress.Cleared = token;
+        progress.Raised = token;
         Conditions.OnTokenStored();
         lock (Gate)
         {
@@ -57,7 +59,9 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
     {
         await ReopenCheck.HandOverAsync(row.Connection, token);
         long began = Stopwatch.GetTimestamp();
-        bool wasRaised = HasRaised(row, token), wasBehind = false, isStored = false;
+        bool wasRaised = HasRaised(row, token);
+        bool wasBehind = false;
+        bool isStored = false;
         while (true)
         {
             try
@@ -102,7 +106,7 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
     /// <param name="cancellationToken">Ends the wait.</param>
     public async Task EndStragglersAsync(FenceRow row, FencingToken token, long? began, CancellationToken cancellationToken)
     {
-        if (In(row.Place).Cleared == token) return;
+        if (ProgressIn(row.Place).Cleared == token) return;
         TimeSpan grace = TimeSpan.FromMilliseconds(FenceTable.WaitTimeout);
         List<long> left = await row.StragglersAsync(token, cancellationToken);
         long listed = Stopwatch.GetTimestamp();
@@ -116,7 +120,7 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
             left = [.. left.Intersect(await row.StragglersAsync(token, cancellationToken))];
         }
 
-        In(row.Place).Cleared = token;
+        ProgressIn(row.Place).Cleared = token;
     }
 
     public static FenceException Busy(FenceRow row, DbException? exception) => new(
@@ -133,12 +137,15 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
         else if (await other.FenceLeadersAsync([token], cancellationToken) is [var refusal]) throw refusal;
     }
 
-    private Progress In((string Server, string Database) place)
+    private Progress ProgressIn((string Server, string Database) place)
     {
         lock (Gate)
         {
-            if ((_first ??= new Progress(place)).Place == place) return _first;
-            return (_others ??= []).TryGetValue(place, out Progress? other) ? other : _others[place] = new Progress(place);
+            _first ??= new Progress(place);
+            if (_first.Place == place) return _first;
+            _others ??= [];
+            if (!_others.ContainsKey(place)) _others.Add(place, new Progress(place));
+            return _others[place];
         }
     }
 

@@ -14,7 +14,8 @@ internal sealed partial class FenceRow
     {
         if (statement is null) return;
         await using DbCommand command = connection.CreateCommand();
-        (command.CommandText, command.Transaction) = (statement, transaction);
+        command.CommandText = statement;
+        command.Transaction = transaction;
         await command.ExecuteNonQueryAsync();
     }
 }

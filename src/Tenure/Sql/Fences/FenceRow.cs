@@ -171,8 +171,11 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         return ending;
     }
 
-    private static bool Has(FencingToken token, FenceStatus status) =>
-        status.Refusal(token) is { } problem ? throw FenceRefusedException.By("sql", problem, token, status) : status.Highest == token;
+    private static bool Has(FencingToken token, FenceStatus status)
+    {
+        if (status.Refusal(token) is FenceProblem problem) throw FenceRefusedException.By("sql", problem, token, status);
+        return status.Highest == token;
+    }
 
     /// <summary>
     /// Runs a command that commits. If its wait for a standby is cancelled, PostgreSQL reports success with a warning, and

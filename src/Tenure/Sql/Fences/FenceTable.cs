@@ -132,10 +132,15 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     }
 
     /// <summary>Whether the text can name a table in every database without quotes: <c>table</c> or <c>schema.table</c>.</summary>
-    public static bool IsName(string text) =>
-        text.Split('.') is { Length: <= 2 } parts
-        && parts.All(part =>
-            part.Length > 0 && !char.IsAsciiDigit(part[0]) && part.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'));
+    public static bool IsName(string text)
+    {
+        string[] parts = text.Split('.');
+        return parts.Length <= 2 && parts.All(IsIdentifier);
+
+        static bool IsIdentifier(string part) => part.Length > 0
+            && !char.IsAsciiDigit(part[0])
+            && part.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
+    }
 
     /// <summary>A condition for a row that has this token, and is neither damaged nor of a later version.</summary>
     protected string Has(string scope, FencingToken token) =>

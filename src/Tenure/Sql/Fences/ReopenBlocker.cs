@@ -15,7 +15,9 @@ internal sealed class ReopenBlocker : IDisposable
 
     public ReopenBlocker(DbConnection connection, SqlProvider provider, Func<Exception> error)
     {
-        (_connection, _provider, _error) = (connection, provider, error);
+        _connection = connection;
+        _provider = provider;
+        _error = error;
         connection.StateChange += OnStateChange;
     }
 

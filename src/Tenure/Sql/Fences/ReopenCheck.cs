@@ -60,20 +60,44 @@ internal sealed class ReopenCheck
 
     private ReopenCheck(DbTransaction transaction, FenceRow row, FencingToken token, TransactionKind kind, Func<bool>? isHeld)
     {
-        (_connection, _transaction, _row, _token, _kind, _isHeld) = (row.Connection, transaction, row, token, kind, isHeld);
+        _connection = row.Connection;
+        _transaction = transaction;
+        _row = row;
+        _token = token;
+        _kind = kind;
+        _isHeld = isHeld;
         _isFlowKnown = _leadership is not null;
     }
 
     /// <summary>Whether the caller's next transaction will not begin through the fence, which then could not end a read-only one.</summary>
     private bool IsBorrowed => _kind == TransactionKind.Borrowed && _isHeld is null;
 
-    private bool IsOwnFlow =>
-        _isHeld?.Invoke() == true || (_leadership is not null ? Leadership.Current == _leadership : Flow.Value == _flow);
+    private bool IsOwnFlow
+    {
+        get
+        {
+            if (_isHeld?.Invoke() == true) return true;
+            return _leadership is null ? Flow.Value == _flow : Leadership.Current == _leadership;
+        }
+    }
 
     /// <summary>Whether the connection has passed to other code, or to a later leadership in the same flow.</summary>
-    private bool IsHandedOn => IsOwnFlow
-        ? _leadership is null && _token.Writes?.NewestToken is { } newest && newest.Scope == _token.Scope && newest > _token
-        : _isFlowKnown || _lostTransaction?.TryGetTarget(out _) != true;
+    private bool IsHandedOn
+    {
+        get
+        {
+            if (IsOwnFlow) return _leadership is null && HasNewerToken;
+            // Code that no longer refers to the lost transaction cannot continue it.
+            bool isTransactionReachable = _lostTransaction is not null && _lostTransaction.TryGetTarget(out _);
+            return _isFlowKnown || !isTransactionReachable;
+        }
+    }
+
+    private bool HasNewerToken =>
+        _token.Writes?.NewestToken is FencingToken newest && newest.Scope == _token.Scope && newest > _token;
+
+    /// <summary>Whether the application may assume that it is still in a transaction whose session has ended.</summary>
+    private bool MayContinueLostTransaction => _transaction is null && _kind != TransactionKind.Implicit && !IsHandedOn;
 
     /// <summary>Identifies the caller's flow. Call this outside an async method, or the caller does not keep the mark.</summary>
     public static void MarkFlow() => Flow.Value ??= new object();
@@ -91,8 +115,7 @@ internal sealed class ReopenCheck
         // A fenced context knows better who uses its connection than an application's additional CheckAsync.
         if (isHeld is null && known?._transaction == transaction && known._isHeld?.Invoke() == true) return;
         // Only a new transaction of its own shows that the application is done with the one that it has lost.
-        if (kind == TransactionKind.Implicit && known is { _transaction: null, _kind: not TransactionKind.Implicit, IsHandedOn: false })
-            return;
+        if (kind == TransactionKind.Implicit && known?.MayContinueLostTransaction == true) return;
         Stop(row.Connection);
         ReopenCheck check = new(transaction, row, token, kind, isHeld);
         Checks.AddOrUpdate(row.Connection, check);
@@ -122,7 +145,8 @@ internal sealed class ReopenCheck
     /// <summary>Lets a later leadership use a connection that an earlier one has lost.</summary>
     public static async Task HandOverAsync(DbConnection connection, FencingToken token)
     {
-        if (Find(connection) is not { } check || check._token.Scope != token.Scope || check._token >= token) return;
+        ReopenCheck? check = Find(connection);
+        if (check is null || check._token.Scope != token.Scope || check._token >= token) return;
         await check.EndReadOnlyAsync();
         Stop(connection);
     }
@@ -130,7 +154,8 @@ internal sealed class ReopenCheck
     /// <summary>Begins a fenced transaction in place of a read-only one. If that fails, the connection must not stay writable.</summary>
     public static async Task<DbTransaction> WhileWritableAsync(DbConnection connection, Func<Task<DbTransaction>> begin)
     {
-        if (Find(connection) is not { _isReadOnly: true } check) return await begin();
+        ReopenCheck? check = Find(connection);
+        if (check is null || !check._isReadOnly) return await begin();
         try
         {
             check._wasReadOnly = true;

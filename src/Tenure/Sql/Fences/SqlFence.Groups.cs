@@ -87,8 +87,8 @@ public sealed partial class SqlFence
     internal string HighestTokenQuery(SqlDialect dialect)
     {
         FenceTable table = SqlProviders.Of(dialect).Fences(_options.Table);
-        (string query, string scope) =
-            IsGroup ? (table.Partitions.ReadHighest, GroupRows.PrefixOf(Scope)) : (table.Read, Uri.EscapeDataString(Scope));
+        string query = IsGroup ? table.Partitions.ReadHighest : table.Read;
+        string scope = IsGroup ? GroupRows.PrefixOf(Scope) : Uri.EscapeDataString(Scope);
         return $"{query.Replace("@scope", $"'{scope}'", StringComparison.Ordinal)};";
     }
 

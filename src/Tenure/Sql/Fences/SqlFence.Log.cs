@@ -108,8 +108,9 @@ public sealed partial class SqlFence
         try
         {
             List<SqlLogEntry> entries = await log.ReadEntriesAsync(after ?? 0, maxCount, cancellationToken);
-            if (entries is not [{ Number: var first }, ..]) return entries;
-            if (first - 1 != (after ?? first - 1)) throw Trimmed(scope, after.GetValueOrDefault(), first);
+            if (entries.Count == 0) return entries;
+            long first = entries[0].Number;
+            if (after is long processed && first != processed + 1) throw Trimmed(scope, processed, first);
             // If somebody has deleted an entry by hand, the page ends before it, and the next read reports it.
             return [.. entries.TakeWhile((entry, index) => entry.Number == first + index)];
         }

@@ -29,7 +29,7 @@ public sealed partial class SqlFence
     private FenceTable? _table;
 
     /// <summary>The condition that was requested last. Its text is part of every fenced statement.</summary>
-    private Tuple<FenceTable, FencingToken, string>? _condition;
+    private CachedCondition? _condition;
 
     /// <param name="scope">The election whose tokens the fence accepts.</param>
     /// <param name="options">The table, the database and the time limit.</param>
@@ -146,9 +146,10 @@ public sealed partial class SqlFence
         raiser.Conditions.Track(connection, token);
         FenceTable table = Table(connection);
         table.Show(connection, transaction: null, token);
-        if (_condition is { } known && known.Item1 == table && known.Item2 == token) return known.Item3;
+        CachedCondition? last = _condition;
+        if (last is not null && last.Table == table && last.Token == token) return last.Text;
         string condition = table.Condition(Uri.EscapeDataString(raiser.Scope), token);
-        _condition = Tuple.Create(table, token, condition);
+        _condition = new CachedCondition(table, token, condition);
         return condition;
     }
 
@@ -195,4 +196,6 @@ public sealed partial class SqlFence
     private InvalidOperationException NotRaised(FencingToken token) => new(
         $"The fence of the election '{Scope}' has to know the token {token} first: "
         + $"call {nameof(RaiseAsync)}, and then begin the transaction.");
+
+    private sealed record CachedCondition(FenceTable Table, FencingToken Token, string Text);
 }

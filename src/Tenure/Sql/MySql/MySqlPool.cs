@@ -13,18 +13,24 @@ internal static class MySqlPool
     public const string Fix = "set ConnectionReset=true, or the pool passes the leader's token on to requests.";
 
     /// <summary>Each fenced write calls this, and usually for the same pool.</summary>
-    private static Tuple<Type, string, bool>? _last;
+    private static Pool? _last;
 
     public static bool KeepsMarks(DbConnection connection)
     {
-        (Type driver, string text) = (connection.GetType(), connection.ConnectionString);
-        if (_last is { } last && last.Item1 == driver && last.Item2 == text) return last.Item3;
+        Type driver = connection.GetType();
+        string text = connection.ConnectionString;
+        Pool? last = _last;
+        if (last is not null && last.Driver == driver && last.ConnectionString == text) return last.KeepsMarks;
         DbConnectionStringBuilder settings = new() { ConnectionString = text };
         bool resetsByDefault = driver.Namespace != "MySql.Data.MySqlClient";
-        bool keepsMarks = (Flag("Pooling") ?? true) && !(Flag("ConnectionReset") ?? Flag("Connection Reset") ?? resetsByDefault);
-        _last = Tuple.Create(driver, text, keepsMarks);
+        bool isPooled = Flag("Pooling") ?? true;
+        bool resets = Flag("ConnectionReset") ?? Flag("Connection Reset") ?? resetsByDefault;
+        bool keepsMarks = isPooled && !resets;
+        _last = new Pool(driver, text, keepsMarks);
         return keepsMarks;
 
         bool? Flag(string key) => settings.TryGetValue(key, out object? value) ? $"{value}".ToUpperInvariant() is "TRUE" or "YES" : null;
     }
+
+    private sealed record Pool(Type Driver, string ConnectionString, bool KeepsMarks);
 }

@@ -59,6 +59,7 @@ internal sealed class SqlServerPartitionStatements(SqlServerFenceTable table) : 
         IEnumerable<string> rows = tokens.Select(token => string.Create(
             CultureInfo.InvariantCulture,
             $"""<row scope="{Uri.EscapeDataString(token.Scope)}" number="{token.Number}" token="{token}"/>"""));
-        (parameter.DbType, parameter.Value) = (DbType.Xml, $"<batch>{string.Concat(rows)}</batch>");
+        parameter.DbType = DbType.Xml;
+        parameter.Value = $"<batch>{string.Concat(rows)}</batch>";
     }
 }

@@ -68,7 +68,8 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
     private async Task CompareAsync(List<FencingToken> tokens, FenceStatus own, CancellationToken cancellationToken)
     {
         Dictionary<string, StoredFence> found = await rows.ReadAsync(tokens, cancellationToken);
-        (_behind, _missing) = ([], []);
+        _behind = [];
+        _missing = [];
         foreach (FencingToken token in tokens)
         {
             FenceStatus status = new(token.Scope, Highest: null);

@@ -18,10 +18,11 @@ internal sealed class OtherKindRows(string name, FenceTable table, DbConnection 
     private readonly GroupRows _rows = new(name, table.Provider.Fences(table.Name, isForGroup: true), connection);
 
     /// <summary>If the group's own row shows that a leader has followed this owner, returns a token that refuses the owner.</summary>
-    public static FencingToken? LeaderAfter(FencingToken token, FenceStatus own) =>
-        token.Number <= own.Highest?.Number
-            ? FencingToken.Create(token.Scope, Math.Max(own.Highest.Number, token.Number + 1), Leader)
-            : null;
+    public static FencingToken? LeaderAfter(FencingToken token, FenceStatus own)
+    {
+        if (own.Highest is null || own.Highest.Number < token.Number) return null;
+        return FencingToken.Create(token.Scope, Math.Max(own.Highest.Number, token.Number + 1), Leader);
+    }
 
     public static FenceRefusedException? RefusalOf(FencingToken token, FenceStatus own) => LeaderAfter(token, own) is { } leader
         ? FenceRefusedException.By("sql", FenceProblem.StaleToken, token, new(token.Scope, leader))
@@ -70,8 +71,9 @@ internal sealed class OtherKindRows(string name, FenceTable table, DbConnection 
         foreach (FencingToken[] batch in tokens.Chunk(BatchRaise.MaxSize))
         {
             BatchRaise raise = new(_rows, token => new FenceRaiser(token.Scope, options, name), options);
-            if ((await raise.RunAsync([.. batch], cancellationToken)).Find(refusal => refusal.Problem == FenceProblem.Busy) is { } busy)
-                throw new FenceException(FenceProblem.Busy, busy.Message);
+            List<FenceRefusedException> refusals = await raise.RunAsync([.. batch], cancellationToken);
+            FenceRefusedException? busy = refusals.Find(refusal => refusal.Problem == FenceProblem.Busy);
+            if (busy is not null) throw new FenceException(FenceProblem.Busy, busy.Message);
         }
 
         await TryRaiseAsync(_rows.Own, FencingToken.Create(name, below, Leader), cancellationToken);

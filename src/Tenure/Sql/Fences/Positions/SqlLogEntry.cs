@@ -4,7 +4,11 @@ namespace Tenure;
 public sealed class SqlLogEntry
 {
     /// <summary>Creates an entry, for example to test a reader.</summary>
-    public SqlLogEntry(long number, ReadOnlyMemory<byte> content) => (Number, Content) = (number, content);
+    public SqlLogEntry(long number, ReadOnlyMemory<byte> content)
+    {
+        Number = number;
+        Content = content;
+    }
 
     /// <summary>The entry's position. The first entry has 1, and each later one has the next number.</summary>
     public long Number { get; }

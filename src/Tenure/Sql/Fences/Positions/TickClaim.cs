@@ -28,14 +28,16 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         for (int conflicts = 0; conflicts < MaxConflicts; conflicts++)
         {
             DbTransaction transaction = await fence.BeginAsync(row, token, level, cancellationToken);
-            bool isStored = false, hasTriedToCreate = unusable is not null;
+            bool isStored = false;
+            bool hasTriedToCreate = unusable is not null;
             unusable = null;
             try
             {
                 if (await LockAsync(PositionTables.TickKind, first: _time - 1) is not var (last, now)) continue;
                 if (await LockAsync(PositionTables.TransactionKind, first: 0) is not var (lastId, _)) continue;
                 if (tick.IsCoveredBy(last)) return Skip(last, lastId, now);
-                if (!(isStored = await TryStoreAsync(transaction, last, lastId, cancellationToken))) continue;
+                isStored = await TryStoreAsync(transaction, last, lastId, cancellationToken);
+                if (!isStored) continue;
                 return transaction;
             }
             catch (DbException exception) when (row.Classify(exception) == SqlErrorKind.Conflict)
