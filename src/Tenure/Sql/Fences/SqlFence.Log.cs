@@ -102,7 +102,7 @@ public sealed partial class SqlFence
         ArgumentOutOfRangeException.ThrowIfNegative(after ?? 0, nameof(after));
         ArgumentOutOfRangeException.ThrowIfLessThan(maxCount, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(maxCount, MaxPageSize);
-        PositionRows log = new(scope, Row(connection, scope));
+        PositionRows log = new(Row(connection, scope));
         bool wasClosed = connection.State == ConnectionState.Closed;
         if (wasClosed) await connection.OpenAsync(cancellationToken);
         try
@@ -133,7 +133,7 @@ public sealed partial class SqlFence
         ArgumentNullException.ThrowIfNull(token);
         FenceRow row = Row(transaction.Connection ?? throw new InvalidOperationException("The transaction has already ended."), token);
         if (!await row.LockAsync(transaction, token, cancellationToken)) throw NotRaised(token);
-        PositionRows log = new(row.Scope, row);
+        PositionRows log = new(row);
         try
         {
             await change(log);

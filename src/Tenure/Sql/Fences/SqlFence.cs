@@ -64,7 +64,7 @@ public sealed partial class SqlFence
         CallerContext.Leave();
         FenceRow row = IsGroup ? Rows(connection).Own : Row(connection, Scope);
         await row.ProvisionAsync(cancellationToken);
-        await new PositionRows(Scope, row).TryCreateAsync(cancellationToken);
+        await new PositionRows(row).TryCreateAsync(cancellationToken);
         await row.ReadAsync(cancellationToken);
     }
 

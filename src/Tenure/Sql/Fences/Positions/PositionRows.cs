@@ -3,9 +3,8 @@ using System.Data.Common;
 namespace Tenure;
 
 /// <summary>The positions and the log of one election, as one connection reaches them.</summary>
-/// <param name="scope">The election.</param>
 /// <param name="fence">The election's fence, on the same connection.</param>
-internal sealed class PositionRows(string scope, FenceRow fence)
+internal sealed class PositionRows(FenceRow fence)
 {
     private readonly PositionTables _tables = fence.Table.Positions;
 
@@ -108,7 +107,7 @@ internal sealed class PositionRows(string scope, FenceRow fence)
         string grant = _tables.CurrentUser is null ? "" : $" {_tables.Grant(user ?? "your_user")};";
         return new FenceException(
             FenceProblem.NotProvisioned,
-            $"The election '{scope}' needs the tables {_tables.PositionName} and {_tables.LogName}, but they are missing or this "
+            $"The election '{fence.Scope}' needs the tables {_tables.PositionName} and {_tables.LogName}, but they are missing or this "
             + $"database user may not use them. Run this once, as an administrator: {create};{grant}",
             inner);
     }

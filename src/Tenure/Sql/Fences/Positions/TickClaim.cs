@@ -17,7 +17,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     /// <summary>How far the clock of a replica may be ahead of the database's, in seconds.</summary>
     private const int MaxClockSkew = 60;
 
-    private readonly PositionRows _positions = new(fence.Scope, row);
+    private readonly PositionRows _positions = new(row);
     private readonly long _time = tick.Time.ToUnixTimeMilliseconds();
     private readonly long _id = Random.Shared.NextInt64(1, long.MaxValue);
 
