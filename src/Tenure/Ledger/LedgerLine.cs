@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
-using Tenure.Protocols.Raft;
 
 namespace Tenure;
 
@@ -15,6 +14,9 @@ internal static class LedgerLine
 
     /// <summary>The template's own text is among the values of an event.</summary>
     private const string Template = "{OriginalFormat}";
+
+    /// <summary>Raft's term is a number, of a type that only the server knows.</summary>
+    private const string TermField = "term";
 
     // The line never becomes part of a web page, so letters of all scripts can stay readable. Line ends are escaped.
     private static readonly JsonWriterOptions Format = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -64,8 +66,8 @@ internal static class LedgerLine
             case ulong id: // Many readers of JSON would round such a number.
                 json.WriteString(name, id.ToString("x", CultureInfo.InvariantCulture));
                 break;
-            case Term term:
-                json.WriteNumber(name, term.Value);
+            case not null when name == TermField && ulong.TryParse(value.ToString(), out ulong term):
+                json.WriteNumber(name, term);
                 break;
             case bool isTrue:
                 json.WriteBoolean(name, isTrue);
