@@ -13,7 +13,7 @@ using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Watches;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node;

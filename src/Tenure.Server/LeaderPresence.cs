@@ -1,5 +1,5 @@
 using Tenure.Node;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Server;
 

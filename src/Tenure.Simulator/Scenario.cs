@@ -1,6 +1,6 @@
 using Tenure.Node;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Clients;
 using Tenure.Simulator.Faults;
 using Tenure.Simulator.Hosts;

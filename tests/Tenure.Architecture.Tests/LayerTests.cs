@@ -8,13 +8,15 @@ public sealed class LayerTests
     private static readonly Dictionary<string, string[]> Knows = new()
     {
         ["Tenure.Protocols"] = [],
+        ["Tenure.Raft"] = ["Tenure.Protocols"],
         ["Tenure.Store"] = [],
         ["Tenure.Wire"] = ["Google.Protobuf", "Grpc.Tools"],
         ["Tenure.Explain"] = [],
-        ["Tenure.Node"] = ["Tenure.Protocols", "Tenure.Store", AspNetCore],
+        ["Tenure.Common"] = [],
+        ["Tenure.Node"] = ["Tenure.Common", "Tenure.Raft", "Tenure.Store", AspNetCore],
         ["Tenure"] =
         [
-            "Tenure.Analyzers", "Tenure.Protocols", "Tenure.Wire", "Cronos", "Grpc.Net.Client",
+            "Tenure.Analyzers", "Tenure.Common", "Tenure.Protocols", "Tenure.Wire", "Cronos", "Grpc.Net.Client",
             "Microsoft.Extensions.Diagnostics.HealthChecks", "Microsoft.Extensions.Hosting", "Microsoft.Extensions.Http",
         ],
         ["Tenure.Analyzers"] = ["Microsoft.CodeAnalysis.CSharp.Workspaces"],
@@ -71,6 +73,7 @@ public sealed class LayerTests
 
     [Theory]
     [InlineData("Tenure.Protocols")]
+    [InlineData("Tenure.Raft")]
     [InlineData("Tenure.Store")]
     [InlineData("Tenure.Wire")]
     [InlineData("Tenure.Explain")]

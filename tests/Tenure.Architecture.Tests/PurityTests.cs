@@ -23,6 +23,7 @@ public sealed class PurityTests
 
     [Theory]
     [InlineData("Tenure.Protocols")]
+    [InlineData("Tenure.Raft")]
     [InlineData("Tenure.Store")]
     [InlineData("Tenure.Wire")]
     public void Layer_0_is_pure(string assembly) => ImpureUses(assembly).ShouldBeEmpty();

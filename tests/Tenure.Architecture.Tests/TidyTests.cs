@@ -48,7 +48,8 @@ public sealed partial class TidyTests
     /// <summary>The framework's own flush hides a failure of the disk.</summary>
     [Fact]
     public void Files_are_made_durable_in_one_place() =>
-        FilesWith(FrameworkFlush()).Where(file => file.StartsWith("src/", StringComparison.Ordinal)).ShouldBe(["src/Durable.cs"]);
+        FilesWith(FrameworkFlush()).Where(file => file.StartsWith("src/", StringComparison.Ordinal))
+            .ShouldBe(["src/Tenure.Common/Durable.cs"]);
 
     [Fact]
     public void No_test_sleeps_and_hopes() => FilesWith(Pause())

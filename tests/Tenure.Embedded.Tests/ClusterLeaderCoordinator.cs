@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Contract;
 using Tenure.Node;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Embedded.Tests;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Contract;
 using Tenure.Node;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Embedded.Tests;
 

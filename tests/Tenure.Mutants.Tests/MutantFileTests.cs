@@ -14,7 +14,7 @@ public sealed class MutantFileTests
         """;
 
     private const string Change = """
-        file: src/Tenure.Protocols/Raft/Candidate.cs
+        file: src/Tenure.Raft/Candidate.cs
         --- text
             dare();
         --- replacement
@@ -28,8 +28,8 @@ public sealed class MutantFileTests
         Mutant mutant = MutantFile.Parse("timid", $"{Head}\n\n{Change}\n");
         mutant.Does.ShouldBe("A candidate never dares.");
         mutant.Finder.ShouldBe(new SimulatorFinder());
-        mutant.Project.ShouldBe("src/Tenure.Protocols");
-        mutant.ApplyTo("src/Tenure.Protocols/Raft/Candidate.cs", "    dare();\n").ShouldBe("    wait();\n");
+        mutant.Project.ShouldBe("src/Tenure.Raft");
+        mutant.ApplyTo("src/Tenure.Raft/Candidate.cs", "    dare();\n").ShouldBe("    wait();\n");
     }
 
     [Theory]
@@ -65,7 +65,7 @@ public sealed class MutantFileTests
     [Fact]
     public void Only_the_product_is_changed() =>
         Should.Throw<BadInputException>(() => MutantFile.Parse("timid", $"{Head}\n{Change.Replace("src/", "tests/")}"))
-            .Message.ShouldBe("mutant timid: its file 'tests/Tenure.Protocols/Raft/Candidate.cs' is not below src/");
+            .Message.ShouldBe("mutant timid: its file 'tests/Tenure.Raft/Candidate.cs' is not below src/");
 
     [Fact]
     public void A_mutant_that_changes_nothing_is_refused() =>
@@ -76,6 +76,6 @@ public sealed class MutantFileTests
     [InlineData("    dare();\n    dare();\n", 2)]
     public void A_text_that_does_not_occur_there_once_is_refused(string source, int count) =>
         Should.Throw<BadInputException>(
-            () => MutantFile.Parse("timid", $"{Head}\n{Change}").ApplyTo("src/Tenure.Protocols/Raft/Candidate.cs", source))
+            () => MutantFile.Parse("timid", $"{Head}\n{Change}").ApplyTo("src/Tenure.Raft/Candidate.cs", source))
             .Message.ShouldStartWith($"mutant timid: its text occurs {count} times in src/");
 }

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Tests;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Traces;
 

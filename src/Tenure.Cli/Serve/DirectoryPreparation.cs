@@ -5,7 +5,7 @@ using Tenure.Node;
 using Tenure.Node.Disk;
 using Tenure.Node.Members;
 using Tenure.Node.Recovery;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Cli.Serve;
 

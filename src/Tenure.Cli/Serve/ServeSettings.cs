@@ -6,7 +6,7 @@ using Tenure.Node.Log;
 using Tenure.Node.Members;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Server.Access;
 using Tenure.Server.Connections;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using Tenure.Cli.Parsing;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Cli.Serve;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Tenure.Node;
-using Tenure.Protocols.ClusterLeader;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
+using Tenure.Raft.ClusterLeader;
 using Tenure.Store;
 
 namespace Tenure.Embedded;

@@ -1,8 +1,8 @@
 using Tenure.Node;
 using Tenure.Protocols;
-using Tenure.Protocols.ClusterLeader;
 using Tenure.Protocols.Leases;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
+using Tenure.Raft.ClusterLeader;
 using Tenure.Store;
 
 namespace Tenure.Embedded;

@@ -1,7 +1,7 @@
 using Tenure.Node;
-using Tenure.Protocols.ClusterLeader;
 using Tenure.Protocols.Leases;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
+using Tenure.Raft.ClusterLeader;
 
 namespace Tenure.Embedded;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Embedded;

@@ -2,7 +2,7 @@ using Tenure.Node;
 using Tenure.Node.Log;
 using Tenure.Node.Members;
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Embedded;
 

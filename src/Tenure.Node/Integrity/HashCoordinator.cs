@@ -1,6 +1,6 @@
 using Tenure.Node.Loop;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Integrity;

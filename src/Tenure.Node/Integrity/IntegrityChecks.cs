@@ -1,7 +1,7 @@
 using Tenure.Node.Loop;
 using Tenure.Node.Peers;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Integrity;
 

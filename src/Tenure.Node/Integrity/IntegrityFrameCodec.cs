@@ -1,6 +1,6 @@
 using System.Buffers;
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Integrity;
 

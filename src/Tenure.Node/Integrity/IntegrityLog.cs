@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Integrity;
 

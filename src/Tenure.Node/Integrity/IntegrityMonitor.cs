@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Tenure.Node.Loop;
 using Tenure.Node.Observation;
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Integrity;

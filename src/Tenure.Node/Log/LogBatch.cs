@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Log;
 

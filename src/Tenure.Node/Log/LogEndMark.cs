@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Tenure.Node.Disk;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Log;
 

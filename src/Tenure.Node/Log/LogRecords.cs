@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Log;
 

@@ -3,7 +3,7 @@ using Tenure.Node.Members;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Watches;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 using Invariant = Tenure.Protocols.Invariant;
 using InvariantException = Tenure.Protocols.InvariantException;

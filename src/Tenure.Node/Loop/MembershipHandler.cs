@@ -2,7 +2,7 @@ using Tenure.Node.Leases;
 using Tenure.Node.Members;
 using Tenure.Node.Peers;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 using InvariantException = Tenure.Protocols.InvariantException;
 

@@ -2,7 +2,7 @@ using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Watches;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Loop;

@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Loop;
 

@@ -6,7 +6,7 @@ using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Loop;

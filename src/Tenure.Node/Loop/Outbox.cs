@@ -1,7 +1,7 @@
 using Tenure.Node.Integrity;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Loop;

@@ -1,7 +1,7 @@
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Loop;
 

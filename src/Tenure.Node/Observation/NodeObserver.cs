@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Observation;
 

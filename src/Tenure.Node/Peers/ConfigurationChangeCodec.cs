@@ -1,5 +1,5 @@
 using System.Buffers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Peers;
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Peers;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Peers;
 

@@ -1,5 +1,5 @@
 using Tenure.Node.Members;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Peers;
 

@@ -1,4 +1,4 @@
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Peers;

@@ -4,7 +4,7 @@ using Tenure.Node.Disk;
 using Tenure.Node.Log;
 using Tenure.Node.Members;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Recovery;

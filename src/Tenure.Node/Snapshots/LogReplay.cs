@@ -1,6 +1,6 @@
 using Tenure.Node.Log;
 using Tenure.Node.Loop;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Snapshots;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Tenure.Node.Disk;
 using Tenure.Node.Members;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Snapshots;
 

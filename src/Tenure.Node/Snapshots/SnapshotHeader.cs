@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Tenure.Node.Disk;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Snapshots;
 

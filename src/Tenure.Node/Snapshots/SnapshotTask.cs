@@ -1,5 +1,5 @@
 using Tenure.Node.Loop;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Snapshots;
 

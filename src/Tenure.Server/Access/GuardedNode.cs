@@ -1,7 +1,7 @@
 using Tenure.Node;
 using Tenure.Node.Leases;
 using Tenure.Node.Watches;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Server.Access;

@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using Tenure.Node;
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Server.Dashboard;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 using Tenure.Node.Observation;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Server.Dashboard;
 

@@ -1,6 +1,6 @@
 using Tenure.Node;
 using Tenure.Node.Observation;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Server.Dashboard;
 

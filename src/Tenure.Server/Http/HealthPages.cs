@@ -2,9 +2,9 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Tenure.Node;
-using Tenure.Protocols.Raft;
-using Tenure.Server.Mapping;
+using Tenure.Raft;
 using Tenure.Server.Maintenance;
+using Tenure.Server.Mapping;
 using Tenure.Store;
 
 namespace Tenure.Server.Http;

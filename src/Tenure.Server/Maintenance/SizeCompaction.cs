@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Tenure.Node;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Server.Maintenance;

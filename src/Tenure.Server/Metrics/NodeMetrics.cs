@@ -1,6 +1,6 @@
 using Tenure.Node;
 using Tenure.Node.Observation;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Server.Maintenance;
 using Tenure.Store;
 

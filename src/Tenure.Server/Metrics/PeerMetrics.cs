@@ -1,7 +1,7 @@
 using Tenure.Node;
 using Tenure.Node.Observation;
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Server.Metrics;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Tenure.Node;
 using Tenure.Node.Observation;
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Server.Metrics;
 

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf.Collections;
 using Tenure.Node;
 using Tenure.Node.Members;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Server.Grpc;
 using Tenure.Wire.Etcd;
 using Proto = Tenure.Wire.Protos;

@@ -1,10 +1,10 @@
 using Google.Protobuf;
 using Tenure.Node;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Server.Grpc;
-using Tenure.Server.Responses;
 using Tenure.Server.Maintenance;
+using Tenure.Server.Responses;
 using Tenure.Store;
 using Tenure.Wire.Etcd;
 using Tenure.Wire.Grpc;

@@ -1,5 +1,5 @@
 using Tenure.Node.Loop;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Checkers.Linearizability;
 using Tenure.Simulator.Clients;
 using Tenure.Simulator.Faults;

@@ -1,4 +1,4 @@
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Histories;
 using Tenure.Simulator.World;
 

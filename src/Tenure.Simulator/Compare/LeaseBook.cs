@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Simulator.Compare;

@@ -1,5 +1,5 @@
 using Tenure.Protocols.Leases;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Network;
 
 namespace Tenure.Simulator.Compare;

@@ -1,5 +1,5 @@
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Simulator.CrashPoints;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Simulator.CrashPoints;
 

@@ -1,7 +1,7 @@
 using Tenure.Node;
 using Tenure.Node.Log;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Disk;
 
 namespace Tenure.Simulator.CrashPoints;

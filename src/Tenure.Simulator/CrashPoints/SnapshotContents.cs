@@ -1,7 +1,7 @@
 using Tenure.Node.Disk;
 using Tenure.Node.Snapshots;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Disk;
 using Tenure.Store;
 

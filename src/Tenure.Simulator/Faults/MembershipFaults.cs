@@ -1,6 +1,6 @@
 using Tenure.Node;
 using Tenure.Node.Members;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Hosts;
 using Tenure.Simulator.World;
 

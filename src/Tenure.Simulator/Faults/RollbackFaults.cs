@@ -1,6 +1,6 @@
 using Tenure.Node.Log;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Disk;
 using Tenure.Simulator.Hosts;
 

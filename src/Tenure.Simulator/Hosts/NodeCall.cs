@@ -1,6 +1,6 @@
 using Tenure.Node;
 using Tenure.Node.Leases;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Simulator.Hosts;

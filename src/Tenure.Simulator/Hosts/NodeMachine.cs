@@ -5,7 +5,7 @@ using Tenure.Node.Members;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Clocks;
 using Tenure.Simulator.Disk;
 using Tenure.Simulator.World;

@@ -4,7 +4,7 @@ using Tenure.Node.Loop;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.World;
 
 namespace Tenure.Simulator.Hosts;

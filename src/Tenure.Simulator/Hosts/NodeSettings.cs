@@ -2,7 +2,7 @@ using Tenure.Node;
 using Tenure.Node.Integrity;
 using Tenure.Node.Members;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Simulator.Hosts;

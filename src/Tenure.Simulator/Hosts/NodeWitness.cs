@@ -2,7 +2,7 @@ using Tenure.Node.Log;
 using Tenure.Node.Loop;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.World;
 
 namespace Tenure.Simulator.Hosts;

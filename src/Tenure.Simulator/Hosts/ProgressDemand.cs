@@ -1,4 +1,4 @@
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Faults;
 using Tenure.Simulator.World;
 using Tenure.Store;

@@ -3,7 +3,7 @@ using Tenure.Node;
 using Tenure.Node.Loop;
 using Tenure.Node.Members;
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Simulator.Hosts;

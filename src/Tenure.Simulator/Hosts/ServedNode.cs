@@ -3,7 +3,7 @@ using Tenure.Node.Leases;
 using Tenure.Node.Loop;
 using Tenure.Node.Peers;
 using Tenure.Node.Watches;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Simulator.Hosts;

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Tenure.Node.Log;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.World;
 
 namespace Tenure.Simulator.Hosts;

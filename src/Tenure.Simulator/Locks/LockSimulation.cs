@@ -1,5 +1,5 @@
 using Tenure.Node;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Hosts;
 using Tenure.Simulator.Network;
 using Tenure.Simulator.World;

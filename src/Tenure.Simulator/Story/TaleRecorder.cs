@@ -1,5 +1,5 @@
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Faults;
 using Tenure.Simulator.World;
 

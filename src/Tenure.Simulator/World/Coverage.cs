@@ -1,6 +1,6 @@
 using Tenure.Node.Integrity;
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Simulator.World;
 

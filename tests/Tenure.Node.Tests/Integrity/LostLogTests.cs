@@ -5,7 +5,7 @@ using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Tests.Log;
 using Tenure.Node.Tests.Loop;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Tests.Integrity;

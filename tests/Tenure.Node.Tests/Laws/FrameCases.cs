@@ -5,7 +5,7 @@ using FsCheck.Fluent;
 using Tenure.Laws;
 using Tenure.Node.Loop;
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Tests.Laws;
 

@@ -3,7 +3,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using Tenure.Laws;
 using Tenure.Node.Log;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Tests.Laws;
 

@@ -2,7 +2,7 @@ using FsCheck.Fluent;
 using Tenure.Laws;
 using Tenure.Node.Log;
 using Tenure.Node.Tests.Log;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Tests.Laws;
 

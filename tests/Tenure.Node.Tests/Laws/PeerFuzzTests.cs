@@ -2,7 +2,7 @@ using System.Buffers;
 using FsCheck.Fluent;
 using Tenure.Laws;
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Tests.Laws;
 

@@ -1,7 +1,7 @@
 using Tenure.Laws;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Tests.Log;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Tests.Laws;

@@ -1,5 +1,5 @@
 using Tenure.Node.Log;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Tests.Log;
 

@@ -1,6 +1,6 @@
 using Tenure.Node.Log;
 using Tenure.Node.Tests.Laws;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Tests.Log;
 

@@ -1,7 +1,7 @@
 using Tenure.Node.Loop;
 using Tenure.Node.Peers;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Tests.Loop;

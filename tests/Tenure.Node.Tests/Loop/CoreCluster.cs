@@ -6,7 +6,7 @@ using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Tests.Log;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Tests.Loop;

@@ -2,7 +2,7 @@ using Tenure.Node.Loop;
 using Tenure.Node.Members;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Tests.Loop;

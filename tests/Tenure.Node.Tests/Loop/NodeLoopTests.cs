@@ -4,7 +4,7 @@ using Tenure.Node.Loop;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Tests.Log;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Tests.Loop;
 

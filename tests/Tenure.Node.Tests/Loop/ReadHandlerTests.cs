@@ -1,6 +1,6 @@
 using Tenure.Node.Loop;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Tests.Loop;
 

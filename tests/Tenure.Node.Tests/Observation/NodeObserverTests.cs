@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Tenure.Node.Observation;
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Tests.Observation;
 

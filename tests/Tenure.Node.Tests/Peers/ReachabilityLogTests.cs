@@ -1,5 +1,5 @@
 using Tenure.Node.Peers;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Node.Tests.Peers;
 

@@ -1,6 +1,6 @@
 using Tenure.Node.Snapshots;
 using Tenure.Node.Tests.Log;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Tests.Snapshots;

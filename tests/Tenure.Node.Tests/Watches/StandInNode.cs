@@ -1,6 +1,6 @@
 using Tenure.Node.Leases;
 using Tenure.Node.Watches;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Store;
 
 namespace Tenure.Node.Tests.Watches;

@@ -1,6 +1,6 @@
-using Tenure.Protocols.ClusterLeader;
 using Tenure.Protocols.Leases;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
+using Tenure.Raft.ClusterLeader;
 
 namespace Tenure.Protocols.Tests.ClusterLeader;
 

@@ -1,5 +1,5 @@
 using Tenure.Laws;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Protocols.Tests.Laws;
 

@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Tenure.Laws;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Protocols.Tests.Laws;
 

@@ -1,4 +1,4 @@
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Protocols.Tests.Raft;
 

@@ -1,4 +1,4 @@
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Traces;
 
 namespace Tenure.Protocols.Tests.Raft;

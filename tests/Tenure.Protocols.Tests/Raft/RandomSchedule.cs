@@ -1,5 +1,5 @@
 using System.Text;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Protocols.Tests.Raft;
 

@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using System.Text;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 
 namespace Tenure.Protocols.Tests.Raft;
 

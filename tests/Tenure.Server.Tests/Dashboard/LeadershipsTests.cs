@@ -1,5 +1,5 @@
 using Tenure.Node.Observation;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Server.Dashboard;
 
 namespace Tenure.Server.Tests.Dashboard;

@@ -3,7 +3,7 @@ using Google.Protobuf;
 using Tenure.Node;
 using Tenure.Node.Leases;
 using Tenure.Node.Watches;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Server.Tests.Client;
 using Tenure.Store;
 using Tenure.Wire.Grpc;

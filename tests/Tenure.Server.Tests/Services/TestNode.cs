@@ -1,6 +1,6 @@
 using System.Net;
 using Tenure.Node;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Server.Tests.Client;
 
 namespace Tenure.Server.Tests.Services;

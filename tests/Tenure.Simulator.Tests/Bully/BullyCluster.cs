@@ -1,5 +1,5 @@
 using Tenure.Protocols;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Bully;
 
 namespace Tenure.Simulator.Tests.Bully;

@@ -1,4 +1,4 @@
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Bully;
 
 namespace Tenure.Simulator.Tests.Bully;

@@ -4,7 +4,7 @@ using Tenure.Node.Loop;
 using Tenure.Node.Members;
 using Tenure.Node.Recovery;
 using Tenure.Node.Snapshots;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Disk;
 using Tenure.Store;
 

@@ -1,5 +1,5 @@
 using Tenure.Node.Log;
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.Disk;
 
 namespace Tenure.Simulator.Tests.Regressions;

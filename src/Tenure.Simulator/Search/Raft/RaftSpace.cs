@@ -1,4 +1,4 @@
-using Tenure.Protocols.Raft;
+using Tenure.Raft;
 using Tenure.Simulator.World;
 
 namespace Tenure.Simulator.Search.Raft;

@@ -1,0 +1,183 @@
+namespace Tenure.Raft;
+
+/// <summary>
+/// Follows a leader, or waits for one until its election timeout. The timeout restarts only when the node is contacted by the
+/// leader or gives a vote (§5.2). If a refused candidate restarted it, too, that candidate could keep a better one from
+/// campaigning.
+/// </summary>
+internal sealed class Follower : RoleState
+{
+    private readonly ForwardedReads _reads;
+    private NodeId _leader;
+    private MonotonicTime _lastContact;
+    private MonotonicTime _electionDeadline;
+
+    /// <summary>The leader's port has refused a connection, so the next election need not wait for timeouts.</summary>
+    private bool _isFastTakeover;
+
+    private Follower(MonotonicTime electionDeadline)
+    {
+        _reads = new ForwardedReads();
+        _electionDeadline = electionDeadline;
+    }
+
+    private Follower(Follower other)
+    {
+        _reads = other._reads.Copy();
+        _leader = other._leader;
+        _lastContact = other._lastContact;
+        _electionDeadline = other._electionDeadline;
+        _isFastTakeover = other._isFastTakeover;
+    }
+
+    public override Role Role => Role.Follower;
+
+    public override NodeId KnownLeader => _leader;
+
+    public override MonotonicTime Deadline => MonotonicTime.Earlier(_electionDeadline, _reads.Deadline);
+
+    /// <summary>Creates the role in which a node starts. It knows only what is on its disk.</summary>
+    public static Follower Start(RaftState state, MonotonicTime now)
+    {
+        state.Promise(now);
+        return new Follower(state.DrawElectionDeadline(now));
+    }
+
+    public static Follower Enter(RaftState state, RoleCause cause, Turn turn)
+    {
+        state.Announce(Role.Follower, NodeId.None, cause, turn);
+        return new Follower(state.DrawElectionDeadline(turn.Now));
+    }
+
+    /// <summary>Changes from another role to a follower, because the node has a message from the leader of its own term.</summary>
+    public static RoleState EnterAndStep(RaftState state, Message message, Turn turn) =>
+        new Follower(state.DrawElectionDeadline(turn.Now)).Step(state, message, turn);
+
+    public override Follower Copy() => new(this);
+
+    public override void Describe(ref StateHash hash)
+    {
+        _reads.Describe(ref hash);
+        hash.Add(_leader.Value);
+        if (_leader != NodeId.None) hash.Add(_lastContact);
+        hash.Add(_electionDeadline);
+        hash.Add(_isFastTakeover);
+    }
+
+    public override RoleState Step(RaftState state, Message message, Turn turn)
+    {
+        switch (message)
+        {
+            case AppendRequest request:
+                Follow(state, request.From, turn);
+                FollowerLog.Handle(state, request, turn);
+                return this;
+            case InstallSnapshot request:
+                Follow(state, request.From, turn);
+                FollowerLog.Handle(state, request, turn);
+                return this;
+            case ReadIndexResponse response:
+                _reads.Complete(response, turn);
+                return this;
+            case TimeoutNow when state.MayCampaign:
+                return Candidate.Enter(state, RoleCause.Transfer, turn);
+            default:
+                return this;
+        }
+    }
+
+    public override RoleState Tick(RaftState state, Turn turn)
+    {
+        _reads.FailOverdue(turn);
+        if (turn.Now < _electionDeadline) return this;
+        if (state.MayCampaign) return Voting.Campaign(state, _isFastTakeover ? RoleCause.LeaderPortRefuses : state.CauseOfTimeout, turn);
+
+        // A learner, a removed member, or a node that knows no other: it waits for a message.
+        ForgetLeader(state, state.CauseOfTimeout, turn);
+        AwaitElection(state, turn);
+        return this;
+    }
+
+    public override bool HasLeaderContact(RaftState state, MonotonicTime now) =>
+        _leader != NodeId.None && now < _lastContact + state.TimeoutMin;
+
+    public override void Read(RaftState state, ReadId read, Turn turn)
+    {
+        if (_leader == NodeId.None || !_reads.TryAdd(read, turn.Now + state.ReadTimeout))
+            turn.Effects.Reads.Add(new ReadOutcome(read, null));
+        else
+            turn.Send(new ReadIndexRequest(state.Id, _leader, state.Term, read));
+    }
+
+    /// <summary>
+    /// The leader's process is dead. The voters request pre-votes one after another, in the order of their ids. So the
+    /// first one has its responses before the others start.
+    /// </summary>
+    public override RoleState PeerRefused(RaftState state, NodeId peer, Turn turn)
+    {
+        if (!state.Options.ActOnRefusedConnections || peer == NodeId.None || peer != _leader) return this;
+
+        ForgetLeader(state, RoleCause.LeaderPortRefuses, turn);
+        _isFastTakeover = true;
+        _electionDeadline = turn.Now + state.Options.HeartbeatInterval / 5 * RankWithout(state, peer);
+        return Tick(state, turn);
+    }
+
+    public override void Stalled(TimeSpan stall)
+    {
+        if (_leader == NodeId.None) return;
+        _lastContact += stall;
+        _electionDeadline += stall;
+    }
+
+    public override void TimeoutRose(RaftState state, TimeSpan growth, MonotonicTime now)
+    {
+        if (_leader != NodeId.None) _electionDeadline += growth;
+    }
+
+    public override void Leave(Turn turn) => _reads.FailAll(turn);
+
+    /// <summary>The leader no longer leads, for example because the term is new. The election timeout continues.</summary>
+    public void ForgetLeader(RaftState state, RoleCause cause, Turn turn)
+    {
+        _leader = NodeId.None;
+        _lastContact = MonotonicTime.Zero;
+        _reads.FailAll(turn);
+        state.Announce(Role.Follower, NodeId.None, cause, turn);
+    }
+
+    /// <summary>This node has given its vote, so it waits for the candidate to win.</summary>
+    public void AwaitElection(RaftState state, Turn turn)
+    {
+        _isFastTakeover = false;
+        _electionDeadline = state.DrawElectionDeadline(turn.Now);
+    }
+
+    /// <summary>
+    /// Another voter has requested pre-votes first, and its log is as good as ours. So this node does not compete with
+    /// it.
+    /// </summary>
+    public void YieldFastTakeover(RaftState state, Turn turn)
+    {
+        if (_isFastTakeover) AwaitElection(state, turn);
+    }
+
+    /// <summary>How many voters request pre-votes before this one.</summary>
+    private static int RankWithout(RaftState state, NodeId dead)
+    {
+        int rank = 0;
+        foreach (ClusterMember member in state.Configuration.Members)
+            if (!member.IsLearner && member.Id != dead && member.Id.CompareTo(state.Id) < 0) rank++;
+        return rank;
+    }
+
+    private void Follow(RaftState state, NodeId leader, Turn turn)
+    {
+        Invariant.Holds(_leader == NodeId.None || _leader == leader);
+        _leader = leader;
+        _lastContact = turn.Now;
+        state.Promise(turn.Now);
+        AwaitElection(state, turn);
+        state.Announce(Role.Follower, leader, RoleCause.LeaderHeard, turn);
+    }
+}

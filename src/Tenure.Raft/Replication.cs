@@ -1,0 +1,166 @@
+namespace Tenure.Raft;
+
+/// <summary>
+/// The leader's part of AppendEntries (§5.3) and InstallSnapshot (§7). There is one <see cref="Progress"/> for each
+/// follower, and this class calculates what a quorum has reached.
+/// </summary>
+internal sealed class Replication
+{
+    /// <summary>The round in a response that confirms no round.</summary>
+    public const ulong NoRound = 0;
+
+    /// <summary>
+    /// All members of the newest and of the committed configuration, except this node, in the order of their ids. A
+    /// removed member still gets messages until the removal is committed, so that it learns of it.
+    /// </summary>
+    private Progress[] _followers = [];
+
+    public Replication(RaftState state, MonotonicTime now) => Follow(state, state.Log.Last.Index.Next, now);
+
+    private Replication(Replication other)
+    {
+        _followers = [.. other._followers.Select(progress => progress.Copy())];
+        Round = other.Round;
+    }
+
+    /// <summary>The newest heartbeat round of this term. The first requests of the term belong to round 1.</summary>
+    public ulong Round { get; private set; } = 1;
+
+    public ReadOnlySpan<Progress> Followers => _followers;
+
+    public Replication Copy() => new(this);
+
+    public void Describe(ref StateHash hash)
+    {
+        hash.Add((ulong)_followers.Length);
+        foreach (Progress progress in _followers) progress.Describe(ref hash);
+        hash.Add(Round);
+    }
+
+    /// <summary>Returns null if the node is not a follower.</summary>
+    public Progress? Find(NodeId id)
+    {
+        foreach (Progress progress in _followers)
+            if (progress.Id == id) return progress;
+        return null;
+    }
+
+    /// <summary>Changes the followers after a new configuration.</summary>
+    /// <param name="next">The first entry to send to new followers.</param>
+    public void Follow(RaftState state, LogIndex next, MonotonicTime now)
+    {
+        IEnumerable<NodeId> others = state.Peers.Select(member => member.Id).Where(id => id != state.Id).Order();
+        _followers = [.. others.Select(id => Find(id) ?? new Progress(id, next, now))];
+    }
+
+    /// <summary>Stops sending to members that the committed configuration has removed.</summary>
+    public void Release(RaftState state)
+    {
+        if (_followers.Length < state.Configuration.Members.Length) return;
+        _followers = [.. _followers.Where(follower => state.Configuration.Contains(follower.Id))];
+    }
+
+    /// <summary>
+    /// Starts a heartbeat round. A heartbeat has no entries, but contains the position where the leader thinks that the
+    /// follower is. If a request was lost, the consistency check fails and shows this.
+    /// </summary>
+    public void BeginRound(RaftState state, Turn turn)
+    {
+        Round++;
+        foreach (Progress progress in _followers)
+        {
+            Send(state, progress, [], turn);
+            if (progress.LagsBehind(state.Log)) SendSnapshot(state, progress, turn);
+        }
+    }
+
+    public void SendEntriesToAll(RaftState state, Turn turn)
+    {
+        Entry[] batch = [];
+        foreach (Progress progress in _followers) SendEntries(state, progress, ref batch, turn);
+    }
+
+    public void SendEntries(RaftState state, Progress progress, Turn turn)
+    {
+        Entry[] batch = [];
+        SendEntries(state, progress, ref batch, turn);
+    }
+
+    /// <summary>Sends the commit index to followers that no other message has informed.</summary>
+    public void SendCommit(RaftState state, Turn turn)
+    {
+        foreach (Progress progress in _followers)
+            if (progress.Replicates && progress.SentCommit < state.Commit) Send(state, progress, [], turn);
+    }
+
+    /// <summary>
+    /// The highest index that a quorum has durably. The leader's own disk counts in the same way as the others, as soon
+    /// as it has responded.
+    /// </summary>
+    public LogIndex QuorumMatch(RaftState state)
+    {
+        ReadOnlySpan<ClusterMember> members = state.Configuration.Members;
+        Span<LogIndex> matches = stackalloc LogIndex[members.Length];
+        for (int i = 0; i < matches.Length; i++) matches[i] = Find(members[i].Id)?.Match ?? state.Journal.DurableIndex;
+        return state.Configuration.ReachedByQuorum<LogIndex>(matches);
+    }
+
+    /// <summary>The newest round that a quorum has responded. This node still led when that round began.</summary>
+    public ulong ConfirmedRound(RaftState state)
+    {
+        ReadOnlySpan<ClusterMember> members = state.Configuration.Members;
+        Span<ulong> rounds = stackalloc ulong[members.Length];
+        for (int i = 0; i < rounds.Length; i++) rounds[i] = Find(members[i].Id)?.AcknowledgedRound ?? Round;
+        return state.Configuration.ReachedByQuorum<ulong>(rounds);
+    }
+
+    /// <summary>The latest time since which a quorum has been in contact. A node always counts itself.</summary>
+    public MonotonicTime LastQuorumContact(RaftState state)
+    {
+        ReadOnlySpan<ClusterMember> members = state.Configuration.Members;
+        Span<MonotonicTime> times = stackalloc MonotonicTime[members.Length];
+        for (int i = 0; i < times.Length; i++) times[i] = Find(members[i].Id)?.LastContact ?? MonotonicTime.Never;
+        return state.Configuration.ReachedByQuorum<MonotonicTime>(times);
+    }
+
+    /// <summary>Sends entries. Followers at the same position, which is the usual case, share one array.</summary>
+    private void SendEntries(RaftState state, Progress progress, ref Entry[] batch, Turn turn)
+    {
+        if (progress.LagsBehind(state.Log)) SendSnapshot(state, progress, turn);
+        else
+        {
+            while (progress.Next <= state.Log.Last.Index && progress.MaySend(state.Options))
+            {
+                if (batch.Length == 0 || batch[0].Index != progress.Next)
+                    batch = state.Log.From(progress.Next, state.Options.MaxAppendBytes);
+                Send(state, progress, batch, turn);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Sends entries from the follower's position. If the follower needs entries that are only in the snapshot, the
+    /// position is the snapshot's end. The follower accepts that position once it has the snapshot, even if its response
+    /// to the snapshot was lost.
+    /// </summary>
+    private void Send(RaftState state, Progress progress, Entry[] entries, Turn turn)
+    {
+        LogPosition previous = progress.LagsBehind(state.Log)
+            ? state.Snapshot.Last
+            : state.Log.PositionAt(progress.Next.Previous);
+        turn.Send(new AppendRequest(state.Id, progress.Id, state.Term, previous, entries, state.Commit, Round));
+        progress.Sent(entries, state.Commit);
+    }
+
+    /// <summary>
+    /// Sends a snapshot, only one at a time to each follower. If the follower has been silent for an election timeout,
+    /// the snapshot may be lost, and is sent again.
+    /// </summary>
+    private void SendSnapshot(RaftState state, Progress progress, Turn turn)
+    {
+        if (turn.Now < progress.SnapshotDue) return;
+
+        turn.Send(new InstallSnapshot(state.Id, progress.Id, state.Term, state.Snapshot, Round));
+        progress.SnapshotSent(due: turn.Now + state.Options.ElectionTimeoutMax);
+    }
+}
