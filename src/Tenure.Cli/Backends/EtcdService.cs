@@ -12,10 +12,6 @@ internal sealed class EtcdService(Option<string[]> endpoints) : ElectionService<
 {
     public const string BackendName = "etcd";
 
-    /// <summary>The timeout for one member. If a member hangs, there must be time to renew the lease with another one.</summary>
-    public static TimeSpan AttemptTimeout(LeaderElectionOptions options) =>
-        TimeSpan.FromTicks(Math.Min(new EtcdOptions().AttemptTimeout.Ticks, options.LeaseDuration.Ticks / 6));
-
     protected override IReadOnlyDictionary<string, string> Variables { get; } = new Dictionary<string, string>
     {
         [nameof(EtcdOptions.UserName)] = "ETCDCTL_USER",
@@ -41,7 +37,7 @@ internal sealed class EtcdService(Option<string[]> endpoints) : ElectionService<
     protected override EtcdOptions Read(ParseResult parsed, LeaderElectionOptions? options)
     {
         EtcdOptions etcd = new EtcdctlVariables(Environment.GetEnvironmentVariable).Read(Given(parsed, endpoints));
-        if (options is not null) etcd.AttemptTimeout = AttemptTimeout(options);
+        if (options is not null) etcd.AttemptTimeout = Elections.AttemptTimeout(options);
         return etcd;
     }
 

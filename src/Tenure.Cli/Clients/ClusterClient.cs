@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Cli.Backends;
-using Tenure.Cli.Doctor;
 using Tenure.Cli.Parsing;
 using Tenure.Etcd;
 using Tenure.Etcd.Grpc;
@@ -43,6 +42,9 @@ internal sealed class ClusterClient : IDisposable
     /// <summary>The certificates and the user, for a connection of the caller's own to one of the endpoints.</summary>
     public EtcdOptions Access => OptionsOf(logsIn: true);
 
+    /// <summary>The same without the user.</summary>
+    public EtcdOptions AnonymousAccess => OptionsOf(logsIn: false);
+
     /// <summary>Uses the certificates in the variables of etcd's own client.</summary>
     /// <exception cref="CommandFailedException">A variable or a file is not valid.</exception>
     public static ClusterClient Open(string[] endpoints, TimeSpan? timeout = null, bool logsIn = false)
@@ -78,15 +80,6 @@ internal sealed class ClusterClient : IDisposable
         Task.WhenAll(urls.Select(url => _access.TryReach(url, out _)
             ? _members.GetOrAdd(url, _ => Member(url, _timeout, credentials: null)).StatusAsync(cancellationToken)
             : Task.FromResult(new MemberResponse(url, Status: null, TimeSpan.Zero, "it is not an HTTP URL"))));
-
-    /// <summary>Reads a member's present election timeout from its metrics; null if it is not automatic, or not available.</summary>
-    public async Task<TimeSpan?> AutoTimeoutAsync(MemberView member, CancellationToken cancellationToken)
-    {
-        if (!member.IsReachable || !_access.TryReach(member.Response.Url, out Uri? address)) return null;
-        using var pages = new ServerPages(address!, _timeout, _access.LoadSecurity());
-        return (await pages.ReadAsync("/metrics", cancellationToken)).Value is { } page
-            && ServerTiming.Of(Metrics.Read(page)) is { Ceiling: not null } timing ? timing.ElectionTimeout : null;
-    }
 
     public void Dispose()
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Spectre.Console;
 using Tenure.Cli.Clients;
+using Tenure.Cli.Doctor;
 using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
 using Tenure.Wire.Protos;
@@ -27,7 +28,8 @@ internal static class StatusCommand
     {
         using ClusterClient client = ClusterClient.Open(endpoints);
         ClusterView view = await client.ViewAsync(cancellationToken);
-        TimeSpan?[] timeouts = await Task.WhenAll(view.Members.Select(member => client.AutoTimeoutAsync(member, cancellationToken)));
+        TimeSpan?[] timeouts = await Task.WhenAll(
+            view.Members.Select(member => AutoTimeoutAsync(client.AnonymousAccess, member, cancellationToken)));
         if (json)
         {
             foreach ((MemberView member, TimeSpan? timeout) in view.Members.Zip(timeouts)) Report.Json(Values(member, timeout));
@@ -49,6 +51,19 @@ internal static class StatusCommand
                 + (client.Endpoints.Any(url => url.StartsWith("https", StringComparison.Ordinal))
                     ? ", and ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY for TLS"
                     : ""));
+    }
+
+    /// <summary>Reads a member's election timeout from its metrics; null if it is fixed or not available.</summary>
+    private static async Task<TimeSpan?> AutoTimeoutAsync(
+        EtcdOptions access, MemberView member, CancellationToken cancellationToken)
+    {
+        if (!member.IsReachable || !access.TryReach(member.Response.Url, out Uri? address)) return null;
+        using var pages = new ServerPages(address!, access.AttemptTimeout, access.LoadSecurity());
+        string? page = (await pages.ReadAsync("/metrics", cancellationToken)).Value;
+        if (page is null) return null;
+
+        ServerTiming timing = ServerTiming.Of(Metrics.Read(page));
+        return timing.Ceiling is null ? null : timing.ElectionTimeout;
     }
 
     private static Table Draw(ClusterView view, TimeSpan?[] timeouts)
