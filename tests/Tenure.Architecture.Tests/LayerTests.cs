@@ -31,13 +31,15 @@ public sealed class LayerTests
         ["Tenure.Server"] = ["Tenure.Node", "Tenure.Wire", AspNetCore],
         ["Tenure.Embedded"] = ["Tenure", "Tenure.Server", AspNetCore],
         ["Tenure.Simulator"] = ["Tenure.Node", "Tenure.Server", "Tenure"],
+        ["Tenure.Cli.Common"] = ["Tenure", "Tenure.Node", "Spectre.Console", "System.CommandLine"],
+        ["Tenure.Lab"] = ["Tenure.Cli.Common", "Tenure.Postgres", "Tenure.Simulator", "HdrHistogram"],
         ["Tenure.Cli"] =
         [
-            "Tenure", "Tenure.Embedded", "Tenure.Explain", "Tenure.Kubernetes", "Tenure.Postgres", "Tenure.Server", "Tenure.Simulator",
+            "Tenure", "Tenure.Embedded", "Tenure.Explain", "Tenure.Kubernetes", "Tenure.Postgres", "Tenure.Server",
             "Tenure.AzureBlobs", "Tenure.S3",
             "Tenure.Redis", "StackExchange.Redis",
             "MySqlConnector", "Microsoft.Data.Sqlite.Core", "SQLitePCLRaw.provider.sqlite3",
-            "HdrHistogram", "Spectre.Console", "System.CommandLine", AspNetCore,
+            "Tenure.Cli.Common", "Tenure.Lab", AspNetCore,
         ],
     };
 
@@ -67,7 +69,10 @@ public sealed class LayerTests
         static bool Needs(string name) => name == AspNetCore || Knows.GetValueOrDefault(name, []).Any(Needs);
 
         Knows.Keys.Where(Needs).ShouldBe(
-            ["Tenure.AspNetCore", "Tenure.Cli", "Tenure.Embedded", "Tenure.Node", "Tenure.Server", "Tenure.Simulator"],
+            [
+                "Tenure.AspNetCore", "Tenure.Cli", "Tenure.Cli.Common", "Tenure.Embedded", "Tenure.Lab", "Tenure.Node",
+                "Tenure.Server", "Tenure.Simulator",
+            ],
             ignoreOrder: true);
     }
 

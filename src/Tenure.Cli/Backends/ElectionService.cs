@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Tenure.Cli.Clients;
+using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
 
 namespace Tenure.Cli.Backends;

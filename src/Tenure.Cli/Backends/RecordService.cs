@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Tenure.Cli.Clients;
+using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
 
 namespace Tenure.Cli.Backends;

@@ -1,6 +1,5 @@
 using System.Net.Security;
 using Google.Protobuf;
-using Tenure.Cli.Backends;
 using Tenure.Cli.Clients;
 using Tenure.Etcd;
 using Tenure.Etcd.Grpc;

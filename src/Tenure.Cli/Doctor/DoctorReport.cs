@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Tenure.Cli.Output;
 
 namespace Tenure.Cli.Doctor;
 

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Tenure.Cli.Clients;
+using Tenure.Cli.Output;
 using Tenure.Wire.Protos;
 
 namespace Tenure.Cli.Doctor;

@@ -1,4 +1,4 @@
-using Tenure.Cli.Commands;
+using Tenure.Cli.Leader;
 using Tenure.Groups;
 
 namespace Tenure.Cli.Run;

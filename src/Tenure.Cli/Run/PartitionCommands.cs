@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging;
-using Tenure.Cli.Parsing;
 using Tenure.Cli.Processes;
 using Tenure.Groups;
 using Tenure.Jobs;

@@ -1,5 +1,4 @@
 using Tenure.Cli.Output;
-using Tenure.Cli.Parsing;
 using Tenure.Node;
 using Tenure.Node.Log;
 using Tenure.Node.Members;

@@ -1,5 +1,6 @@
 using System.Runtime;
 using Microsoft.Extensions.Logging;
+using Tenure.Cli.LocalClusters;
 using Tenure.Cli.Output;
 using Tenure.Cli.Processes;
 using Tenure.Embedded;

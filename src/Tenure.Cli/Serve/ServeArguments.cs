@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Tenure.Cli.Parsing;
+using Tenure.Cli.Usage;
 
 namespace Tenure.Cli.Serve;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Tenure.Cli.Bench;
+using Tenure.Lab.Bench;
 
 namespace Tenure.Cli.Tests.Bench;
 

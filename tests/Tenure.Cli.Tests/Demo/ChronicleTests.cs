@@ -1,4 +1,4 @@
-using Tenure.Cli.Demo.Events;
+using Tenure.Lab.Demo.Events;
 
 namespace Tenure.Cli.Tests.Demo;
 

@@ -1,5 +1,5 @@
-using Tenure.Cli.Demo.Checks;
-using Tenure.Cli.Demo.Events;
+using Tenure.Lab.Demo.Checks;
+using Tenure.Lab.Demo.Events;
 
 namespace Tenure.Cli.Tests.Demo;
 

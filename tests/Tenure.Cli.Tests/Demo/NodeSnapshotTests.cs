@@ -1,5 +1,5 @@
-using Tenure.Cli.Demo;
-using Tenure.Cli.Demo.Events;
+using Tenure.Lab.Demo;
+using Tenure.Lab.Demo.Events;
 
 namespace Tenure.Cli.Tests.Demo;
 

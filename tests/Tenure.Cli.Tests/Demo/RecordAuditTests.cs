@@ -1,6 +1,6 @@
-using Tenure.Cli.Demo.Checks;
-using Tenure.Cli.Demo.Events;
-using Record = Tenure.Cli.Demo.Workers.Record;
+using Tenure.Lab.Demo.Checks;
+using Tenure.Lab.Demo.Events;
+using Record = Tenure.Lab.Demo.Workers.Record;
 
 namespace Tenure.Cli.Tests.Demo;
 

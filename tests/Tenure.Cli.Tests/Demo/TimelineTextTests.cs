@@ -1,5 +1,5 @@
-using Tenure.Cli.Demo.Events;
-using Tenure.Cli.Demo.Views;
+using Tenure.Lab.Demo.Events;
+using Tenure.Lab.Demo.Views;
 
 namespace Tenure.Cli.Tests.Demo;
 

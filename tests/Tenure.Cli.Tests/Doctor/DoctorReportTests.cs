@@ -1,4 +1,5 @@
 using Tenure.Cli.Doctor;
+using Tenure.Cli.Output;
 
 namespace Tenure.Cli.Tests.Doctor;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Tenure.Cli.Learn;
+using Tenure.Lab.Learn;
 using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Learn;

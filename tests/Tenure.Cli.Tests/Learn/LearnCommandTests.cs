@@ -1,4 +1,4 @@
-using Tenure.Cli.Learn;
+using Tenure.Lab.Learn;
 using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Learn;

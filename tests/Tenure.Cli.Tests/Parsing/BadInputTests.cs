@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Tenure.Cli.Parsing;
+using Tenure.Cli.Backends;
 
 namespace Tenure.Cli.Tests.Parsing;
 

@@ -1,3 +1,4 @@
+using Tenure.Cli.Output;
 using Tenure.Node.Tls;
 
 namespace Tenure.Cli.Doctor.Checks;

@@ -1,3 +1,4 @@
+using Tenure.Cli.Output;
 using Tenure.Wire.Protos;
 
 namespace Tenure.Cli.Doctor.Checks;

@@ -1,3 +1,5 @@
+using Tenure.Cli.Output;
+
 namespace Tenure.Cli.Doctor.Checks;
 
 internal static class SpaceChecks

@@ -1,0 +1,124 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Tenure.Cli.Parsing;
+
+namespace Tenure.Cli.Backends;
+
+/// <summary>
+/// The options that choose the service for an election. Without them, the processes of this machine hold the election,
+/// and need no server.
+/// </summary>
+internal sealed class ElectionPlace
+{
+    /// <summary>The common part of the help texts of all election commands.</summary>
+    public const string About = """
+        --backend chooses the service that holds the election. Each service has its own options and variables:
+          local      --directory: a directory of this machine
+          etcd       --endpoints URL,… or ETCDCTL_ENDPOINTS; also ETCDCTL_USER (NAME:PASSWORD), ETCDCTL_PASSWORD, ETCDCTL_CACERT,
+                     ETCDCTL_CERT and ETCDCTL_KEY
+          zookeeper  --endpoints HOST:PORT,…[/PATH]
+          postgres   --connection or TENURE_POSTGRES: Npgsql's connection string. Settings that it does not contain come from the
+                     variables of psql: PGHOST, PGDATABASE, PGUSER, PGPASSWORD, PGSSLMODE, … The password may also be in ~/.pgpass
+                     --schema and --table choose the table of elections
+          redis      --connection or TENURE_REDIS: a connection string of StackExchange.Redis, or a redis:// or
+                     rediss:// URL; also --key-prefix and --wait-if-missing. Valkey works too
+          mysql      --connection or TENURE_MYSQL: MySqlConnector's connection string, also for MariaDB; --table
+          sqlite     --connection or TENURE_SQLITE, such as "Data Source=elections.db"; --table
+          consul     --endpoints URL,… or CONSUL_HTTP_ADDR; also CONSUL_HTTP_TOKEN
+          kubernetes --kubeconfig, --context and --namespace; by default the settings of kubectl, or a pod's service account
+          embedded   --peers, --name and --data-dir: the processes of `tenure run` are the cluster, and there is no other service.
+                     It works as long as a majority of them runs, and only its members can ask who leads
+          azure-blobs --container, and --connection or AZURE_STORAGE_CONNECTION_STRING; --key-prefix
+          s3         --bucket and --key-prefix; for a store other than Amazon's --endpoints URL or AWS_ENDPOINT_URL.
+                     The region and the credentials are those of the AWS SDK: AWS_REGION, AWS_ACCESS_KEY_ID, …
+        """;
+
+    private static readonly Option<string[]> Endpoints = new("--endpoints")
+    {
+        Description = "The addresses of the service's servers, separated by commas; by default the service's usual port on this machine.",
+        HelpName = "ADDRESS,…",
+        CustomParser = result => CommonOptions.List(CommonOptions.NotEmpty(result, "--endpoints")),
+    };
+
+    /// <summary>If several services share an option and --backend is missing, the first service in this list is used.</summary>
+    private static readonly ElectionService[] Services =
+    [
+        new LocalService(),
+        new EtcdService(Endpoints),
+        new ZooKeeperService(Endpoints),
+        new PostgresService(),
+        new ConsulService(Endpoints),
+        new KubernetesService(),
+        new EmbeddedService(),
+        new AzureBlobsService(),
+        new S3Service(Endpoints),
+        new RedisService(),
+        new MySqlService(),
+        new SqliteService(),
+    ];
+
+    private static readonly string Names = string.Join(", ", Services.Select(service => service.Name));
+
+    private static readonly Option<string?> Backend = new("--backend")
+    {
+        Description = $"The service for the election. By default the other options decide; without them it is {EtcdService.BackendName} if "
+            + $"${CommonOptions.EndpointsVariable} is set, and {LocalService.BackendName} otherwise.",
+        HelpName = string.Join('|', Services.Select(service => service.Name)),
+        CustomParser = result =>
+        {
+            string text = CommonOptions.Text(result);
+            if (Named(text) is null) result.AddError($"--backend '{text}': it must be one of {Names}");
+            return text;
+        },
+    };
+
+    /// <summary>Adds these options to a command, and checks that they belong to the same service.</summary>
+    public static void AddTo(Command command)
+    {
+        command.Add(Backend);
+        Option[] places = [.. Services.SelectMany(service => service.Where).Distinct()];
+        foreach (Option place in places) command.Add(place);
+        command.Validators.Add(result =>
+        {
+            if (Of(result.GetResult) is not { } chosen) return;
+            foreach (Option other in places.Except(chosen.Where).Where(place => IsGiven(result.GetResult(place))))
+                result.AddError($"{other.Name} is for --backend {Users(other)}, but this election uses {chosen.Name}");
+        });
+    }
+
+    /// <summary>The service that the options choose.</summary>
+    public static ElectionService Of(ParseResult parsed) => Of(parsed.GetResult)!;
+
+    /// <summary>Whether any option or variable chooses the service.</summary>
+    public static bool IsSpecified(ParseResult parsed) =>
+        parsed.GetResult(Backend) is { Tokens: [_, ..] } || Implied(parsed.GetResult) is not null;
+
+    /// <summary>Returns null if --backend names an unknown service.</summary>
+    private static ElectionService? Of(Func<Option, OptionResult?> resultOf) =>
+        resultOf(Backend) is { Tokens: [var named, ..] } ? Named(named.Value) : Implied(resultOf) ?? Named(LocalService.BackendName);
+
+    /// <summary>The service that the other options or the environment imply.</summary>
+    private static ElectionService? Implied(Func<Option, OptionResult?> resultOf) =>
+        Recognized(resultOf(ElectionService.Connection))
+            ?? BestMatch(resultOf)
+            ?? (PlaceVariable.IsSet(CommonOptions.EndpointsVariable) ? Named(EtcdService.BackendName) : null);
+
+    /// <summary>The first of the services that accept the most of the given options.</summary>
+    private static ElectionService? BestMatch(Func<Option, OptionResult?> resultOf)
+    {
+        return Services.Where(service => Matches(service) > 0).MaxBy(Matches);
+
+        int Matches(ElectionService service) => service.Where.Count(place => IsGiven(resultOf(place)));
+    }
+
+    private static ElectionService? Recognized(OptionResult? connection) => connection is { Tokens: [var text, ..] }
+        ? Services.FirstOrDefault(service => service.Recognizes(text.Value))
+        : null;
+
+    private static ElectionService? Named(string name) => Services.FirstOrDefault(service => service.Name == name);
+
+    private static string Users(Option place) =>
+        string.Join(" or ", Services.Where(service => service.Where.Contains(place)).Select(service => service.Name));
+
+    private static bool IsGiven(OptionResult? option) => option is { Implicit: false };
+}

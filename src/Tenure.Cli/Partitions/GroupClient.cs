@@ -1,0 +1,132 @@
+using System.Collections.Concurrent;
+using Tenure.Groups;
+using Tenure.Protocols.Groups;
+
+namespace Tenure.Cli.Partitions;
+
+/// <summary>
+/// Reads and changes a group for <c>tenure partitions</c>. Each change returns what it has done, as a sentence for the user.
+/// </summary>
+/// <param name="place">Where the group is, for messages.</param>
+/// <param name="seat">Chooses among members with the same name; null if the user has named no seat.</param>
+internal sealed class GroupClient(LeaderElection election, string place, int? seat)
+{
+    /// <summary>On some backends each seat needs a connection.</summary>
+    private const int MaxConcurrentReads = 8;
+
+    public PartitionGroup Group { get; } = new(election);
+
+    public string Missing => $"there is no group '{Name}' {place}";
+
+    private string Name => election.Name;
+
+    /// <exception cref="CommandFailedException">There is no such group.</exception>
+    public async Task<GroupView> ReadAsync(CancellationToken cancellationToken) =>
+        await Group.GetAsync(cancellationToken) is { Version: > 0 } group ? await ViewAsync(group, cancellationToken) : throw NoGroup();
+
+    /// <summary>Also reads the seats, because the record still lists the members after all of them have crashed.</summary>
+    public async Task<GroupView> ViewAsync(GroupSnapshot group, CancellationToken cancellationToken)
+    {
+        ConcurrentBag<GroupMember> expired = [];
+        ParallelOptions options = new() { MaxDegreeOfParallelism = MaxConcurrentReads, CancellationToken = cancellationToken };
+        await Parallel.ForEachAsync(group.Members, options, async (member, stop) =>
+        {
+            using LeaderElection its = election.OpenSeat(member.Seat, isOwn: false);
+            if ((await its.GetLeaderAsync(stop))?.TokenNumber != member.State.Token) expired.Add(member);
+        });
+        return new(Name, group, expired);
+    }
+
+    /// <summary>Returns when the member owns nothing.</summary>
+    /// <exception cref="CommandFailedException">The member keeps partitions.</exception>
+    public async Task<string> DrainAsync(string name, CancellationToken cancellationToken)
+    {
+        GroupView view = await ReadAsync(cancellationToken);
+        GroupMember member = Find(view.Group, name);
+        if (!view.HasRunningMember) throw new CommandFailedException($"no member of '{Name}' runs, so no partition can move");
+        await Group.DrainAsync(member, cancellationToken);
+        await foreach (GroupSnapshot group in Group.ObserveAsync(cancellationToken))
+        {
+            if (group.Members.FirstOrDefault(member.Equals) is not { } listed) break;
+            if (!listed.IsDraining) throw new CommandFailedException($"'{member}' was resumed before it was drained");
+            int[] owned = new GroupView(Name, group, []).PartitionsOf(member);
+            if (owned is []) return $"'{member}' is drained, and takes no partition until it is resumed or joins again";
+            if (!CanAnyMove(group.State, owned))
+                throw new CommandFailedException(
+                    $"'{member}' keeps {GroupView.Count(owned.Length)} that no other member can take now: {GroupView.Ranges(owned)}; "
+                    + "it goes on draining until you use --resume");
+        }
+
+        return $"'{member}' has left '{Name}'";
+    }
+
+    public async Task<string> ResumeAsync(string name, CancellationToken cancellationToken)
+    {
+        GroupMember member = Find((await ReadAsync(cancellationToken)).Group, name);
+        await Group.ResumeAsync(member, cancellationToken);
+        return member.IsDraining ? $"'{member}' takes partitions again, after the settle time" : $"'{member}' was not drained";
+    }
+
+    public async Task<string> GrowAsync(int count, CancellationToken cancellationToken)
+    {
+        int before = (await ReadAsync(cancellationToken)).Group.PartitionCount;
+        await Group.GrowAsync(count, cancellationToken);
+        return count == before
+            ? $"'{Name}' already has {GroupView.Count(count)}"
+            : $"'{Name}' has grown from {before} to {count} partitions; members with the former count may still join";
+    }
+
+    public async Task<string> RaiseAboveAsync(long token, CancellationToken cancellationToken)
+    {
+        await ReadAsync(cancellationToken);
+        await Group.RaiseTokensAsync(token, cancellationToken);
+        return $"the tokens of '{Name}' are above {token} now; work with a lower token restarts";
+    }
+
+    public async Task<string> ChooseAsync(int partition, string name, CancellationToken cancellationToken)
+    {
+        GroupSnapshot before = (await ReadAsync(cancellationToken)).Group;
+        GroupMember member = Find(before, name);
+        await Group.ChooseOwnerAsync(partition, member, cancellationToken);
+        return member.Equals(before.OwnerOf(partition))
+            ? $"'{member}' already owns partition {partition}"
+            : $"'{member}' owns partition {partition} now, as its only in-sync replica; confirmed data that it lacks is lost";
+    }
+
+    /// <summary>It does not parse the record first, because that may be damaged.</summary>
+    public async Task<string> ResetAsync(CancellationToken cancellationToken)
+    {
+        if (await election.OpenRecord(GroupFormat.Key).ReadAsync(cancellationToken) is null) throw NoGroup();
+        await GroupReset.RunAsync(election, cancellationToken);
+        return $"'{Name}' is reset; the next member chooses the number of partitions";
+    }
+
+    /// <summary>Whether a move is planned for one of the partitions, or will be by the next write.</summary>
+    private static bool CanAnyMove(GroupState state, int[] partitions)
+    {
+        GroupDraft draft = new(state, date: 0);
+        new Placement(draft, weights: null).Evacuate();
+        return partitions.Any(partition => draft.Successors[partition] != GroupState.Nobody);
+    }
+
+    private static CommandFailedException WrongUsage(string problem) => new(problem, ExitCode.WrongUsage);
+
+    private CommandFailedException NoGroup() =>
+        WrongUsage($"{Missing}: check the name and the backend; a group exists when a member has joined it");
+
+    /// <summary>The name of a member with an address ends with that address, which the user may omit.</summary>
+    private static bool HasName(GroupMember member, string name) =>
+        member.CandidateId == name || member.CandidateId == CandidateAddress.Join(name, member.Address);
+
+    private GroupMember Find(GroupSnapshot group, string name) => group.Members
+        .Where(member => HasName(member, name) && (seat ?? member.Seat) == member.Seat)
+        .ToArray() switch
+    {
+        [var only] => only,
+        [] => throw WrongUsage(
+            $"'{Name}' has no member '{name}'{(seat is null ? "" : $" on seat {seat}")}; `tenure partitions {Name}` lists the members"),
+        var several => throw WrongUsage(
+            $"{several.Length} members of '{Name}' have the name '{name}'; "
+            + $"add --seat with one of {string.Join(", ", several.Select(member => member.Seat).Order())}"),
+    };
+}

@@ -1,0 +1,170 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Tenure.Cli.Backends;
+using Tenure.Cli.Leader;
+using Tenure.Cli.Output;
+using Tenure.Cli.Parsing;
+using Tenure.Protocols.Groups;
+
+namespace Tenure.Cli.Partitions;
+
+/// <summary>Shows and controls a group of partitions.</summary>
+internal static class PartitionsCommand
+{
+    private const string About = $"""
+        Show who owns the partitions of a group, or drain a member, or add partitions.
+
+        The group is one of `tenure run --partitions` or `--at-most`, or of a .NET program. Its name is that of its election.
+        The exit code is 2 if there is no such group or member, or if the group refuses the change. It is 1 if the service does
+        not respond, if the key of --key has no owner, or if the member of --drain keeps partitions.
+
+        {ElectionPlace.About}
+        """;
+
+    private static readonly Option<bool> Json = CommonOptions.Json();
+
+    private static readonly Option<bool> Watch = new("--watch") { Description = "Also show each change, until Ctrl-C." };
+
+    private static readonly Option<string?> Key = new("--key")
+    {
+        Description = "Show only the partition and the owner of this key or name.",
+        HelpName = "KEY",
+    };
+
+    private static readonly Option<string> Drain = Member("--drain", "Move all partitions away from this member, and wait for that.");
+
+    private static readonly Option<string> Resume = Member("--resume", "Let a drained member take partitions again.");
+
+    private static readonly Option<int> Grow = CommonOptions.OptionalNumber(
+        "--grow", "Add partitions until there are this many. Some keys move to the new ones.", 1, GroupLayout.MaxPartitions);
+
+    private static readonly Option<long> RaiseAbove = CommonOptions.TokenNumber(
+        "--raise-above", "Make the tokens of all partitions higher than this number, after a move or a restore.", min: 1);
+
+    private static readonly Option<(int Partition, string Member)> Choose = new("--choose")
+    {
+        Description = "Give a partition whose in-sync replicas are all gone to this member. Confirmed data that it lacks is lost.",
+        HelpName = "PARTITION=MEMBER",
+        CustomParser = ParseChoice,
+    };
+
+    private static readonly Option<bool> Reset = new("--reset")
+    {
+        Description = "Forget the count, the members and the in-sync replicas, or replace a damaged record. Stop all members first.",
+    };
+
+    private static readonly Option<int> Seat = CommonOptions.OptionalNumber(
+        "--seat", "The member's seat, if several members have its name.", 0, GroupLayout.MaxMembers - 1);
+
+    public static Command Create()
+    {
+        Argument<string> election = CommonOptions.Election();
+        Option[] changes = [Drain, Resume, Grow, RaiseAbove, Choose, Reset];
+        Command command = new("partitions", About) { election, Json, Watch, Key };
+        foreach (Option option in changes.Append(Seat)) command.Add(option);
+        ElectionPlace.AddTo(command);
+        command.Validators.Add(result =>
+        {
+            if (Given(changes).Concat(Given(Watch, Key).Take(1)).ToArray() is [var one, var other, ..])
+                result.AddError($"set only one of {one.Name} and {other.Name}");
+            if (Given(Seat).Any() && !Given(Drain, Resume, Choose).Any())
+                result.AddError($"{Seat.Name} works only with {Drain.Name}, {Resume.Name} or {Choose.Name}");
+
+            IEnumerable<Option> Given(params Option[] options) => options.Where(option => result.GetResult(option) is { Implicit: false });
+        });
+        command.SetAction((parsed, cancellationToken) => RunAsync(parsed, parsed.GetValue(election)!, cancellationToken));
+        return command;
+    }
+
+    private static Option<string> Member(string flag, string description) => new(flag)
+    {
+        Description = description,
+        HelpName = "MEMBER",
+        CustomParser = result => CommonOptions.Name(result, flag),
+    };
+
+    private static (int, string) ParseChoice(ArgumentResult result)
+    {
+        string text = CommonOptions.Text(result);
+        if (text.Split('=', 2) is [var number, { Length: > 0 } member]
+            && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int partition)) return (partition, member);
+        result.AddError($"--choose '{text}': it must be a partition's number and a member's name, as in 7=web-1");
+        return default;
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, string name, CancellationToken cancellationToken)
+    {
+        ElectionService service = ElectionPlace.Of(parsed);
+        using LeaderElection election = service.Open(parsed, name, options: null);
+        GroupClient client = new(election, service.Place(parsed), parsed.GetResult(Seat) is null ? null : parsed.GetValue(Seat));
+        if (parsed.GetValue(Watch)) return await WatchAsync(parsed, client, cancellationToken);
+        try
+        {
+            if (await ChangeAsync(parsed, client, cancellationToken) is not { } done || parsed.GetValue(Json))
+                return Show(parsed, await client.ReadAsync(cancellationToken));
+            Write([done]);
+            return ExitCode.Done;
+        }
+        catch (LeaderElectionException exception) when (exception.IsTransient)
+        {
+            throw await LeaderCommand.ExplainAsync(exception, name, service, parsed, cancellationToken);
+        }
+    }
+
+    /// <summary>Returns null if the user has requested no change.</summary>
+    private static async Task<string?> ChangeAsync(ParseResult parsed, GroupClient client, CancellationToken cancellationToken) =>
+        parsed.GetValue(Drain) is { } drained ? await client.DrainAsync(drained, cancellationToken)
+        : parsed.GetValue(Resume) is { } resumed ? await client.ResumeAsync(resumed, cancellationToken)
+        : parsed.GetValue(Grow) is > 0 and var count ? await client.GrowAsync(count, cancellationToken)
+        : parsed.GetValue(RaiseAbove) is > 0 and var token ? await client.RaiseAboveAsync(token, cancellationToken)
+        : parsed.GetValue(Choose) is (var partition, { } chosen) ? await client.ChooseAsync(partition, chosen, cancellationToken)
+        : parsed.GetValue(Reset) ? await client.ResetAsync(cancellationToken)
+        : null;
+
+    private static int Show(ParseResult parsed, GroupView view)
+    {
+        if (parsed.GetValue(Key) is { } key)
+        {
+            (bool hasOwner, string line, JsonObject values) = view.OwnerOf(key);
+            Report.Line(parsed.GetValue(Json), OneLine.Of(line), values);
+            return hasOwner ? ExitCode.Done : ExitCode.Failed;
+        }
+
+        if (parsed.GetValue(Json)) Report.Json(view.Values());
+        else Write(view.Lines());
+        return ExitCode.Done;
+    }
+
+    /// <summary>Only the first view reads the seats. Each later one was just written, so a member or an operator is active.</summary>
+    private static async Task<int> WatchAsync(ParseResult parsed, GroupClient client, CancellationToken cancellationToken)
+    {
+        GroupView? last = null;
+        await foreach (GroupSnapshot group in client.Group.ObserveAsync(cancellationToken))
+        {
+            if (group.Version == 0)
+            {
+                Console.Error.WriteLine($"tenure: waiting: {OneLine.Of(client.Missing)}");
+                continue;
+            }
+
+            GroupView view = last is null ? await client.ViewAsync(group, cancellationToken) : new(client.Group.Name, group, []);
+            if (last is null || IsNew(view, last)) Show(parsed, view);
+            else if (parsed.GetValue(Key) is null) Write(view.LinesSince(last.Group));
+            last = view;
+        }
+
+        return ExitCode.Done;
+
+        // Whether the view is shown whole, and not as a difference.
+        bool IsNew(GroupView view, GroupView before) => parsed.GetValue(Key) is { } key
+            ? !JsonNode.DeepEquals(view.OwnerOf(key).Values, before.OwnerOf(key).Values)
+            : parsed.GetValue(Json);
+    }
+
+    private static void Write(IEnumerable<string> lines)
+    {
+        foreach (string line in lines) Console.WriteLine(OneLine.Of(line));
+    }
+}

@@ -1,0 +1,200 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Tenure.Cli.Backends;
+using Tenure.Cli.Output;
+using Tenure.Cli.Parsing;
+using Tenure.Cli.Processes;
+
+namespace Tenure.Cli.Run;
+
+/// <summary>Runs a command only while this candidate leads.</summary>
+internal static class RunCommand
+{
+    private const string About = $"""
+        Run a command only while leading an election, continuously or on a schedule.
+
+        Write the options before -- and the command after it:
+          tenure run nightly --lease 5 -- ./report --all
+
+        The command runs in a process group of its own, with these variables in its environment:
+          TENURE_TOKEN     the number of the fencing token; `tenure fence put` reads it
+          TENURE_SCOPE     the election
+          TENURE_HOLDER    this candidate
+          TENURE_DEADLINE  the time until which the leadership was certain when the command started, in milliseconds of Unix
+                           time; the leadership is extended while the command runs
+          TENURE_LEDGER    the file of --ledger; `tenure fence put` writes to it, too
+
+        The exit code is that of the command, but 4 if the command had to stop because the leadership was lost:
+          If the lease cannot be renewed, the whole group gets SIGTERM, and SIGKILL before another candidate can lead. This
+          also happens if `tenure run` itself is killed or stopped.
+          If a preferred candidate waits, a standby's command gets SIGTERM and has 30 seconds to exit.
+        When the command exits for any reason, all processes that it started are killed. On Linux this includes processes that
+        have left the group (setsid).
+
+        With --schedule, `tenure run` replaces a crontab line on several machines. Each tick starts on one of them:
+          tenure run report --schedule '30 2 * * *' --time-zone Europe/Berlin -- ./report
+        It runs until it is stopped, also after a failed run or a lost leadership. The command also gets these variables:
+          TENURE_TICK      the planned instant, such as 2027-01-31T01:30:00Z
+          TENURE_ATTEMPT   the number of the attempt, from 1
+        After Ctrl-C or SIGTERM no tick starts, and the present run may finish within --drain-timeout. A second signal
+        terminates the run, and a third one kills it. `tenure schedule` shows and controls the job.
+
+        With --partitions, all candidates form a group, and each one runs the command once for each partition that it owns:
+          tenure run orders --partitions 16 -- ./consume
+        With --at-most, each candidate owns one partition at most. The command's TENURE_SCOPE is then such as orders/7, and:
+          TENURE_PARTITION the number of the partition, from 0
+        A command that exits restarts after a pause, with a higher token. When its partition moves, and after Ctrl-C or SIGTERM,
+        it gets SIGTERM and may finish within --drain-timeout. `tenure partitions` shows and controls the group.
+
+        With --no-wait, `tenure run` skips the command if another candidate leads, as `flock -n` does. The exit code is then 5,
+        or the one of --conflict-exit-code. This is for cron. If the service does not respond, the exit code is 1.
+
+        On one machine, the command starts only after all processes of a former leader's command have exited. These processes
+        hold a lock on a file. If some still run because their guard was killed too, `tenure run` reports them. After the time
+        of one lease it releases the leadership, and its exit code is 1.
+
+        {ElectionPlace.About}
+        """;
+
+    public static Command Create()
+    {
+        Argument<string> election = CommonOptions.Election();
+        var words = new Argument<string[]>("COMMAND")
+        {
+            Description = "The command and its arguments. They come last, after --.",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        Option<int> lease = CommonOptions.Number(
+            "--lease", "How long others wait for a silent leader before the next one leads.", 2, 3600, 10, "seconds");
+        Option<string> candidate = CandidateOption();
+        Option<Preference> preference = PreferenceOption();
+        Option<long> above = CommonOptions.TokenNumber(
+            "--tokens-above",
+            "Lead only with a higher token, and lift the election's tokens if necessary: see tenure lift.");
+        Option<string?> ledger = CommonOptions.Ledger();
+        var noWait = new Option<bool>("--no-wait") { Description = "Skip the command if another candidate leads, instead of waiting." };
+        Option<int> conflict = CommonOptions.Number(
+            "--conflict-exit-code",
+            "The exit code if the command is skipped. With 0 this counts as success, and no message appears.",
+            0,
+            255,
+            ExitCode.Skipped);
+        var command = new Command("run", About) { election, words, lease, candidate, preference, above, noWait, conflict, ledger };
+        TakeoverFlags.AddTo(command);
+        ScheduleFlags.AddTo(command);
+        GroupFlags.AddTo(command, ScheduleFlags.Expression, noWait, preference, PostgresService.FenceTable);
+        ElectionPlace.AddTo(command);
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(noWait) && result.GetResult(preference) is { Implicit: false })
+                result.AddError("--no-wait and --preference exclude each other: a preference is for candidates that wait");
+            if (result.GetValue(noWait) && ScheduleFlags.IsGiven(result))
+                result.AddError("--no-wait and --schedule exclude each other: on a schedule, each candidate waits for the leadership");
+            if (!result.GetValue(noWait) && result.GetResult(conflict) is { Implicit: false })
+                result.AddError("--conflict-exit-code works only with --no-wait");
+        });
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            TimeSpan duration = TimeSpan.FromSeconds(parsed.GetValue(lease));
+            var options = new LeaderElectionOptions
+            {
+                LeaseDuration = duration,
+                RenewInterval = GroupDeadline.RenewEvery(duration),
+                DrainTimeout = ScheduleFlags.DrainTimeoutOf(parsed),
+                Preference = parsed.GetValue(preference),
+                TokensAbove = parsed.GetValue(above),
+            };
+            TakeoverFlags.Apply(parsed, options);
+            if (parsed.GetValue(candidate) is { } own) options.CandidateId = own;
+            using ILoggerFactory loggers = CommandLoggers.Create(parsed.GetValue(ledger), options.CandidateId);
+            if (parsed.GetValue(ledger) is { } file)
+                Environment.SetEnvironmentVariable(CommonOptions.LedgerVariable, Path.GetFullPath(file));
+            try
+            {
+                (string name, bool waits) = (parsed.GetValue(election)!, !parsed.GetValue(noWait));
+                return await RunAsync(parsed, name, options, waits, parsed.GetValue(words)!, loggers, cancellationToken);
+            }
+            catch (OpposedException exception)
+            {
+                // With exit code 0, a skipped command counts as a success and prints nothing, because cron sends a mail
+                // for each line.
+                return parsed.GetValue(conflict) is > 0 and var code
+                    ? throw new CommandFailedException(exception.Message, code)
+                    : ExitCode.Done;
+            }
+        });
+        return command;
+    }
+
+    private static Option<string> CandidateOption() => new("--candidate")
+    {
+        Description = "The candidate's name; by default the machine's name and the process id.",
+        HelpName = "NAME",
+        CustomParser = result => CommonOptions.Name(result, "--candidate"),
+    };
+
+    private static Option<Preference> PreferenceOption() => new("--preference")
+    {
+        Description = "preferred: lead whenever possible. standby: lead only while no preferred candidate waits. "
+            + "Set it for all candidates or for none.",
+        HelpName = "preferred|standby",
+        CustomParser = result => PreferenceOf(result),
+    };
+
+    private static Preference PreferenceOf(ArgumentResult result)
+    {
+        switch (CommonOptions.Text(result))
+        {
+            case "preferred":
+                return Preference.Preferred;
+            case "standby":
+                return Preference.Standby;
+            case var text:
+                result.AddError($"--preference '{text}': it must be one of preferred, standby");
+                return Preference.None;
+        }
+    }
+
+    private static async Task<int> RunAsync(
+        ParseResult parsed, string name, LeaderElectionOptions options, bool waits, string[] words, ILoggerFactory loggers,
+        CancellationToken cancellationToken)
+    {
+        if (OperatingSystem.IsWindows()) throw new CommandFailedException("run needs process groups, so it does not run on Windows");
+
+        ElectionService service = ElectionPlace.Of(parsed);
+        ScheduleOptions? schedule = ScheduleFlags.Read(parsed);
+        GroupOptions? group = GroupFlags.Read(parsed, name, options);
+        if (schedule is not null || group is not null) ProgramPath.Check(words[0]);
+        if (!waits && service.IsOfCandidates)
+            throw new CommandFailedException(
+                $"--no-wait does not work with --backend {service.Name}: "
+                + "the candidates are the cluster, and a candidate that skips the command would leave it",
+                ExitCode.WrongUsage);
+
+        using LeaderElection election = service.Open(parsed, name, options, loggers);
+        _ = TakeoverPort.Open(election); // The library would only log a failure, and a group starts its guards later.
+        if (!ElectionPlace.IsSpecified(parsed)) AloneNotice.Write(name);
+        if (schedule is not null || group is not null)
+        {
+            // The first run may be hours away, so this must fail now. A local election creates the folder itself.
+            string machineLock = service.MachineLock(parsed, name);
+            if (service is not LocalService) new CommandLock(machineLock).ProvideFolder();
+            await (group is null
+                ? new ScheduledRun(election, schedule!, loggers).RunAsync(words, machineLock, cancellationToken)
+                : new PartitionCommands(election, words, machineLock, loggers.CreateLogger<LeaderCommandRun>())
+                    .RunAsync(group, cancellationToken));
+            throw new UnreachableException();
+        }
+
+        CommandCampaign campaign = new(election, waits);
+        await campaign.ThrowIfOpposedAsync(cancellationToken);
+        await using GuardedCommand command = GuardedCommand.Prepare(words, service.MachineLock(parsed, name), name, election);
+        await using Leadership leadership = await campaign.WinAsync(cancellationToken);
+        await new DepositionNotice(election).WaitForFormerAsync(leadership, cancellationToken);
+        SignalRelay.Start(command, TimeProvider.System);
+        cancellationToken.ThrowIfCancellationRequested(); // A signal came in between, and nobody has passed it on.
+        return await new LeaderCommandRun(leadership, command, TimeProvider.System, loggers.CreateLogger<LeaderCommandRun>()).RunAsync();
+    }
+}

@@ -1,0 +1,111 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using System.CommandLine.Parsing;
+using Tenure.Cli.Parsing;
+using Tenure.Jobs;
+
+namespace Tenure.Cli.Run;
+
+/// <summary>The options of <c>tenure run</c> that make the command a scheduled job.</summary>
+internal static class ScheduleFlags
+{
+    private static readonly ScheduleOptions Defaults = new();
+
+    public static readonly Option<string> Expression = new("--schedule")
+    {
+        Description = "Run the command at each tick of this schedule, until stopped: a cron expression in quotes, such as "
+            + "'30 2 * * *', with optional seconds first; a name such as @daily; or an interval such as '@every 90s'.",
+        HelpName = "EXPRESSION",
+    };
+
+    private static readonly Option<string> Zone = new("--time-zone")
+    {
+        Description = "The time zone of the cron expression, such as Europe/Berlin.",
+        HelpName = "ZONE",
+        DefaultValueFactory = _ => Defaults.TimeZone,
+    };
+
+    private static readonly Option<string> Missed = CommonOptions.Choice(
+        "--missed", "Which ticks run after they were missed by more than a minute.", "latest", "latest", "all", "none");
+
+    private static readonly Option<int> Attempts = CommonOptions.Number(
+        "--attempts", "How often a tick may start if it fails or is interrupted.", 1, ScheduleOptions.MaxAttempts, Defaults.Attempts);
+
+    private static readonly Option<int> RetryDelay = CommonOptions.Number(
+        "--retry-delay",
+        "The delay after a tick's first failed attempt. It doubles with each further one, up to an hour.",
+        0,
+        CommonOptions.MaxSeconds,
+        (int)Defaults.RetryDelay.TotalSeconds,
+        "seconds");
+
+    private static readonly Option<int> DrainTimeout = CommonOptions.Number(
+        "--drain-timeout",
+        "How long a run may continue after a signal to stop, after a preferred candidate has arrived, or when its partition moves.",
+        0,
+        CommonOptions.MaxSeconds,
+        (int)new LeaderElectionOptions().DrainTimeout.TotalSeconds,
+        "seconds");
+
+    public static void AddTo(Command command)
+    {
+        Option[] dependent = [Zone, Missed, Attempts, RetryDelay, DrainTimeout];
+        foreach (Option option in dependent.Prepend(Expression)) command.Add(option);
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(Expression) is { } given)
+            {
+                if (given.Tokens is [var text] && ProblemOf(text.Value, result.GetResult(Zone)) is { } problem) result.AddError(problem);
+            }
+            else if (dependent.FirstOrDefault(option => result.GetResult(option) is { Implicit: false }) is { } alone)
+            {
+                if (alone != DrainTimeout) result.AddError($"{alone.Name} works only with {Expression.Name}");
+                else if (!GroupFlags.IsGiven(result))
+                    result.AddError($"{alone.Name} works only with {Expression.Name}, --partitions or --at-most");
+            }
+        });
+    }
+
+    public static bool IsGiven(CommandResult result) => result.GetResult(Expression) is not null;
+
+    /// <summary>Returns null without <c>--schedule</c>.</summary>
+    public static ScheduleOptions? Read(ParseResult parsed) => parsed.GetValue(Expression) is not { } expression ? null : new()
+    {
+        Expression = expression,
+        TimeZone = parsed.GetValue(Zone)!,
+        Missed = Enum.Parse<MissedTicks>(parsed.GetValue(Missed)!, ignoreCase: true),
+        Attempts = parsed.GetValue(Attempts),
+        RetryDelay = TimeSpan.FromSeconds(parsed.GetValue(RetryDelay)),
+    };
+
+    public static TimeSpan DrainTimeoutOf(ParseResult parsed) => TimeSpan.FromSeconds(parsed.GetValue(DrainTimeout));
+
+    /// <summary>
+    /// Finds an expression without quotes. The shell has split it and replaced each * with file names, so its other fields
+    /// count as the command. Any other message about these arguments would mislead.
+    /// </summary>
+    public static string? UnquotedProblem(ParseResult parsed)
+    {
+        if (parsed.Action is HelpAction || parsed.GetResult(Expression) is not { Tokens: [var first] }) return null;
+        bool isWord = first.Value.Length > 0 && !first.Value.Any(char.IsWhiteSpace);
+        if (!isWord || Timetable.Parse(first.Value, TimeZoneInfo.Utc, out _) is not null) return null;
+
+        Token[] before = [.. parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash)];
+        int words = before.Count(token => parsed.CommandResult.Tokens.Contains(token, ReferenceEqualityComparer.Instance));
+        // Without the dashes, the command is among these words, after the election.
+        return words > (before.Length < parsed.Tokens.Count ? 1 : 2)
+            ? $"{Expression.Name} has only the first word of its expression, because the shell splits words and expands *: "
+                + $"put it in quotes, as in {Expression.Name} '30 2 * * *' (see tenure run --help)"
+            : null;
+    }
+
+    private static string? ProblemOf(string expression, OptionResult? zoneId)
+    {
+        if (Timetable.FindZone(zoneId is { Tokens: [var id, ..] } ? id.Value : Defaults.TimeZone, out string problem) is not { } zone)
+            return $"{Zone.Name} {problem}";
+        return Timetable.Parse(expression, zone, out problem) is null
+            ? $"{Expression.Name} {problem}".Replace(
+                $"use {nameof(LeaderElectionBuilder.RunWhileLeader)}", $"omit {Expression.Name}", StringComparison.Ordinal)
+            : null;
+    }
+}
