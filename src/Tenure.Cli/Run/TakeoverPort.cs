@@ -20,7 +20,7 @@ internal static class TakeoverPort
         LeaderElectionOptions options = election.Options;
         try
         {
-            return options.FastTakeover && election.Backend.NeedsBeacon
+            return options.FastTakeover && !election.Backend.Capabilities.DetectsCrashes
                 ? TcpBeaconNetwork.Instance.Open(options.FastTakeoverEndpoint).Listener
                 : null;
         }
