@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Tenure.Connections;
 using Tenure.Kubernetes.Configuration;
 
 namespace Tenure.Kubernetes.Api;

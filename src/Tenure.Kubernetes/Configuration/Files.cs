@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Tenure.Certificates;
-using Tenure.Connections;
 
 namespace Tenure.Kubernetes.Configuration;
 

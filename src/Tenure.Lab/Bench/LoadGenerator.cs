@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using Google.Protobuf;
 using Tenure.Cli;
-using Tenure.Connections;
 
 namespace Tenure.Lab.Bench;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Authentication;
 using System.Security.Cryptography;
-using Tenure.Connections;
 
 namespace Tenure.Consul;
 

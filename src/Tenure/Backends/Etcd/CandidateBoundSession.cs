@@ -3,7 +3,7 @@ namespace Tenure.Etcd;
 /// <summary>
 /// A campaign that ends when its candidate is disposed of. Its lease and key then expire, as after a killed process.
 /// </summary>
-internal sealed class CandidateBoundSession(IElectionSession session, CandidateLife life) : IElectionSession
+internal sealed class CandidateBoundSession(IElectionSession session, CandidateLifetime life) : IElectionSession
 {
     public bool CanRepeatRelease => session.CanRepeatRelease;
 

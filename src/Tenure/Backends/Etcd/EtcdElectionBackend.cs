@@ -15,7 +15,7 @@ internal sealed class EtcdElectionBackend(
     ILogger logger,
     IDisposable? owned = null) : IElectionBackend
 {
-    private readonly CandidateLife _life = new(runtime);
+    private readonly CandidateLifetime _life = new(runtime);
 
     BackendCapabilities IElectionBackend.Capabilities =>
         new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = WarmUpAsync };

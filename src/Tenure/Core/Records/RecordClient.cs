@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Tenure.Connections;
 
 namespace Tenure.Records;
 

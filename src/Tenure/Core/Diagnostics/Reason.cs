@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 
-namespace Tenure.Connections;
+namespace Tenure;
 
 /// <summary>
 /// Finds the reason why a connection failed. The framework puts it into an inner exception, and the outer message only

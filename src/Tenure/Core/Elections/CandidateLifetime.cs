@@ -1,10 +1,10 @@
-namespace Tenure.Etcd;
+namespace Tenure;
 
 /// <summary>
 /// The time until a candidate is disposed of. Its requests end then, even if other candidates of the process continue
 /// to use the same connections and lease.
 /// </summary>
-internal sealed class CandidateLife(ElectionRuntime runtime) : IDisposable
+internal sealed class CandidateLifetime(ElectionRuntime runtime) : IDisposable
 {
     private readonly CancellationTokenSource _over = new();
 
