@@ -43,7 +43,7 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
         isTransient: false);
 
     public LeaderElectionException Disposed(Exception? inner = null) =>
-        new($"{place}: the candidate was disposed of", isTransient: false, inner);
+        CandidateLifetime.DisposedError(place, inner);
 
     /// <summary>
     /// Somebody has edited the row by hand, and must correct it. If we set the token ourselves, it could become lower

@@ -49,5 +49,5 @@ internal sealed class LocalChannel(EmbeddedNode node) : IEtcdChannel
     public CancellationToken Disposed => _disposed.Token;
 
     public EtcdException Closed() =>
-        new(new GrpcStatus(GrpcStatusCode.Unavailable, "the candidate was disposed of, or the node has stopped"), Name);
+        new(new GrpcStatus(GrpcStatusCode.Unavailable, $"{CandidateLifetime.DisposedMessage}, or the node has stopped"), Name);
 }

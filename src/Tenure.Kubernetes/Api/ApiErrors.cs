@@ -26,7 +26,7 @@ internal sealed class ApiErrors(Access access)
             HttpStatusCode.TooManyRequests);
 
     public KubernetesException Disposed(Exception inner) =>
-        new($"{Place}: the candidate was disposed of", isTransient: false, inner: inner);
+        new($"{Place}: {CandidateLifetime.DisposedMessage}", isTransient: false, inner: inner);
 
     public KubernetesException Unintelligible(string what) => new($"{Place}: {what}, but a Lease was expected", isTransient: false);
 

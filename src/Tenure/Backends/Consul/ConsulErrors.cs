@@ -18,7 +18,7 @@ internal sealed class ConsulErrors(string address, string key, string keyPrefix)
     /// <summary>How Consul says that a session is shorter or longer than the servers allow.</summary>
     private const string WrongTtl = "Invalid Session TTL";
 
-    public LeaderElectionException Disposed() => Error("the candidate was disposed of", isTransient: false);
+    public LeaderElectionException Disposed() => Error(CandidateLifetime.DisposedMessage, isTransient: false);
 
     public LeaderElectionException NoResponse(TimeSpan within) =>
         Error($"no response within {within.TotalMilliseconds:0} ms", isTransient: true);

@@ -3,22 +3,11 @@ namespace Tenure.Etcd;
 /// <summary>
 /// A campaign that ends when its candidate is disposed of. Its lease and key then expire, as after a killed process.
 /// </summary>
-internal sealed class CandidateBoundSession(IElectionSession session, CandidateLifetime life) : IElectionSession
+internal sealed class CandidateBoundSession(IElectionSession session, CandidateLifetime lifetime) : DelegatingSession(session)
 {
-    public bool CanRepeatRelease => session.CanRepeatRelease;
+    protected override Task<T> SendAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken) =>
+        lifetime.RunAsync(request, cancellationToken);
 
-    public Task<LeaseGrant?> TryAcquireLeaseAsync(CancellationToken cancellationToken) =>
-        life.WithinAsync(session.TryAcquireLeaseAsync, cancellationToken);
-
-    public Task<long?> StandAsync(CancellationToken cancellationToken) => life.WithinAsync(session.StandAsync, cancellationToken);
-
-    public Task LiftTokensAsync(long above, CancellationToken cancellationToken) =>
-        life.WithinAsync(alive => session.LiftTokensAsync(above, alive), cancellationToken);
-
-    public Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken) => life.WithinAsync(session.RenewAsync, cancellationToken);
-
-    public Task WaitForRemovalAsync(CancellationToken cancellationToken) =>
-        life.WithinAsync(session.WaitForRemovalAsync, cancellationToken);
-
-    public Task ReleaseAsync(CancellationToken cancellationToken) => life.WithinAsync(session.ReleaseAsync, cancellationToken);
+    protected override Task SendAsync(Func<CancellationToken, Task> request, CancellationToken cancellationToken) =>
+        lifetime.RunAsync(request, cancellationToken);
 }

@@ -15,7 +15,9 @@ internal sealed class EtcdElectionBackend(
     ILogger logger,
     IDisposable? owned = null) : IElectionBackend
 {
-    private readonly CandidateLifetime _life = new(runtime);
+    private readonly CancellationTokenSource _disposed = new();
+
+    private CandidateLifetime Lifetime => field ??= new(place: null, _disposed.Token);
 
     BackendCapabilities IElectionBackend.Capabilities =>
         new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = WarmUpAsync };
@@ -24,12 +26,12 @@ internal sealed class EtcdElectionBackend(
     {
         Backoff backoff = new(runtime);
         LeaseShare share = leases.Join(election, options.LeaseDuration);
-        return new CandidateBoundSession(
-            new EtcdElectionSession(client, election, options.CandidateId, share, backoff) { IsEvictable = options.FastTakeover }, _life);
+        EtcdElectionSession session = new(client, election, options.CandidateId, share, backoff) { IsEvictable = options.FastTakeover };
+        return new CandidateBoundSession(session, Lifetime);
     }
 
     public async Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) =>
-        (await _life.WithinAsync(SearchAsync, cancellationToken)).Leader;
+        (await Lifetime.RunAsync(SearchAsync, cancellationToken)).Leader;
 
     public async IAsyncEnumerable<LeaderInfo?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -37,10 +39,10 @@ internal sealed class EtcdElectionBackend(
         ReadRetry retry = new(election, runtime, logger);
         while (true)
         {
-            EtcdQueue queue = await _life.WithinAsync(alive => retry.RunAsync(SearchAsync, alive), cancellationToken);
+            EtcdQueue queue = await Lifetime.RunAsync(alive => retry.RunAsync(SearchAsync, alive), cancellationToken);
             LeaderInfo? leader = queue.Leader;
             yield return leader;
-            await _life.WithinAsync(alive => WaitForChangeAsync(leader, backoff, alive), cancellationToken);
+            await Lifetime.RunAsync(alive => WaitForChangeAsync(leader, backoff, alive), cancellationToken);
         }
     }
 
@@ -62,7 +64,7 @@ internal sealed class EtcdElectionBackend(
     }
 
     /// <summary>Deletes only the key, because elections without a fast takeover may share the lease.</summary>
-    public Task<bool> TryEvictAsync(LeaderInfo leader, CancellationToken cancellationToken) => _life.WithinAsync(
+    public Task<bool> TryEvictAsync(LeaderInfo leader, CancellationToken cancellationToken) => Lifetime.RunAsync(
         async alive =>
         {
             EtcdQueue queue = await SearchAsync(alive);
@@ -74,7 +76,7 @@ internal sealed class EtcdElectionBackend(
 
     public void Dispose()
     {
-        _life.Dispose();
+        _ = runtime.CancelAsync(_disposed);
         owned?.Dispose();
     }
 

@@ -45,6 +45,6 @@ internal sealed class InMemoryElectionBackend(InMemoryElection election, LeaderE
 
     private void ThrowIfClosed()
     {
-        if (Volatile.Read(ref _isClosed)) throw new LeaderElectionException("the candidate was disposed of", isTransient: false);
+        if (Volatile.Read(ref _isClosed)) throw CandidateLifetime.DisposedError();
     }
 }

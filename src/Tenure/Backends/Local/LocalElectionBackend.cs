@@ -58,6 +58,6 @@ internal sealed class LocalElectionBackend(
 
     private void ThrowIfClosed()
     {
-        if (Volatile.Read(ref _isClosed)) throw new LeaderElectionException("the candidate was disposed of", isTransient: false);
+        if (Volatile.Read(ref _isClosed)) throw CandidateLifetime.DisposedError();
     }
 }

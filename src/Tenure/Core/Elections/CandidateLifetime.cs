@@ -1,34 +1,41 @@
 namespace Tenure;
 
 /// <summary>
-/// The time until a candidate is disposed of. Its requests end then, even if other candidates of the process continue
-/// to use the same connections and lease.
+/// Ends a candidate's requests when it is disposed of, even if other candidates of the process continue to use the same
+/// connections and lease.
 /// </summary>
-internal sealed class CandidateLifetime(ElectionRuntime runtime) : IDisposable
+/// <param name="place">Names the service or the record in the error; null for none.</param>
+/// <param name="disposed">Cancelled when the candidate is disposed of.</param>
+internal sealed class CandidateLifetime(string? place, CancellationToken disposed)
 {
-    private readonly CancellationTokenSource _over = new();
+    public const string DisposedMessage = "the candidate was disposed of";
 
-    public async Task<T> WithinAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+    public static LeaderElectionException DisposedError(string? place = null, Exception? inner = null) =>
+        new(place is null ? DisposedMessage : $"{place}: {DisposedMessage}", isTransient: false, inner);
+
+    /// <exception cref="LeaderElectionException">The candidate was disposed of, before or during the call.</exception>
+    public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _over.Token);
+        CallerContext.Leave();
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, disposed);
         try
         {
             either.Token.ThrowIfCancellationRequested();
             return await call(either.Token);
         }
-        catch (OperationCanceledException) when (_over.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested || disposed.IsCancellationRequested)
         {
-            throw new LeaderElectionException("the candidate was disposed of", isTransient: false);
+            cancellationToken.ThrowIfCancellationRequested();
+            throw DisposedError(place);
         }
     }
 
-    public Task WithinAsync(Func<CancellationToken, Task> call, CancellationToken cancellationToken) => WithinAsync(
+    /// <inheritdoc cref="RunAsync{T}"/>
+    public Task RunAsync(Func<CancellationToken, Task> call, CancellationToken cancellationToken) => RunAsync(
         async either =>
         {
             await call(either);
             return true;
         },
         cancellationToken);
-
-    public void Dispose() => _ = runtime.CancelAsync(_over);
 }

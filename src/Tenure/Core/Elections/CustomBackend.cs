@@ -37,26 +37,12 @@ internal sealed class CustomBackend(IElectionBackend backend, ElectionRuntime ru
         return task.GetAwaiter().GetResult();
     }
 
-    private sealed class Session(IElectionSession session, ElectionRuntime runtime) : IElectionSession
+    private sealed class Session(IElectionSession session, ElectionRuntime runtime) : DelegatingSession(session)
     {
-        public bool CanRepeatRelease => session.CanRepeatRelease;
+        protected override async Task<T> SendAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken) =>
+            await await runtime.RunBlocking(() => request(cancellationToken));
 
-        public async Task<LeaseGrant?> TryAcquireLeaseAsync(CancellationToken cancellationToken) =>
-            await await runtime.RunBlocking(() => session.TryAcquireLeaseAsync(cancellationToken));
-
-        public async Task<long?> StandAsync(CancellationToken cancellationToken) =>
-            await await runtime.RunBlocking(() => session.StandAsync(cancellationToken));
-
-        public async Task LiftTokensAsync(long above, CancellationToken cancellationToken) =>
-            await await runtime.RunBlocking(() => session.LiftTokensAsync(above, cancellationToken));
-
-        public async Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken) =>
-            await await runtime.RunBlocking(() => session.RenewAsync(cancellationToken));
-
-        public async Task WaitForRemovalAsync(CancellationToken cancellationToken) =>
-            await await runtime.RunBlocking(() => session.WaitForRemovalAsync(cancellationToken));
-
-        public async Task ReleaseAsync(CancellationToken cancellationToken) =>
-            await await runtime.RunBlocking(() => session.ReleaseAsync(cancellationToken));
+        protected override async Task SendAsync(Func<CancellationToken, Task> request, CancellationToken cancellationToken) =>
+            await await runtime.RunBlocking(() => request(cancellationToken));
     }
 }

@@ -67,7 +67,7 @@ internal sealed class RecordClient(
         {
             _ = runtime.CancelAsync(ended);
             cancellationToken.ThrowIfCancellationRequested();
-            throw disposed.IsCancellationRequested ? Failure("the candidate was disposed of", isTransient: false)
+            throw disposed.IsCancellationRequested ? Failure(CandidateLifetime.DisposedMessage, isTransient: false)
                 : exception as LeaderElectionException ?? NoResponse(exception);
         }
 

@@ -20,6 +20,8 @@ internal sealed class ServiceRecord(
 
     private const int MaxAttempts = 3;
 
+    private readonly CandidateLifetime _lifetime = new(stored.Name, disposed);
+
     public string Name => stored.Name;
 
     public ElectionRuntime Runtime => runtime;
@@ -35,29 +37,29 @@ internal sealed class ServiceRecord(
     }
 
     public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) =>
-        WhileAliveAsync(async alive => Unwrap(await RetryAsync(stored.ReadAsync, alive)), cancellationToken);
+        _lifetime.RunAsync(async alive => Unwrap(await RetryAsync(stored.ReadAsync, alive)), cancellationToken);
 
     public Task<string?> TryWriteAsync(
         ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken) =>
         content.Length <= MaxContentLength
-            ? WhileAliveAsync(alive => WriteAsync(content, expected, alive), cancellationToken)
+            ? _lifetime.RunAsync(alive => WriteAsync(content, expected, alive), cancellationToken)
             : Task.FromException<string?>(new LeaderElectionException(
                 $"{Name}: the content has {content.Length} bytes, but a record holds at most {MaxContentLength} "
                 + "(128 KiB); nothing was written",
                 isTransient: false));
 
     public Task WaitForChangeAsync(string? version, CancellationToken cancellationToken) =>
-        WhileAliveAsync(alive => ReadChangeAsync(version, responded: null, alive), cancellationToken);
+        _lifetime.RunAsync(alive => ReadChangeAsync(version, responded: null, alive), cancellationToken);
 
     /// <summary>Waits for a change like <see cref="WaitForChangeAsync"/>, and returns the record without a further read.</summary>
     /// <param name="version">The version that the caller has just read or written, or <see cref="RecordVersion.Unknown"/>.</param>
     /// <param name="responded">Called after each successful read, whatever it has found.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public Task<VersionedContent?> ReadNextAsync(string? version, Action? responded, CancellationToken cancellationToken) =>
-        WhileAliveAsync(async alive => Unwrap(await ReadChangeAsync(version, responded ?? (() => { }), alive)), cancellationToken);
+        _lifetime.RunAsync(async alive => Unwrap(await ReadChangeAsync(version, responded ?? (() => { }), alive)), cancellationToken);
 
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
-        WhileAliveAsync(stored.CheckStoreAsync, cancellationToken);
+        _lifetime.RunAsync(stored.CheckStoreAsync, cancellationToken);
 
     public bool IsTransient(Exception exception) =>
         exception is LeaderElectionException failure ? failure.IsTransient : stored.IsTransient(exception);
@@ -80,22 +82,6 @@ internal sealed class ServiceRecord(
         if (found is not null && found.Content.Span.SequenceEqual(value)) return found.Version;
         Unwrap(found); // Throws if the record is somebody else's, which no later write could replace either.
         return null;
-    }
-
-    private async Task<T> WhileAliveAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
-    {
-        CallerContext.Leave();
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, disposed);
-        try
-        {
-            either.Token.ThrowIfCancellationRequested();
-            return await call(either.Token);
-        }
-        catch (OperationCanceledException) when (either.IsCancellationRequested)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            throw new LeaderElectionException($"{Name}: the candidate was disposed of", isTransient: false);
-        }
     }
 
     private async Task<T> RetryAsync<T>(Func<CancellationToken, Task<T>> attempt, CancellationToken cancellationToken)

@@ -155,7 +155,7 @@ internal sealed class ZooKeeperConnection
         new(ZooKeeperCode.OperationTimeout, server, $"{what}: no response within {timeout.TotalMilliseconds:0} ms");
 
     private static ZooKeeperException Disposed(string server) =>
-        new(ZooKeeperCode.SessionClosed, server, "the candidate was disposed of");
+        new(ZooKeeperCode.SessionClosed, server, CandidateLifetime.DisposedMessage);
 
     private void Start(CancellationToken disposed)
     {
