@@ -19,7 +19,7 @@ internal static class ClusterWarmUp
         await using EmbeddedNode second = new(OptionsOf(Names[1], folder, addresses));
         await Task.WhenAll(first.StartAsync(), second.StartAsync());
         Queue<EmbeddedNode> members = new([first, second]);
-        await WarmUp.RunAsync((options, _) => members.Dequeue().Candidate("warm-up", options));
+        await WarmUp.RunAsync(context => members.Dequeue().Candidate(context.Name, context.Options));
     }
 
     private static EmbeddedOptions OptionsOf(string name, WarmUpFolder folder, string[] addresses)

@@ -101,7 +101,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     public IVersionedObject OpenRecord(string key)
     {
         ServiceRecord.ThrowIfNotKey(key);
-        return new ServiceRecord(Backend.OpenRecord(key), Options.LeaseDuration, Runtime, Logger, _disposed.Token);
+        return new ServiceRecord(Context, Backend.OpenRecord(key), _disposed.Token);
     }
 
     /// <inheritdoc cref="IElectionBackend.GetLivingLeaderAsync"/>

@@ -64,8 +64,8 @@ public sealed class LocalCrowdTests : IDisposable
         LeaderElectionOptions options = new() { CandidateId = id, LeaseDuration = lease };
         ElectionRuntime runtime = ElectionRuntime.Of(TimeProvider.System);
         ElectionFolder folder = new(_temp["elections"], "work", _files);
-        LocalElectionBackend backend = new(options, folder, MachineClock.Instance, runtime, NullLogger.Instance);
-        return new LeaderElection(new("work", options, runtime, NullLogger.Instance), backend);
+        ElectionContext context = new("work", options, runtime, NullLogger.Instance);
+        return new LeaderElection(context, new LocalElectionBackend(context, folder, MachineClock.Instance));
     }
 
     private int OpenLeases() =>

@@ -55,12 +55,11 @@ public sealed class LocalHandoverTests : IDisposable
     private static Claim NewClaim() =>
         new(Election, "next", LocalNames.NewMark(Random.Shared), TimeSpan.FromMinutes(30), MachineClock.Instance);
 
-    private LocalElectionBackend Backend(string id, TimeProvider time) => new(
-        new LeaderElectionOptions { CandidateId = id, LeaseDuration = TimeSpan.FromMinutes(30) },
-        _folder,
-        MachineClock.Instance,
-        ElectionRuntime.Of(time),
-        NullLogger.Instance);
+    private LocalElectionBackend Backend(string id, TimeProvider time)
+    {
+        LeaderElectionOptions options = new() { CandidateId = id, LeaseDuration = TimeSpan.FromMinutes(30) };
+        return new(new(Election, options, ElectionRuntime.Of(time), NullLogger.Instance), _folder, MachineClock.Instance);
+    }
 
     private sealed class TimeWithoutTimers : TimeProvider
     {

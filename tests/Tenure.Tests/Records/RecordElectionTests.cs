@@ -249,7 +249,8 @@ public sealed class RecordElectionTests : IDisposable
 
         (await FailureAsync()).ShouldBe("'the-record': c\uFFFD[2Jd");
 
-        _log.Lines.ShouldContain(line => line.Text.EndsWith("a\uFFFD[2J b", StringComparison.Ordinal));
+        await Eventually.IsTrueAsync(
+            "the warning is logged", () => _log.Lines.Any(line => line.Text.EndsWith("a\uFFFD[2J b", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -278,6 +279,9 @@ public sealed class RecordElectionTests : IDisposable
 
         for (int campaign = 0; campaign < 2; campaign++) await (await candidate.CampaignAsync()).DisposeAsync();
 
+        // Lines keep their order, so a second warning would precede the second victory.
+        await Eventually.IsTrueAsync(
+            "both victories are logged", () => _log.Lines.Count(line => line.Text.Contains("leads with", StringComparison.Ordinal)) == 2);
         _log.Lines.Count(line => line.Text.EndsWith("writes are not flushed", StringComparison.Ordinal)).ShouldBe(1);
     }
 

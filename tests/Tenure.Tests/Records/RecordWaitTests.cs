@@ -12,7 +12,8 @@ public sealed class RecordWaitTests
     public async Task Periodic_reads_find_a_change_whose_notification_is_lost_and_keep_one_watch()
     {
         SilentRecord stored = new();
-        ServiceRecord record = new(stored, TimeSpan.FromMilliseconds(10), ElectionRuntime.Of(null), NullLogger.Instance, default);
+        LeaderElectionOptions options = new() { LeaseDuration = TimeSpan.FromMilliseconds(10) };
+        ServiceRecord record = new(new("work", options, ElectionRuntime.Of(null), NullLogger.Instance), stored, default);
         Task changed = record.WaitForChangeAsync(null, default);
         await Eventually.IsTrueAsync("several reads", () => stored.Reads > 3);
 

@@ -3,15 +3,13 @@ using Tenure.Leases;
 namespace Tenure.Consul;
 
 /// <summary>Stores an election's lease as the lock of a key. It ends with the holder's session.</summary>
-internal sealed class ConsulLeaseStore(
-    string election, ConsulClient client, ConsulOptions consul, LeaderElectionOptions options)
-    : ILeaseStore<KeySnapshot>
+internal sealed class ConsulLeaseStore(ElectionContext context, ConsulClient client, ConsulOptions consul) : ILeaseStore<KeySnapshot>
 {
-    private readonly ElectionKey _key = new(ElectionKey.NameOf(consul.KeyPrefix, election), client);
+    private readonly ElectionKey _key = new(ElectionKey.NameOf(consul.KeyPrefix, context.Name), client);
 
     private readonly ConsulSessions _sessions = new(
-        $"{ElectionKey.NameOf(consul.KeyPrefix, election)}: {options.CandidateId}",
-        options.LeaseDuration,
+        $"{ElectionKey.NameOf(consul.KeyPrefix, context.Name)}: {context.Options.CandidateId}",
+        context.Options.LeaseDuration,
         consul.LockDelay,
         client);
 
@@ -22,7 +20,7 @@ internal sealed class ConsulLeaseStore(
     public static IElectionBackend Connect(ElectionContext context, ConsulOptions consul, ConsulAgents? shared = null)
     {
         ConsulClient client = new(consul, ElectionKey.NameOf(consul.KeyPrefix, context.Name), context.Runtime, shared);
-        return new LeaseElectionBackend<KeySnapshot>(context, new ConsulLeaseStore(context.Name, client, consul, context.Options));
+        return new LeaseElectionBackend<KeySnapshot>(context, new ConsulLeaseStore(context, client, consul));
     }
 
     public Task<KeySnapshot> BeginAttemptAsync(CancellationToken cancellationToken) =>
@@ -38,7 +36,7 @@ internal sealed class ConsulLeaseStore(
 
     public ILeaseWatch<KeySnapshot> CreateWatch() => new KeyWatch(_key, consul.WaitTime);
 
-    public ILease<KeySnapshot> CreateLease() => new ConsulLease(_key, _sessions, options.CandidateId);
+    public ILease<KeySnapshot> CreateLease() => new ConsulLease(_key, _sessions, context.Options.CandidateId);
 
     /// <summary>Destroys the leader's session. The lock-delay begins at that moment.</summary>
     public async Task<bool> TryDeposeAsync(KeySnapshot snapshot, CancellationToken cancellationToken)
@@ -63,7 +61,7 @@ internal sealed class ConsulLeaseStore(
         return true;
     }
 
-    public IVersionedObject OpenRecord(string key) => new ConsulRecord(client, consul, election, key);
+    public IVersionedObject OpenRecord(string key) => new ConsulRecord(client, consul, context.Name, key);
 
     public void Dispose() => client.Dispose();
 }

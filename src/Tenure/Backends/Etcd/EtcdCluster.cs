@@ -49,10 +49,10 @@ public sealed class EtcdCluster : IDisposable
     /// <summary>Closes the connections.</summary>
     public void Dispose() => _client.Dispose();
 
-    /// <summary>Creates a candidate on this cluster.</summary>
+    /// <summary>Creates a candidate on this cluster. Its requests use the cluster's clock and log.</summary>
     /// <param name="owned">An object that is disposed of together with the candidate, such as these connections.</param>
     internal EtcdElectionBackend Candidate(string election, LeaderElectionOptions options, IDisposable? owned = null) =>
-        new(election, options, _client, _leases, _runtime, _logger, owned);
+        new(new ElectionContext(election, options, _runtime, _logger), _client, _leases, owned);
 
     /// <inheritdoc cref="LeaderElection.CreateEtcd(string, EtcdCluster, LeaderElectionOptions?)"/>
     internal LeaderElection CreateElection(string name, LeaderElectionOptions options) =>

@@ -1,19 +1,12 @@
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.Logging;
 using Tenure.Wire.Protos;
 
 namespace Tenure.Etcd;
 
 /// <summary>One candidate's access to an election on etcd.</summary>
 /// <param name="owned">An object that is disposed of together with the candidate, or null if others use it too.</param>
-internal sealed class EtcdElectionBackend(
-    string election,
-    LeaderElectionOptions options,
-    EtcdClient client,
-    EtcdLeases leases,
-    ElectionRuntime runtime,
-    ILogger logger,
-    IDisposable? owned = null) : IElectionBackend
+internal sealed class EtcdElectionBackend(ElectionContext context, EtcdClient client, EtcdLeases leases, IDisposable? owned)
+    : IElectionBackend
 {
     private readonly CancellationTokenSource _disposed = new();
 
@@ -24,10 +17,8 @@ internal sealed class EtcdElectionBackend(
 
     public IElectionSession OpenSession()
     {
-        Backoff backoff = new(runtime);
-        LeaseShare share = leases.Join(election, options.LeaseDuration);
-        EtcdElectionSession session = new(client, election, options.CandidateId, share, backoff) { IsEvictable = options.FastTakeover };
-        return new CandidateBoundSession(session, Lifetime);
+        LeaseShare share = leases.Join(context.Name, context.Options.LeaseDuration);
+        return new CandidateBoundSession(new EtcdElectionSession(context, client, share), Lifetime);
     }
 
     public async Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) =>
@@ -35,8 +26,8 @@ internal sealed class EtcdElectionBackend(
 
     public async IAsyncEnumerable<LeaderInfo?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        Backoff backoff = new(runtime);
-        ReadRetry retry = new(election, runtime, logger);
+        Backoff backoff = new(context.Runtime);
+        ReadRetry retry = new(context.Name, context.Runtime, context.Logger);
         while (true)
         {
             EtcdQueue queue = await Lifetime.RunAsync(alive => retry.RunAsync(SearchAsync, alive), cancellationToken);
@@ -56,7 +47,7 @@ internal sealed class EtcdElectionBackend(
         EtcdQueue queue = await SearchAsync(cancellationToken);
         if (queue.Candidate is not { } leader) return null;
         LeaseTimeToLiveRequest keys = new() { ID = leader.Lease, Keys = true };
-        bool revokes = !EtcdElectionKeys.NoticesDeletion(election, leader)
+        bool revokes = !EtcdElectionKeys.NoticesDeletion(context.Name, leader)
             && await client.LeaseTimeToLiveAsync(keys, cancellationToken) is { Keys: [var only] } && only == leader.Key;
         if (revokes) await client.LeaseRevokeAsync(new LeaseRevokeRequest { ID = leader.Lease }, cancellationToken);
         else await TryDeleteAsync(leader, cancellationToken);
@@ -72,11 +63,11 @@ internal sealed class EtcdElectionBackend(
         },
         cancellationToken);
 
-    public IVersionedObject OpenRecord(string key) => new EtcdRecord(client, election, key);
+    public IVersionedObject OpenRecord(string key) => new EtcdRecord(client, context.Name, key);
 
     public void Dispose()
     {
-        _ = runtime.CancelAsync(_disposed);
+        _ = context.Runtime.CancelAsync(_disposed);
         owned?.Dispose();
     }
 
@@ -87,13 +78,13 @@ internal sealed class EtcdElectionBackend(
     public async Task WarmUpAsync()
     {
         await InMemoryWarmUp.RunAsync();
-        LeaseShare lease = new EtcdLeases(client, runtime, logger).Join(election, options.LeaseDuration);
+        LeaseShare lease = new EtcdLeases(client, context.Runtime, context.Logger).Join(context.Name, context.Options.LeaseDuration);
         await lease.KeepAsync(CancellationToken.None);
         await lease.LeaveAsync(CancellationToken.None);
 
         using CancellationTokenSource over = new();
         await using IAsyncEnumerator<WatchResponse> changes =
-            client.WatchAsync(EtcdElectionKeys.Changes(election), over.Token).GetAsyncEnumerator(CancellationToken.None);
+            client.WatchAsync(EtcdElectionKeys.Changes(context.Name), over.Token).GetAsyncEnumerator(CancellationToken.None);
         await changes.MoveNextAsync(); // Waits until the watch has begun.
         Task change = changes.MoveNextAsync().AsTask();
         await over.CancelAsync();
@@ -114,7 +105,8 @@ internal sealed class EtcdElectionBackend(
     }
 
     private Task<EtcdQueue> SearchAsync(CancellationToken cancellationToken) =>
-        EtcdQueue.SearchAsync(election, EtcdElectionKeys.LeaderQuery(election), query => client.RangeAsync(query, cancellationToken));
+        EtcdQueue.SearchAsync(
+            context.Name, EtcdElectionKeys.LeaderQuery(context.Name), query => client.RangeAsync(query, cancellationToken));
 
     /// <summary>
     /// Returns when there may be a new leader, or when that is unknown. Changes from before the watch began are found
@@ -124,9 +116,9 @@ internal sealed class EtcdElectionBackend(
     {
         try
         {
-            await foreach (WatchResponse change in client.WatchAsync(EtcdElectionKeys.Changes(election), cancellationToken))
+            await foreach (WatchResponse change in client.WatchAsync(EtcdElectionKeys.Changes(context.Name), cancellationToken))
             {
-                if (change.Events.Any(each => EtcdElectionKeys.IsDirectlyBelow(election, each.Kv))) return;
+                if (change.Events.Any(each => EtcdElectionKeys.IsDirectlyBelow(context.Name, each.Kv))) return;
                 if (change.Created && (await SearchAsync(cancellationToken)).Leader != known) return;
             }
         }

@@ -5,15 +5,15 @@ using Tenure.Wire.Protos;
 namespace Tenure.Etcd;
 
 /// <summary>One campaign with etcd's election recipe: see <see cref="EtcdElectionKeys"/>.</summary>
-internal sealed class EtcdElectionSession(EtcdClient client, string election, string candidateId, LeaseShare share, Backoff backoff)
-    : IElectionSession
+internal sealed class EtcdElectionSession(ElectionContext context, EtcdClient client, LeaseShare share) : IElectionSession
 {
+    private readonly Backoff _backoff = new(context.Runtime);
     private long _createRevision;
     private long _offset;
     private volatile bool _hasWon;
 
     /// <summary>Whether a standby may delete this candidate's key while it leads: see <see cref="RenewAsync"/>.</summary>
-    public bool IsEvictable { get; init; }
+    private bool IsEvictable => context.Options.FastTakeover;
 
     public bool CanRepeatRelease => true;
 
@@ -36,7 +36,7 @@ internal sealed class EtcdElectionSession(EtcdClient client, string election, st
     {
         PutRequest put = new()
         {
-            Key = EtcdElectionKeys.OffsetKey(election, above - _createRevision),
+            Key = EtcdElectionKeys.OffsetKey(context.Name, above - _createRevision),
             Value = ByteString.CopyFromUtf8("(the tokens were lifted: upgrade Tenure)"),
         };
         return client.TxnAsync(new TxnRequest { Success = { new RequestOp { RequestPut = put } } }, cancellationToken);
@@ -69,6 +69,7 @@ internal sealed class EtcdElectionSession(EtcdClient client, string election, st
     /// </summary>
     private async Task<long?> PutKeyAsync(CancellationToken cancellationToken)
     {
+        ByteString candidateId = ByteString.CopyFromUtf8(context.Options.CandidateId);
         TxnRequest request = new()
         {
             Compare = { new Compare { Key = share.Key, Target = Compare.Types.CompareTarget.Create, CreateRevision = 0 } },
@@ -76,7 +77,7 @@ internal sealed class EtcdElectionSession(EtcdClient client, string election, st
             {
                 new RequestOp
                 {
-                    RequestPut = new PutRequest { Key = share.Key, Value = ByteString.CopyFromUtf8(candidateId), Lease = share.LeaseId },
+                    RequestPut = new PutRequest { Key = share.Key, Value = candidateId, Lease = share.LeaseId },
                 },
             },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = share.Key } } },
@@ -103,7 +104,7 @@ internal sealed class EtcdElectionSession(EtcdClient client, string election, st
     private async Task<KeyValue?> PredecessorAsync(CancellationToken cancellationToken)
     {
         EtcdQueue older = await EtcdQueue.SearchAsync(
-            election, EtcdElectionKeys.PredecessorQuery(election, _createRevision), query => ReadAsync(query, cancellationToken));
+            context.Name, EtcdElectionKeys.PredecessorQuery(context.Name, _createRevision), query => ReadAsync(query, cancellationToken));
         _offset = older.Offset;
         return older.Candidate;
     }
@@ -129,7 +130,7 @@ internal sealed class EtcdElectionSession(EtcdClient client, string election, st
             }
             catch (EtcdException exception) when (exception.IsTransient)
             {
-                await backoff.PauseAsync(cancellationToken);
+                await _backoff.PauseAsync(cancellationToken);
             }
         }
         while (await IsThereAsync(key, createRevision, cancellationToken));
@@ -155,7 +156,7 @@ internal sealed class EtcdElectionSession(EtcdClient client, string election, st
             }
             catch (EtcdException exception) when (exception.IsTransient)
             {
-                await backoff.PauseAsync(cancellationToken);
+                await _backoff.PauseAsync(cancellationToken);
             }
         }
     }

@@ -8,6 +8,6 @@ internal static class InMemoryWarmUp
     public static Task RunAsync()
     {
         InMemoryElection election = new(MachineTime.Instance);
-        return WarmUp.RunAsync((options, _) => new InMemoryElectionBackend(election, options));
+        return WarmUp.RunAsync(context => new InMemoryElectionBackend(election, context.Options));
     }
 }

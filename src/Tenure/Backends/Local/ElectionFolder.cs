@@ -66,13 +66,13 @@ internal sealed partial class ElectionFolder(string directory, string election, 
     }
 
     /// <summary>Returns the highest claimed number that is visible here.</summary>
-    /// <param name="maxWait">Higher numbers do not count.</param>
-    public long Highest(long maxWait = long.MaxValue)
+    /// <param name="maxNumber">Higher numbers do not count.</param>
+    public long Highest(long maxNumber = long.MaxValue)
     {
         try
         {
             return System.IO.Directory.EnumerateFileSystemEntries(FullName)
-                .Select(path => LocalNames.ClaimNumber(Path.GetFileName(path))).Where(number => number <= maxWait).DefaultIfEmpty().Max();
+                .Select(path => LocalNames.ClaimNumber(Path.GetFileName(path))).Where(number => number <= maxNumber).DefaultIfEmpty().Max();
         }
         catch (DirectoryNotFoundException)
         {

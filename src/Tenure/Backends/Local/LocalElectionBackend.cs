@@ -1,34 +1,30 @@
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Tenure.Local;
 
 /// <summary>One candidate's access to an election in a directory.</summary>
-internal sealed class LocalElectionBackend(
-    LeaderElectionOptions options, ElectionFolder folder, MachineClock clock, ElectionRuntime runtime, ILogger logger)
-    : IElectionBackend
+internal sealed class LocalElectionBackend(ElectionContext context, ElectionFolder folder, MachineClock clock) : IElectionBackend
 {
     private bool _isClosed;
 
     BackendCapabilities IElectionBackend.Capabilities =>
         new() { DetectsCrashes = true, LeaseEndsWithProcess = true, DeposeAsync = DeposeAsync, WarmUpAsync = WarmUpAsync };
 
-    public IElectionSession OpenSession() => new LocalElectionSession(folder, options, clock, runtime, ThrowIfClosed);
+    public IElectionSession OpenSession() => new LocalElectionSession(context, folder, clock, ThrowIfClosed);
 
     public async Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken)
     {
-        using LocalObserver observer = new(folder, clock, runtime, logger);
+        using LocalObserver observer = new(context, folder, clock);
         return await observer.PollAsync(cancellationToken);
     }
 
     public async IAsyncEnumerable<LeaderInfo?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using LocalObserver observer = new(folder, clock, runtime, logger);
+        using LocalObserver observer = new(context, folder, clock);
         while (true) yield return await observer.NextPollAsync(cancellationToken);
     }
 
-    public IVersionedObject OpenRecord(string key) => new LocalRecord(folder, key, runtime);
+    public IVersionedObject OpenRecord(string key) => new LocalRecord(folder, key, context.Runtime);
 
     /// <summary>Deletes the leader's lease, because a claim without a lease is over.</summary>
     public async Task<LeaderInfo?> DeposeAsync(CancellationToken cancellationToken)
@@ -48,12 +44,8 @@ internal sealed class LocalElectionBackend(
     public async Task WarmUpAsync()
     {
         using WarmUpFolder stage = new();
-        await WarmUp.RunAsync((candidate, around) => new LocalElectionBackend(
-            candidate,
-            new ElectionFolder(stage.FullName, folder.Election, DurableFiles.Instance, onlyThisMachine: true),
-            clock,
-            around,
-            NullLogger.Instance));
+        await WarmUp.RunAsync(candidate => new LocalElectionBackend(
+            candidate, new ElectionFolder(stage.FullName, folder.Election, DurableFiles.Instance, onlyThisMachine: true), clock));
     }
 
     private void ThrowIfClosed()

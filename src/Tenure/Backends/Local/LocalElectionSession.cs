@@ -1,9 +1,8 @@
 namespace Tenure.Local;
 
 /// <summary>One campaign for an election in a directory. A candidate leads as long as it holds the lease.</summary>
-internal sealed class LocalElectionSession(
-    ElectionFolder folder, LeaderElectionOptions options, MachineClock clock, ElectionRuntime runtime, Action throwIfClosed)
-        : IElectionSession
+internal sealed class LocalElectionSession(ElectionContext context, ElectionFolder folder, MachineClock clock, Action throwIfClosed)
+    : IElectionSession
 {
     /// <summary>
     /// How long a waiting candidate lets each one before it in the queue go first. All of them notice at the same
@@ -20,7 +19,7 @@ internal sealed class LocalElectionSession(
     private const int AbruptEnds = 2;
 
     private readonly ElectionView _view = new(folder, clock);
-    private readonly Backoff _backoff = new(runtime);
+    private readonly Backoff _backoff = new(context.Runtime);
     private readonly SemaphoreSlim _renewing = new(1);
     private readonly CancellationTokenSource _released = new();
     private OwnClaim? _ownClaim;
@@ -35,13 +34,13 @@ internal sealed class LocalElectionSession(
 
         // The attempt cannot be cancelled. So nothing is still running when the campaign gives up and releases its
         // files.
-        return await AttemptAsync(() => Take(seen.Number + 1)) ? options.LeaseDuration : null;
+        return await AttemptAsync(() => Take(seen.Number + 1)) ? context.Options.LeaseDuration : null;
     }
 
     /// <summary>The token came with the lease. Now that nobody waits, it deletes the files of former leaders.</summary>
     public Task<long?> StandAsync(CancellationToken cancellationToken)
     {
-        _ = runtime.Run(TidyAsync);
+        _ = context.Runtime.Run(TidyAsync);
         return Task.FromResult<long?>(_ownClaim!.Number);
     }
 
@@ -53,13 +52,21 @@ internal sealed class LocalElectionSession(
     public async Task LiftTokensAsync(long above, CancellationToken cancellationToken)
     {
         using OwnClaim lifted = await AttemptAsync(Prepare);
-        if ((await RenewAsync(cancellationToken)).Duration == TimeSpan.Zero || !await AttemptAsync(() => lifted.TryTake(above))) return;
-        TimeSpan overtaken = await AttemptAsync(() =>
-            folder.Highest(maxWait: above - 1) is var last && last > _ownClaim!.Number && folder.ReadClaim(last) is { } claim
-                ? claim.Duration
-                : TimeSpan.Zero);
-        for (; overtaken > TimeSpan.Zero && await AttemptAsync(lifted.Renew); overtaken -= options.Terms.RenewEvery)
-            await Task.Delay(options.Terms.RenewEvery, runtime.Time, CancellationToken.None);
+        LeaseGrant grant = await RenewAsync(cancellationToken);
+        if (grant.Duration == TimeSpan.Zero || !await AttemptAsync(() => lifted.TryTake(above))) return;
+        TimeSpan remaining = await AttemptAsync(LeaseOfSuccessor);
+        while (remaining > TimeSpan.Zero && await AttemptAsync(lifted.Renew))
+        {
+            await context.Runtime.DelayAsync(context.Options.Terms.RenewEvery, CancellationToken.None);
+            remaining -= context.Options.Terms.RenewEvery;
+        }
+
+        TimeSpan LeaseOfSuccessor()
+        {
+            long last = folder.Highest(above - 1);
+            Claim? successor = last > _ownClaim!.Number ? folder.ReadClaim(last) : null;
+            return successor?.Duration ?? TimeSpan.Zero;
+        }
     }
 
     /// <summary>
@@ -81,7 +88,8 @@ internal sealed class LocalElectionSession(
                 _renewing.Release();
             }
         });
-        return await renewal.WaitAsync(options.LeaseDuration, runtime.Time, cancellationToken) ? options.LeaseDuration : TimeSpan.Zero;
+        bool isRenewed = await renewal.WaitAsync(context.Options.LeaseDuration, context.Runtime.Time, cancellationToken);
+        return isRenewed ? context.Options.LeaseDuration : TimeSpan.Zero;
     }
 
     /// <summary>
@@ -92,17 +100,17 @@ internal sealed class LocalElectionSession(
     {
         try
         {
-            while (await IsCurrentAsync()) await Task.Delay(PollAgain, runtime.Time, cancellationToken);
+            while (await IsCurrentAsync()) await context.Runtime.DelayAsync(PollAgain, cancellationToken);
         }
         finally
         {
-            _ = runtime.Run(LeaveWhenOverAsync);
+            _ = context.Runtime.Run(LeaveWhenOverAsync);
         }
     }
 
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
-        await runtime.CancelAsync(_released);
+        await context.Runtime.CancelAsync(_released);
         if (_ownClaim is { } ownClaim) await AttemptAsync(() => Leave(ownClaim));
     }
 
@@ -115,8 +123,9 @@ internal sealed class LocalElectionSession(
 
     private OwnClaim Prepare()
     {
-        Claim claim = new(folder.Election, options.CandidateId, LocalNames.NewMark(runtime.Random), options.LeaseDuration, clock);
-        return OwnClaim.Prepare(folder, claim, runtime);
+        Claim claim = new(
+            folder.Election, context.Options.CandidateId, LocalNames.NewMark(context.Runtime.Random), context.Options.LeaseDuration, clock);
+        return OwnClaim.Prepare(folder, claim, context.Runtime);
     }
 
     /// <summary>
@@ -141,7 +150,7 @@ internal sealed class LocalElectionSession(
 
         if (ends == 0) return false;
         _backoff.Reset();
-        await Task.Delay(TurnOf(place), runtime.Time, cancellationToken);
+        await context.Runtime.DelayAsync(TurnOf(place), cancellationToken);
         return true;
     }
 
@@ -152,7 +161,7 @@ internal sealed class LocalElectionSession(
         {
             ClaimStatus now = await AttemptAsync(_view.ReadStatus);
             if (!now.IsHeld || now.Number != number) return true;
-            if (await liveness.HasEndedAsync(now.Remaining, runtime, cancellationToken)) return false;
+            if (await liveness.HasEndedAsync(now.Remaining, context.Runtime, cancellationToken)) return false;
         }
     }
 
@@ -161,9 +170,8 @@ internal sealed class LocalElectionSession(
 
     private TimeSpan TurnOf(int place)
     {
-        if (place == 0) return LongestStep * runtime.Random.NextDouble();
-        TimeSpan turn = (place - 1) * Step;
-        return turn < LongestStep ? turn : LongestStep;
+        if (place == 0) return LongestStep * context.Runtime.Random.NextDouble();
+        return ((place - 1) * Step).AtMost(LongestStep);
     }
 
     /// <summary>
@@ -190,7 +198,8 @@ internal sealed class LocalElectionSession(
     {
         try
         {
-            while (_ownClaim!.Remaining is var left && left > TimeSpan.Zero) await Task.Delay(left + Step, runtime.Time, _released.Token);
+            while (_ownClaim!.Remaining is var left && left > TimeSpan.Zero)
+                await context.Runtime.DelayAsync(left + Step, _released.Token);
             Leave(_ownClaim);
         }
         catch (Exception exception) when (exception is OperationCanceledException || LocalErrors.Is(exception))
@@ -222,7 +231,7 @@ internal sealed class LocalElectionSession(
     {
         try
         {
-            return await runtime.RunBlocking(attempt);
+            return await context.Runtime.RunBlocking(attempt);
         }
         catch (Exception exception) when (LocalErrors.Is(exception))
         {

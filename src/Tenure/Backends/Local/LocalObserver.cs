@@ -1,15 +1,13 @@
-using Microsoft.Extensions.Logging;
-
 namespace Tenure.Local;
 
 /// <summary>
 /// Observes an election for a process that only wants to know who leads. It creates no files, and does not join the
 /// queue.
 /// </summary>
-internal sealed class LocalObserver(ElectionFolder folder, MachineClock clock, ElectionRuntime runtime, ILogger logger) : IDisposable
+internal sealed class LocalObserver(ElectionContext context, ElectionFolder folder, MachineClock clock) : IDisposable
 {
     private readonly ElectionView _view = new(folder, clock);
-    private readonly ReadRetry _retry = new(folder.Election, runtime, logger);
+    private readonly ReadRetry _retry = new(folder.Election, context.Runtime, context.Logger);
     private FolderWatch? _watch;
     private LivenessProbe? _liveness;
     private ClaimStatus? _seen;
@@ -17,7 +15,7 @@ internal sealed class LocalObserver(ElectionFolder folder, MachineClock clock, E
     /// <summary>Returns the present leader.</summary>
     public async Task<LeaderInfo?> PollAsync(CancellationToken cancellationToken)
     {
-        ClaimStatus seen = await SeeAsync();
+        ClaimStatus seen = await ReadStatusAsync();
         if (!seen.IsHeld) return null;
 
         if (_liveness is null || _seen!.Number != seen.Number)
@@ -58,11 +56,11 @@ internal sealed class LocalObserver(ElectionFolder folder, MachineClock clock, E
         return _view.ReadStatus();
     }
 
-    private async Task<ClaimStatus> SeeAsync()
+    private async Task<ClaimStatus> ReadStatusAsync()
     {
         try
         {
-            return await runtime.RunBlocking(ReadStatus);
+            return await context.Runtime.RunBlocking(ReadStatus);
         }
         catch (Exception exception) when (LocalErrors.Is(exception))
         {
@@ -74,14 +72,14 @@ internal sealed class LocalObserver(ElectionFolder folder, MachineClock clock, E
     {
         if (_liveness is not { } liveness)
         {
-            await _watch!.ChangedAsync(runtime, cancellationToken);
+            await _watch!.ChangedAsync(context.Runtime, cancellationToken);
             return;
         }
 
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task changed = _watch!.ChangedAsync(runtime, over.Token);
+        Task changed = _watch!.ChangedAsync(context.Runtime, over.Token);
         if (await liveness.HasEndedAsync(changed, cancellationToken)) DropProbe();
-        await runtime.CancelAsync(over);
+        await context.Runtime.CancelAsync(over);
     }
 
     /// <summary>

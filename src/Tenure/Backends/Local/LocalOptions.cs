@@ -34,11 +34,9 @@ public sealed class LocalOptions : IServiceOptions
 
     IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
         new LocalElectionBackend(
-            context.Options,
+            context,
             new ElectionFolder(Path.GetFullPath(Directory), context.Name, DurableFiles.Instance, OnlyThisMachine),
-            MachineClock.Instance,
-            context.Runtime,
-            context.Logger);
+            MachineClock.Instance);
 
     IEnumerable<string> IOptionTable.Problems()
     {

@@ -6,14 +6,12 @@ namespace Tenure.Records;
 /// The writes of one campaign to an election's record. Each write names the version that it replaces, so a request that
 /// arrives late changes nothing once anybody has written.
 /// </summary>
-internal sealed class RecordLease(
-    string election, RecordLeaseStore store, TokenHistory tokens, LeaderElectionOptions options, ElectionRuntime runtime)
-    : ILease<RecordSnapshot>
+internal sealed class RecordLease(ElectionContext context, RecordLeaseStore store, TokenHistory tokens) : ILease<RecordSnapshot>
 {
     /// <summary>A write conflicts only with this campaign's own overlapping requests, so a few attempts do.</summary>
     private const int MaxAttempts = 5;
 
-    private readonly Guid _campaign = runtime.NewGuid();
+    private readonly Guid _campaign = context.Runtime.NewGuid();
     private long _token;
     private int _refusals;
 
@@ -27,7 +25,7 @@ internal sealed class RecordLease(
 
     public async Task<long?> TryTakeAsync(RecordSnapshot snapshot, CancellationToken cancellationToken)
     {
-        long token = tokens.Next(options.TokensAbove);
+        long token = tokens.Next(context.Options.TokensAbove);
         if (token > ElectionRecord.MaxToken)
             throw store.Client.Failure($"there is no higher token than {token - 1}", isTransient: false);
         _token = token;
@@ -52,7 +50,12 @@ internal sealed class RecordLease(
 
         _refusals = 0;
         // There is nothing to release. If the record is lost later, a release would create it free under its leader.
-        if (!IsHeldIn(snapshot)) (_unconfirmed, _token) = (null, 0);
+        if (!IsHeldIn(snapshot))
+        {
+            _unconfirmed = null;
+            _token = 0;
+        }
+
         return Task.CompletedTask;
     }
 
@@ -89,9 +92,9 @@ internal sealed class RecordLease(
         throw KeepsChanging();
     }
 
-    private ElectionRecord Free() => ElectionRecord.Free(election, _token, runtime.NewGuid());
+    private ElectionRecord Free() => ElectionRecord.Free(context.Name, _token, context.Runtime.NewGuid());
 
-    private ElectionRecord Held() => Free().HeldBy(options.CandidateId, _campaign, options.LeaseDuration);
+    private ElectionRecord Held() => Free().HeldBy(context.Options.CandidateId, _campaign, context.Options.LeaseDuration);
 
     private async Task<bool> TryWriteAsync(ElectionRecord record, string? expected, CancellationToken cancellationToken)
     {

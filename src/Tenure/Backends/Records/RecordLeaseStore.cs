@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Leases;
 
 namespace Tenure.Records;
@@ -6,33 +5,26 @@ namespace Tenure.Records;
 /// <summary>Stores an election's lease in a versioned record. ADR 29 explains the protocol.</summary>
 internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLeaseWait
 {
-    private readonly string _election;
+    private readonly ElectionContext _context;
     private readonly Func<string, IVersionedObject> _records;
     private readonly RecordElectionOptions _settings;
-    private readonly LeaderElectionOptions _options;
-    private readonly ElectionRuntime _runtime;
-    private readonly ILogger _logger;
     private readonly CancellationTokenSource _disposed = new();
     private readonly IVersionedObject _adapter;
     private readonly LeaseTimer _timer;
     private readonly TokenHistory _tokens;
     private volatile bool _isPrepared;
 
-    private RecordLeaseStore(
-        string election,
-        Func<string, IVersionedObject> records,
-        RecordElectionOptions settings,
-        LeaderElectionOptions options,
-        ElectionRuntime runtime,
-        ILogger logger)
+    private RecordLeaseStore(ElectionContext context, Func<string, IVersionedObject> records, RecordElectionOptions settings)
     {
-        (_election, _records, _settings, _options) = (election, records, settings, options);
-        (_runtime, _logger, WaitsIfMissing) = (runtime, logger, settings.WaitIfMissing);
-        _adapter = Open(election);
-        _timer = new LeaseTimer(options.ClockDrift, runtime.Time);
-        _tokens = new TokenHistory(runtime.Time);
-        Client = new RecordClient(_adapter, settings.AttemptTimeout, runtime, _disposed.Token);
-        Probe = new ConditionProbe(Client, runtime);
+        _context = context;
+        _records = records;
+        _settings = settings;
+        WaitsIfMissing = settings.WaitIfMissing;
+        _adapter = Open(context.Name);
+        _timer = new LeaseTimer(context.Options.ClockDrift, context.Runtime.Time);
+        _tokens = new TokenHistory(context.Runtime.Time);
+        Client = new RecordClient(_adapter, settings.AttemptTimeout, context.Runtime, _disposed.Token);
+        Probe = new ConditionProbe(Client, context.Runtime);
     }
 
     public RecordClient Client { get; }
@@ -47,7 +39,7 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     /// <summary>Creates the backend of one candidate. The options are valid, and nothing is sent yet.</summary>
     public static IElectionBackend Connect(ElectionContext context, Func<string, IVersionedObject> records, RecordElectionOptions settings)
     {
-        RecordLeaseStore store = new(context.Name, records, settings, context.Options, context.Runtime, context.Logger);
+        RecordLeaseStore store = new(context, records, settings);
         return new LeaseElectionBackend<RecordSnapshot>(context, store);
     }
 
@@ -56,10 +48,10 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
         if (_isPrepared) return await ReadAsync(cancellationToken);
         IReadOnlyList<string> warnings = await Client.CheckStoreAsync(cancellationToken);
         RecordSnapshot first = await ReadAsync(cancellationToken);
-        if (first is { Leader: not null, Record: { } held }) await Probe.CheckAsStandbyAsync(held, cancellationToken);
-        if (first.Record is null && WaitsIfMissing) _logger.RecordMissing(_election, Client.Name);
+        if (first.Leader is not null) await Probe.CheckAsStandbyAsync(first.Record!, cancellationToken);
+        if (first.Record is null && WaitsIfMissing) _context.Log.RecordMissing(_context.Name, Client.Name);
         _isPrepared = true;
-        foreach (string warning in warnings) _logger.StoreUnsafe(_election, Client.Name, OneLine.Of(warning));
+        foreach (string warning in warnings) _context.Log.StoreUnsafe(_context.Name, Client.Name, OneLine.Of(warning));
         return await ReadAsync(cancellationToken);
     }
 
@@ -73,42 +65,42 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
 
         TimeSpan duration = record?.Lease ?? TimeSpan.Zero;
         bool isLost = (record?.Token ?? 0) < known.Token;
-        if (isLost && _tokens.IsNewLoss(known.Token)) _logger.RecordLost(_election, Client.Name, known.Token);
+        if (isLost && _tokens.IsNewLoss(known.Token)) _context.Log.RecordLost(_context.Name, Client.Name, known.Token);
         // The leader whose write was lost does not know it yet.
         if (isLost || (record is null && WaitsIfMissing))
-            duration = new[] { duration, known.Lease, _options.LeaseDuration }.Max();
+            duration = duration.AtLeast(known.Lease).AtLeast(_context.Options.LeaseDuration);
         return new RecordSnapshot(record, found?.Version, _timer.Observe((found?.Version, record?.Write), duration));
     }
 
     public ILeaseWatch<RecordSnapshot> CreateWatch() =>
-        new RecordWatch(_election, Client, _settings.PollInterval, _runtime, _logger, _disposed.Token);
+        new RecordWatch(_context, Client, _settings.PollInterval, _disposed.Token);
 
-    public ILease<RecordSnapshot> CreateLease() => new RecordLease(_election, this, _tokens, _options, _runtime);
+    public ILease<RecordSnapshot> CreateLease() => new RecordLease(_context, this, _tokens);
 
     public async Task<bool> TryDeposeAsync(RecordSnapshot snapshot, CancellationToken cancellationToken)
     {
-        ElectionRecord free = ElectionRecord.Free(_election, snapshot.Record!.Token, _runtime.NewGuid());
+        ElectionRecord free = ElectionRecord.Free(_context.Name, snapshot.Record!.Token, _context.Runtime.NewGuid());
         return await Client.TryWriteAsync(free.ToBytes(), snapshot.Version, cancellationToken) is not null
             || (await ReadAsync(cancellationToken)).Record?.Campaign != snapshot.Record.Campaign;
     }
 
     public IVersionedObject OpenRecord(string key)
     {
-        IVersionedObject adapter = Open(StoreRecord.NameOf(_election, key));
-        RecordClient client = new(adapter, _settings.AttemptTimeout, _runtime, _disposed.Token);
-        return new StoreRecord(client, _settings.PollInterval, _runtime);
+        IVersionedObject adapter = Open(StoreRecord.NameOf(_context.Name, key));
+        RecordClient client = new(adapter, _settings.AttemptTimeout, _context.Runtime, _disposed.Token);
+        return new StoreRecord(client, _settings.PollInterval, _context.Runtime);
     }
 
     public void Dispose()
     {
-        _ = _runtime.CancelAsync(_disposed);
+        _ = _context.Runtime.CancelAsync(_disposed);
         (_adapter as IDisposable)?.Dispose();
     }
 
     private IVersionedObject Open(string name) => _records(name) ?? throw new InvalidOperationException(
-        $"Election '{_election}': the function that opens records returned null for '{name}'.");
+        $"Election '{_context.Name}': the function that opens records returned null for '{name}'.");
 
     private ElectionRecord Parse(ReadOnlyMemory<byte> content) =>
-        ElectionRecord.Parse(content, _election, out (string Text, string Advice) problem) ?? throw Client.Unfit(
-            $"the content {problem.Text}, so the election '{_election}' leaves it unchanged; {problem.Advice}");
+        ElectionRecord.Parse(content, _context.Name, out (string Text, string Advice) problem) ?? throw Client.Unfit(
+            $"the content {problem.Text}, so the election '{_context.Name}' leaves it unchanged; {problem.Advice}");
 }

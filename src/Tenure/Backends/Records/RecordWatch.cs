@@ -1,22 +1,16 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Leases;
 
 namespace Tenure.Records;
 
 /// <summary>Waits for a record's notification or for the next poll. One subscription lasts until the version changes.</summary>
 /// <param name="disposed">Cancelled when the candidate is disposed of. The caller's next read reports that.</param>
-internal sealed class RecordWatch(
-    string election,
-    RecordClient client,
-    TimeSpan pollInterval,
-    ElectionRuntime runtime,
-    ILogger logger,
-    CancellationToken disposed) : ILeaseWatch<RecordSnapshot>
+internal sealed class RecordWatch(ElectionContext context, RecordClient client, TimeSpan pollInterval, CancellationToken disposed)
+    : ILeaseWatch<RecordSnapshot>
 {
-    private readonly Backoff _backoff = new(runtime);
+    private readonly Backoff _backoff = new(context.Runtime);
 
     /// <summary>A subscription that keeps failing is tried about as often as the record is polled.</summary>
-    private readonly Backoff _retries = new(pollInterval, runtime);
+    private readonly Backoff _retries = new(pollInterval, context.Runtime);
 
     private CancellationTokenSource? _subscription;
     private Task<bool>? _notified;
@@ -40,11 +34,11 @@ internal sealed class RecordWatch(
         }
 
         // The random part keeps candidates that started together from polling together.
-        TimeSpan poll = pollInterval * (1 - (runtime.Random.NextDouble() / 4));
-        // Timers count whole milliseconds. Rounding down would end the wait before the lease has expired.
-        TimeSpan delay = TimeSpan.FromMilliseconds(Math.Ceiling((timeout < poll ? timeout.Value : poll).TotalMilliseconds));
+        TimeSpan poll = pollInterval * (1 - (context.Runtime.Random.NextDouble() / 4));
+        TimeSpan delay = poll.AtMost(timeout ?? TimeSpan.MaxValue).RoundUpToMilliseconds();
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, disposed);
-        Task due = DelayAsync(delay, over.Token);
+        // WhenAny on a plain delay would need the thread pool after a cancellation.
+        Task due = context.Runtime.TryDelayAsync(delay, over.Token);
         bool isNotified = await Task.WhenAny(_notified, due) == _notified && await _notified;
         if (!isNotified) await due;
         if (_notified.IsCompleted) _notified = null;
@@ -56,13 +50,8 @@ internal sealed class RecordWatch(
 
     public void Dispose()
     {
-        if (_subscription is not null) _ = runtime.CancelAsync(_subscription);
+        if (_subscription is not null) _ = context.Runtime.CancelAsync(_subscription);
     }
-
-    /// <summary><c>WhenAny</c> on the delay itself would need the thread pool after a cancellation.</summary>
-    private async Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) =>
-        await Task.Delay(delay, runtime.Time, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Returns false if the subscription has failed for good. The caller then relies on its next poll.</summary>
     private async Task<bool> SubscribeAsync(string? version, CancellationToken cancellationToken)
@@ -78,7 +67,7 @@ internal sealed class RecordWatch(
                 }
                 catch (LeaderElectionException exception)
                 {
-                    logger.NotificationsFailed(election, exception.Message);
+                    context.Log.NotificationsFailed(context.Name, exception.Message);
                     if (!exception.IsTransient) return false;
                     await _retries.PauseAsync(cancellationToken);
                 }

@@ -31,7 +31,7 @@ internal static class WarmUp
 
     /// <summary>Runs a takeover between two candidates of an election that nobody else knows.</summary>
     /// <param name="open">Creates the backend of one candidate.</param>
-    public static async Task RunAsync(Func<LeaderElectionOptions, ElectionRuntime, IElectionBackend> open)
+    public static async Task RunAsync(BackendFactory open)
     {
         using LeaderElection first = Candidate("first");
         using LeaderElection second = Candidate("second");
@@ -50,7 +50,7 @@ internal static class WarmUp
             LeaderElectionOptions options = new() { CandidateId = name, LeaseDuration = Lease };
             ElectionRuntime runtime = ElectionRuntime.Of(time: null);
             ElectionContext context = new("warm-up", options, runtime, NullLogger.Instance) { Instruments = Instruments.Disabled };
-            return new LeaderElection(context, open(options, runtime));
+            return new LeaderElection(context, open(context));
         }
     }
 

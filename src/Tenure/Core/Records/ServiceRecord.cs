@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Tenure.Records;
 
 /// <summary>
@@ -7,24 +5,24 @@ namespace Tenure.Records;
 /// the envelope, retries, the candidate's lifetime, and a wait that ends only with a change.
 /// </summary>
 /// <param name="stored">The backend's record.</param>
-/// <param name="readInterval">How often a wait reads the record, in case a notification is lost.</param>
 /// <param name="disposed">Cancelled when the candidate is disposed of.</param>
-internal sealed class ServiceRecord(
-    IVersionedObject stored, TimeSpan readInterval, ElectionRuntime runtime, ILogger logger, CancellationToken disposed)
-    : IVersionedObject
+internal sealed class ServiceRecord(ElectionContext context, IVersionedObject stored, CancellationToken disposed) : IVersionedObject
 {
     /// <summary>The tightest service is Kubernetes, whose annotations hold 256 KiB of text.</summary>
     private const int MaxContentLength = 128 * 1024;
 
     private const int MaxKeyLength = 128;
 
-    private const int MaxAttempts = 3;
+    private static readonly RetryPolicy Retries = new() { MaxAttempts = 3 };
 
     private readonly CandidateLifetime _lifetime = new(stored.Name, disposed);
 
     public string Name => stored.Name;
 
-    public ElectionRuntime Runtime => runtime;
+    public ElectionRuntime Runtime => context.Runtime;
+
+    /// <summary>How often a wait reads the record, in case a notification is lost.</summary>
+    private TimeSpan ReadInterval => context.Options.LeaseDuration;
 
     public static void ThrowIfNotKey(string key)
     {
@@ -48,15 +46,26 @@ internal sealed class ServiceRecord(
                 + "(128 KiB); nothing was written",
                 isTransient: false));
 
-    public Task WaitForChangeAsync(string? version, CancellationToken cancellationToken) =>
-        _lifetime.RunAsync(alive => ReadChangeAsync(version, responded: null, alive), cancellationToken);
+    public Task WaitForChangeAsync(string? version, CancellationToken cancellationToken)
+    {
+        bool pollsItself = stored is IPollingRecord polling && polling.PollInterval <= ReadInterval;
+        TimeSpan interval = pollsItself ? Timeout.InfiniteTimeSpan : ReadInterval;
+        return _lifetime.RunAsync(
+            alive => ReadChangeAsync(version, interval, readsFirst: true, responded: null, alive), cancellationToken);
+    }
 
     /// <summary>Waits for a change like <see cref="WaitForChangeAsync"/>, and returns the record without a further read.</summary>
     /// <param name="version">The version that the caller has just read or written, or <see cref="RecordVersion.Unknown"/>.</param>
     /// <param name="responded">Called after each successful read, whatever it has found.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    public Task<VersionedContent?> ReadNextAsync(string? version, Action? responded, CancellationToken cancellationToken) =>
-        _lifetime.RunAsync(async alive => Unwrap(await ReadChangeAsync(version, responded ?? (() => { }), alive)), cancellationToken);
+    public Task<VersionedContent?> ReadNextAsync(string? version, Action? responded, CancellationToken cancellationToken)
+    {
+        // A watch also reports a change from before its start, so a known version needs no read before it.
+        bool readsFirst = version == RecordVersion.Unknown;
+        // The polls of an IPollingRecord cannot replace the periodic reads here, because the caller would not learn of them.
+        return _lifetime.RunAsync(
+            async alive => Unwrap(await ReadChangeAsync(version, ReadInterval, readsFirst, responded, alive)), cancellationToken);
+    }
 
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
         _lifetime.RunAsync(stored.CheckStoreAsync, cancellationToken);
@@ -74,7 +83,7 @@ internal sealed class ServiceRecord(
     private async Task<string?> WriteAsync(
         ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
     {
-        byte[] value = RecordEnvelope.Wrap(content, runtime.NewGuid());
+        byte[] value = RecordEnvelope.Wrap(content, Runtime.NewGuid());
         string? version = await RetryAsync(alive => stored.TryWriteAsync(value, expected, alive), cancellationToken);
         if (version is not null) return version;
 
@@ -84,35 +93,24 @@ internal sealed class ServiceRecord(
         return null;
     }
 
-    private async Task<T> RetryAsync<T>(Func<CancellationToken, Task<T>> attempt, CancellationToken cancellationToken)
-    {
-        Backoff backoff = new(runtime);
-        for (int left = MaxAttempts; ; left--)
-        {
-            try
-            {
-                return await attempt(cancellationToken);
-            }
-            catch (LeaderElectionException exception) when (exception.IsTransient && left > 1)
-            {
-                await backoff.PauseAsync(cancellationToken);
-            }
-        }
-    }
+    private Task<T> RetryAsync<T>(Func<CancellationToken, Task<T>> attempt, CancellationToken cancellationToken) =>
+        Runtime.RetryAsync(attempt, Retries, cancellationToken);
 
     /// <summary>One watch lasts over the periodic reads, because a new one costs the service further requests.</summary>
-    private async Task<VersionedContent?> ReadChangeAsync(string? version, Action? responded, CancellationToken cancellationToken)
+    private async Task<VersionedContent?> ReadChangeAsync(
+        string? version, TimeSpan interval, bool readsFirst, Action? responded, CancellationToken cancellationToken)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        // The record's own polls would not reach a caller that must know of each response.
-        bool pollsItself = responded is null && (stored as IPollingRecord)?.PollInterval <= readInterval;
-        TimeSpan interval = pollsItself ? Timeout.InfiniteTimeSpan : readInterval;
-        Backoff backoff = new(runtime);
+        Backoff backoff = new(Runtime);
         Task? hint = null;
         try
         {
-            // A watch also reports a change from before its start, so a follower needs no read before it.
-            if (responded is not null && version != RecordVersion.Unknown) await WaitAsync(hint = WaitForHintAsync(version, over.Token));
+            if (!readsFirst)
+            {
+                hint = WaitForHintAsync(version, over.Token);
+                await WaitAsync(hint);
+            }
+
             while (true)
             {
                 // A watch that ends during the read may announce a change that the read has missed.
@@ -125,7 +123,7 @@ internal sealed class ServiceRecord(
                 }
                 catch (LeaderElectionException exception) when (exception.IsTransient)
                 {
-                    logger.RecordUnreadable(Name, exception.Message);
+                    context.Log.RecordUnreadable(Name, exception.Message);
                 }
 
                 if (hasEnded) await backoff.PauseAsync(cancellationToken);
@@ -140,8 +138,7 @@ internal sealed class ServiceRecord(
 
         async Task WaitAsync(Task watch)
         {
-            await watch.WaitAsync(interval, runtime.Time, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+            await watch.WaitAsync(interval, Runtime.Time, cancellationToken).SuppressThrowing();
             cancellationToken.ThrowIfCancellationRequested();
             if (watch.IsCompleted) await watch;
         }
@@ -156,7 +153,7 @@ internal sealed class ServiceRecord(
         }
         catch (LeaderElectionException exception)
         {
-            if (!cancellationToken.IsCancellationRequested) logger.RecordWatchFailed(Name, exception.Message);
+            if (!cancellationToken.IsCancellationRequested) context.Log.RecordWatchFailed(Name, exception.Message);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

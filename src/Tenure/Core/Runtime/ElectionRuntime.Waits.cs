@@ -45,13 +45,14 @@ internal partial class ElectionRuntime
     {
         long began = Time.GetTimestamp();
         Backoff backoff = new(policy.MaxPause, this);
-        while (true)
+        for (long attempts = 1; ; attempts++)
         {
             try
             {
                 return await attempt(cancellationToken);
             }
-            catch (LeaderElectionException exception) when (exception.IsTransient && Time.GetElapsedTime(began) < policy.MaxTime)
+            catch (LeaderElectionException exception)
+                when (exception.IsTransient && attempts < policy.MaxAttempts && Time.GetElapsedTime(began) < policy.MaxTime)
             {
                 policy.OnRetry?.Invoke(exception);
             }

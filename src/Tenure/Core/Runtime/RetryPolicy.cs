@@ -9,6 +9,9 @@ internal sealed record RetryPolicy
     /// <summary>An error after this time is thrown; by default none is.</summary>
     public TimeSpan MaxTime { get; init; } = TimeSpan.MaxValue;
 
+    /// <summary>The error of this attempt is thrown; by default none is.</summary>
+    public long MaxAttempts { get; init; } = long.MaxValue;
+
     /// <summary>Gets each error that will be retried.</summary>
     public Action<LeaderElectionException>? OnRetry { get; init; }
 }

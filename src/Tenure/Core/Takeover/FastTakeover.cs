@@ -14,7 +14,7 @@ namespace Tenure.Takeover;
 internal sealed class FastTakeover(LeaderElection election, CancellationToken disposed)
 {
     private readonly ElectionRuntime _runtime = election.Runtime;
-    private readonly ILogger _logger = election.Logger;
+    private readonly ILogger _logger = election.Context.Log;
 
     /// <summary>A lasting cause would otherwise be logged for each campaign.</summary>
     private volatile string? _lastProblem;
@@ -58,20 +58,14 @@ internal sealed class FastTakeover(LeaderElection election, CancellationToken di
     private async Task GuardAsync(Func<CancellationToken, Task> work, CancellationToken over)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(over, disposed);
+        RetryPolicy policy = new()
+        {
+            MaxPause = election.Options.RetryDelay,
+            OnRetry = exception => _logger.FastTakeoverRetries(election.Name, exception.Message),
+        };
         try
         {
-            for (Backoff backoff = new(election.Options.RetryDelay, _runtime); ; await backoff.PauseAsync(either.Token))
-            {
-                try
-                {
-                    await work(either.Token);
-                    return;
-                }
-                catch (LeaderElectionException exception) when (exception.IsTransient)
-                {
-                    _logger.FastTakeoverRetries(election.Name, exception.Message);
-                }
-            }
+            await _runtime.RetryAsync(work, policy, either.Token);
         }
         catch (Exception exception)
         {
@@ -114,23 +108,24 @@ internal sealed class FastTakeover(LeaderElection election, CancellationToken di
     /// <summary>Returns when the published leadership is over.</summary>
     private async Task WatchAsync(BeaconRecord published, CancellationToken cancellationToken)
     {
-        (string name, LeaderInfo leader) = (election.Name, published.Leader);
-        (bool isReached, int failures) = (false, 0);
+        LeaderInfo leader = published.Leader;
+        bool isReached = false;
+        int failures = 0;
         CrashDetector detector = new(published.Beacon, _runtime)
         {
             Reached = endpoint =>
             {
-                if (!isReached) _logger.BeaconReached(name, leader.CandidateId, leader.TokenNumber, endpoint);
+                if (!isReached) _logger.BeaconReached(election.Name, leader.CandidateId, leader.TokenNumber, endpoint);
                 (isReached, failures) = (true, 0);
             },
         };
         for (Backoff backoff = new(election.Options.LeaseDuration, _runtime); ; await backoff.PauseAsync(cancellationToken))
         {
-            if (await detector.WatchAsync(cancellationToken) is { } endpoint
-                && await TryEvictAsync(leader, detector, endpoint, cancellationToken)) return;
+            IPEndPoint? endpoint = await detector.WatchAsync(cancellationToken);
+            if (endpoint is not null && await TryEvictAsync(leader, detector, endpoint, cancellationToken)) return;
             if (await election.Backend.GetLeaderAsync(cancellationToken) != leader) return;
             isReached = false;
-            if (++failures == 2) _logger.BeaconUnreachable(name, leader.CandidateId, published.Beacon);
+            if (++failures == 2) _logger.BeaconUnreachable(election.Name, leader.CandidateId, published.Beacon);
         }
     }
 
@@ -138,7 +133,8 @@ internal sealed class FastTakeover(LeaderElection election, CancellationToken di
     private async Task<bool> TryEvictAsync(
         LeaderInfo leader, CrashDetector detector, IPEndPoint endpoint, CancellationToken cancellationToken)
     {
-        for (Backoff backoff = new(_runtime); ;)
+        Backoff backoff = new(_runtime);
+        while (true)
         {
             try
             {
