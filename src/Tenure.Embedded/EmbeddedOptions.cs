@@ -110,7 +110,7 @@ public sealed class EmbeddedOptions : IServiceOptions
             yield return $"{nameof(options.Preference)}: {options.Preference} needs a second election, "
                 + $"but the cluster's leader can decide only one: set {nameof(Elections)} to {EmbeddedElections.OnStore}.";
         if (ElectionTimeout <= TimeSpan.Zero || ElectionTimeout > LongestElectionTimeout) yield break;
-        TimeSpan lease = options.LeaseDuration < ShortestElectionTimeout ? options.LeaseDuration : ShortestElectionTimeout;
+        TimeSpan lease = options.LeaseDuration.AtMost(ShortestElectionTimeout);
         LeaseTerms terms = options.Terms with { Duration = lease, RenewEvery = lease / 3 };
         if (options.Terms.Problem() is null && terms.Problem() is { } problem)
             yield return string.Create(

@@ -27,7 +27,10 @@ internal sealed class ClusterCandidates : IAsyncDisposable
 
     private ClusterCandidates(ClusterNode node, EmbeddedOptions options, ElectionRuntime runtime)
     {
-        (_node, _options, _runtime, _self) = (node, options, runtime, node.Status.Member);
+        _node = node;
+        _options = options;
+        _runtime = runtime;
+        _self = node.Status.Member;
         _leaseEnd = runtime.Time.CreateTimer(_ => Step(_ => _seat.Tick(Now)), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _watch = node.Watch(CandidateRecords.All, _changed);
         node.RoleChanged += _changed.Raise;

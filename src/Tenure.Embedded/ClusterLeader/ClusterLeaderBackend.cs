@@ -34,7 +34,7 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
         }
         catch (NodeException exception)
         {
-            throw ToIncident(exception);
+            throw ToError(exception);
         }
     }
 
@@ -42,7 +42,7 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
     public async IAsyncEnumerable<LeaderInfo?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         RunningNode running = await RunningAsync(cancellationToken);
-        yield return await FirstAsync(cancellationToken);
+        yield return await runtime.RetryAsync(GetLeaderAsync, new RetryPolicy(), cancellationToken);
         while (true)
         {
             Task changed = running.Candidates.Changed;
@@ -67,23 +67,7 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
         return await node.RunningAsync().WaitAsync(cancellationToken);
     }
 
-    public LeaderElectionException ToIncident(NodeException failed) => failed.Failure == NodeFailure.Stopped
+    public LeaderElectionException ToError(NodeException failed) => failed.Failure == NodeFailure.Stopped
         ? new LeaderElectionException($"{Name} has stopped", isTransient: false, failed)
         : new LeaderElectionException($"{Name} got no response from a quorum: {failed.Failure}", isTransient: true, failed);
-
-    private async Task<LeaderInfo?> FirstAsync(CancellationToken cancellationToken)
-    {
-        Backoff backoff = new(runtime);
-        while (true)
-        {
-            try
-            {
-                return await GetLeaderAsync(cancellationToken);
-            }
-            catch (LeaderElectionException exception) when (exception.IsTransient)
-            {
-                await backoff.PauseAsync(cancellationToken);
-            }
-        }
-    }
 }

@@ -23,7 +23,8 @@ internal sealed class ClusterLeaderSession(
             return null;
         }
 
-        return await ConfirmAsync(running, term, cancellationToken) is { } lease && lease > TimeSpan.Zero ? lease : null;
+        TimeSpan lease = await ConfirmAsync(running, term, cancellationToken);
+        return lease > TimeSpan.Zero ? lease : null;
     }
 
     public async Task<long?> StandAsync(CancellationToken cancellationToken)
@@ -53,7 +54,7 @@ internal sealed class ClusterLeaderSession(
         }
         catch (NodeException exception)
         {
-            throw backend.ToIncident(exception);
+            throw backend.ToError(exception);
         }
     }
 
@@ -78,12 +79,11 @@ internal sealed class ClusterLeaderSession(
     {
         RunningNode running = await backend.RunningAsync(cancellationToken);
         running.Candidates.Leave(campaign);
-        using CancellationTokenSource late = new(backend.WaitTimeout, runtime.Time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        using TimeoutScope timeout = runtime.StartTimeout(backend.WaitTimeout, cancellationToken);
         try
         {
             Task changed = running.Candidates.Changed;
-            for (; !running.Candidates.IsSettled(); changed = running.Candidates.Changed) await changed.WaitAsync(either.Token);
+            for (; !running.Candidates.IsSettled(); changed = running.Candidates.Changed) await changed.WaitAsync(timeout.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -106,18 +106,17 @@ internal sealed class ClusterLeaderSession(
     }
 
     /// <summary>
-    /// Respond a quorum to confirm that this member leads, and returns the time of the lease. The members that answer
+    /// Requests a quorum to confirm that this member leads, and returns the time of the lease. The members that answer
     /// elect nobody else for that time after their last contact with the leader. That contact was after the call began, so the caller
     /// can count from there. Returns zero if this member does not lead in that term.
     /// </summary>
     private async Task<TimeSpan> ConfirmAsync(RunningNode running, Term term, CancellationToken cancellationToken)
     {
         ClusterCandidates candidates = running.Candidates;
-        using CancellationTokenSource late = new(candidates.Lease, runtime.Time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        using TimeoutScope timeout = runtime.StartTimeout(candidates.Lease, cancellationToken);
         try
         {
-            Term? confirmed = await running.Node.ConfirmLeadershipAsync(either.Token);
+            Term? confirmed = await running.Node.ConfirmLeadershipAsync(timeout.Token);
             return confirmed == term && candidates.TryExtend(campaign) ? candidates.Lease : TimeSpan.Zero;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -128,7 +127,7 @@ internal sealed class ClusterLeaderSession(
         }
         catch (NodeException exception)
         {
-            throw backend.ToIncident(exception);
+            throw backend.ToError(exception);
         }
     }
 }

@@ -43,7 +43,8 @@ internal sealed class ConsulAgents : IDisposable
                 : _credentials with { Security = _tls.Reload() };
             if (latest == _credentials) return;
             foreach (ConsulAgent agent in _former) agent.Dispose();
-            (_former, _credentials) = (_all, latest);
+            _former = _all;
+            _credentials = latest;
             _all = Connect();
         }
     }

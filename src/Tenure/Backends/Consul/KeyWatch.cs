@@ -15,7 +15,7 @@ internal sealed class KeyWatch(ElectionKey key, TimeSpan waitTime) : ILeaseWatch
     public async Task<KeySnapshot?> WaitAsync(KeySnapshot last, TimeSpan? timeout, CancellationToken cancellationToken)
     {
         ulong index = Math.Max(last.Index, 1);
-        KeySnapshot next = await key.ReadAsync(index, timeout < waitTime ? timeout.Value : waitTime, cancellationToken);
+        KeySnapshot next = await key.ReadAsync(index, waitTime.AtMost(timeout ?? TimeSpan.MaxValue), cancellationToken);
         return next.Index > index ? next : null;
     }
 

@@ -210,11 +210,10 @@ internal sealed class EtcdClient : IDisposable
         string method, IMessage request, MessageParser<T> parser, IEtcdChannel channel, CancellationToken cancellationToken)
         where T : IMessage<T>
     {
-        using CancellationTokenSource late = new(_attemptTimeout, _runtime.Time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        using TimeoutScope timeout = _runtime.StartTimeout(_attemptTimeout, cancellationToken);
         try
         {
-            T response = await channel.CallAsync(method, request, parser, _attemptTimeout, either.Token);
+            T response = await channel.CallAsync(method, request, parser, _attemptTimeout, timeout.Token);
             _discovery?.BeginWhereDue();
             return response;
         }

@@ -43,7 +43,12 @@ internal sealed class MemberDiscovery : IDisposable
         ElectionRuntime runtime,
         ILogger logger)
     {
-        (_client, _members, _reach, _attemptTimeout, _runtime, _logger) = (client, members, reach, attemptTimeout, runtime, logger);
+        _client = client;
+        _members = members;
+        _reach = reach;
+        _attemptTimeout = attemptTimeout;
+        _runtime = runtime;
+        _logger = logger;
         _again = runtime.Time.CreateTimer(_ => BeginAnew(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -110,7 +115,8 @@ internal sealed class MemberDiscovery : IDisposable
             TTL = _runtime.Random.NextInt64((long)Shortest.TotalSeconds, (long)Longest.TotalSeconds),
         };
         LeaseGrantResponse granted = await _client.LeaseGrantAsync(drawn, CancellationToken.None);
-        (_proof, _renewal) = (new Proof(drawn.ID, granted.TTL), now + (Shortest / 2));
+        _proof = new Proof(drawn.ID, granted.TTL);
+        _renewal = now + (Shortest / 2);
     }
 
     private async Task AddAsync(Uri endpoint)

@@ -152,7 +152,7 @@ internal sealed class InMemoryElection
     }
 
     private void Arm(TimeSpan due) =>
-        _expiry.Change(TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, due.TotalMilliseconds))), Timeout.InfiniteTimeSpan);
+        _expiry.Change(due.AtLeast(TimeSpan.Zero).RoundUpToMilliseconds(), Timeout.InfiniteTimeSpan);
 
     private void ExpireWhereDue()
     {

@@ -27,7 +27,12 @@ internal sealed class ElectionView(ElectionFolder folder, MachineClock clock)
         (long number, Claim? claim, TimeSpan? end) = folder.Read();
         if (claim is null || end is null) return new ClaimStatus(number, claim, TimeSpan.Zero);
 
-        if (_seen != (number, end)) (_seen, _since) = ((number, end), MachineClock.Now);
+        if (_seen != (number, end))
+        {
+            _seen = (number, end);
+            _since = MachineClock.Now;
+        }
+
         return new ClaimStatus(number, claim, End(claim, end.Value) - now);
     }
 

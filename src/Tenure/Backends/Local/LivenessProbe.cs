@@ -61,8 +61,7 @@ internal sealed class LivenessProbe : IDisposable
     public async Task<bool> HasEndedAsync(TimeSpan maxWait, ElectionRuntime runtime, CancellationToken cancellationToken)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        // Timers count whole milliseconds. If we rounded down, a timer would fire before anything is due.
-        Task late = Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(maxWait.TotalMilliseconds)), runtime.Time, over.Token);
+        Task late = runtime.DelayAsync(maxWait.RoundUpToMilliseconds(), over.Token);
         bool hasEnded = await HasEndedAsync(late, cancellationToken);
         await runtime.CancelAsync(over);
         return hasEnded;

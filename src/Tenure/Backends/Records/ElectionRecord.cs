@@ -58,7 +58,8 @@ internal sealed record ElectionRecord(
             if (!root.TryGetProperty("tenure", out JsonElement kind) || !kind.ValueEquals(Kind)) return null;
 
             problem = damaged;
-            if (root.GetProperty("format").GetInt32() is not CurrentFormat and var format)
+            int format = root.GetProperty("format").GetInt32();
+            if (format != CurrentFormat)
             {
                 string later = $"has format {format}, which needs a later version of Tenure";
                 if (format > CurrentFormat) problem = (later, "upgrade this candidate");
@@ -82,9 +83,12 @@ internal sealed record ElectionRecord(
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, RecordJson.Default.ElectionRecord);
 
-    private bool IsValid() => FencingToken.IsName(Election) && Token is > 0 and <= MaxToken && (Holder is null
-        ? Campaign is null && LeaseMilliseconds == 0
-        : FencingToken.IsName(Holder) && Campaign is not null && LeaseMilliseconds is > 0 and <= MaxLeaseMilliseconds);
+    private bool IsValid()
+    {
+        if (!FencingToken.IsName(Election) || Token is <= 0 or > MaxToken) return false;
+        if (Holder is null) return Campaign is null && LeaseMilliseconds == 0;
+        return FencingToken.IsName(Holder) && Campaign is not null && LeaseMilliseconds is > 0 and <= MaxLeaseMilliseconds;
+    }
 }
 
 [JsonSourceGenerationOptions(

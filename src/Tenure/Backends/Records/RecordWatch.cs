@@ -29,7 +29,8 @@ internal sealed class RecordWatch(ElectionContext context, RecordClient client, 
         if (_notified is null || _version != last.Version)
         {
             Dispose();
-            (_subscription, _version) = (new CancellationTokenSource(), last.Version);
+            _subscription = new CancellationTokenSource();
+            _version = last.Version;
             _notified = SubscribeAsync(_version, _subscription.Token);
         }
 

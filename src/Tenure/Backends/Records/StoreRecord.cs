@@ -21,9 +21,8 @@ internal sealed class StoreRecord(RecordClient client, TimeSpan pollInterval, El
     /// <summary>Also ends when it is time to poll, because the store may not notify.</summary>
     public async Task WaitForChangeAsync(string? version, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource due = new(pollInterval, runtime.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, due.Token);
-        await client.WaitForChangeAsync(version, either.Token);
+        using TimeoutScope timeout = runtime.StartTimeout(pollInterval, cancellationToken);
+        await client.WaitForChangeAsync(version, timeout.Token);
     }
 
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>

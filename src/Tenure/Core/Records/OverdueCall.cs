@@ -39,7 +39,7 @@ internal sealed class OverdueCall(TimeSpan timeout, ElectionRuntime runtime, Can
             CancelKept();
             if (_grace == TimeSpan.Zero) Cancel(ended);
             else _kept = new(call, ended, runtime.Time.GetTimestamp(), _grace, disposed.UnsafeRegister(_ => Cancel(ended), null));
-            _grace = TimeSpan.FromTicks(Math.Min(2 * Math.Max(_grace.Ticks, timeout.Ticks), MaxGrace.Ticks));
+            _grace = (2 * _grace.AtLeast(timeout)).AtMost(MaxGrace);
             return failure;
         }
     }

@@ -67,8 +67,8 @@ internal sealed class RecordClient(
         {
             _ = runtime.CancelAsync(ended);
             cancellationToken.ThrowIfCancellationRequested();
-            throw disposed.IsCancellationRequested ? Failure(CandidateLifetime.DisposedMessage, isTransient: false)
-                : exception as LeaderElectionException ?? NoResponse(exception);
+            if (disposed.IsCancellationRequested) throw Failure(CandidateLifetime.DisposedMessage, isTransient: false);
+            throw exception as LeaderElectionException ?? NoResponse(exception);
         }
 
         LeaderElectionException NoResponse(Exception cause) =>
@@ -91,9 +91,8 @@ internal sealed class RecordClient(
             catch (Exception exception) when (exception is not LeaderElectionException)
             {
                 bool isTransient = exception is not NotSupportedException && record.IsTransient(exception);
-                throw !isTransient && exception is NotSupportedException or InvalidDataException
-                    ? Unfit(Describe(exception), exception)
-                    : Failure(Describe(exception), isTransient, exception);
+                bool isUnfit = !isTransient && exception is (NotSupportedException or InvalidDataException);
+                throw isUnfit ? Unfit(Describe(exception), exception) : Failure(Describe(exception), isTransient, exception);
             }
         }
     }

@@ -19,8 +19,9 @@ internal sealed record BeaconRecord(LeaderInfo Leader, BeaconAddress Beacon)
     {
         try
         {
-            if (JsonSerializer.Deserialize(content, BeaconJson.Default.StoredBeacon)
-                is not { Format: CurrentFormat, Endpoints.Length: > 0 and <= BeaconAddress.MaxEndpoints } stored) return null;
+            StoredBeacon? stored = JsonSerializer.Deserialize(content, BeaconJson.Default.StoredBeacon);
+            if (stored is null || stored.Format != CurrentFormat) return null;
+            if (stored.Endpoints.Length is 0 or > BeaconAddress.MaxEndpoints) return null;
             IPEndPoint[] endpoints = [.. stored.Endpoints.Select(EndpointOf).OfType<IPEndPoint>()];
             return endpoints.Length == stored.Endpoints.Length && FencingToken.IsName(stored.Holder)
                 ? new(new LeaderInfo(stored.Holder, stored.Token), new BeaconAddress(stored.Id, endpoints))

@@ -32,9 +32,8 @@ internal sealed class CrashDetector(BeaconAddress beacon, ElectionRuntime runtim
     /// <summary>Whether the address that gave the evidence still refuses connections.</summary>
     public async Task<bool> IsStillRefusedAsync(IPEndPoint endpoint, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource timeout = new(GreetingTimeout, runtime.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        return await runtime.Beacons.ConnectAsync(endpoint, _ => { }, either.Token) == ConnectionEnd.Refused;
+        using TimeoutScope timeout = runtime.StartTimeout(GreetingTimeout, cancellationToken);
+        return await runtime.Beacons.ConnectAsync(endpoint, _ => { }, timeout.Token) == ConnectionEnd.Refused;
     }
 
     private async Task<bool> WatchAsync(IPEndPoint endpoint, CancellationToken cancellationToken)
@@ -45,7 +44,8 @@ internal sealed class CrashDetector(BeaconAddress beacon, ElectionRuntime runtim
             // A reconnection needs no greeting: a child process may keep the port open until it has ended too.
             (ConnectionEnd end, Guid? id) = await ConnectAsync(endpoint, needsGreeting: closes == 0, cancellationToken);
             if (end == ConnectionEnd.Refused) return closes > 0;
-            if (end != ConnectionEnd.Closed || (id ?? (closes > 0 ? beacon.Id : null)) != beacon.Id) return false;
+            bool isSameBeacon = id is null ? closes > 0 : id == beacon.Id;
+            if (end != ConnectionEnd.Closed || !isSameBeacon) return false;
             if (closes % QuickReconnects == QuickReconnects - 1) await backoff.PauseAsync(cancellationToken);
         }
     }

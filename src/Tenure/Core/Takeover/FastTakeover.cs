@@ -116,7 +116,8 @@ internal sealed class FastTakeover(LeaderElection election, CancellationToken di
             Reached = endpoint =>
             {
                 if (!isReached) _logger.BeaconReached(election.Name, leader.CandidateId, leader.TokenNumber, endpoint);
-                (isReached, failures) = (true, 0);
+                isReached = true;
+                failures = 0;
             },
         };
         for (Backoff backoff = new(election.Options.LeaseDuration, _runtime); ; await backoff.PauseAsync(cancellationToken))

@@ -91,7 +91,7 @@ internal sealed class TcpBeacon
             catch (SocketException)
             {
                 // The process has too many open files, or the other side has already gone.
-                await Task.Delay(AcceptPause);
+                await Task.Delay(AcceptPause, TimeProvider.System);
             }
         }
     }

@@ -46,7 +46,9 @@ internal sealed class Connection : IDisposable
     /// <param name="before">The connection to the same server that this one replaces, if any.</param>
     public Connection(Uri endpoint, string server, TimeSpan timeout, SslClientAuthenticationOptions? security, Connection? before)
     {
-        (_server, _security, _connectTimeout) = (server, security, timeout);
+        _server = server;
+        _security = security;
+        _connectTimeout = timeout;
         _isUnproved = before?._isUnproved ?? endpoint.Scheme == Uri.UriSchemeHttps;
         SocketsHttpHandler handler = new()
         {
@@ -89,7 +91,8 @@ internal sealed class Connection : IDisposable
             IMessage response = method.Type == MethodType.Unary
                 ? await _invoker.AsyncUnaryCall(method, null, options, request)
                 : await RequestOnStreamAsync(method, request, options);
-            (_isUnproved, _hasResponded) = (false, true);
+            _isUnproved = false;
+            _hasResponded = true;
             return response;
         }
         catch (Exception exception) when (IsOfCall(exception))

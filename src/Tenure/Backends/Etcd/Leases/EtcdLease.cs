@@ -62,7 +62,7 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
         MonotonicTime requestedAt = runtime.Clock.Now;
         LeaseResult result = await RequestAsync(share, requestedAt).WaitAsync(cancellationToken);
         TimeSpan age = requestedAt - result.Sent;
-        return new LeaseGrant(result.Granted, age > TimeSpan.Zero ? age : TimeSpan.Zero);
+        return new LeaseGrant(result.Granted, age.AtLeast(TimeSpan.Zero));
     }
 
     /// <summary>Whether the last renewal has looked for the key in vain, perhaps before it was written.</summary>
@@ -96,8 +96,7 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
         if (isLast)
         {
             // If the revocation arrived before the grant, it would revoke nothing.
-            await granting.WaitAsync(cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await granting.WaitAsync(cancellationToken).SuppressThrowing();
             await RevokeAsync(cancellationToken);
         }
         else if (share.HasCampaigned) await client.DeleteRangeAsync(new DeleteRangeRequest { Key = share.Key }, cancellationToken);
