@@ -81,7 +81,8 @@ public sealed class DataLossTests : RedisTestBase
         await next.DisposeAsync();
         await using Leadership last = await CampaignAsync(veteran); // Its multiplexer has followed the failover.
         last.Token.ShouldBeGreaterThan(next.Token);
-        StoreWarnings.ShouldContain(warning => warning.Contains("replicates asynchronously"));
+        await UntilAsync(
+            "it is logged", () => Task.FromResult(StoreWarnings.Any(warning => warning.Contains("replicates asynchronously"))));
     }
 
     private async Task ShouldSurviveAsync(RedisServer server, Func<Task> lose)

@@ -37,6 +37,10 @@ public abstract class RedisTestBase : ElectionTestBase
         return _candidates[^1];
     }
 
+    /// <summary>A candidate logs in the background, in order. So the lines of its campaign precede that of its victory.</summary>
+    protected Task VictoriesLoggedAsync(int count) => UntilAsync(
+        "the victories are logged", () => Task.FromResult(Logged.Count(line => line.Message.Contains("leads with token")) >= count));
+
     /// <summary>Returns the message of a campaign that fails for a reason that no retry can fix.</summary>
     protected static async Task<string> RefusedAsync(LeaderElection candidate)
     {

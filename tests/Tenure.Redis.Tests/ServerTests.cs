@@ -80,6 +80,7 @@ public sealed class ServerTests : RedisTestBase
         await (await CampaignAsync(candidate)).DisposeAsync();
         await (await CampaignAsync(candidate)).DisposeAsync();
 
+        await VictoriesLoggedAsync(2);
         if (warning is null) StoreWarnings.ShouldBeEmpty();
         else await UntilAsync(warning, () => Task.FromResult(StoreWarnings is [var one] && one.Contains(warning)));
     }
@@ -96,6 +97,7 @@ public sealed class ServerTests : RedisTestBase
 
         await ShouldHandOverAsync(redis);
 
+        await VictoriesLoggedAsync(2);
         StoreWarnings.ShouldBeEmpty();
     }
 
@@ -138,6 +140,7 @@ public sealed class ServerTests : RedisTestBase
 
         await using Leadership leadership = await CampaignAsync(candidate);
 
+        await VictoriesLoggedAsync(1);
         Logged.Where(line => line.Event == "RecordMissing").ShouldHaveSingleItem().Message
             .ShouldContain($"'{Key}' does not exist");
     }
