@@ -41,7 +41,7 @@ internal sealed class Forwarder : IDisposable
         _transformer = transforms.Create(context => context.AddOriginalHost(true).AddRequestTransform(PreventResending));
     }
 
-    /// <summary>Returns false if no connection could be opened. Nothing was sent then, so the request can be tried again.</summary>
+    /// <summary>Returns false if no connection could be opened. Nothing was sent then, so the request can be retried.</summary>
     public async Task<bool> TryForwardAsync(HttpContext context, Uri address, RouteMark mark, long number)
     {
         context.Request.Headers[mark.Header] = number.ToString(CultureInfo.InvariantCulture);

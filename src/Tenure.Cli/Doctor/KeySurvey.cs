@@ -30,7 +30,8 @@ internal sealed class KeySurvey(MemberClient member, StatusResponse status)
     public async Task<KeySnapshot> ReadAsync(CancellationToken cancellationToken)
     {
         RangeRequest page = new() { Key = All, RangeEnd = All, Limit = MaxKeys, KeysOnly = true, Serializable = true };
-        // etcd 3.7 serves this from its index, which knows no leases, unless it needs the values. Without an order, it sorts only this page.
+        // etcd 3.7 serves this from its index, which knows no leases, unless it needs the values. Without an order, it
+        // sorts only this page.
         page.SortTarget = RangeRequest.Types.SortTarget.Value;
         RangeResponse first = await member.RangeAsync(page, cancellationToken);
         if (first.Count > MaxSortedKeys)

@@ -39,7 +39,7 @@ internal sealed class TimingOptions
 
     public Option[] All => [_heartbeat, _election];
 
-    /// <summary>If only one of the two is set, the other one's default gives way as far as it has to.</summary>
+    /// <summary>If only one of the two is set, the other one's default yields as far as it has to.</summary>
     public (int Heartbeat, int Election, TimeoutTuning? Tuning) Read(ServeArguments arguments)
     {
         (int heartbeat, int election) = (arguments.Get(_heartbeat), arguments.Get(_election));

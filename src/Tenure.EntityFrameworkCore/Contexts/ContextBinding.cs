@@ -27,7 +27,10 @@ internal sealed class ContextBinding<TContext>(string election) : IServiceBindin
         _ => service,
     };
 
-    /// <summary>The state is available without running <c>OnConfiguring</c>, which may need a tenant that the work has yet to set.</summary>
+    /// <summary>
+    /// The state is available without running <c>OnConfiguring</c>, which may need a tenant that the work has yet to
+    /// set.
+    /// </summary>
     private static bool IsFenced(TContext context) =>
         ContextState.Find(context) is not null || ContextFences.Of(context) is not null || Providers.IsInMemory(context.Database);
 

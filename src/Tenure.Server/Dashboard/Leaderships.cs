@@ -57,7 +57,10 @@ internal static class Leaderships
         });
     }
 
-    /// <summary>Returns the most informative cause that anybody noted between the begin of one leadership and the begin of the next.</summary>
+    /// <summary>
+    /// Returns the most informative cause that anybody noted between the begin of one leadership and the begin of the
+    /// next.
+    /// </summary>
     private static RoleCause CauseOf(IEnumerable<RoleEntry> notes, ClusterLeadership? before, RoleEntry begin)
     {
         HashSet<RoleCause> noted = [.. notes

@@ -6,9 +6,9 @@ namespace Tenure.Simulator.Bully;
 // How the protocol works.
 //
 // Every process has an id that all others know. The living process with the highest id is the coordinator. A process
-// that no longer gets messages from the coordinator asks all processes with higher ids whether they live (Election). Each living one
-// responds (Answer), and asks those with still higher ids. A process that gets no response in time is the highest that
-// lives. It notifies all lower ones that it is the coordinator (Coordinator), and repeats this, so that others can notice
+// that no longer gets messages from the coordinator asks all processes with higher ids whether they live (`Election`). Each living one
+// responds (`Answer`), and asks those with still higher ids. A process that gets no response in time is the highest that
+// lives. It notifies all lower ones that it is the coordinator (`Coordinator`), and repeats this, so that others can notice
 // its silence. A process that got a response waits for this message, and asks again if it does not come. A process that
 // starts or comes back asks at once. If it is the highest, it takes over from the present coordinator. This gave the
 // algorithm its name.

@@ -57,7 +57,7 @@ public sealed class LeaderElectionOptions : IOptionTable
     public TimeSpan DrainTimeout { get; set; } = LeaseTerms.DefaultDrainLimit;
 
     /// <summary>
-    /// The longest pause before a failed campaign is tried again; by default five seconds. The first pauses are
+    /// The longest pause before a failed campaign is retried; by default five seconds. The first pauses are
     /// shorter. All pauses are random, so that candidates do not all retry at the same moment.
     /// </summary>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(5);

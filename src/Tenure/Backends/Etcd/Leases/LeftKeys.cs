@@ -11,7 +11,7 @@ namespace Tenure.Etcd;
 /// </summary>
 internal sealed class LeftKeys(EtcdClient client, long lease)
 {
-    /// <summary>Deletes the keys. It never fails; keys that cannot be deleted now are tried again next time.</summary>
+    /// <summary>Deletes the keys. It never fails; keys that cannot be deleted now are retried next time.</summary>
     /// <param name="wanted">Returns the keys to keep.</param>
     public async Task DeleteAsync(Func<IReadOnlySet<ByteString>> wanted)
     {

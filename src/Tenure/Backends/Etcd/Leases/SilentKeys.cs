@@ -30,7 +30,7 @@ internal sealed class SilentKeys(EtcdClient client, TimeSpan duration, ElectionR
     }
 
     /// <summary>
-    /// Moves all these keys to their own leases. It never fails; keys that cannot be moved now are tried again next
+    /// Moves all these keys to their own leases. It never fails; keys that cannot be moved now are retried next
     /// time.
     /// </summary>
     public async Task LetRunOutAsync()
