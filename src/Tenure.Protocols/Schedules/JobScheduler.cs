@@ -54,7 +54,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             plan.Expression, plan.TimeZone, token, Cursor: now, Next: null, Skipped: 0, RetryAt: null, IsPaused: false,
             ResumedAt: null, IsRequested: false, Runs: []);
         if (state.Last is { Status: RunStatus.Running } abandoned) state = Finish(state, abandoned with { Status = RunStatus.Interrupted });
-        if ((state.Expression, state.TimeZone) != (plan.Expression, plan.TimeZone))
+        if (state.Expression != plan.Expression || state.TimeZone != plan.TimeZone)
         {
             // A changed schedule counts from now, or from a tick that fell into the takeover: both schedules may have it.
             long from = state.Next is { } due && due <= now && now - due < plan.Grace ? due - 1 : now;
@@ -82,12 +82,13 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         {
             if (state.IsPaused && !state.IsRequested && !last.IsManual) return Idle(state, until: null);
             // A clock that is behind the one of the last attempt must not lengthen the delay.
-            bool isDue = state.IsRequested || now >= retryAt || now < (last.Ended ?? last.Started) || last.Status != RunStatus.Failed;
+            bool isClockBehind = now < (last.Ended ?? last.Started);
+            bool isDue = state.IsRequested || now >= retryAt || isClockBehind || last.Status != RunStatus.Failed;
             return isDue ? Start(state, last.Tick, last.Attempt + 1, last.IsManual, now) : Idle(state, retryAt);
         }
 
         long? next = state.IsPaused ? null : plan.NextAfter(state.Cursor);
-        if (next <= now) return StartOrSkip(state, next.Value, now);
+        if (next is not null && next.Value <= now) return StartOrSkip(state, next.Value, now);
         return state.IsRequested ? Start(state, Math.Max(now, state.Cursor + 1), attempt: 1, isManual: true, now) : Idle(state, next);
     }
 
@@ -96,13 +97,19 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         long missedUpTo = now - plan.Grace;
         if (due > missedUpTo || plan.Missed == MissedPolicy.All) return Start(state, due, attempt: 1, isManual: false, now);
 
-        // A tick that is still in time replaces the missed ones.
-        long? chosen = plan.NextAfter(missedUpTo) is { } inTime && inTime <= now ? inTime
-            : plan.Missed == MissedPolicy.Latest ? plan.Latest(state.Cursor, missedUpTo)
-            : null;
-        long skippedUpTo = chosen - 1 ?? missedUpTo;
+        long? chosen = TickAfterMissed(state.Cursor, missedUpTo, now);
+        long skippedUpTo = chosen is null ? missedUpTo : chosen.Value - 1;
         state = state with { Cursor = skippedUpTo, Skipped = state.Skipped + plan.Count(state.Cursor, skippedUpTo) };
         return chosen is { } tick ? Start(state, tick, attempt: 1, isManual: false, now) : Write(state);
+    }
+
+    /// <summary>The tick to run when ticks were missed; null if all of them are skipped.</summary>
+    private long? TickAfterMissed(long cursor, long missedUpTo, long now)
+    {
+        // A tick that is still in time replaces the missed ones.
+        long? inTime = plan.NextAfter(missedUpTo);
+        if (inTime is not null && inTime.Value <= now) return inTime;
+        return plan.Missed == MissedPolicy.Latest ? plan.Latest(cursor, missedUpTo) : null;
     }
 
     /// <summary>Any start satisfies an operator's request.</summary>

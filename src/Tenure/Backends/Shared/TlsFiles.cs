@@ -16,18 +16,21 @@ namespace Tenure.Connections;
 /// <param name="KeyFile">The key of the client's certificate.</param>
 internal sealed record TlsFiles(string? TrustedCaFile, string? CertificateFile, string? KeyFile)
 {
-    public bool AreGiven => this != new TlsFiles(null, null, null);
+    public bool AreGiven => TrustedCaFile is not null || CertificateFile is not null || KeyFile is not null;
 
     /// <summary>One sentence for each broken rule. It begins with the option's name.</summary>
     public IEnumerable<string> Problems()
     {
-        if (Incident(() => LoadTrusted()) is { } untrusted)
-            yield return $"{nameof(TrustedCaFile)}: '{TrustedCaFile}' must hold certificates in PEM: {untrusted}.";
-        if (CertificateFile is null != KeyFile is null)
+        if (!TryLoad(() => LoadTrusted(), out string? error))
+            yield return $"{nameof(TrustedCaFile)}: '{TrustedCaFile}' must hold certificates in PEM: {error}.";
+
+        bool hasCertificate = CertificateFile is not null;
+        bool hasKey = KeyFile is not null;
+        if (hasCertificate != hasKey)
             yield return $"{nameof(CertificateFile)}, {nameof(KeyFile)}: set both or neither.";
-        else if (Incident(() => LoadOwn()?.Dispose()) is { } unknown)
+        else if (!TryLoadClientCertificate(out error))
             yield return $"{nameof(CertificateFile)}, {nameof(KeyFile)}: "
-                + $"'{CertificateFile}' and '{KeyFile}' must hold a certificate and its key in PEM: {unknown}.";
+                + $"'{CertificateFile}' and '{KeyFile}' must hold a certificate and its key in PEM: {error}.";
     }
 
     /// <summary>Creates the TLS options of a connection. Call it only if <see cref="Problems"/> is empty.</summary>
@@ -50,16 +53,20 @@ internal sealed record TlsFiles(string? TrustedCaFile, string? CertificateFile, 
     private OwnCertificate? LoadOwn() =>
         CertificateFile is null ? null : OwnCertificate.Read(File.ReadAllText(CertificateFile), File.ReadAllText(KeyFile!));
 
-    private static string? Incident(Action load)
+    private bool TryLoadClientCertificate(out string? error) => TryLoad(() => LoadOwn()?.Dispose(), out error);
+
+    private static bool TryLoad(Action load, out string? error)
     {
         try
         {
             load();
-            return null;
+            error = null;
+            return true;
         }
         catch (Exception exception) when (IsUnusable(exception))
         {
-            return Reason.Of(exception);
+            error = Reason.Of(exception);
+            return false;
         }
     }
 }
