@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Tenure.Sql.Tests;
 
 /// <summary>
@@ -18,5 +20,23 @@ public sealed class ApprovedStatementTests
         if (Environment.GetEnvironmentVariable("TENURE_APPROVE") == "1") File.WriteAllText(path, actual);
 
         actual.ShouldBe(File.ReadAllText(path), $"{approved} differs. If you mean it, run with TENURE_APPROVE=1.");
+    }
+
+    /// <summary>Swedish, for example, has a decimal comma and a minus sign that is not ASCII.</summary>
+    [Theory]
+    [MemberData(nameof(Files))]
+    public async Task The_statements_do_not_depend_on_the_culture(string database)
+    {
+        CultureInfo culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        culture.NumberFormat.NumberDecimalSeparator = ",";
+        culture.NumberFormat.NegativeSign = "\u2212";
+
+        string actual = await Task.Run(() =>
+        {
+            CultureInfo.CurrentCulture = culture;
+            return StatementCatalog.Describe(database);
+        });
+
+        actual.ShouldBe(StatementCatalog.Describe(database));
     }
 }
