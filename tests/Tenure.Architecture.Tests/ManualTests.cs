@@ -15,25 +15,6 @@ public sealed partial class ManualTests
     private static readonly MarkdownPipeline Markdown =
         new MarkdownPipelineBuilder().UsePipeTables().UseAutoIdentifiers(AutoIdentifierOptions.GitHub).Build();
 
-    private static readonly (string Retired, string Standard)[] Terms =
-    [
-        ("(stands?|stood|standing) still", "is paused, or stalls"),
-        ("believ(es?|ed|ing)|belief", "considers itself leader, or steps down"),
-        ("(stands?|stood|standing) for election", "campaigns"),
-        ("(gives?|gave|giving) way", "hands over"),
-        ("(hears?|heard) of", "is notified of"),
-        ("(lost|slow|late) answers?|(does|do|did) not answer", "response, or respond"),
-        ("tried again", "retried"),
-        ("processor time", "CPU time"),
-        ("mend(s|ed)?", "fix"),
-        ("patience", "timeout"),
-        ("troubles?", "error, or failure"),
-        ("floors?", "layer"),
-        ("desks?", "handler"),
-        ("board|wish(es)?", "preference election, and request"),
-        ("rehears(e[sd]?|ing|als?)", "warm-up"),
-    ];
-
     private static IEnumerable<string> Pages => Repository.Files.Where(file => file.EndsWith(".md", StringComparison.Ordinal));
 
     [Fact]
@@ -55,8 +36,8 @@ public sealed partial class ManualTests
         Pages.SelectMany(page => Matches(page, CommitHash())).ShouldBeEmpty();
 
     private static IEnumerable<string> RetiredWords(string page) =>
-        from term in Terms
-        from match in Matches(page, new Regex($@"\b({term.Retired})\b", RegexOptions.IgnoreCase))
+        from term in Glossary.Manual
+        from match in Matches(page, term.Retired)
         select $"{match}; write {term.Standard}";
 
     private static IEnumerable<string> Matches(string page, Regex pattern) =>
