@@ -17,7 +17,8 @@ internal static class UnfencedWrites
             // Where the code leads is quickly found. To follow its values takes longer.
             LeaderState leaderState = code.Leader.At(write, body.Owner);
             IParameterSymbol? forgotten = leaderState == LeaderState.Unknown ? ForgottenToken(write, body) : null;
-            if (leaderState == LeaderState.Over || (leaderState == LeaderState.Unknown && forgotten is null) || !IsUnfenced(write, code)) continue;
+            if (leaderState == LeaderState.Over || (leaderState == LeaderState.Unknown && forgotten is null) || !IsUnfenced(write, code))
+                continue;
             if (forgotten is not null) forgetful.Add((forgotten, write));
             else yield return Diagnostic.Create(
                 leaderState == LeaderState.Checked ? Rules.CheckedWrite : Rules.UnfencedWrite,
@@ -43,7 +44,8 @@ internal static class UnfencedWrites
     private static IParameterSymbol? ForgottenToken(IOperation write, Body body) =>
         write.Ancestors().Select(Calls.Function).Append(body.Owner as IMethodSymbol)
             .SelectMany(function => function?.Parameters ?? []).FirstOrDefault(parameter => parameter.Type.IsFencingToken()) is { } token
-        && !body.Operations.Any(operation => SymbolEqualityComparer.Default.Equals(operation.Named(), token) && !Calls.IsPartOfMessage(operation))
+        && !body.Operations.Any(operation =>
+            SymbolEqualityComparer.Default.Equals(operation.Named(), token) && !Calls.IsPartOfMessage(operation))
             ? token
             : null;
 }

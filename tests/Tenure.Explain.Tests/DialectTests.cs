@@ -52,7 +52,9 @@ public sealed class DialectTests
 
     [Theory]
     [InlineData(Hclog + "nomad.raft: election won: term=4 tally=2", "Led 4")]
-    [InlineData(Hclog + "storage.raft: entering candidate state: node=\"Node at v1:8201 [Candidate]\" term=4", "Named v1:8201; Campaigned 4")]
+    [InlineData(
+        Hclog + "storage.raft: entering candidate state: node=\"Node at v1:8201 [Candidate]\" term=4",
+        "Named v1:8201; Campaigned 4")]
     [InlineData(Hclog + "raft: heartbeat timeout reached, starting election: last-leader-addr= last-leader-id=", "Campaigned")]
     [InlineData(Hclog + "raft: heartbeat timeout reached, starting election: last-leader=c2:8300", "NoLeader c2:8300")]
     [InlineData("2019/03/04 08:41:17 [WARN] raft: Heartbeat timeout from \"c2:8300\" reached, starting election", "NoLeader c2:8300")]

@@ -44,7 +44,8 @@ public sealed class RefusalTests(SharedApiServer shared) : ElectionTestBase, ICl
     [InlineData("AttemptTimeout", "work", "default", 60_001, 1000)]
     [InlineData("PollInterval", "work", "default", 1000, 0)]
     [InlineData("PollInterval", "work", "default", 1000, 3_600_001)]
-    public async Task An_option_that_breaks_a_rule_is_reported_with_its_key(string key, string lease, string scope, int attemptMs, int pollMs)
+    public async Task An_option_that_breaks_a_rule_is_reported_with_its_key(
+        string key, string lease, string scope, int attemptMs, int pollMs)
     {
         KubernetesOptions broken = new()
         {

@@ -60,9 +60,11 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
         };
         string? tlsRequirement = RequiresTls();
         foreach (string endpoint in typed ?? Endpoints() ?? [tlsRequirement is null ? "http://127.0.0.1:2379" : "127.0.0.1:2379"])
-            etcd.Endpoints.Add(tlsRequirement is null || endpoint.Contains("://", StringComparison.Ordinal) ? endpoint : "https://" + endpoint);
+            etcd.Endpoints.Add(
+                tlsRequirement is null || endpoint.Contains("://", StringComparison.Ordinal) ? endpoint : "https://" + endpoint);
 
-        if (tlsRequirement is not null && etcd.Endpoints.Any(endpoint => endpoint.StartsWith("http://", StringComparison.OrdinalIgnoreCase)))
+        if (tlsRequirement is not null
+            && etcd.Endpoints.Any(endpoint => endpoint.StartsWith("http://", StringComparison.OrdinalIgnoreCase)))
             throw Refused($"{tlsRequirement} means TLS, so no endpoint may begin with http://");
         if (Flag("ETCDCTL_INSECURE_SKIP_TLS_VERIFY") == true
             && etcd.Endpoints.Any(endpoint => endpoint.StartsWith("https://", StringComparison.OrdinalIgnoreCase)))

@@ -83,7 +83,8 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
         MemberResponse responding = named.Where(response => response.Status is not null).MinBy(response => response.Status!.IsLearner)
             ?? throw NoResponse(named);
         MemberListResponse cluster = (await PollAsync(end =>
-            ProbeAt(responding.Url).Client.CallAsync(EtcdMethods.MemberList, new MemberListRequest(), MemberListResponse.Parser, end))).Value
+            ProbeAt(responding.Url).Client.CallAsync(
+                EtcdMethods.MemberList, new MemberListRequest(), MemberListResponse.Parser, end))).Value
                 ?? new MemberListResponse();
         if (cluster.Members.Count == 0 && responding.Status!.IsLearner)
             throw new CommandFailedException($"{responding.Url} is a learner, which does not list the other members: name a voter, too");
@@ -103,7 +104,9 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
         }
 
         ClusterView view = ClusterView.Of(cluster, [.. named, .. await QueryAllAsync(advertised, forOthers)]);
-        return view.Members.Any(member => member.IsReachable) ? view : throw NoResponse([.. view.Members.Select(member => member.Response)]);
+        return view.Members.Any(member => member.IsReachable)
+            ? view
+            : throw NoResponse([.. view.Members.Select(member => member.Response)]);
     }
 
     private Task<MemberResponse[]> QueryAllAsync(IEnumerable<Uri> urls, EtcdCredentials? credentials) => Task.WhenAll(urls.Select(url =>
@@ -180,7 +183,8 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
         catch (EtcdException exception)
         {
             bool needsUser = exception.Status == EtcdErrors.UserEmpty;
-            return Reading<T>.Missing(needsUser ? "the cluster has users; set ETCDCTL_USER to NAME:PASSWORD" : exception.Status.Message) with
+            return Reading<T>.Missing(
+                needsUser ? "the cluster has users; set ETCDCTL_USER to NAME:PASSWORD" : exception.Status.Message) with
             {
                 IsDenied = needsUser || exception.Status == EtcdErrors.PermissionDenied,
             };

@@ -160,7 +160,8 @@ internal sealed class StoreCopy : IAsyncDisposable
         {
             WatchResponse update = await _watch.ReadAsync(cancellationToken)
                 ?? throw new CommandFailedException($"{_source.Url} cancelled the watch: start again");
-            if (update.Canceled) throw new CommandFailedException($"{_source.Url} cancelled the watch ({update.CancelReason}): start again");
+            if (update.Canceled)
+                throw new CommandFailedException($"{_source.Url} cancelled the watch ({update.CancelReason}): start again");
             foreach (Event change in update.Events) Add(change);
             if (update.Events.Count > 0 && !update.Fragment) Revision = update.Events[^1].Kv.ModRevision;
         }

@@ -49,7 +49,8 @@ internal static class MemberAddCommand
         // First find a member that responds. The add request itself is sent only once, because a repetition could add a
         // second member.
         await MemberChange.RequestAsync($"cannot add '{name}'", client.Etcd.MemberListAsync(cancellationToken));
-        MemberAddResponse added = await MemberChange.RequestAsync($"cannot add '{name}'", client.Etcd.MemberAddAsync(request, cancellationToken));
+        MemberAddResponse added = await MemberChange.RequestAsync(
+            $"cannot add '{name}'", client.Etcd.MemberAddAsync(request, cancellationToken));
         string initialCluster = string.Join(',', added.Members.SelectMany(member =>
             member.PeerURLs.Select(url => $"{(member.ID == added.Member.ID ? name : MemberChange.Title(member))}={url}")));
 

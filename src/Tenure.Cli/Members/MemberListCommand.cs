@@ -23,7 +23,8 @@ internal static class MemberListCommand
     {
         // The list must also come without a quorum, when nobody can log in.
         using ClusterClient client = MemberChange.Open(endpoints, logsIn: false);
-        MemberListResponse list = await MemberChange.RequestAsync("cannot list the members", client.Etcd.MemberListAsync(cancellationToken));
+        MemberListResponse list =
+            await MemberChange.RequestAsync("cannot list the members", client.Etcd.MemberListAsync(cancellationToken));
         if (json)
             foreach (Member member in list.Members) Report.Json(MemberChange.Values(member));
         else

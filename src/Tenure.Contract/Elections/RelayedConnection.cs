@@ -61,5 +61,9 @@ internal sealed class RelayedConnection(TcpClient client, Relay relay) : IDispos
         return relay.PassRequestAsync(length);
     }
 
-    private Task PassResponseAsync(int length) => relay.PassResponseAsync(Interlocked.Exchange(ref _requestedAt, 0) is > 0 and var requestedAt ? requestedAt : null);
+    private Task PassResponseAsync(int length)
+    {
+        long requestedAt = Interlocked.Exchange(ref _requestedAt, 0);
+        return relay.PassResponseAsync(requestedAt > 0 ? requestedAt : null);
+    }
 }

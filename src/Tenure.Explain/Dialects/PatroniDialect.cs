@@ -75,7 +75,11 @@ internal static class PatroniDialect
         if (found is { Kind: Seen, Who: "None" or null })
         {
             string? former = sentence.History.Last is { Kind: Seen } last ? last.Who : null;
-            return [found with { Kind = former is null ? Campaigned : NoLeader, Who = former }, found with { Kind = Leaderless, Who = null }];
+            return
+            [
+                found with { Kind = former is null ? Campaigned : NoLeader, Who = former },
+                found with { Kind = Leaderless, Who = null },
+            ];
         }
 
         if (found.Kind == Seen && found.Who == found.Name) found = found with { Kind = Leading };

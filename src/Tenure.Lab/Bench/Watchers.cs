@@ -17,7 +17,8 @@ internal sealed class Watchers : IAsyncDisposable
     public async Task StartAsync(BenchCluster cluster, int count, int keys, CancellationToken cancellationToken)
     {
         if (count == 0) return;
-        _channels.AddRange((await cluster.ViewAsync(cancellationToken)).Members.Select(member => cluster.Open(new Uri(member.Response.Url))));
+        _channels.AddRange((await cluster.ViewAsync(cancellationToken)).Members
+            .Select(member => cluster.Open(new Uri(member.Response.Url))));
         for (int i = 0; i < count; i++)
         {
             IEtcdWatch watch = _channels[i % _channels.Count].Watch(new WatchCreateRequest { Key = cluster.Key(i % keys) });

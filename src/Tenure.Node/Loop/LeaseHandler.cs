@@ -84,7 +84,8 @@ internal sealed class LeaseHandler(Grantor grantor, ReadHandler reads, Outbox ou
     }
 
     /// <summary>A question that this member responds as soon as it is confirmed as the leader.</summary>
-    private sealed class PendingResponse(Grantor grantor, LeaseQuestionKind kind, LeaseId lease, Action<LeaseResponse?> response) : Confirmation
+    private sealed class PendingResponse(Grantor grantor, LeaseQuestionKind kind, LeaseId lease, Action<LeaseResponse?> response)
+        : Confirmation
     {
         public override void Confirmed(MonotonicTime now)
         {

@@ -49,13 +49,15 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     }
 
     /// <summary>Another member forwards its client's request. If there is no response yet, it will retry.</summary>
-    public void HandleRequest(NodeId member, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
+    public void HandleRequest(
+        NodeId member, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
     {
         if (Judge(member, question, raft, members, now, effects) is { } verdict)
             outbox.Send(member, new MembershipResponseFrame(question.Number, verdict.Refusal, verdict.Begun));
     }
 
-    public void HandleResponse(MembershipResponseFrame response) => HandleResponse(response.Number, new Verdict(response.Refusal, response.Begun));
+    public void HandleResponse(MembershipResponseFrame response) =>
+        HandleResponse(response.Number, new Verdict(response.Refusal, response.Begun));
 
     /// <summary>Responds to all requests that are complete in the applied configuration.</summary>
     public void Applied(LogIndex through, MemberTable members)
@@ -100,7 +102,8 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     /// Decides about a request. Returns null if this member cannot respond now, for example because a new leader must
     /// first learn what the last one began.
     /// </summary>
-    private Verdict? Judge(NodeId requester, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
+    private Verdict? Judge(
+        NodeId requester, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
     {
         (ulong number, ConfigurationChange change, _, Caller? caller) = question;
         if (_begun.TryGetValue((requester, number), out LogIndex begun)) return new Verdict(null, begun);

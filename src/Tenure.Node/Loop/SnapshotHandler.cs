@@ -40,7 +40,9 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
     public void TakeIfDue(AppliedState applied)
     {
         _receiving.Applied(applied.Last.Index);
-        bool isDue = _defragmentRequests.Count > 0 || applied.Last.Index.Value - _newest.Value >= policy.Entries || _bytesSince >= policy.Bytes;
+        bool isDue = _defragmentRequests.Count > 0
+            || applied.Last.Index.Value - _newest.Value >= policy.Entries
+            || _bytesSince >= policy.Bytes;
         if (!isDue || _saving is not null) return;
         _served.AddRange(_defragmentRequests);
         _defragmentRequests.Clear();

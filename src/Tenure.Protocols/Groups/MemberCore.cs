@@ -151,7 +151,8 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
     {
         int partition = work.Key.Partition;
         if (partition >= State!.Layout.Count || State.Owners[partition] != self.Seat) return StopReason.Taken;
-        if (IsAbandoned(partition, now) || !work.IsWanted || (work.IsActive && work.Token <= State.RestartThreshold)) return StopReason.Unwanted;
+        if (IsAbandoned(partition, now) || !work.IsWanted || (work.IsActive && work.Token <= State.RestartThreshold))
+            return StopReason.Unwanted;
         return !IsMoving(partition, now) ? null : IsLeaving ? StopReason.Unwanted : StopReason.Moved;
     }
 

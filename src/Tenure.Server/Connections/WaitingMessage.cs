@@ -48,7 +48,8 @@ internal sealed class WaitingMessage(ClientConnection client) : IDisposable
 
     /// <summary>Waits until the client has taken a response, and then no longer counts it.</summary>
     /// <exception cref="ClientGoneException">The client has lost its connection.</exception>
-    public static async ValueTask SentAsync(WaitingMessage? response, PipeWriter body, byte[]? unwritten, CancellationToken cancellationToken)
+    public static async ValueTask SentAsync(
+        WaitingMessage? response, PipeWriter body, byte[]? unwritten, CancellationToken cancellationToken)
     {
         using WaitingMessage? waiting = response;
         // For a cancelled call, both throw before they return a task.

@@ -76,11 +76,13 @@ internal sealed class UserRights(ReferenceStore reference)
             : requested.MemberStarted;
         TimeSpan oldest = question.Request.Kind switch
         {
-            UserRequestKind.SerializableRead when _leaderlessUntil.GetValueOrDefault(question.Member) >= requested.At => requested.MemberStarted,
+            UserRequestKind.SerializableRead when _leaderlessUntil.GetValueOrDefault(question.Member) >= requested.At =>
+                requested.MemberStarted,
             UserRequestKind.SerializableRead or UserRequestKind.Renewal when response is not null => recent,
             _ => requested.At,
         };
-        long?[] right = [.. _history[question.Request].Where(period => period.Until >= oldest).Select(period => period.Response).Distinct()];
+        long?[] right =
+            [.. _history[question.Request].Where(period => period.Until >= oldest).Select(period => period.Response).Distinct()];
         return right.Contains(response) ? null : new Violation(
             Name, $"{question.Client} got {Text(response)} for {question.Request} at member {question.Member}, but "
                 + $"should get {string.Join(" or ", right.Select(Text))}");

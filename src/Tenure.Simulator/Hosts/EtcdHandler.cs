@@ -72,7 +72,8 @@ internal sealed class EtcdHandler
         _open.Add(call, open);
         WatchPump pump = new(_tasks, news => _api.Watch(news), response =>
         {
-            if (_open.ContainsKey(call)) onReply(new WatchReply(response, call.Request is null ? _api.ToMessage(response).ToByteArray() : []));
+            if (_open.ContainsKey(call))
+                onReply(new WatchReply(response, call.Request is null ? _api.ToMessage(response).ToByteArray() : []));
         });
         open.Cancellation.Token.Register(pump.End);
         pump.Enqueue(stream => call.Request is null ? Create(stream, call.Bytes) : stream.Create(call.Request));

@@ -39,7 +39,8 @@ internal sealed class ServedNode(NodeProcess process, NodeSettings settings) : I
         return (await RequestAsync(new ClientProposal(number, envelope), cancellationToken))!;
     }
 
-    public async ValueTask<StoreRoot> ReadAsync(CancellationToken cancellationToken) => await RequestAsync(new ClientRead(), cancellationToken);
+    public async ValueTask<StoreRoot> ReadAsync(CancellationToken cancellationToken) =>
+        await RequestAsync(new ClientRead(), cancellationToken);
 
     public async ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken) =>
         await RequestAsync(new ClientRead { MayFallBack = true }, cancellationToken);

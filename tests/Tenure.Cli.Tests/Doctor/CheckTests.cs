@@ -210,7 +210,11 @@ public sealed class CheckTests
     {
         LeaseSnapshot leases = new(1, new Dictionary<long, TimeSpan>()) { Ids = new HashSet<long> { 0x694d81417acc4754 } };
 
-        (Cluster() with { Keys = Reading<KeySnapshot>.Found(Keys([Key($"nightly/{lease:x}")])), Leases = Reading<LeaseSnapshot>.Found(leases) })
+        (Cluster() with
+        {
+            Keys = Reading<KeySnapshot>.Found(Keys([Key($"nightly/{lease:x}")])),
+            Leases = Reading<LeaseSnapshot>.Found(leases),
+        })
             .Problems()
             .ShouldBe([$"Broken elections: the key 'nightly/{lease:x}' in the election 'nightly' has no lease, and it leads"], reason);
     }

@@ -126,7 +126,8 @@ public sealed class CandidateSeatTests
         _seat.Next(Follower).ShouldBeNull();
     }
 
-    private static ClusterView Leader(ulong term, CandidateRecord? told = null) => Follower with { Leads = new Term(term), Published = told };
+    private static ClusterView Leader(ulong term, CandidateRecord? told = null) =>
+        Follower with { Leads = new Term(term), Published = told };
 
     private static CandidateRecord Record(ulong leads) => new("work", "a", new Term(leads));
 

@@ -45,7 +45,8 @@ public sealed class LocalHandoverTests : IDisposable
         using CancellationTokenSource over = new(Eventually.Deadline);
         Task removal = session.WaitForRemovalAsync(over.Token);
 
-        using (OwnClaim next = OwnClaim.Prepare(_folder, NewClaim(), ElectionRuntime.Of(TimeProvider.System))) next.TryTake(2).ShouldBeTrue();
+        using (OwnClaim next = OwnClaim.Prepare(_folder, NewClaim(), ElectionRuntime.Of(TimeProvider.System)))
+            next.TryTake(2).ShouldBeTrue();
 
         await removal;
         (await session.RenewAsync(CancellationToken.None)).ShouldBe(TimeSpan.Zero);

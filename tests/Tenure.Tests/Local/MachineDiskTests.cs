@@ -36,7 +36,8 @@ public sealed class MachineDiskTests : IDisposable
     [InlineData("somefs", "none")]
     [InlineData("fuse.encfs", "encfs")]
     [InlineData("fuse.mergerfs", "/mnt/one:/mnt/two")]
-    public void All_else_is_a_shared_disk(string kind, string source) => Stranger($"7 1 0:50 / /data rw - {kind} {source} rw").ShouldBe(kind);
+    public void All_else_is_a_shared_disk(string kind, string source) =>
+        Stranger($"7 1 0:50 / /data rw - {kind} {source} rw").ShouldBe(kind);
 
     [Theory]
     [InlineData("ext4", null)]

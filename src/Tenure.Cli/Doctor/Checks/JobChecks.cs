@@ -23,8 +23,10 @@ internal static class JobChecks
         string writes = $"the history of {Figures.Count(found.Jobs.Count, "job")}{(found.IsPartial ? " or more" : "")} "
             + $"grows by about {Figures.Size(growth)} a day";
         if (growth == 0) return Finding.Ok(writes);
-        if (seen.Responding.All(member => member.Compacts) || found.KeptDays < MaxKeptDays) return Finding.Ok($"{writes}, and is compacted");
-        if (seen.Responding.Min(SpaceChecks.FreeBytes) is not { } free) return Finding.Unknown($"{writes}, and no member reports its quota");
+        if (seen.Responding.All(member => member.Compacts) || found.KeptDays < MaxKeptDays)
+            return Finding.Ok($"{writes}, and is compacted");
+        if (seen.Responding.Min(SpaceChecks.FreeBytes) is not { } free)
+            return Finding.Unknown($"{writes}, and no member reports its quota");
 
         long days = (long)(Math.Max(0, free) / growth);
         if (days >= MinDaysLeft) return Finding.Ok($"{writes}, and has space for {days} days");

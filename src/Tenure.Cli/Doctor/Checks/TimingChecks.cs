@@ -152,6 +152,7 @@ internal static class TimingChecks
         $"`--heartbeat-interval {timing.Heartbeat.TotalMilliseconds:0} --election-timeout {timing.ElectionTimeout.TotalMilliseconds:0}`";
 
     private static string Timeout(ClusterSnapshot seen) =>
-        $"the election timeout is {seen.ElectionTimeout.Text()}{(seen.Responding.Any(member => member.Timing.IsReported) ? "" : " (assumed)")}"
+        $"the election timeout is {seen.ElectionTimeout.Text()}"
+        + (seen.Responding.Any(member => member.Timing.IsReported) ? "" : " (assumed)")
         + (seen.ElectionTimeoutLimit > seen.ElectionTimeout ? $", and can rise to {seen.ElectionTimeoutLimit.Text()}" : "");
 }

@@ -23,7 +23,8 @@ internal sealed class ConsulSessions(string name, TimeSpan ttl, TimeSpan lockDel
     {
         ConsulResponse response = await client.PutAsync(
             "/v1/session/create", _request, ConsulMessages.Default.SessionRequest, CancellationToken.None);
-        return response.Read(ConsulMessages.Default.SessionCreated).ID ?? throw response.Errors.NotConsul("it created a session without an id");
+        return response.Read(ConsulMessages.Default.SessionCreated).ID
+            ?? throw response.Errors.NotConsul("it created a session without an id");
     }
 
     /// <summary>Renews the session. Returns false if the session no longer exists.</summary>

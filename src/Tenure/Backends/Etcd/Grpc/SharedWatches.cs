@@ -52,7 +52,8 @@ internal sealed class SharedWatch(SharedWatches watches, WatchCreateRequest requ
         _call ??= watches.Begin(this);
 
         // If the call has ended, this line throws the reason.
-        return await _responses.Reader.WaitToReadAsync(cancellationToken) && _responses.Reader.TryRead(out WatchResponse? response) ? response : null;
+        if (!await _responses.Reader.WaitToReadAsync(cancellationToken)) return null;
+        return _responses.Reader.TryRead(out WatchResponse? response) ? response : null;
     }
 
     public ValueTask DisposeAsync()
