@@ -133,16 +133,6 @@ public sealed class LeaderElectionOptions : IOptionTable
         return copy;
     }
 
-    /// <summary>The claim has no address, to which requests would go, and needs no beacon, because no work waits for it.</summary>
-    internal LeaderElectionOptions ForNameClaim()
-    {
-        LeaderElectionOptions copy = WithoutTokensAbove();
-        string name = $"{Groups.NameClaim.Mark} {_name}";
-        (copy.CandidateId, copy.Address) = (FencingToken.IsName(name) ? name : Groups.NameClaim.Mark, null);
-        (copy.FastTakeover, copy.WarmUp) = (false, false);
-        return copy;
-    }
-
     string IOptionTable.Subject(string election) => $"Election '{election}'";
 
     IEnumerable<string> IOptionTable.Problems() => Problems();
