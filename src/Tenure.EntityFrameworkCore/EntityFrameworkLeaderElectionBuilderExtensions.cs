@@ -35,7 +35,7 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
         services.AddSingleton(new FenceRegistration<TContext>(builder.Name, fence));
         // Tests replace a context's database by removing its configurations. They do not remove an open generic one.
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(FenceConfiguration<>)));
-        builder.Bindings.Add(new ContextBinding<TContext>(builder.Name));
+        builder.Registration.Bindings.Add(new ContextBinding<TContext>(builder.Name));
         ContextOwnership.TrackPool<TContext>(services);
         return builder.WithFence(provider => DbContextFence<TContext>.Create(provider, fence.Value, options));
     }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 using Tenure;
 using Tenure.Groups;
 using Tenure.InMemory;
@@ -28,27 +27,26 @@ public static class LeaderElectionServiceCollectionExtensions
         this IServiceCollection services, string name, Action<LeaderElectionOptions>? configure = null)
     {
         FencingToken.ThrowIfNotName(name, nameof(name));
-        if (!ElectionNames.TryAdd(services, name)) throw new ArgumentException($"The election '{name}' was added before.", nameof(name));
-
-        LeaderElectionBuilder builder = new(services, name);
+        Registration registration = Registry.Of(services).Add(name, services);
+        LeaderElectionBuilder builder = new(services, registration);
         services.AddLogging();
         // A real service measures leases by a real clock, so the container's clock, which may be a fake, must not.
         services.TryAddSingleton(_ => ElectionRuntime.Of(time: null));
         builder.AddOptions(configure);
+        services.AddKeyedSingleton(name, (provider, _) => new HostedElection(registration, provider));
         services.AddKeyedSingleton(name, (provider, _) =>
         {
-            LeaderElection election = Create(provider, name).JoinHost();
+            LeaderElection election = CreateCandidate(provider, registration).JoinHost();
             election.Health.SetMonitor(new OtherKindMonitor(election.Health));
-            return new HostedElection(election);
+            return new OwnedCandidate(election);
         });
         services.AddKeyedSingleton<ILeaderElection>(name, (provider, _) =>
         {
-            LeaderElection election = provider.GetRequiredKeyedService<HostedElection>(name).Election;
-            return builder.HasFence ? new FencedElection(election, provider) : election;
+            LeaderElection election = provider.GetRequiredKeyedService<OwnedCandidate>(name).Election;
+            return registration.HasFence ? new FencedElection(election, provider) : election;
         });
         services.AddKeyedSingleton<ILeaderStatus>(name, (provider, _) => provider.Election(name).Monitor.StartObserving());
         services.TryAddSingleton(provider => new ServiceGraph(services, provider.GetService<IServiceProviderIsKeyedService>()));
-        services.AddKeyedSingleton(name, (provider, _) => new WorkServices(builder, provider));
         services.TryAddSingleton(provider => Single<ILeaderElection>(provider, services));
         services.TryAddSingleton(provider => Single<ILeaderStatus>(provider, services));
         return builder;
@@ -65,9 +63,9 @@ public static class LeaderElectionServiceCollectionExtensions
         services.TryAddSingleton<IFence>(provider => provider.GetRequiredService<FencedDirectory>());
         return services
             .AddSingleton(_ => Open(path, options, services))
-            .AddSingleton(provider => new HostedDirectory(provider.GetRequiredService<FencedDirectory>()))
+            .AddSingleton(provider => AsHostFence(provider.GetRequiredService<FencedDirectory>()))
             .AddSingleton<IHostedService>(
-                provider => new FencedDirectoryCheck(provider.GetRequiredService<FencedDirectory>(), ElectionsOf(services)));
+                provider => new FencedDirectoryCheck(provider.GetRequiredService<FencedDirectory>(), services.ElectionNames()));
     }
 
     /// <summary>
@@ -85,76 +83,50 @@ public static class LeaderElectionServiceCollectionExtensions
         services.TryAddKeyedSingleton<IFence>(serviceKey, (provider, key) => provider.GetRequiredKeyedService<FencedDirectory>(key));
         return services
             .AddKeyedSingleton(serviceKey, (_, _) => Open(path, options, services))
-            .AddSingleton(provider => new HostedDirectory(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey)))
+            .AddSingleton(provider => AsHostFence(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey)))
             .AddSingleton<IHostedService>(
-                provider => new FencedDirectoryCheck(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey), ElectionsOf(services)));
+                provider => new FencedDirectoryCheck(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey), services.ElectionNames()));
     }
 
-    /// <summary>The candidate that <see cref="AddLeaderElection"/> has added under this name.</summary>
-    internal static LeaderElection Election(this IServiceProvider provider, string name) =>
-        provider.GetKeyedService<ILeaderElection>(name) as LeaderElection
-        ?? provider.GetKeyedService<HostedElection>(name)?.Election
-        ?? throw new InvalidOperationException(
-            $"This host has no election '{name}'. Add it with {nameof(AddLeaderElection)}, or correct the name.");
-
-    /// <summary>The fences of <c>WithFence</c>. To resolve a list with an unknown key, the container searches all services.</summary>
-    internal static IEnumerable<ElectionFence> FencesOf(this IServiceProvider provider, string election) =>
-        provider.GetKeyedService<ElectionFence>(election) is null ? [] : provider.GetKeyedServices<ElectionFence>(election);
-
-    /// <summary>The fences that a host raises for an election: those of <c>WithFence</c>, and its fenced directories.</summary>
-    internal static IEnumerable<IFence> AllFencesOf(this IServiceProvider provider, string election) =>
-        provider.FencesOf(election).Select(registered => registered.Fence).Union(
-            provider.GetServices<HostedDirectory>().Select(hosted => hosted.Directory)
-                .Where(directory => directory.Peek().Scope == election));
+    private static HostFence AsHostFence(FencedDirectory directory) => new(directory, () => directory.Peek().Scope);
 
     private static FencedDirectory Open(string path, FencedDirectoryOptions? options, IServiceCollection services)
     {
         FencedDirectory directory = FencedDirectory.Create(path, options);
         if (directory.IsProvisioned) return directory;
-        FenceException missing = FenceStorage.NotProvisioned(directory.Path, ElectionsOf(services) is [var only] ? only : null);
+        FenceException missing = FenceStorage.NotProvisioned(directory.Path, services.ElectionNames() is [var only] ? only : null);
         throw new UnfitFenceException(missing.Problem, missing.Message);
     }
 
-    private static LeaderElection Create(IServiceProvider provider, string name)
+    private static LeaderElection CreateCandidate(IServiceProvider provider, Registration registration)
     {
-        LeaderElectionOptions options = provider.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>().Get(name);
-        if (provider.GetService<InMemoryOverride>() is { Elections: var memory })
-            return LeaderElection.CreateInMemory(name, memory, options, memory.Time, provider.GetRequiredService<ILoggerFactory>());
+        string name = registration.Name;
+        BackendOverride? replacement = provider.GetService<BackendOverride>();
+        if (replacement is not null)
+            return LeaderElection.Connect(provider.ContextOf(name, ElectionRuntime.Of(replacement.Time)), replacement.Connect);
 
-        ElectionRuntime runtime = provider.GetRequiredService<ElectionRuntime>();
-        if (provider.GetKeyedService<IElectionBackend>(name) is not { } backend)
+        ElectionContext context = provider.ContextOf(name);
+        IElectionBackend? backend = provider.GetKeyedService<IElectionBackend>(name);
+        if (backend is null)
         {
-            if (HeldAlone.TryAdd(name, true)) provider.GetRequiredService<ILogger<LeaderElection>>().HeldAlone(name, OwnMachine.Reach);
-            return LeaderElection.CreateLocal(
-                name,
-                options: options,
-                timeProvider: runtime.Time,
-                loggerFactory: provider.GetRequiredService<ILoggerFactory>());
+            if (HeldAlone.TryAdd(name, true)) context.Logger.HeldAlone(name, OwnMachine.Reach);
+            ILoggerFactory loggers = provider.GetRequiredService<ILoggerFactory>();
+            return LeaderElection.CreateLocal(name, local: null, context.Options, context.Runtime.Time, loggers);
         }
 
-        if (backend is InMemoryElectionBackend) runtime = ElectionRuntime.Of(provider.GetService<TimeProvider>());
-        return LeaderElection.Connect(
-            new(name, options, runtime, provider.GetRequiredService<ILogger<LeaderElection>>()),
-            context => provider.GetRequiredKeyedService<BackendFactory>(name)(context),
-            backend);
-    }
+        if (backend is InMemoryElectionBackend) context = provider.ContextOf(name, ElectionRuntime.Of(provider.GetService<TimeProvider>()));
+        return LeaderElection.Connect(context, ConnectSibling, backend);
 
-    internal static ElectionContext ContextOf(this IServiceProvider provider, string name) => new(
-        name,
-        provider.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>().Get(name),
-        provider.GetRequiredService<ElectionRuntime>(),
-        provider.GetRequiredService<ILogger<LeaderElection>>());
+        IElectionBackend ConnectSibling(ElectionContext sibling) => registration.Connect?.Invoke(provider, sibling)
+            ?? throw new InvalidOperationException($"Election '{name}' also needs a backend for '{sibling.Name}'. Call UseBackend.");
+    }
 
     private static TService Single<TService>(IServiceProvider provider, IServiceCollection services)
         where TService : class
     {
-        string[] names = ElectionsOf(services);
+        string[] names = services.ElectionNames();
         return names is [var name]
             ? provider.GetRequiredKeyedService<TService>(name)
             : throw AmbiguousService.Of<TService>(names.Length, "elections", names[0]);
     }
-
-    private static string[] ElectionsOf(IServiceCollection services) =>
-        [.. services.Where(service => service.ServiceType == typeof(ILeaderElection)).Select(service => service.ServiceKey)
-            .OfType<string>()];
 }

@@ -1,6 +1,5 @@
 using Tenure;
 using Tenure.AspNetCore;
-using Tenure.Groups;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -21,7 +20,7 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
         builder.Services.AddSingleton(provider => new LeaderRoute(name, provider.GetRequiredKeyedService<ILeaderStatus>(name), gate));
         return builder.Add(new LeaderWork(
             (_, leadership, lost) => gate.RunAsync(leadership, lost),
-            provider => AddressProblem(provider, name, nameof(ServeLeaderEndpoints))));
+            hosted => AddressProblem(hosted.Services, name, nameof(ServeLeaderEndpoints))));
     }
 
     /// <summary>
@@ -38,7 +37,7 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
         builder.Services.AddSingleton(provider => new OwnerRoute(provider.GetRequiredKeyedService<PartitionGroup>(name)));
         builder.Services.AddOptions<LeaderEndpointOptions>(name).ValidateOnStart().Configure<IServiceProvider>((_, provider) =>
         {
-            if (GroupProblem(provider, name) is { } problem)
+            if (GroupProblem(provider, builder.Registration) is { } problem)
                 throw new BrokenOptionsException(name, typeof(LeaderEndpointOptions), [$"Group '{name}': {problem}"]);
         });
         return builder;
@@ -60,16 +59,16 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
         return options;
     }
 
-    private static string? GroupProblem(IServiceProvider provider, string name) => provider.GetKeyedService<HostedGroup>(name) switch
+    private static string? GroupProblem(IServiceProvider provider, Registration registration)
     {
-        null => $"{nameof(ServeOwnerEndpoints)} needs RunForEachPartition or RunForEachName, or ObserveGroup in a gateway.",
-        { IsObserver: true } => null,
-        _ => AddressProblem(provider, name, nameof(ServeOwnerEndpoints)),
-    };
+        if (!registration.HasPartitions)
+            return $"{nameof(ServeOwnerEndpoints)} needs RunForEachPartition or RunForEachName, or ObserveGroup in a gateway.";
+        return registration.Workload!.Leads ? AddressProblem(provider, registration.Name, nameof(ServeOwnerEndpoints)) : null;
+    }
 
     /// <summary>A test's host listens on no address.</summary>
     private static string? AddressProblem(IServiceProvider provider, string election, string method) =>
-        provider.Election(election).Options.Address is { Scheme: "http" or "https" } || provider.GetService<InMemoryOverride>() is not null
+        provider.Election(election).Options.Address is { Scheme: "http" or "https" } || provider.GetService<BackendOverride>() is not null
             ? null
             : $"{nameof(LeaderElectionOptions.Address)}: {method} needs the URL at which the other replicas reach this one, "
                 + "such as http://10.0.0.5:8080. Set it in AddLeaderElection.";

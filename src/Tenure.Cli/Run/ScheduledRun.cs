@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging;
 using Tenure.Cli.Output;
-using Tenure.Groups;
 using Tenure.Jobs;
 
 namespace Tenure.Cli.Run;
@@ -15,7 +14,6 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
     {
         TimeProvider time = TimeProvider.System;
         ScheduleRunner runner = new(election, schedule, time);
-        GroupExclusion exclusion = new(election);
         await using ScheduledCommand command = new(
             () => GuardedCommand.Prepare(words, machineLock, election.Name, election),
             time,
@@ -40,7 +38,6 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
 
         async Task LeadAsync(Leadership leadership)
         {
-            if (!await exclusion.AdmitAsync(leadership, stop.Token)) return;
             await new DepositionNotice(election).WaitForFormerAsync(leadership, stop.Token);
             await runner.RunAsync(
                 leadership, (tick, end) => Task.Run(() => command.RunAsync(tick, leadership, end, stopping), default), stop.Token);

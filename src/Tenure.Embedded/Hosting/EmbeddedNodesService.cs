@@ -14,7 +14,7 @@ internal sealed class EmbeddedNodesService(
     EmbeddedNodes nodes,
     IEnumerable<EmbeddedElectionName> elections,
     IOptionsMonitor<EmbeddedOptions> options,
-    InMemoryOverride? inMemory = null)
+    BackendOverride? inMemory = null)
     : IHostedLifecycleService
 {
     public Task StartingAsync(CancellationToken cancellationToken) => inMemory is not null ? Task.CompletedTask : Task.WhenAll(

@@ -5,7 +5,6 @@ using Microsoft.EntityFrameworkCore.Migrations;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Tenure.Groups;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -93,12 +92,11 @@ internal static class DatabaseGuards
     /// <summary>A writer that this host does not run may belong to another service.</summary>
     private static string? FindFix(string writer, SqlFence fence, IServiceProvider host)
     {
-        WorkServices? election = host.GetKeyedService<WorkServices>(writer);
+        Registration? election = Registry.Of(host).Find(writer);
         if (election is null && string.Equals(writer, fence.Scope, StringComparison.OrdinalIgnoreCase))
             return $"the election's name is '{fence.Scope}'. Names are case-sensitive: correct one of them.";
-        bool hasWork = host.GetKeyedService<LeaderWork>(writer) is not null
-            || host.GetKeyedService<HostedGroup>(writer)?.IsObserver == false;
-        return hasWork && !election!.IsFenced ? "that election has no fence. Add FenceDbContext or WithSqlFence to it." : null;
+        bool hasUnfencedWork = election?.Workload?.Leads == true && !election.HasFence;
+        return hasUnfencedWork ? "that election has no fence. Add FenceDbContext or WithSqlFence to it." : null;
     }
 
     private static void ThrowIfMistaken(GuardedTable guarded, SqlFence fence)

@@ -22,7 +22,7 @@ public static class GroupLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder RunForEachPartition<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         this LeaderElectionBuilder builder, int count, Action<GroupOptions>? configure = null)
         where TWork : class, IPartitionWork =>
-        HostedGroup.Add(builder, new(GroupKind.Partitions, count), configure, RunAsync<TWork>, problem: builder.CheckWork<TWork>);
+        MemberWorkload.Add(builder, new(GroupKind.Partitions, count), configure, RunAsync<TWork>, problem: WorkActivator.Check<TWork>);
 
     /// <inheritdoc cref="RunForEachPartition{TWork}" path="/*[not(self::typeparam)]"/>
     /// <param name="builder">The group's election.</param>
@@ -34,7 +34,7 @@ public static class GroupLeaderElectionBuilderExtensions
         int count,
         Func<IServiceProvider, Partition, Leadership, CancellationToken, Task> work,
         Action<GroupOptions>? configure = null) =>
-        HostedGroup.Add(builder, new(GroupKind.Partitions, count), configure, work);
+        MemberWorkload.Add(builder, new(GroupKind.Partitions, count), configure, work);
 
     /// <summary>
     /// Spreads a changing list of names, such as tenants, evenly over the members, and runs the work once for each name that
@@ -49,13 +49,13 @@ public static class GroupLeaderElectionBuilderExtensions
         this LeaderElectionBuilder builder, Action<GroupOptions>? configure = null)
         where TWork : class, IPartitionWork
         where TNames : class, INameSource =>
-        HostedGroup.Add(
+        MemberWorkload.Add(
             builder,
             Names,
             configure,
             RunAsync<TWork>,
             GetNamesAsync<TNames>,
-            services => builder.CheckWork<TWork>(services) ?? LeaderWork.MissingService<TNames>(services));
+            hosted => WorkActivator.Check<TWork>(hosted) ?? WorkActivator.MissingService<TNames>(hosted.Services));
 
     /// <inheritdoc cref="RunForEachName{TWork, TNames}" path="/summary"/>
     /// <param name="builder">The group's election.</param>
@@ -69,7 +69,7 @@ public static class GroupLeaderElectionBuilderExtensions
         Action<GroupOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(names);
-        return HostedGroup.Add(builder, Names, configure, work, names);
+        return MemberWorkload.Add(builder, Names, configure, work, names);
     }
 
     /// <summary>
@@ -82,7 +82,7 @@ public static class GroupLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder RunOnAtMost<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         this LeaderElectionBuilder builder, int count)
         where TWork : class, IPartitionWork =>
-        HostedGroup.Add(builder, new(GroupKind.Places, count), configure: null, RunAsync<TWork>, problem: builder.CheckWork<TWork>);
+        MemberWorkload.Add(builder, new(GroupKind.Places, count), configure: null, RunAsync<TWork>, problem: WorkActivator.Check<TWork>);
 
     /// <inheritdoc cref="RunOnAtMost{TWork}" path="/summary"/>
     /// <param name="builder">The group's election.</param>
@@ -90,26 +90,26 @@ public static class GroupLeaderElectionBuilderExtensions
     /// <param name="work">Gets the services of its own scope, and the arguments of <see cref="IPartitionWork.RunAsync"/>.</param>
     public static LeaderElectionBuilder RunOnAtMost(
         this LeaderElectionBuilder builder, int count, Func<IServiceProvider, Partition, Leadership, CancellationToken, Task> work) =>
-        HostedGroup.Add(builder, new(GroupKind.Places, count), configure: null, work);
+        MemberWorkload.Add(builder, new(GroupKind.Places, count), configure: null, work);
 
     /// <summary>Lists this host in a group without partitions for as long as it runs. <see cref="PartitionGroup"/> has the list.</summary>
     public static LeaderElectionBuilder JoinGroup(this LeaderElectionBuilder builder) =>
-        HostedGroup.Add(builder, new(GroupKind.Members, 0), configure: null, (_, _, _, _) => Task.CompletedTask);
+        MemberWorkload.Add(builder, new(GroupKind.Members, 0), configure: null, (_, _, _, _) => Task.CompletedTask);
 
     /// <summary>Keeps <see cref="PartitionGroup.Current"/> up to date in a host that is no member, such as a gateway.</summary>
-    public static LeaderElectionBuilder ObserveGroup(this LeaderElectionBuilder builder) => HostedGroup.AddObserver(builder);
+    public static LeaderElectionBuilder ObserveGroup(this LeaderElectionBuilder builder) => new ObserverWorkload().AddTo(builder);
 
     private static Task RunAsync<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         IServiceProvider services, Partition partition, Leadership leadership, CancellationToken lost)
         where TWork : class, IPartitionWork =>
-        LeaderWork.UseAsync<TWork>(services, work => work.RunAsync(partition, leadership, lost));
+        WorkActivator.UseAsync<TWork>(services, work => work.RunAsync(partition, leadership, lost));
 
     private static async Task<IEnumerable<string>> GetNamesAsync<[DynamicallyAccessedMembers(PublicConstructors)] TNames>(
         IServiceProvider services, CancellationToken cancellationToken)
         where TNames : class, INameSource
     {
         string[] names = [];
-        await LeaderWork.UseAsync<TNames>(
+        await WorkActivator.UseAsync<TNames>(
             services, async source => names = NameList.Collect(await source.GetNamesAsync(cancellationToken)));
         return names;
     }

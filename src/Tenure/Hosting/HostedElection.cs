@@ -1,12 +1,64 @@
+using Microsoft.Extensions.DependencyInjection;
+
 namespace Tenure;
 
-/// <summary>
-/// The candidate that <c>AddLeaderElection</c> creates. The host finds it here if the application has decorated or replaced
-/// the container's <see cref="ILeaderElection"/>.
-/// </summary>
-internal sealed class HostedElection(LeaderElection election) : IDisposable
+/// <summary>A <see cref="Tenure.Registration"/> in one container: its candidate, its fences, and the services of its works.</summary>
+internal sealed class HostedElection(Registration registration, IServiceProvider services)
 {
-    public LeaderElection Election => election;
+    private readonly Lock _gate = new();
+    private readonly List<IFence> _fences = [];
 
-    public void Dispose() => election.Dispose();
+    public Registration Registration => registration;
+
+    public string Name => registration.Name;
+
+    /// <summary>The host's root services.</summary>
+    public IServiceProvider Services => services;
+
+    public LeaderElection Election => services.Election(Name);
+
+    /// <summary>Creates the scopes of the works.</summary>
+    public WorkServices WorkServices { get; } = new(registration, services);
+
+    /// <summary>The fences of <c>WithFence</c>. Each is created once, when it is first needed.</summary>
+    public IReadOnlyList<IFence> RegisteredFences
+    {
+        get
+        {
+            lock (_gate)
+            {
+                foreach (Func<IServiceProvider, IFence> create in registration.Fences.Skip(_fences.Count)) _fences.Add(create(services));
+                return _fences;
+            }
+        }
+    }
+
+    /// <summary>The fences to raise before a work starts: also each <see cref="HostFence"/> that names this election.</summary>
+    public IReadOnlyList<IFence> Fences => field ??= [.. RegisteredFences.Union(FindHostFences())];
+
+    /// <summary>Returns null if the host has no such election.</summary>
+    public static HostedElection? Find(IServiceProvider services, string name) => services.GetKeyedService<HostedElection>(name);
+
+    /// <summary>Returns the container's service with this election's name as its key.</summary>
+    public TService GetService<TService>()
+        where TService : notnull => services.GetRequiredKeyedService<TService>(Name);
+
+    /// <summary>Creates a service that opens a record. Returns why the backend cannot offer that, or null.</summary>
+    /// <param name="feature">The subject of the message.</param>
+    public string? CheckRecords<TService>(string feature)
+        where TService : notnull
+    {
+        try
+        {
+            GetService<TService>();
+            return null;
+        }
+        catch (NotSupportedException exception)
+        {
+            return $"{feature} needs a backend with records. {exception.Message}";
+        }
+    }
+
+    private IEnumerable<IFence> FindHostFences() =>
+        services.GetServices<HostFence>().Where(added => added.ReadScope() == Name).Select(added => added.Fence);
 }

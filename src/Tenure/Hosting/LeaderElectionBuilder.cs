@@ -1,46 +1,37 @@
-using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
-using Tenure.Groups;
 
 namespace Tenure;
 
 /// <summary>
 /// Configures an election of this host: the coordination service that holds it, and the work of its leader.
 /// </summary>
-public sealed class LeaderElectionBuilder
+public sealed partial class LeaderElectionBuilder
 {
     private static readonly TimeSpan DefaultShutdownTimeout = new HostOptions().ShutdownTimeout;
 
     private static readonly TimeSpan ReleaseTakes = TimeSpan.FromSeconds(5);
 
     private bool _hasService;
-    private bool _hasWork;
 
-    internal LeaderElectionBuilder(IServiceCollection services, string name)
+    internal LeaderElectionBuilder(IServiceCollection services, Registration registration)
     {
         Services = services;
-        Name = name;
+        Registration = registration;
     }
 
     /// <summary>The services that the election is added to.</summary>
     public IServiceCollection Services { get; }
 
     /// <summary>The election's name.</summary>
-    public string Name { get; }
+    public string Name => Registration.Name;
 
-    internal bool HasFence { get; private set; }
-
-    internal List<IServiceBinding> Bindings { get; } = [];
-
-    internal HashSet<Type> PerLeadership { get; } = [];
-
-    internal bool HasJob { get; set; }
+    internal Registration Registration { get; }
 
     /// <summary>Whether the host is a member of a group of this name. It is final only when the container has been built.</summary>
-    public bool IsGroup { get; private set; }
+    public bool IsGroup => Registration.HasPartitions;
 
     /// <summary>Changes this candidate's options.</summary>
     public LeaderElectionBuilder Configure(Action<LeaderElectionOptions> configure)
@@ -88,43 +79,9 @@ public sealed class LeaderElectionBuilder
     /// <summary>Uses a backend of the library, which runs on the library's own threads.</summary>
     internal LeaderElectionBuilder UseBuiltInBackend(Func<IServiceProvider, ElectionContext, IElectionBackend> connect)
     {
-        string name = Name;
-        Services.AddKeyedSingleton<BackendFactory>(name, (provider, _) => context => connect(provider, context));
-        Services.AddKeyedSingleton(name, (provider, _) => connect(provider, provider.ContextOf(name)));
+        Registration.Connect = connect;
+        Services.AddKeyedSingleton(Name, (provider, _) => connect(provider, provider.ContextOf(Name)));
         return this;
-    }
-
-    /// <summary>
-    /// Runs the work whenever this host leads. The host campaigns, and runs the work when it wins. When the
-    /// leadership is lost, it cancels the work, waits for its end, and campaigns again. When the host stops,
-    /// the work ends before another candidate can lead.
-    /// </summary>
-    /// <remarks>
-    /// All works of an election run together, under one leadership. If one throws, the others are cancelled and the host
-    /// resigns. It also resigns when all have returned.
-    /// </remarks>
-    /// <typeparam name="TWork">The type of the work. Each leadership gets a new object, in its own scope.</typeparam>
-    public LeaderElectionBuilder RunWhileLeader<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWork>()
-        where TWork : class, ILeaderWork =>
-        Add(new LeaderWork(
-            (services, leadership, lost) => LeaderWork.UseAsync<TWork>(services, work => work.RunAsync(leadership, lost)),
-            CheckWork<TWork>));
-
-    /// <inheritdoc cref="RunWhileLeader{TWork}" path="/*[not(self::typeparam)]"/>
-    /// <param name="work">Gets the leadership, and a token that is cancelled when the work has to end.</param>
-    public LeaderElectionBuilder RunWhileLeader(Func<Leadership, CancellationToken, Task> work)
-    {
-        ArgumentNullException.ThrowIfNull(work);
-        return RunWhileLeader((_, leadership, lost) => work(leadership, lost));
-    }
-
-    /// <inheritdoc cref="RunWhileLeader{TWork}" path="/*[not(self::typeparam)]"/>
-    /// <param name="work">Gets the services of its own scope, the leadership, and a token that is cancelled when the work
-    /// has to end.</param>
-    public LeaderElectionBuilder RunWhileLeader(Func<IServiceProvider, Leadership, CancellationToken, Task> work)
-    {
-        ArgumentNullException.ThrowIfNull(work);
-        return Add(new LeaderWork(work));
     }
 
     /// <summary>
@@ -136,11 +93,8 @@ public sealed class LeaderElectionBuilder
     public LeaderElectionBuilder WithFence(Func<IServiceProvider, IFence> fence)
     {
         ArgumentNullException.ThrowIfNull(fence);
-        string name = Name;
-        HasFence = true;
-        Services.AddKeyedSingleton(name, (provider, _) => new ElectionFence(
-            fence(provider)
-                ?? throw new InvalidOperationException($"Election '{name}': the function given to {nameof(WithFence)} returned null.")));
+        Registration.Fences.Add(provider => fence(provider)
+            ?? throw new InvalidOperationException($"Election '{Name}': the function given to {nameof(WithFence)} returned null."));
         return AddService();
     }
 
@@ -160,40 +114,31 @@ public sealed class LeaderElectionBuilder
     public LeaderElectionBuilder CreatePerLeadership<TService>()
         where TService : class
     {
-        PerLeadership.Add(typeof(TService));
+        Registration.PerLeadership.Add(typeof(TService));
         return this;
     }
 
-    /// <summary>Logs what is not fenced about a work. Returns why it could never run, or null.</summary>
-    internal string? CheckWork<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWork>(
-        IServiceProvider services)
+    /// <summary>Makes the host run the workload under this name.</summary>
+    /// <exception cref="InvalidOperationException">The name has another workload.</exception>
+    internal LeaderElectionBuilder Run(IWorkload workload)
     {
-        WorkServices.Of(services, Name).CheckWork(typeof(TWork));
-        return LeaderWork.MissingService<TWork>(services);
-    }
-
-    internal LeaderElectionBuilder Add(LeaderWork work) => AddWork(work, isGroup: false);
-
-    internal LeaderElectionBuilder Add(HostedGroup group) => AddWork(group, isGroup: true);
-
-    private LeaderElectionBuilder AddWork<TWork>(TWork work, bool isGroup)
-        where TWork : class
-    {
-        string name = Name;
-        if (IsGroup || (isGroup && _hasWork))
+        if (Registration.Workload is IWorkload earlier)
+        {
+            string kind = (workload.HasPartitions ? workload : earlier).Description;
             throw new InvalidOperationException(
-                $"Election '{name}' cannot be a group and have other work. Give each an election of its own.");
-        (IsGroup, _hasWork) = (isGroup, true);
-        Services.AddKeyedSingleton(name, work);
+                $"Election '{Name}' cannot be {kind} and have other work. Give each an election of its own.");
+        }
+
+        Registration.Workload = workload;
         Services.AddOptions<HostOptions>().PostConfigure<IOptionsMonitor<LeaderElectionOptions>>(
-            (host, elections) => GiveTimeToDrain(host, elections, name));
+            (host, elections) => GiveTimeToDrain(host, elections, Name));
         return AddService();
     }
 
     private LeaderElectionBuilder AddService()
     {
-        string name = Name;
-        if (!_hasService) Services.AddSingleton<IHostedService>(provider => new LeaderService(name, provider));
+        if (!_hasService)
+            Services.AddSingleton<IHostedService>(provider => new LeaderService(provider.GetRequiredKeyedService<HostedElection>(Name)));
         _hasService = true;
         return this;
     }

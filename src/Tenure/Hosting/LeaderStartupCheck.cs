@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Tenure.Groups;
 
 namespace Tenure;
 
@@ -11,29 +10,31 @@ internal static class LeaderStartupCheck
 
     /// <summary>Without a coordination service, each machine would have a leader, and their tokens would compete at one fence.</summary>
     /// <exception cref="BrokenOptionsException">The election has a fence and names no service.</exception>
-    public static void CheckBackend(string election, IServiceProvider services)
+    public static void CheckBackend(HostedElection hosted)
     {
-        bool hasBackend = services.GetService<InMemoryOverride>() is not null
-            || services.GetKeyedService<IElectionBackend>(election) is not null;
-        if (hasBackend || !services.FencesOf(election).Any()) return;
+        string election = hosted.Name;
+        bool hasBackend = hosted.Services.GetService<BackendOverride>() is not null
+            || hosted.Services.GetKeyedService<IElectionBackend>(election) is not null;
+        if (hasBackend || !hosted.Registration.HasFence) return;
         throw new BrokenOptionsException(election, typeof(LeaderElectionOptions), [
             $"Election '{election}' has a fence but no coordination service. Call UsePostgres, UseEtcd or another; "
             + "or UseLocal() for one machine."]);
     }
 
     /// <exception cref="BrokenOptionsException">A work cannot be created.</exception>
-    public static void CheckWorks(string election, IEnumerable<Func<IServiceProvider, string?>?> checks, IServiceProvider services)
+    public static void CheckWorkload(HostedElection hosted)
     {
-        string[] problems = [.. checks.Select(check => check?.Invoke(services))
-            .Append(WorkServices.Of(services, election).CheckContainer()).OfType<string>()
-            .Select(problem => $"Election '{election}': {problem}")];
+        string election = hosted.Name;
+        string?[] found = [.. hosted.Registration.Workload?.StartupProblems(hosted) ?? [], hosted.WorkServices.CheckContainer()];
+        string[] problems = [.. found.OfType<string>().Select(problem => $"Election '{election}': {problem}")];
         if (problems.Length > 0) throw new BrokenOptionsException(election, typeof(LeaderElectionOptions), problems);
     }
 
     /// <exception cref="UnfitFenceException">The fence does not exist, is damaged or belongs to another election.</exception>
-    public static async Task CheckFenceAsync(string election, IFence fence, IServiceProvider services, CancellationToken cancellationToken)
+    public static async Task CheckFenceAsync(HostedElection hosted, IFence fence, CancellationToken cancellationToken)
     {
-        if (fence is IGroupFence && services.GetKeyedService<HostedGroup>(election) is null)
+        string election = hosted.Name;
+        if (fence is IGroupFence && !hosted.Registration.HasPartitions)
         {
             throw new UnfitFenceException(
                 FenceProblem.WrongScope,
@@ -51,7 +52,7 @@ internal static class LeaderStartupCheck
         }
 
         // A test's database may outlive the tokens in memory.
-        if (status.Highest is { } highest) services.GetService<InMemoryOverride>()?.Elections.Of(election).Lift(highest.Number);
+        if (status.Highest is { } highest) hosted.Services.GetService<BackendOverride>()?.LiftTokens(election, highest.Number);
     }
 
     private static async Task<FenceStatus?> TryGetStatusAsync(string election, IFence fence, CancellationToken cancellationToken)

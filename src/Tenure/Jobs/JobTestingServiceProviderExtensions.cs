@@ -33,7 +33,7 @@ public static class JobTestingServiceProviderExtensions
         ArgumentNullException.ThrowIfNull(advanceClock);
         TimeProvider clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
         LeaderElection[] jobs =
-            [.. services.GetKeyedServices<ScheduledJob>(KeyedService.AnyKey).Select(job => services.Election(job.Name))];
+            [.. Registry.Of(services).Registrations.Where(JobWork.IsIn).Select(job => services.Election(job.Name))];
         if (jobs.Length == 0) throw new InvalidOperationException("This host has no job. Add one with RunOnSchedule.");
         if (jobs.Any(job => job.Runtime.Time == clock))
         {

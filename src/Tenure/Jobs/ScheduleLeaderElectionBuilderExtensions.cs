@@ -21,7 +21,7 @@ public static class ScheduleLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder RunOnSchedule<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         this LeaderElectionBuilder builder, string expression, Action<ScheduleOptions>? configure = null)
         where TWork : class, IScheduledWork =>
-        HostedJob.Add(builder, Set(expression) + configure, RunAsync<TWork>, builder.CheckWork<TWork>);
+        JobWork.Add(builder, Set(expression) + configure, RunAsync<TWork>, WorkActivator.Check<TWork>);
 
     /// <inheritdoc cref="RunOnSchedule{TWork}(LeaderElectionBuilder, string, Action{ScheduleOptions})"/>
     /// <param name="builder">The job's election.</param>
@@ -40,7 +40,7 @@ public static class ScheduleLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder RunOnSchedule<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         this LeaderElectionBuilder builder, IConfiguration configuration, Action<ScheduleOptions>? configure = null)
         where TWork : class, IScheduledWork =>
-        HostedJob.Add(builder, Read(builder, configuration) + configure, RunAsync<TWork>, builder.CheckWork<TWork>);
+        JobWork.Add(builder, Read(builder, configuration) + configure, RunAsync<TWork>, WorkActivator.Check<TWork>);
 
     /// <summary>Runs a function on a schedule, on the replica that leads, with the guarantees of the other overloads.</summary>
     /// <param name="builder">The job's election.</param>
@@ -52,7 +52,7 @@ public static class ScheduleLeaderElectionBuilderExtensions
         string expression,
         Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> work,
         Action<ScheduleOptions>? configure = null) =>
-        HostedJob.Add(builder, Set(expression) + configure, work);
+        JobWork.Add(builder, Set(expression) + configure, work);
 
     /// <summary>Runs a function at a fixed interval, on the replica that leads, with the guarantees of the other overloads.</summary>
     /// <param name="builder">The job's election.</param>
@@ -76,7 +76,7 @@ public static class ScheduleLeaderElectionBuilderExtensions
         IConfiguration configuration,
         Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> work,
         Action<ScheduleOptions>? configure = null) =>
-        HostedJob.Add(builder, Read(builder, configuration) + configure, work);
+        JobWork.Add(builder, Read(builder, configuration) + configure, work);
 
     private static Action<ScheduleOptions> Set(string expression) => options => options.Expression = expression;
 
@@ -93,5 +93,5 @@ public static class ScheduleLeaderElectionBuilderExtensions
     private static Task RunAsync<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
         where TWork : class, IScheduledWork =>
-        LeaderWork.UseAsync<TWork>(services, work => work.RunAsync(tick, leadership, lost));
+        WorkActivator.UseAsync<TWork>(services, work => work.RunAsync(tick, leadership, lost));
 }

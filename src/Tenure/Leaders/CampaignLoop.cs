@@ -1,3 +1,5 @@
+using Tenure.Groups;
+
 namespace Tenure;
 
 /// <summary>Campaigns again after each leadership, for a host and for the command line.</summary>
@@ -6,17 +8,58 @@ internal static class CampaignLoop
     /// <summary>Ends only with an exception: that of a delegate, or the cancellation.</summary>
     /// <param name="election">The candidate.</param>
     /// <param name="campaign">Waits for the next leadership.</param>
-    /// <param name="lead">Returns when all work of the leadership has ended.</param>
+    /// <param name="lead">Is called once no group runs under the name. Returns when all work of the leadership has ended.</param>
     /// <param name="stoppingToken">Ends the pause between two campaigns.</param>
-    public static async Task RunAsync(
-        LeaderElection election, Func<Task<Leadership>> campaign, Func<Leadership, Task> lead, CancellationToken stoppingToken)
+    public static Task RunAsync(
+        LeaderElection election,
+        Func<Task<Leadership>> campaign,
+        Func<Leadership, Task> lead,
+        CancellationToken stoppingToken) =>
+        RunAsync(election, new GroupExclusion(election), campaign, lead, stoppingToken);
+
+    /// <summary>Campaigns through the container's election, which the application may have decorated.</summary>
+    public static Task RunAsync(HostedElection hosted, Func<Leadership, Task> lead, CancellationToken stoppingToken)
+    {
+        LeaderElection election = hosted.Election;
+        ILeaderElection candidate = hosted.GetService<ILeaderElection>();
+        GroupExclusion exclusion = new(election);
+        return RunAsync(election, exclusion, CampaignAsync, lead, stoppingToken);
+
+        async Task<Leadership> CampaignAsync()
+        {
+            election.Monitor.LeaderPolled += LogOnce;
+            try
+            {
+                return await FencedElection.CampaignForHostAsync(candidate, stoppingToken);
+            }
+            finally
+            {
+                election.Monitor.LeaderPolled -= LogOnce;
+            }
+        }
+
+        // Otherwise a standby would seem to do nothing.
+        void LogOnce(LeaderInfo leader)
+        {
+            election.Monitor.LeaderPolled -= LogOnce;
+            election.Journal.Waiting(leader);
+            exclusion.WarmUp();
+        }
+    }
+
+    private static async Task RunAsync(
+        LeaderElection election,
+        GroupExclusion exclusion,
+        Func<Task<Leadership>> campaign,
+        Func<Leadership, Task> lead,
+        CancellationToken stoppingToken)
     {
         Backoff backoff = new(election.Options.RetryDelay, election.Runtime);
         while (true)
         {
             await using Leadership leadership = await campaign();
             backoff.Begin();
-            await lead(leadership);
+            if (await exclusion.AdmitAsync(leadership, stoppingToken)) await lead(leadership);
             await leadership.ResignAsync(CancellationToken.None);
 
             // The pause also follows a loss. Otherwise a candidate that keeps winning and losing would flood the

@@ -30,12 +30,21 @@ public static class HostedServiceLeaderElectionBuilderExtensions
 
         return builder.Add(new LeaderWork(
             (services, _, lost) =>
-                LeaderWork.UseAsync<TService>(services, service => RunAsync(service, DrainTimeout(services), lost), create),
+                WorkActivator.UseAsync<TService>(services, service => RunAsync(service, DrainTimeout(services), lost), create),
+            FindProblem));
+
+        string? FindProblem(HostedElection election)
+        {
             // A factory's registration may not name the type. The host has created its hosted services by now.
-            services => services.GetServices<IHostedService>().Any(hosted => hosted.GetType() == typeof(TService))
-                ? $"{typeof(TService).Name} is also added with AddHostedService or as an IHostedService, so every "
-                    + "replica would run it. Remove that registration."
-                : builder.CheckWork<TService>(services) is { } problem && create is null ? problem : null));
+            if (election.Services.GetServices<IHostedService>().Any(hosted => hosted.GetType() == typeof(TService)))
+            {
+                return $"{typeof(TService).Name} is also added with AddHostedService or as an IHostedService, so every "
+                    + "replica would run it. Remove that registration.";
+            }
+
+            string? constructorProblem = WorkActivator.Check<TService>(election);
+            return create is null ? constructorProblem : null;
+        }
 
         TimeSpan DrainTimeout(IServiceProvider services) =>
             services.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>().Get(builder.Name).DrainTimeout;

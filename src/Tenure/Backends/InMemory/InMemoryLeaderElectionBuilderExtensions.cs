@@ -28,6 +28,9 @@ public static class InMemoryLeaderElectionBuilderExtensions
     public static IServiceCollection UseInMemoryElections(this IServiceCollection services, InMemoryElections? elections = null)
     {
         elections ??= new InMemoryElections();
-        return services.AddSingleton(elections).AddSingleton(new InMemoryOverride(elections));
+        return services.AddSingleton(elections).AddSingleton(new BackendOverride(
+            context => new InMemoryElectionBackend(elections.Of(context.Name), context.Options),
+            elections.Time,
+            (election, above) => elections.Of(election).Lift(above)));
     }
 }

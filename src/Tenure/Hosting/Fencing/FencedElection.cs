@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure;
 
@@ -42,8 +41,9 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
         Leadership.Current?.Token.Scope is { } outer && outer != Name && HasFences(outer) ? null : Leadership.ReserveCurrent();
 
     private bool HasFences(string scope) =>
-        services.FencesOf(scope).Any()
-        || GroupScope.GroupsOf(scope).SelectMany(services.FencesOf).Any(registered => registered.Fence is IGroupFence);
+        FencesOf(scope).Count > 0 || GroupScope.GroupsOf(scope).SelectMany(FencesOf).Any(fence => fence is IGroupFence);
+
+    private IReadOnlyList<IFence> FencesOf(string name) => HostedElection.Find(services, name)?.RegisteredFences ?? [];
 
     private async ValueTask<Leadership?> FenceAsync(
         ValueTask<Leadership?> campaign, StrongBox<Leadership?>? current, CancellationToken cancellationToken)
@@ -52,8 +52,8 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
         if (await campaign is not { } leadership) return null;
         try
         {
-            foreach (ElectionFence registered in services.FencesOf(Name))
-                await RaiseTimeout.RaiseAsync(registered.Fence, leadership.Token, election.Runtime.Time, cancellationToken);
+            foreach (IFence fence in FencesOf(Name))
+                await RaiseTimeout.RaiseAsync(fence, leadership.Token, election.Runtime.Time, cancellationToken);
         }
         catch
         {

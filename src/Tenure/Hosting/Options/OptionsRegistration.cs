@@ -53,7 +53,7 @@ internal static class OptionsRegistration
         // Reading the options validates them. A test that has moved the elections to memory may not have the settings.
         builder.Services.AddOptions<LeaderElectionBuilder.StartupCheck>(name).ValidateOnStart().Configure<IServiceProvider>((_, provider) =>
         {
-            if (provider.GetService<InMemoryOverride>() is null) provider.OptionsOf<TOptions>(name);
+            if (provider.GetService<BackendOverride>() is null) provider.OptionsOf<TOptions>(name);
         });
         return builder.UseBuiltInBackend((provider, context) =>
         {

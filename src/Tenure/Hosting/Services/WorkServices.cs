@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Tenure;
 
 /// <summary>Decides how the works of one election get the host's services: see docs/dev/adr/0048.</summary>
-internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvider host)
+internal sealed class WorkServices(Registration election, IServiceProvider host)
 {
     private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, bool> _examined = new(concurrencyLevel: 1, capacity: 0);
@@ -23,8 +23,6 @@ internal sealed class WorkServices(LeaderElectionBuilder election, IServiceProvi
     public bool IsDefaultContainer { get; } = host.GetType().Assembly == typeof(ServiceProvider).Assembly;
 
     private string FencedNames => string.Join(", ", election.Bindings.Select(binding => binding.Name));
-
-    public static WorkServices Of(IServiceProvider services, string election) => services.GetRequiredKeyedService<WorkServices>(election);
 
     /// <param name="leadership">The leadership that the scope's services carry.</param>
     /// <param name="root">The first scope of that leadership; null to create it.</param>

@@ -1,0 +1,36 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace Tenure.Groups;
+
+/// <summary>What a host does in a group instead of campaigning. Its container offers the <see cref="PartitionGroup"/>.</summary>
+internal abstract class GroupWorkload : IWorkload
+{
+    public string Description => "a group";
+
+    public bool HasPartitions => true;
+
+    public abstract bool Leads { get; }
+
+    public LeaderElectionBuilder AddTo(LeaderElectionBuilder builder)
+    {
+        builder.Run(this);
+        builder.Services.AddKeyedSingleton(builder.Name, (provider, _) =>
+        {
+            LeaderElection election = provider.Election(builder.Name);
+            return new PartitionGroup(election, election.Runtime.Time);
+        });
+        builder.Services.TryAddSingleton(provider => AmbiguousService.Single<PartitionGroup>(provider, "groups", group => group.Name));
+        return builder;
+    }
+
+    public IEnumerable<string> StartupProblems(HostedElection hosted)
+    {
+        string? problem = FindProblem(hosted) ?? hosted.CheckRecords<PartitionGroup>("A group");
+        return problem is null ? [] : [problem];
+    }
+
+    public abstract Task RunAsync(HostedElection hosted, CancellationToken stopping);
+
+    protected virtual string? FindProblem(HostedElection hosted) => null;
+}

@@ -1,0 +1,67 @@
+using Microsoft.Extensions.DependencyInjection;
+using Tenure.Protocols.Groups;
+
+namespace Tenure.Groups;
+
+/// <summary>Keeps a host in a group, and runs the work for each partition that it owns.</summary>
+/// <param name="work">Runs one partition or name.</param>
+/// <param name="names">Lists the names, in a group of names.</param>
+/// <param name="problem">Returns why the work could never run in this host, or null.</param>
+internal sealed class MemberWorkload(
+    Func<IServiceProvider, Partition, Leadership, CancellationToken, Task> work,
+    Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>>? names,
+    Func<HostedElection, string?>? problem) : GroupWorkload
+{
+    public override bool Leads => true;
+
+    public static LeaderElectionBuilder Add(
+        LeaderElectionBuilder builder,
+        GroupLayout layout,
+        Action<GroupOptions>? configure,
+        Func<IServiceProvider, Partition, Leadership, CancellationToken, Task> work,
+        Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>>? names = null,
+        Func<HostedElection, string?>? problem = null)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        string name = builder.Name;
+        new MemberWorkload(work, names, problem).AddTo(builder);
+        builder.AddOptions(
+            (options => options.Layout = layout) + configure,
+            (services, options) => options.ProblemsOf(name, services.OptionsOf<LeaderElectionOptions>(name)));
+        return builder;
+    }
+
+    public override Task RunAsync(HostedElection hosted, CancellationToken stopping)
+    {
+        GroupWork groupWork = new(RunPartitionAsync)
+        {
+            Fences = [.. hosted.Fences.Cast<IGroupFence>()],
+            Names = names is null ? null : GetNamesAsync,
+        };
+        GroupOptions options = hosted.Services.OptionsOf<GroupOptions>(hosted.Name);
+        GroupRunner runner = new(hosted.Election, options, groupWork, hosted.GetService<PartitionGroup>()) { AwaitsDeposed = true };
+        return runner.RunAsync(stopping);
+
+        async Task RunPartitionAsync(Partition partition, Leadership leadership)
+        {
+            await using WorkScope scope = hosted.WorkServices.CreateScope(leadership);
+            await work(scope, partition, leadership, leadership.Lost);
+        }
+
+        // The result may be a query, which must run while its scope lasts.
+        async Task<IEnumerable<string>> GetNamesAsync(CancellationToken cancellationToken)
+        {
+            await using AsyncServiceScope scope = hosted.Services.CreateAsyncScope();
+            return NameList.Collect(await names!(scope.ServiceProvider, cancellationToken));
+        }
+    }
+
+    protected override string? FindProblem(HostedElection hosted) => problem?.Invoke(hosted) ?? FindUnfitFence(hosted);
+
+    private static string? FindUnfitFence(HostedElection hosted)
+    {
+        IFence? unfit = hosted.Fences.FirstOrDefault(fence => fence is not IGroupFence);
+        if (unfit is null) return null;
+        return $"{unfit.GetType().Name} keeps one token, but each partition has its own. Give WithFence an {nameof(IGroupFence)}.";
+    }
+}

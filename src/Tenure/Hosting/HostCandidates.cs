@@ -1,0 +1,34 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Tenure;
+
+/// <summary>Finds the candidates of a container.</summary>
+internal static class HostCandidates
+{
+    /// <summary>The application may have replaced the container's <see cref="ILeaderElection"/>, or decorated it.</summary>
+    public static LeaderElection Election(this IServiceProvider services, string name) =>
+        services.GetKeyedService<ILeaderElection>(name) as LeaderElection
+        ?? services.GetKeyedService<OwnedCandidate>(name)?.Election
+        ?? throw new InvalidOperationException($"This host has no election '{name}'. Add it with AddLeaderElection, or correct the name.");
+
+    /// <summary>Also lists the elections that the application has added to the container by itself.</summary>
+    public static string[] ElectionNames(this IServiceCollection services) =>
+        [.. services.Where(service => service.ServiceType == typeof(ILeaderElection)).Select(each => each.ServiceKey).OfType<string>()];
+
+    /// <param name="runtime">By default, the one that all elections of the host share.</param>
+    public static ElectionContext ContextOf(this IServiceProvider services, string name, ElectionRuntime? runtime = null) => new(
+        name,
+        services.OptionsOf<LeaderElectionOptions>(name),
+        runtime ?? services.GetRequiredService<ElectionRuntime>(),
+        services.GetRequiredService<ILogger<LeaderElection>>());
+}
+
+/// <summary>
+/// The candidate that <c>AddLeaderElection</c> creates. As a service of its own, it is disposed of before the services that its
+/// backend uses.
+/// </summary>
+internal sealed record OwnedCandidate(LeaderElection Election) : IDisposable
+{
+    public void Dispose() => Election.Dispose();
+}

@@ -1,0 +1,23 @@
+namespace Tenure;
+
+/// <summary>
+/// A kind of work that a host runs under one name. It obtains leaderships, and runs the user's code under each of them with a
+/// <c>WorkRun</c>. It belongs to a <see cref="Registration"/>, so it keeps no state of a running host.
+/// </summary>
+internal interface IWorkload
+{
+    /// <summary>What the name is to its user, such as "a group". It completes "The election cannot be … and have other work".</summary>
+    string Description { get; }
+
+    /// <summary>Whether its tokens are those of partitions, which need an <see cref="IGroupFence"/>.</summary>
+    bool HasPartitions => false;
+
+    /// <summary>False if it only observes, and never gets a leadership.</summary>
+    bool Leads => true;
+
+    /// <summary>Returns one sentence for each reason why it could never run in this host. The host then does not start.</summary>
+    IEnumerable<string> StartupProblems(HostedElection hosted) => [];
+
+    /// <summary>Runs from the host's startup until the token is cancelled. Any other exception stops the host.</summary>
+    Task RunAsync(HostedElection hosted, CancellationToken stopping);
+}

@@ -1,0 +1,53 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Tenure;
+
+// Adds the works of a leader.
+public sealed partial class LeaderElectionBuilder
+{
+    /// <summary>
+    /// Runs the work whenever this host leads. The host campaigns, and runs the work when it wins. When the
+    /// leadership is lost, it cancels the work, waits for its end, and campaigns again. When the host stops,
+    /// the work ends before another candidate can lead.
+    /// </summary>
+    /// <remarks>
+    /// All works of an election run together, under one leadership. If one throws, the others are cancelled and the host
+    /// resigns. It also resigns when all have returned.
+    /// </remarks>
+    /// <typeparam name="TWork">The type of the work. Each leadership gets a new object, in its own scope.</typeparam>
+    public LeaderElectionBuilder RunWhileLeader<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWork>()
+        where TWork : class, ILeaderWork =>
+        Add(new LeaderWork(
+            (services, leadership, lost) => WorkActivator.UseAsync<TWork>(services, work => work.RunAsync(leadership, lost)),
+            WorkActivator.Check<TWork>));
+
+    /// <inheritdoc cref="RunWhileLeader{TWork}" path="/*[not(self::typeparam)]"/>
+    /// <param name="work">Gets the leadership, and a token that is cancelled when the work has to end.</param>
+    public LeaderElectionBuilder RunWhileLeader(Func<Leadership, CancellationToken, Task> work)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        return RunWhileLeader((_, leadership, lost) => work(leadership, lost));
+    }
+
+    /// <inheritdoc cref="RunWhileLeader{TWork}" path="/*[not(self::typeparam)]"/>
+    /// <param name="work">Gets the services of its own scope, the leadership, and a token that is cancelled when the work
+    /// has to end.</param>
+    public LeaderElectionBuilder RunWhileLeader(Func<IServiceProvider, Leadership, CancellationToken, Task> work)
+    {
+        ArgumentNullException.ThrowIfNull(work);
+        return Add(new LeaderWork(work));
+    }
+
+    /// <exception cref="InvalidOperationException">The name has another kind of workload.</exception>
+    internal LeaderElectionBuilder Add(LeaderWork work)
+    {
+        if (Registration.Workload is not LeaderWorkload workload)
+        {
+            workload = new LeaderWorkload();
+            Run(workload);
+        }
+
+        workload.Works.Add(work);
+        return this;
+    }
+}
