@@ -95,9 +95,6 @@ public sealed class EmbeddedOptions : IServiceOptions
             .. Peers.OrderBy(peer => peer.Key, StringComparer.Ordinal).Select(peer => $"{peer.Key}={peer.Value}"),
         ]);
 
-    IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
-        throw new InvalidOperationException("The elections of a process share a node; create them with the node.");
-
     IEnumerable<string> IOptionTable.Problems()
     {
         foreach (string problem in MembershipProblems().Concat(DirectoryProblems()).Concat(TimingProblems())) yield return problem;

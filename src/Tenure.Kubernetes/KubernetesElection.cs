@@ -21,5 +21,5 @@ public static class KubernetesElection
         LeaderElectionOptions? options = null,
         TimeProvider? timeProvider = null,
         ILoggerFactory? loggerFactory = null) =>
-        LeaderElection.Create(name, kubernetes, options, timeProvider, loggerFactory);
+        LeaderElection.CreateOnService(name, kubernetes, kubernetes.Connect, options, timeProvider, loggerFactory);
 }

@@ -14,7 +14,7 @@ public static class KubernetesLeaderElectionBuilderExtensions
 
     /// <summary>Uses the Lease that the options describe.</summary>
     public static LeaderElectionBuilder UseKubernetes(this LeaderElectionBuilder builder, Action<KubernetesOptions> configure) =>
-        builder.Use(configure);
+        builder.Use(configure, (_, context, kubernetes) => kubernetes.Connect(context));
 
     /// <summary>
     /// Uses the Lease that a section of a configuration describes. The keys are the properties of

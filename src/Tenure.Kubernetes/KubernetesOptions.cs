@@ -56,7 +56,7 @@ public sealed class KubernetesOptions : IServiceOptions
     /// <summary>The environment variables and files of this machine. Tests replace them.</summary>
     internal Machine Machine { get; set; } = Machine.Own;
 
-    IElectionBackend IServiceOptions.Connect(ElectionContext context) => new LeaseElectionBackend<LeaseSnapshot>(
+    internal IElectionBackend Connect(ElectionContext context) => new LeaseElectionBackend<LeaseSnapshot>(
         context, new KubernetesLeaseStore(context.Name, context.Options, this, context.Runtime, context.Logger));
 
     IEnumerable<string> IOptionTable.Problems()

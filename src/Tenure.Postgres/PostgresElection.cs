@@ -23,7 +23,7 @@ public static class PostgresElection
         LeaderElectionOptions? options = null,
         TimeProvider? timeProvider = null,
         ILoggerFactory? loggerFactory = null) =>
-        LeaderElection.Create(name, postgres, options, timeProvider, loggerFactory);
+        LeaderElection.CreateOnService(name, postgres, postgres.Connect, options, timeProvider, loggerFactory);
 
     /// <summary>Creates a candidate of an election in the database of a data source, with its credentials and its TLS settings.</summary>
     /// <param name="name">The election's name.</param>

@@ -15,7 +15,7 @@ public static class PostgresLeaderElectionBuilderExtensions
 
     /// <summary>Uses the database in this Npgsql connection string.</summary>
     public static LeaderElectionBuilder UsePostgres(this LeaderElectionBuilder builder, string connectionString) =>
-        builder.Use<PostgresOptions>(postgres => postgres.ConnectionString = connectionString);
+        builder.Register(postgres => postgres.ConnectionString = connectionString);
 
     /// <summary>
     /// Uses the database and the table that the options describe. If <paramref name="configure"/> does not assign
@@ -27,7 +27,7 @@ public static class PostgresLeaderElectionBuilderExtensions
         {
             if (!postgres.HasConnectionString) postgres.DataSource ??= services.GetService<NpgsqlDataSource>();
         });
-        return builder.Use(configure);
+        return builder.Register(configure);
     }
 
     /// <summary>
@@ -37,7 +37,7 @@ public static class PostgresLeaderElectionBuilderExtensions
     /// has at that time.
     /// </summary>
     public static LeaderElectionBuilder UsePostgres(this LeaderElectionBuilder builder, IConfiguration configuration) =>
-        builder.Use(builder.Read<PostgresOptions>(configuration));
+        builder.Register(builder.Read<PostgresOptions>(configuration));
 
     /// <summary>Uses the database of this data source, with its credentials and its TLS settings.</summary>
     /// <param name="builder">The election.</param>
@@ -64,8 +64,11 @@ public static class PostgresLeaderElectionBuilderExtensions
         builder.Services.AddKeyedSingleton(name, (services, _) => new UnownedDataSource(dataSourceFactory(services)));
         builder.Services.AddOptions<PostgresOptions>(name).Configure<IServiceProvider>(
             (postgres, services) => postgres.DataSource = services.GetRequiredKeyedService<UnownedDataSource>(name).Value);
-        return builder.Use(configure ?? (_ => { }));
+        return builder.Register(configure ?? (_ => { }));
     }
+
+    private static LeaderElectionBuilder Register(this LeaderElectionBuilder builder, Action<PostgresOptions> configure) =>
+        builder.Use(configure, (_, context, postgres) => postgres.Connect(context));
 
     /// <summary>Keeps the container from disposing of the data source.</summary>
     private sealed record UnownedDataSource(NpgsqlDataSource Value);

@@ -108,7 +108,7 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
 
     void IRotatingCredentials<PostgresOptions>.Follow(Func<PostgresOptions> latest) => Latest = latest;
 
-    IElectionBackend IServiceOptions.Connect(ElectionContext context)
+    internal IElectionBackend Connect(ElectionContext context)
     {
         ElectionClient client = new(context.Name, this, context.Runtime.Time, context.Logger);
         PostgresLeaseStore store = new(context.Name, client, this, context.Options, context.Runtime, context.Logger);

@@ -4,7 +4,8 @@ using Tenure.Cli.Parsing;
 namespace Tenure.Cli.Backends;
 
 /// <summary>Elections on Consul.</summary>
-internal sealed class ConsulService(Option<string[]> endpoints) : ElectionService<ConsulOptions>("consul", endpoints)
+internal sealed class ConsulService(Option<string[]> endpoints)
+    : ElectionService<ConsulOptions>("consul", LeaderElection.CreateConsul, endpoints)
 {
     /// <summary>Consul's limit for a lock-delay.</summary>
     private static readonly TimeSpan LongestLockDelay = TimeSpan.FromMinutes(1);

@@ -94,14 +94,18 @@ internal abstract class ElectionService(string name, params Option[] where)
 }
 
 /// <summary>A service with its own options class in the library.</summary>
-internal abstract class ElectionService<TOptions>(string name, params Option[] where) : ElectionService(name, where)
-    where TOptions : class, IServiceOptions
+internal abstract class ElectionService<TOptions>(string name, ElectionService<TOptions>.Factory create, params Option[] where)
+    : ElectionService(name, where)
 {
+    /// <summary>The library's method that creates a candidate on the service.</summary>
+    public delegate LeaderElection Factory(
+        string name, TOptions service, LeaderElectionOptions? options, TimeProvider? timeProvider, ILoggerFactory? loggerFactory);
+
     public override LeaderElection Open(ParseResult parsed, string election, LeaderElectionOptions? options, ILoggerFactory? loggers = null)
     {
         try
         {
-            return Create(election, Read(parsed, options), options, loggers ?? new ErrorLog(Console.Error));
+            return create(election, Read(parsed, options), options, timeProvider: null, loggers ?? new ErrorLog(Console.Error));
         }
         catch (OptionsValidationException exception)
         {
@@ -111,10 +115,6 @@ internal abstract class ElectionService<TOptions>(string name, params Option[] w
     }
 
     protected sealed override IEnumerable<string> Address(ParseResult parsed) => Address(Read(parsed, null));
-
-    /// <summary>Creates the candidate.</summary>
-    protected virtual LeaderElection Create(string election, TOptions service, LeaderElectionOptions? options, ILoggerFactory loggers) =>
-        LeaderElection.Create(election, service, options, timeProvider: null, loggers);
 
     /// <summary>Reads the service's options from the command line and the environment.</summary>
     protected abstract TOptions Read(ParseResult parsed, LeaderElectionOptions? options);

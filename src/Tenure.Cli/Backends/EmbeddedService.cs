@@ -6,7 +6,8 @@ using Tenure.Cli.Parsing;
 namespace Tenure.Cli.Backends;
 
 /// <summary>An election on a cluster of the candidates themselves. Each process that may run the command is a member.</summary>
-internal sealed class EmbeddedService() : ElectionService<EmbeddedOptions>("embedded", Peers, Member, DataDirectory)
+internal sealed class EmbeddedService()
+    : ElectionService<EmbeddedOptions>("embedded", EmbeddedElection.Create, Peers, Member, DataDirectory)
 {
     private static readonly Option<Dictionary<string, string>?> Peers = new("--peers")
     {
@@ -41,11 +42,6 @@ internal sealed class EmbeddedService() : ElectionService<EmbeddedOptions>("embe
         ? base.Open(parsed, election, options, loggers)
         : throw Wrong(
             "only members can ask who leads, and these are the processes of 'tenure run'; a cluster of 'tenure serve' serves any client");
-
-    /// <summary>Creates a candidate whose node lives as long as the candidate.</summary>
-    protected override LeaderElection Create(
-        string election, EmbeddedOptions service, LeaderElectionOptions? options, ILoggerFactory loggers) =>
-        EmbeddedElection.Create(election, service, options, loggerFactory: loggers);
 
     /// <summary>
     /// The election uses the cluster's store, where a lease lasts seconds. The lease of the cluster's own leader lasts

@@ -8,7 +8,8 @@ namespace Tenure.Cli.Backends;
 /// Elections on etcd, or on a server that speaks its API. The environment variables of etcd's own client have the same
 /// meaning here.
 /// </summary>
-internal sealed class EtcdService(Option<string[]> endpoints) : ElectionService<EtcdOptions>(BackendName, endpoints)
+internal sealed class EtcdService(Option<string[]> endpoints)
+    : ElectionService<EtcdOptions>(BackendName, LeaderElection.CreateEtcd, endpoints)
 {
     public const string BackendName = "etcd";
 

@@ -7,7 +7,8 @@ namespace Tenure.Cli.Backends;
 /// <summary>
 /// Elections in a Kubernetes Lease. The cluster is the one that kubectl would use; in a pod it is the pod's own.
 /// </summary>
-internal sealed class KubernetesService() : ElectionService<KubernetesOptions>("kubernetes", KubeConfig, Context, Namespace)
+internal sealed class KubernetesService()
+    : ElectionService<KubernetesOptions>("kubernetes", KubernetesElection.Create, KubeConfig, Context, Namespace)
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
 

@@ -5,7 +5,8 @@ using Tenure.Local;
 namespace Tenure.Cli.Backends;
 
 /// <summary>Elections in a directory of this machine, without a server.</summary>
-internal sealed class LocalService() : ElectionService<LocalOptions>(BackendName, Folder, OnlyHere)
+internal sealed class LocalService()
+    : ElectionService<LocalOptions>(BackendName, LeaderElection.CreateLocal, Folder, OnlyHere)
 {
     public const string BackendName = "local";
 

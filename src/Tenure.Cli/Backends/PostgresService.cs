@@ -12,7 +12,7 @@ namespace Tenure.Cli.Backends;
 /// <c>PGPASSFILE</c>, and <see cref="PostgresVariables"/> reads the others.
 /// </summary>
 internal sealed class PostgresService()
-    : ElectionService<PostgresOptions>("postgres", Connection, Schema, Table, FenceTable)
+    : ElectionService<PostgresOptions>("postgres", PostgresElection.Create, Connection, Schema, Table, FenceTable)
 {
     private static readonly Option<string?> Schema = new("--schema")
     {

@@ -14,7 +14,7 @@ internal abstract class SqlService(string name, string example) : RecordService(
         // The election has its own, shorter timeout. This one only ends the statements that it has abandoned.
         SqlElectionOptions sql = new() { Table = Table(parsed), AttemptTimeout = OneShotTimeout };
         string text = Read(parsed).ConnectionString;
-        return sql.For(ReservedConnection.Of(() => CreateConnection(text))).Opener(election: null);
+        return sql.Opener(ReservedConnection.Of(() => CreateConnection(text)), election: null);
     }
 
     protected override IEnumerable<string> Address(ParseResult parsed) => [Read(parsed).Place, Table(parsed)];

@@ -3,7 +3,8 @@ using System.CommandLine;
 namespace Tenure.Cli.Backends;
 
 /// <summary>Elections on ZooKeeper.</summary>
-internal sealed class ZooKeeperService(Option<string[]> endpoints) : ElectionService<ZooKeeperOptions>("zookeeper", endpoints)
+internal sealed class ZooKeeperService(Option<string[]> endpoints)
+    : ElectionService<ZooKeeperOptions>("zookeeper", LeaderElection.CreateZooKeeper, endpoints)
 {
     protected override IReadOnlyDictionary<string, string> Variables { get; } = new Dictionary<string, string>
     {

@@ -16,7 +16,7 @@ public sealed partial class LeaderElection
         LeaderElectionOptions? options = null,
         TimeProvider? timeProvider = null,
         ILoggerFactory? loggerFactory = null) =>
-        Create(name, etcd, options, timeProvider, loggerFactory);
+        CreateOnService(name, etcd, etcd.Connect, options, timeProvider, loggerFactory);
 
     /// <summary>
     /// Creates a candidate of an election on etcd that shares its connections and its lease with other candidates of
@@ -44,7 +44,7 @@ public sealed partial class LeaderElection
         LeaderElectionOptions? options = null,
         TimeProvider? timeProvider = null,
         ILoggerFactory? loggerFactory = null) =>
-        Create(name, consul, options, timeProvider, loggerFactory);
+        CreateOnService(name, consul, consul.Connect, options, timeProvider, loggerFactory);
 
     /// <summary>Creates a candidate of an election in the memory of this process.</summary>
     /// <param name="elections">Candidates compete if they share this object.</param>
@@ -71,8 +71,11 @@ public sealed partial class LeaderElection
         LocalOptions? local = null,
         LeaderElectionOptions? options = null,
         TimeProvider? timeProvider = null,
-        ILoggerFactory? loggerFactory = null) =>
-        Create(name, local ?? new LocalOptions(), options, timeProvider, loggerFactory);
+        ILoggerFactory? loggerFactory = null)
+    {
+        local ??= new LocalOptions();
+        return CreateOnService(name, local, local.Connect, options, timeProvider, loggerFactory);
+    }
 
     /// <summary>Creates a candidate of an election on ZooKeeper.</summary>
     /// <param name="zooKeeper">How to reach the ZooKeeper ensemble.</param>
@@ -83,7 +86,7 @@ public sealed partial class LeaderElection
         LeaderElectionOptions? options = null,
         TimeProvider? timeProvider = null,
         ILoggerFactory? loggerFactory = null) =>
-        Create(name, zooKeeper, options, timeProvider, loggerFactory);
+        CreateOnService(name, zooKeeper, zooKeeper.Connect, options, timeProvider, loggerFactory);
 
     /// <summary>Creates a candidate of an election on the given backend.</summary>
     /// <param name="name">The election's name.</param>
@@ -119,16 +122,20 @@ public sealed partial class LeaderElection
     /// <summary>
     /// Creates a candidate for the service that the options describe. It checks all options before it connects.
     /// </summary>
-    internal static LeaderElection Create<TOptions>(
-        string name, TOptions service, LeaderElectionOptions? options, TimeProvider? timeProvider, ILoggerFactory? loggerFactory)
-        where TOptions : class, IServiceOptions
+    internal static LeaderElection CreateOnService(
+        string name,
+        IServiceOptions service,
+        BackendFactory connect,
+        LeaderElectionOptions? options,
+        TimeProvider? timeProvider,
+        ILoggerFactory? loggerFactory)
     {
         options ??= new LeaderElectionOptions();
         ThrowIfBroken(
             name,
             [.. options.Problems(), .. service.Problems(), .. service.ProblemsOf(PreferenceElection.LongestName(name, options), options)]);
 
-        return Connect(ElectionContext.Create(name, options, timeProvider, loggerFactory), service.Connect);
+        return Connect(ElectionContext.Create(name, options, timeProvider, loggerFactory), connect);
     }
 
     /// <summary>Connects to the election, and to its preference election if the candidate has a preference.</summary>

@@ -18,7 +18,7 @@ public abstract class SqlRecordContract(Database database) : RecordContract
     {
         DbDataSource source = Database.Source(database.Dialect, await database.ConnectionStringAsync());
         _sources.Add(source);
-        return DirectCoordinator.Options(database.Dialect).For(ReservedConnection.Of(source)).Opener(null)(name);
+        return DirectCoordinator.Options(database.Dialect).Opener(ReservedConnection.Of(source), null)(name);
     }
 
     protected override async Task<bool> TryDeleteAsync(string name)

@@ -93,7 +93,7 @@ public abstract class TableTests(Database database) : ElectionTestBase
         DbDataSource source = Database.Source(database.Dialect, await database.ConnectionStringAsync());
         _created.Add(source);
         SqlElectionOptions sql = new() { Table = Table, Dialect = database.Dialect };
-        IVersionedObject record = sql.For(ReservedConnection.Of(source)).Opener(null)("record");
+        IVersionedObject record = sql.Opener(ReservedConnection.Of(source), null)("record");
         string? first = await record.TryWriteAsync("1"u8.ToArray(), expected: null, CancellationToken.None), second;
 
         using (new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))

@@ -107,7 +107,7 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
 
     void IRotatingCredentials<ConsulOptions>.Follow(Func<ConsulOptions> latest) => Latest = latest;
 
-    IElectionBackend IServiceOptions.Connect(ElectionContext context) => ConsulLeaseStore.Connect(context, this);
+    internal IElectionBackend Connect(ElectionContext context) => ConsulLeaseStore.Connect(context, this);
 
     IEnumerable<string> IOptionTable.Problems()
     {

@@ -77,7 +77,7 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
 
     void IRotatingCredentials<EtcdOptions>.Follow(Func<EtcdOptions> latest) => Latest = latest;
 
-    IElectionBackend IServiceOptions.Connect(ElectionContext context)
+    internal IElectionBackend Connect(ElectionContext context)
     {
         EtcdCluster cluster = new(this, context.Runtime, context.Logger);
         return cluster.Candidate(context.Name, context.Options, owned: cluster);

@@ -15,7 +15,7 @@ public static class LocalLeaderElectionBuilderExtensions
 
     /// <summary>Keeps the election in the directory that the options name.</summary>
     public static LeaderElectionBuilder UseLocal(this LeaderElectionBuilder builder, Action<LocalOptions> configure) =>
-        builder.Use(configure);
+        builder.Use(configure, (_, context, local) => local.Connect(context));
 
     /// <summary>
     /// Keeps the election in the directory that a section of a configuration names. The keys are the properties of

@@ -32,7 +32,7 @@ public sealed class LocalOptions : IServiceOptions
         Setting.Switch(nameof(OnlyThisMachine), value => OnlyThisMachine = value),
     ];
 
-    IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
+    internal IElectionBackend Connect(ElectionContext context) =>
         new LocalElectionBackend(
             context,
             new ElectionFolder(Path.GetFullPath(Directory), context.Name, DurableFiles.Instance, OnlyThisMachine),

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Tenure.Records;
 
 namespace Tenure;
 
@@ -29,7 +30,8 @@ public static class RecordElection
         ILoggerFactory? loggerFactory = null)
     {
         ArgumentNullException.ThrowIfNull(records);
-        RecordElectionOptions settings = (recordOptions ?? new RecordElectionOptions()).For(records);
-        return LeaderElection.Create(name, settings, options, timeProvider, loggerFactory);
+        RecordElectionOptions settings = (recordOptions ?? new RecordElectionOptions()).CopyCommon();
+        return LeaderElection.CreateOnService(
+            name, settings, context => RecordLeaseStore.Connect(context, records, settings), options, timeProvider, loggerFactory);
     }
 }

@@ -1,5 +1,3 @@
-using Tenure.Records;
-
 namespace Tenure;
 
 /// <summary>How a candidate uses the store of an election on a versioned record.</summary>
@@ -32,16 +30,12 @@ public class RecordElectionOptions : IServiceOptions
         Setting.Switch(nameof(WaitIfMissing), value => WaitIfMissing = value),
     ];
 
-    /// <summary>Opens the record with a given name.</summary>
-    private Func<string, IVersionedObject>? Records { get; set; }
-
-    /// <summary>Returns a copy that can connect. The caller may use its own object for other stores too.</summary>
-    internal RecordElectionOptions For(Func<string, IVersionedObject> records) => new()
+    /// <summary>Returns a copy of the options that all stores have. The caller may then change its own for another election.</summary>
+    internal RecordElectionOptions CopyCommon() => new()
     {
         PollInterval = PollInterval,
         AttemptTimeout = AttemptTimeout,
         WaitIfMissing = WaitIfMissing,
-        Records = records,
     };
 
     IEnumerable<string> IOptionTable.Problems() => CommonProblems();
@@ -58,6 +52,4 @@ public class RecordElectionOptions : IServiceOptions
         if (!OptionRules.IsUnicode(election))
             yield return "The election's name must be valid Unicode.";
     }
-
-    IElectionBackend IServiceOptions.Connect(ElectionContext context) => RecordLeaseStore.Connect(context, Records!, this);
 }

@@ -12,7 +12,7 @@ public static class ZooKeeperLeaderElectionBuilderExtensions
 
     /// <summary>Uses the ensemble that the options describe.</summary>
     public static LeaderElectionBuilder UseZooKeeper(this LeaderElectionBuilder builder, Action<ZooKeeperOptions> configure) =>
-        builder.Use(configure);
+        builder.Use(configure, (_, context, zooKeeper) => zooKeeper.Connect(context));
 
     /// <summary>
     /// Uses the ensemble that a section of a configuration describes. The keys are the properties of

@@ -72,7 +72,7 @@ public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<Zoo
 
     void IRotatingCredentials<ZooKeeperOptions>.Follow(Func<ZooKeeperOptions> latest) => Latest = latest;
 
-    IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
+    internal IElectionBackend Connect(ElectionContext context) =>
         new ZooKeeperElectionBackend(context.Name, context.Options, this, context.Runtime, context.Logger);
 
     IEnumerable<string> IOptionTable.Problems()

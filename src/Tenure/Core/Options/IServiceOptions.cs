@@ -1,9 +1,6 @@
 namespace Tenure;
 
-/// <summary>
-/// The options of one coordination service. They check themselves, and they connect a candidate to the service. So
-/// every service works in the same way, with a host or without one.
-/// </summary>
+/// <summary>The options of a coordination service, which may also have rules for the elections that it holds.</summary>
 internal interface IServiceOptions : IOptionTable
 {
     /// <summary>The service's name, for messages.</summary>
@@ -16,7 +13,4 @@ internal interface IServiceOptions : IOptionTable
 
     /// <summary>One sentence for each option that keeps the seats of a group from being separate elections.</summary>
     IEnumerable<string> GroupProblems() => [];
-
-    /// <summary>Connects one candidate to the service. The options are valid, and nothing is sent yet.</summary>
-    IElectionBackend Connect(ElectionContext context);
 }

@@ -28,14 +28,6 @@ internal static class OptionsRegistration
         provider.GetRequiredService<IOptionsMonitor<TOptions>>().Get(election);
 
     /// <summary>Uses the service that these options describe for the election.</summary>
-    public static LeaderElectionBuilder Use<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
-        this LeaderElectionBuilder builder, Action<TOptions> configure)
-        where TOptions : class, IServiceOptions
-    {
-        return builder.Use(configure, (_, context, service) => service.Connect(context));
-    }
-
-    /// <inheritdoc cref="Use{TOptions}(LeaderElectionBuilder, Action{TOptions})"/>
     /// <param name="builder">The election.</param>
     /// <param name="configure">Sets the options of the service.</param>
     /// <param name="connect">Connects the candidate to the service. It gets valid options.</param>

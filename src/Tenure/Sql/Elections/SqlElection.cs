@@ -29,8 +29,7 @@ public static class SqlElection
         ILoggerFactory? loggerFactory = null)
     {
         ArgumentNullException.ThrowIfNull(dataSource);
-        SqlElectionOptions settings = (sqlOptions ?? new()).For(ReservedConnection.Of(dataSource));
-        return LeaderElection.Create(name, settings, options, timeProvider, loggerFactory);
+        return Create(name, ReservedConnection.Of(dataSource), sqlOptions, options, timeProvider, loggerFactory);
     }
 
     /// <summary>Creates a candidate of an election in the database that a function connects to.</summary>
@@ -51,7 +50,19 @@ public static class SqlElection
         ILoggerFactory? loggerFactory = null)
     {
         ArgumentNullException.ThrowIfNull(createConnection);
-        SqlElectionOptions settings = (sqlOptions ?? new()).For(ReservedConnection.Of(createConnection));
-        return LeaderElection.Create(name, settings, options, timeProvider, loggerFactory);
+        return Create(name, ReservedConnection.Of(createConnection), sqlOptions, options, timeProvider, loggerFactory);
+    }
+
+    private static LeaderElection Create(
+        string name,
+        ReservedConnection connection,
+        SqlElectionOptions? sqlOptions,
+        LeaderElectionOptions? options,
+        TimeProvider? timeProvider,
+        ILoggerFactory? loggerFactory)
+    {
+        SqlElectionOptions sql = sqlOptions?.Copy() ?? new();
+        return LeaderElection.CreateOnService(
+            name, sql, context => sql.Connect(context, connection), options, timeProvider, loggerFactory);
     }
 }

@@ -79,9 +79,6 @@ public static class SqlElectionBuilderExtensions
     {
         builder.Services.AddKeyedSingleton(builder.Name, (services, _) => connection(services));
         return builder.Use(configure ?? (_ => { }), (services, context, sql) =>
-        {
-            IServiceOptions connected = sql.For(services.GetRequiredKeyedService<ReservedConnection>(builder.Name));
-            return connected.Connect(context);
-        });
+            sql.Connect(context, services.GetRequiredKeyedService<ReservedConnection>(builder.Name)));
     }
 }

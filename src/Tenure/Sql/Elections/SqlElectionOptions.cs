@@ -1,3 +1,4 @@
+using Tenure.Records;
 using Tenure.Sql;
 
 namespace Tenure;
@@ -32,25 +33,19 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
         Setting.Choice<SqlDialect>(nameof(Dialect), value => Dialect = value),
     ];
 
-    private ReservedConnection? Connection { get; set; }
-
-    /// <summary>Returns a copy that can connect. The caller may use its own object for other databases too.</summary>
-    internal SqlElectionOptions For(ReservedConnection connection)
-    {
-        SqlElectionOptions copy = (SqlElectionOptions)MemberwiseClone();
-        copy.Connection = connection;
-        return copy;
-    }
+    /// <summary>Returns a copy. The caller may then change its own options for another election.</summary>
+    internal SqlElectionOptions Copy() => (SqlElectionOptions)MemberwiseClone();
 
     /// <summary>Returns the function that opens a record. Only an election's own record is ever disposed of.</summary>
+    /// <param name="connection">The connection to the database.</param>
     /// <param name="election">The election whose record reserves the connection, if any.</param>
     /// <exception cref="ArgumentException">The database is not supported.</exception>
-    internal Func<string, IVersionedObject> Opener(string? election)
+    internal Func<string, IVersionedObject> Opener(ReservedConnection connection, string? election)
     {
-        RecordTable table = SqlProviders.Of(Dialect ?? Connection!.DetectDialect()).Records(Table);
-        return name => new SqlRecord(name, table, Connection!, this)
+        RecordTable table = SqlProviders.Of(Dialect ?? connection.DetectDialect()).Records(Table);
+        return name => new SqlRecord(name, table, connection, this)
         {
-            Reservation = name == election ? Connection!.Reserve() : null,
+            Reservation = name == election ? connection.Reserve() : null,
         };
     }
 
@@ -63,6 +58,6 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
             yield return $"{nameof(Dialect)}: {dialect} is not a value of {nameof(SqlDialect)}.";
     }
 
-    IElectionBackend IServiceOptions.Connect(ElectionContext context) =>
-        Tenure.Records.RecordLeaseStore.Connect(context, Opener(context.Name), this);
+    internal IElectionBackend Connect(ElectionContext context, ReservedConnection connection) =>
+        RecordLeaseStore.Connect(context, Opener(connection, context.Name), this);
 }
