@@ -31,7 +31,7 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
     /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
     public EmbeddedNode(EmbeddedOptions options, TimeProvider? timeProvider = null, ILoggerFactory? loggerFactory = null)
     {
-        _options = EmbeddedOptions.ThrowIfBroken(options);
+        _options = options.ThrowIfBroken();
         _time = timeProvider ?? TimeProvider.System;
         _runtime = ElectionRuntime.Of(timeProvider);
         _loggers = loggerFactory ?? NullLoggerFactory.Instance;

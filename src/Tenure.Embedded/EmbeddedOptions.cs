@@ -1,5 +1,4 @@
 using System.Globalization;
-using Microsoft.Extensions.Options;
 using Tenure.Embedded;
 using Tenure.Protocols.Leases;
 
@@ -72,16 +71,21 @@ public sealed class EmbeddedOptions : IServiceOptions
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
-        Setting.Text(nameof(Name), value => Name = value),
-        Setting.Text(nameof(DataDirectory), value => DataDirectory = value),
-        Setting.Table(nameof(Peers), Peers),
-        Setting.Text(nameof(Listen), value => Listen = value),
-        Setting.Text(nameof(Cluster), value => Cluster = value),
-        Setting.Choice<EmbeddedElections>(nameof(Elections), value => Elections = value),
-        Setting.Switch(nameof(TrustRefusedConnections), value => TrustRefusedConnections = value),
-        Setting.Duration(nameof(HeartbeatInterval), value => HeartbeatInterval = value),
-        Setting.Duration(nameof(ElectionTimeout), value => ElectionTimeout = value),
-        Setting.Switch(nameof(AutoElectionTimeout), value => AutoElectionTimeout = value),
+        Setting.Text(Name, value => Name = value),
+        Setting.Text(DataDirectory, value => DataDirectory = value)
+            .Check(path => string.IsNullOrWhiteSpace(path) ? "set a directory" : WritableDirectory.ProblemOf(path)),
+        Setting.Map(Peers).CheckMany(PeerProblems),
+        Setting.Text(Listen, value => Listen = value).Must(
+            address => address is null || PeerEndPoint.TryParse(address) is { IsIpAddress: true },
+            "be an IP address of this machine with a port, such as 0.0.0.0:7001"),
+        Setting.Text(Cluster, value => Cluster = value)
+            .Must(FencingToken.IsName, $"have 1 to {FencingToken.MaxNameLength} printable characters"),
+        Setting.Choice<EmbeddedElections>(Elections, value => Elections = value).MustBeDefined(),
+        Setting.Switch(TrustRefusedConnections, value => TrustRefusedConnections = value),
+        Setting.Duration(HeartbeatInterval, value => HeartbeatInterval = value)
+            .Must(time => time >= TimeSpan.FromMilliseconds(10), "be at least 10 ms"),
+        Setting.Duration(ElectionTimeout, value => ElectionTimeout = value),
+        Setting.Switch(AutoElectionTimeout, value => AutoElectionTimeout = value),
     ];
 
     internal TimeSpan ShortestElectionTimeout => ElectionTimeout * 3 / 5;
@@ -95,9 +99,18 @@ public sealed class EmbeddedOptions : IServiceOptions
             .. Peers.OrderBy(peer => peer.Key, StringComparer.Ordinal).Select(peer => $"{peer.Key}={peer.Value}"),
         ]);
 
-    IEnumerable<string> IOptionTable.Problems()
+    IEnumerable<string> IOptionTable.ProblemsAcrossOptions()
     {
-        foreach (string problem in MembershipProblems().Concat(DirectoryProblems()).Concat(TimingProblems())) yield return problem;
+        if (Name is null || !Peers.ContainsKey(Name))
+            yield return $"{nameof(Name)}: '{Name}' must be among the {nameof(Peers)}: "
+                + $"{string.Join(", ", Peers.Keys.Select(name => $"'{name}'"))}.";
+        if (Elections == EmbeddedElections.ClusterLeader && Peers.Count < 2)
+            yield return $"{nameof(Peers)}: set at least two members if the cluster's leader decides the election, "
+                + "because a single member cannot hand over the leadership.";
+        // Divide here, because a multiplication by five could overflow.
+        if (ElectionTimeout.Ticks / 5 < HeartbeatInterval.Ticks || ElectionTimeout > LongestElectionTimeout)
+            yield return $"{nameof(ElectionTimeout)}: {ElectionTimeout} must be at least five times the "
+                + $"{nameof(HeartbeatInterval)}, and at most 50 s.";
     }
 
     IEnumerable<string> IServiceOptions.ProblemsOf(string election, LeaderElectionOptions options)
@@ -116,65 +129,27 @@ public sealed class EmbeddedOptions : IServiceOptions
                 + $"ms, which breaks a rule: {problem}.");
     }
 
-    IEnumerable<string> IServiceOptions.GroupProblems()
+    IEnumerable<string> IServiceOptions.ProblemsIfShared()
     {
         if (Elections == EmbeddedElections.ClusterLeader)
             yield return $"{nameof(Elections)}: a group needs an election for each member, "
                 + $"but the cluster's leader can decide only one: set it to {EmbeddedElections.OnStore}.";
     }
 
-    internal static EmbeddedOptions ThrowIfBroken(EmbeddedOptions options)
+    private static IEnumerable<string> PeerProblems(IDictionary<string, string> peers)
     {
-        string[] problems = [.. ((IServiceOptions)options).Problems()];
-        return problems.Length == 0
-            ? options
-            : throw new OptionsValidationException(nameof(EmbeddedOptions), typeof(EmbeddedOptions), problems);
-    }
-
-    private IEnumerable<string> MembershipProblems()
-    {
-        if (!FencingToken.IsName(Cluster))
-            yield return $"{nameof(Cluster)}: '{Cluster}' must have 1 to {FencingToken.MaxNameLength} printable characters.";
-        foreach ((string name, string address) in Peers)
+        foreach ((string name, string address) in peers)
         {
             if (!FencingToken.IsName(name))
-                yield return $"{nameof(Peers)}: the name '{name}' must have 1 to {FencingToken.MaxNameLength} printable characters.";
+                yield return $"the name '{name}' must have 1 to {FencingToken.MaxNameLength} printable characters";
             if (PeerEndPoint.TryParse(address) is null)
-                yield return $"{nameof(Peers)}: '{address}' of '{name}' must be an address with a port, such as 10.0.0.1:7001.";
+                yield return $"'{address}' of '{name}' must be an address with a port, such as 10.0.0.1:7001";
         }
 
-        if (Peers.Values.GroupBy(address => address, StringComparer.OrdinalIgnoreCase)
+        if (peers.Values.GroupBy(address => address, StringComparer.OrdinalIgnoreCase)
             .FirstOrDefault(same => same.Count() > 1) is { } twice)
-            yield return $"{nameof(Peers)}: only one member may have the address '{twice.Key}'.";
-        if (Name is null || !Peers.ContainsKey(Name))
-            yield return $"{nameof(Name)}: '{Name}' must be among the {nameof(Peers)}: "
-                + $"{string.Join(", ", Peers.Keys.Select(name => $"'{name}'"))}.";
-        if (Listen is not null && PeerEndPoint.TryParse(Listen) is not { IsIpAddress: true })
-            yield return $"{nameof(Listen)}: '{Listen}' must be an IP address of this machine with a port, such as 0.0.0.0:7001.";
-        if (Peers.Count > MaxPeers)
-            yield return $"{nameof(Peers)}: there are {Peers.Count} members, but at most {MaxPeers} are allowed.";
-        if (Elections == EmbeddedElections.ClusterLeader && Peers.Count < 2)
-            yield return $"{nameof(Peers)}: set at least two members if the cluster's leader decides the election, "
-                + "because a single member cannot hand over the leadership.";
-        if (!Enum.IsDefined(Elections))
-            yield return $"{nameof(Elections)}: {Elections} must be {EmbeddedElections.ClusterLeader} or {EmbeddedElections.OnStore}.";
-    }
-
-    private IEnumerable<string> DirectoryProblems()
-    {
-        if (string.IsNullOrWhiteSpace(DataDirectory))
-            yield return $"{nameof(DataDirectory)}: set a directory.";
-        else if (WritableDirectory.ProblemOf(DataDirectory) is { } problem)
-            yield return $"{nameof(DataDirectory)}: {problem}.";
-    }
-
-    private IEnumerable<string> TimingProblems()
-    {
-        if (HeartbeatInterval < TimeSpan.FromMilliseconds(10))
-            yield return $"{nameof(HeartbeatInterval)}: {HeartbeatInterval} must be at least 10 ms.";
-        // Divide here, because a multiplication by five could overflow.
-        if (ElectionTimeout.Ticks / 5 < HeartbeatInterval.Ticks || ElectionTimeout > LongestElectionTimeout)
-            yield return $"{nameof(ElectionTimeout)}: {ElectionTimeout} must be at least five times the "
-                + $"{nameof(HeartbeatInterval)}, and at most 50 s.";
+            yield return $"only one member may have the address '{twice.Key}'";
+        if (peers.Count > MaxPeers)
+            yield return $"there are {peers.Count} members, but at most {MaxPeers} are allowed";
     }
 }

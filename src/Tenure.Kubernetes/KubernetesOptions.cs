@@ -45,12 +45,14 @@ public sealed class KubernetesOptions : IServiceOptions
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
-        Setting.Text(nameof(KubeConfig), value => KubeConfig = value),
-        Setting.Text(nameof(Context), value => Context = value),
-        Setting.Text(nameof(Namespace), value => Namespace = value),
-        Setting.Text(nameof(LeaseName), value => LeaseName = value),
-        Setting.Duration(nameof(AttemptTimeout), value => AttemptTimeout = value),
-        Setting.Duration(nameof(PollInterval), value => PollInterval = value),
+        Setting.Text(KubeConfig, value => KubeConfig = value),
+        Setting.Text(Context, value => Context = value),
+        Setting.Text(Namespace, value => Namespace = value)
+            .Check(name => name is null ? null : ObjectNames.LabelProblem(name)),
+        Setting.Text(LeaseName, value => LeaseName = value)
+            .Check(name => name is null ? null : ObjectNames.SubdomainProblem(name)),
+        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value).MustBeAttemptTimeout(),
+        Setting.Duration(PollInterval, value => PollInterval = value).MustBePollInterval(),
     ];
 
     /// <summary>The environment variables and files of this machine. Tests replace them.</summary>
@@ -59,14 +61,8 @@ public sealed class KubernetesOptions : IServiceOptions
     internal IElectionBackend Connect(ElectionContext context) => new LeaseElectionBackend<LeaseSnapshot>(
         context, new KubernetesLeaseStore(context.Name, context.Options, this, context.Runtime, context.Logger));
 
-    IEnumerable<string> IOptionTable.Problems()
+    IEnumerable<string> IOptionTable.ProblemsAcrossOptions()
     {
-        if (LeaseName is not null && ObjectNames.SubdomainProblem(LeaseName) is { } leaseProblem)
-            yield return $"{nameof(LeaseName)}: {leaseProblem}.";
-        if (Namespace is not null && ObjectNames.LabelProblem(Namespace) is { } namespaceProblem)
-            yield return $"{nameof(Namespace)}: {namespaceProblem}.";
-        foreach (string broken in OptionRules.AttemptTimeout(AttemptTimeout)) yield return broken;
-        foreach (string broken in OptionRules.PollInterval(PollInterval)) yield return broken;
         if (AccessProblem() is { } accessProblem)
             yield return $"{nameof(KubeConfig)}: {accessProblem}.";
     }
@@ -80,7 +76,7 @@ public sealed class KubernetesOptions : IServiceOptions
                 + "both Leases take their names from the election.";
     }
 
-    IEnumerable<string> IServiceOptions.GroupProblems()
+    IEnumerable<string> IServiceOptions.ProblemsIfShared()
     {
         if (LeaseName is not null)
             yield return $"{nameof(LeaseName)}: do not set it for a group, which has a Lease for each member; "

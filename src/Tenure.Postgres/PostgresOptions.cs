@@ -95,15 +95,17 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
-        Setting.Text(nameof(ConnectionString), value => ConnectionString = value),
-        Setting.Switch(nameof(Listen), value => Listen = value),
-        Setting.Text(nameof(ListenConnectionString), value => ListenConnectionString = value),
-        Setting.Text(nameof(Schema), value => Schema = value),
-        Setting.Text(nameof(Table), value => Table = value),
-        Setting.Switch(nameof(CreateTable), value => CreateTable = value),
-        Setting.Text(nameof(FenceTable), value => FenceTable = value),
-        Setting.Duration(nameof(AttemptTimeout), value => AttemptTimeout = value),
-        Setting.Duration(nameof(PollInterval), value => PollInterval = value),
+        Setting.Text(ConnectionString, value => ConnectionString = value).Check(_ => ConnectionProblem()),
+        Setting.Switch(Listen, value => Listen = value),
+        Setting.Text(ListenConnectionString, value => ListenConnectionString = value)
+            .Check(text => text is null ? null : ConnectionText.Problem(text)),
+        Setting.Text(Schema, value => Schema = value).Check(IdentifierProblem),
+        Setting.Text(Table, value => Table = value).Check(IdentifierProblem),
+        Setting.Switch(CreateTable, value => CreateTable = value),
+        Setting.Text(FenceTable, value => FenceTable = value)
+            .Must(name => name is null || Tenure.FenceTable.IsName(name), "be table or schema.table, with letters, digits and _"),
+        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value).MustBeAttemptTimeout(),
+        Setting.Duration(PollInterval, value => PollInterval = value).MustBePollInterval(),
     ];
 
     void IRotatingCredentials<PostgresOptions>.Follow(Func<PostgresOptions> latest) => Latest = latest;
@@ -115,27 +117,11 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
         return new LeaseElectionBackend<ElectionRow>(context, store);
     }
 
-    IEnumerable<string> IServiceOptions.GroupProblems()
+    IEnumerable<string> IServiceOptions.ProblemsIfShared()
     {
         if (FenceTable is not null)
             yield return $"{nameof(FenceTable)}: do not set it for a group, whose members raise the fences of their partitions "
                 + "themselves; call WithSqlFence or FenceDbContext.";
-    }
-
-    IEnumerable<string> IOptionTable.Problems()
-    {
-        if (ConnectionProblem() is { } problem)
-            yield return $"{nameof(ConnectionString)}: {problem}.";
-        if (ListenConnectionString is not null && ConnectionText.Problem(ListenConnectionString) is { } listenProblem)
-            yield return $"{nameof(ListenConnectionString)}: {listenProblem}.";
-        if (!ElectionTable.IsIdentifier(Schema))
-            yield return $"{nameof(Schema)}: '{Schema}' must have 1 to {ElectionTable.MaxIdentifierBytes} bytes and no control characters.";
-        if (!ElectionTable.IsIdentifier(Table))
-            yield return $"{nameof(Table)}: '{Table}' must have 1 to {ElectionTable.MaxIdentifierBytes} bytes and no control characters.";
-        if (FenceTable is not null && !Tenure.FenceTable.IsName(FenceTable))
-            yield return $"{nameof(FenceTable)}: '{FenceTable}' must be table or schema.table, with letters, digits and _.";
-        foreach (string broken in OptionRules.AttemptTimeout(AttemptTimeout)) yield return broken;
-        foreach (string broken in OptionRules.PollInterval(PollInterval)) yield return broken;
     }
 
     /// <summary>Returns a copy of these options that uses the data source.</summary>
@@ -145,6 +131,11 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
         copy.DataSource = dataSource;
         return copy;
     }
+
+    private static string? IdentifierProblem(string? name) =>
+        name is not null && ElectionTable.IsIdentifier(name)
+            ? null
+            : $"'{name}' must have 1 to {ElectionTable.MaxIdentifierBytes} bytes and no control characters";
 
     private string? ConnectionProblem()
     {

@@ -34,7 +34,7 @@ internal sealed class EtcdctlVariables(Func<string, string?> variable)
     {
         try
         {
-            return EtcdOptions.ThrowIfBroken(options);
+            return options.ThrowIfBroken();
         }
         catch (OptionsValidationException exception)
         {

@@ -34,7 +34,7 @@ internal sealed class ConsulVariables(Func<string, string?> variable)
     {
         try
         {
-            return Read(addresses) is { Token: not null } latest && !((IServiceOptions)latest).Problems().Any() ? latest : null;
+            return Read(addresses) is { Token: not null } latest && !latest.Problems().Any() ? latest : null;
         }
         catch (CommandFailedException)
         {

@@ -8,12 +8,6 @@ namespace Tenure;
 /// <summary>How a candidate takes part in an election.</summary>
 public sealed class LeaderElectionOptions : IOptionTable
 {
-    /// <summary>
-    /// No duration needs to be this long. A configuration value that is a number alone means days, so this limit finds
-    /// it.
-    /// </summary>
-    private static readonly TimeSpan OneDay = TimeSpan.FromDays(1);
-
     private string _name = $"{Environment.MachineName}-{Environment.ProcessId}";
     private bool? _fastTakeover;
 
@@ -111,18 +105,23 @@ public sealed class LeaderElectionOptions : IOptionTable
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
-        Setting.Text(nameof(CandidateId), value => CandidateId = value),
-        Setting.Url(nameof(Address), value => Address = value),
-        Setting.Duration(nameof(LeaseDuration), value => LeaseDuration = value),
-        Setting.Duration(nameof(RenewInterval), value => RenewInterval = value),
-        Setting.Duration(nameof(DrainTimeout), value => DrainTimeout = value),
-        Setting.Duration(nameof(RetryDelay), value => RetryDelay = value),
-        Setting.Number(nameof(ClockDrift), value => ClockDrift = value),
-        Setting.Choice<Preference>(nameof(Preference), value => Preference = value),
-        Setting.WholeNumber(nameof(TokensAbove), value => TokensAbove = value),
-        Setting.Switch(nameof(WarmUp), value => WarmUp = value),
-        Setting.Switch(nameof(FastTakeover), value => FastTakeover = value),
-        Setting.Endpoint(nameof(FastTakeoverEndpoint), value => FastTakeoverEndpoint = value),
+        Setting.Text(CandidateId, value => CandidateId = value).Must(
+            id => FencingToken.IsName(_name) && FencingToken.IsName(id),
+            $"have 1 to {FencingToken.MaxNameLength} printable characters"),
+        Setting.Url(Address, value => Address = value).Check(AddressProblem),
+        Setting.Duration(LeaseDuration, value => LeaseDuration = value).MustBePositive().MustBeShorterThanADay(),
+        Setting.Duration(RenewInterval, value => RenewInterval = value).MustBePositive().MustBeShorterThanADay(),
+        Setting.Duration(DrainTimeout, value => DrainTimeout = value)
+            .Must(time => time >= TimeSpan.Zero, "not be negative").MustBeShorterThanADay(),
+        Setting.Duration(RetryDelay, value => RetryDelay = value).MustBePositive().MustBeShorterThanADay(),
+        Setting.Number(ClockDrift, value => ClockDrift = value)
+            .Must(drift => drift is >= 0 and < 1, "be at least 0 and below 1"),
+        Setting.Choice<Preference>(Preference, value => Preference = value).MustBeDefined(),
+        Setting.WholeNumber<long>(TokensAbove, value => TokensAbove = value)
+            .Must(token => token is >= 0 and <= TokenOffset.Max, $"be from 0 to {TokenOffset.Max}"),
+        Setting.Switch(WarmUp, value => WarmUp = value),
+        Setting.Switch(FastTakeover, value => FastTakeover = value),
+        Setting.Endpoint(FastTakeoverEndpoint, value => FastTakeoverEndpoint = value).Check(EndpointProblem),
     ];
 
     /// <summary>Returns a copy for an auxiliary election, such as the preference election, whose tokens no fence sees.</summary>
@@ -135,41 +134,26 @@ public sealed class LeaderElectionOptions : IOptionTable
 
     string IOptionTable.Subject(string election) => $"Election '{election}'";
 
-    IEnumerable<string> IOptionTable.Problems() => Problems();
-
-    /// <summary>One sentence for each broken rule. It begins with the option's name.</summary>
-    internal IEnumerable<string> Problems()
+    IEnumerable<string> IOptionTable.ProblemsAcrossOptions()
     {
-        string[] problems = [.. ProblemsOfEach()];
-        return problems.Length == 0 && Terms.Problem() is not null ? [ProblemOfRenewals()] : problems;
+        bool isEachValid = !((IOptionTable)this).Settings.Any(row => row.Problems().Any());
+        if (isEachValid && Terms.Problem() is not null) yield return ProblemOfRenewals();
     }
 
-    private IEnumerable<string> ProblemsOfEach()
+    private static string? AddressProblem(Uri? address)
     {
-        if (Address is not null && !CandidateAddress.IsValid(Address))
-            yield return $"{nameof(Address)}: it must be an absolute URL without a user, a query or a fragment, such "
-                + "as http://10.0.0.5:8080.";
-        else if (Address is not null && CandidateAddress.IsWildcard(Address))
-            yield return $"{nameof(Address)}: nobody can connect to {Address.Host}; use the name or the IP address of this replica.";
-        if (!FencingToken.IsName(_name) || !FencingToken.IsName(CandidateId))
-            yield return $"{nameof(CandidateId)}: '{CandidateId}' must have 1 to {FencingToken.MaxNameLength} printable characters.";
-        foreach ((string key, TimeSpan? duration) in Durations()
-            .Where(each => each.Duration <= TimeSpan.Zero && each.Key != nameof(DrainTimeout)))
-            yield return $"{key}: {duration} must be positive.";
-        if (DrainTimeout < TimeSpan.Zero)
-            yield return $"{nameof(DrainTimeout)}: {DrainTimeout} must not be negative.";
-        if (ClockDrift is not (>= 0 and < 1))
-            yield return string.Create(CultureInfo.InvariantCulture, $"{nameof(ClockDrift)}: {ClockDrift} must be at least 0 and below 1.");
-        foreach ((string key, TimeSpan? duration) in Durations().Where(each => each.Duration >= OneDay))
-            yield return $"{key}: {duration} must be shorter than a day; for thirty seconds write 00:00:30, not 30.";
-        if (TokensAbove is < 0 or > TokenOffset.Max)
-            yield return string.Create(
-                CultureInfo.InvariantCulture, $"{nameof(TokensAbove)}: {TokensAbove} must be from 0 to {TokenOffset.Max}.");
-        if (FastTakeoverEndpoint is { } endpoint && !BeaconAddress.IsRoutable(endpoint.Address))
-            yield return $"{nameof(FastTakeoverEndpoint)}: {endpoint.Address} must not be a link-local or an IPv4-mapped address.";
-        if (!Enum.IsDefined(Preference))
-            yield return $"{nameof(Preference)}: {Preference} must be {Preference.None}, {Preference.Preferred} or {Preference.Standby}.";
+        if (address is null) return null;
+        if (!CandidateAddress.IsValid(address))
+            return "it must be an absolute URL without a user, a query or a fragment, such as http://10.0.0.5:8080";
+        return CandidateAddress.IsWildcard(address)
+            ? $"nobody can connect to {address.Host}; use the name or the IP address of this replica"
+            : null;
     }
+
+    private static string? EndpointProblem(IPEndPoint? endpoint) =>
+        endpoint is null || BeaconAddress.IsRoutable(endpoint.Address)
+            ? null
+            : $"{endpoint.Address} must not be a link-local or an IPv4-mapped address";
 
     /// <summary>Each option is valid by itself, but the lease would end with a single lost renewal.</summary>
     private string ProblemOfRenewals()
@@ -185,12 +169,4 @@ public sealed class LeaderElectionOptions : IOptionTable
                 $"{nameof(LeaseDuration)}: {LeaseDuration:g} is too short for a {nameof(ClockDrift)} of {ClockDrift}; "
                 + $"the default is {LeaseTerms.DefaultDuration:g}.");
     }
-
-    private (string Key, TimeSpan? Duration)[] Durations() =>
-    [
-        (nameof(LeaseDuration), LeaseDuration),
-        (nameof(RenewInterval), RenewInterval),
-        (nameof(DrainTimeout), DrainTimeout),
-        (nameof(RetryDelay), RetryDelay),
-    ];
 }

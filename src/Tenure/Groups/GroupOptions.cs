@@ -34,23 +34,32 @@ public sealed class GroupOptions : IOptionTable
         set;
     } = GroupLayout.None;
 
+    IReadOnlyList<Setting> IOptionTable.Settings =>
+    [
+        Setting.Duration(SettleTime, value => SettleTime = value).MustBeDelay(),
+        Setting.Duration(NamesInterval, value => NamesInterval = value)
+            .Must(time => time > TimeSpan.Zero && time < OptionRules.OneDay, "be positive, and shorter than a day"),
+        Setting.Switch(HasReplicas, value => HasReplicas = value),
+        Setting.Id(ReplicaId, value => ReplicaId = value)
+            .Check(id => id == Guid.Empty ? "it must not be empty, because it must differ for each member" : null),
+    ];
+
     string IOptionTable.Subject(string election) => $"Group '{election}'";
 
-    /// <summary>One sentence for each broken rule. It begins with the option's name.</summary>
-    internal IEnumerable<string> ProblemsOf(string group, LeaderElectionOptions election)
+    IEnumerable<string> IOptionTable.ProblemsAcrossOptions()
     {
-        const int MaxGroupLength = 128;
         GroupLayout layout = Layout;
         if (layout.Count < layout.MinCount || layout.Count > layout.MaxCount)
             yield return $"Count: {layout.Count} must be from {layout.MinCount} to {layout.MaxCount}"
                 + (HasReplicas ? " with replicas." : ".");
-        if (SettleTime < TimeSpan.Zero || SettleTime >= TimeSpan.FromDays(1))
-            yield return $"{nameof(SettleTime)}: {SettleTime} must not be negative, and must be shorter than a day.";
-        if (NamesInterval <= TimeSpan.Zero || NamesInterval >= TimeSpan.FromDays(1))
-            yield return $"{nameof(NamesInterval)}: {NamesInterval} must be positive, and shorter than a day.";
         if (HasReplicas && layout.Kind != GroupKind.Replicas)
             yield return $"{nameof(HasReplicas)}: only numbered partitions can have replicas.";
-        if (ReplicaId == Guid.Empty) yield return $"{nameof(ReplicaId)}: it must not be empty, because it must differ for each member.";
+    }
+
+    /// <summary>One sentence for each rule that the group's name or the candidate's options break.</summary>
+    internal IEnumerable<string> ProblemsOf(string group, LeaderElectionOptions election)
+    {
+        const int MaxGroupLength = 128;
         if (group.Length > MaxGroupLength) yield return $"Name: a group's name may have {MaxGroupLength} characters.";
         if (!GroupFormat.IsMemberName(election.CandidateId))
             yield return $"{nameof(election.CandidateId)}: with its address, it may have {GroupLayout.MaxMemberNameBytes} bytes.";

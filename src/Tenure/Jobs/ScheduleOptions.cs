@@ -38,28 +38,21 @@ public sealed class ScheduleOptions : IOptionTable
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
-        Setting.Text(nameof(Expression), value => Expression = value),
-        Setting.Text(nameof(TimeZone), value => TimeZone = value),
-        Setting.Choice<MissedTicks>(nameof(Missed), value => Missed = value),
-        Setting.WholeNumber(nameof(Attempts), value => Attempts = int.CreateSaturating(value)),
-        Setting.Duration(nameof(RetryDelay), value => RetryDelay = value),
+        Setting.Text(Expression, value => Expression = value).Check(_ => ExpressionProblem()),
+        Setting.Text(TimeZone, value => TimeZone = value)
+            .Check(_ => Timetable.FindZone(TimeZone, out string problem) is null ? problem : null),
+        Setting.Choice<MissedTicks>(Missed, value => Missed = value).MustBeDefined(),
+        Setting.WholeNumber<long>(Attempts, value => Attempts = int.CreateSaturating(value))
+            .Check(attempts => attempts is < 1 or > MaxAttempts ? $"it must be from 1 to {MaxAttempts}" : null),
+        Setting.Duration(RetryDelay, value => RetryDelay = value).MustBeDelay(),
     ];
 
     string IOptionTable.Subject(string election) => $"Job '{election}'";
 
-    IEnumerable<string> IOptionTable.Problems() => Problems();
-
-    /// <summary>One sentence for each broken rule. It begins with the option's name.</summary>
-    internal IEnumerable<string> Problems()
+    private string? ExpressionProblem()
     {
-        TimeZoneInfo? zone = Timetable.FindZone(TimeZone, out string problem);
-        if (zone is null) yield return $"{nameof(TimeZone)}: {problem}.";
-        if (Timetable.Parse(Expression, zone ?? TimeZoneInfo.Utc, out problem) is null) yield return $"{nameof(Expression)}: {problem}.";
-        if (!Enum.IsDefined(Missed))
-            yield return $"{nameof(Missed)}: {Missed} must be {MissedTicks.Latest}, {MissedTicks.All} or {MissedTicks.None}.";
-        if (Attempts is < 1 or > MaxAttempts) yield return $"{nameof(Attempts)}: it must be from 1 to {MaxAttempts}.";
-        if (RetryDelay < TimeSpan.Zero || RetryDelay >= TimeSpan.FromDays(1))
-            yield return $"{nameof(RetryDelay)}: {RetryDelay} must not be negative, and must be shorter than a day.";
+        TimeZoneInfo zone = Timetable.FindZone(TimeZone, out _) ?? TimeZoneInfo.Utc;
+        return Timetable.Parse(Expression, zone, out string problem) is null ? problem : null;
     }
 }
 

@@ -90,53 +90,42 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
-        Setting.List(nameof(Addresses), Addresses),
-        Setting.Text(nameof(Token), value => Token = value),
-        Setting.Text(nameof(UserName), value => UserName = value),
-        Setting.Text(nameof(Password), value => Password = value),
-        Setting.Text(nameof(TrustedCaFile), value => TrustedCaFile = value),
-        Setting.Text(nameof(CertificateFile), value => CertificateFile = value),
-        Setting.Text(nameof(KeyFile), value => KeyFile = value),
-        Setting.Text(nameof(TlsServerName), value => TlsServerName = value),
-        Setting.Text(nameof(KeyPrefix), value => KeyPrefix = value),
-        Setting.Duration(nameof(LockDelay), value => LockDelay = value),
-        Setting.Duration(nameof(SessionTtlMin), value => SessionTtlMin = value),
-        Setting.Duration(nameof(AttemptTimeout), value => AttemptTimeout = value),
-        Setting.Duration(nameof(WaitTime), value => WaitTime = value),
+        Setting.List(Addresses).CheckMany(AddressProblems),
+        Setting.Text(Token, value => Token = value).Check(TokenProblem),
+        Setting.Text(UserName, value => UserName = value),
+        Setting.Text(Password, value => Password = value),
+        Setting.Text(TrustedCaFile, value => TrustedCaFile = value),
+        Setting.Text(CertificateFile, value => CertificateFile = value),
+        Setting.Text(KeyFile, value => KeyFile = value),
+        Setting.Text(TlsServerName, value => TlsServerName = value)
+            .Must(name => name is null || Uri.CheckHostName(name) != UriHostNameType.Unknown, "be a host name"),
+        Setting.Text(KeyPrefix, value => KeyPrefix = value).Must(
+            prefix => prefix is not null && ElectionKey.IsPrefix(prefix),
+            "be one or more names that each end with a slash, such as apps/elections/"),
+        Setting.Duration(LockDelay, value => LockDelay = value)
+            .MustBeBetween(TimeSpan.Zero, LongestLockDelay, $"zero and {LongestLockDelay}, which are Consul's limits"),
+        Setting.Duration(SessionTtlMin, value => SessionTtlMin = value)
+            .Must(time => time > TimeSpan.Zero && time <= LongestSession, $"be positive, and at most {LongestSession}"),
+        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value).MustBeAttemptTimeout(),
+        Setting.Duration(WaitTime, value => WaitTime = value)
+            .MustBeBetween(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10), "100 milliseconds and ten minutes"),
     ];
 
     void IRotatingCredentials<ConsulOptions>.Follow(Func<ConsulOptions> latest) => Latest = latest;
 
     internal IElectionBackend Connect(ElectionContext context) => ConsulLeaseStore.Connect(context, this);
 
-    IEnumerable<string> IOptionTable.Problems()
+    IEnumerable<string> IOptionTable.ProblemsAcrossOptions()
     {
-        if (Addresses.Count == 0)
-            yield return $"{nameof(Addresses)}: set at least one address.";
-        foreach (string address in Addresses)
-        {
-            if (string.IsNullOrWhiteSpace(address))
-                yield return $"{nameof(Addresses)}: an address is null or empty; set it to one such as http://127.0.0.1:8500.";
-            else if (address.Contains('@')) // The message does not repeat the address, because it may contain a password.
-                yield return $"{nameof(Addresses)}: an address must not contain a user or password; set {nameof(Token)} instead.";
-            else if (!ConsulAddress.TryParse(address, out _))
-                yield return $"{nameof(Addresses)}: '{address}' must be an address such as http://127.0.0.1:8500.";
-        }
-
-        if (Token is not null && (Token.Length == 0 || Token.Any(letter => letter is <= ' ' or > '~')))
-            // The message does not repeat the token, because it is a secret.
-            yield return $"{nameof(Token)}: the token must consist of visible ASCII characters.";
-        foreach (string problem in ConnectionProblems()) yield return problem;
-        if (KeyPrefix is null || !ElectionKey.IsPrefix(KeyPrefix))
-            yield return $"{nameof(KeyPrefix)}: '{KeyPrefix}' must be one or more names that each end with a slash, "
-                + "such as apps/elections/.";
-        if (LockDelay < TimeSpan.Zero || LockDelay > LongestLockDelay)
-            yield return $"{nameof(LockDelay)}: {LockDelay} must be between zero and {LongestLockDelay}, which are Consul's limits.";
-        if (SessionTtlMin <= TimeSpan.Zero || SessionTtlMin > LongestSession)
-            yield return $"{nameof(SessionTtlMin)}: {SessionTtlMin} must be positive, and at most {LongestSession}.";
-        foreach (string broken in OptionRules.AttemptTimeout(AttemptTimeout)) yield return broken;
-        if (WaitTime < TimeSpan.FromMilliseconds(100) || WaitTime > TimeSpan.FromMinutes(10))
-            yield return $"{nameof(WaitTime)}: {WaitTime} must be between 100 milliseconds and ten minutes.";
+        if ((UserName is null) != (Password is null) || UserName?.Contains(':', StringComparison.Ordinal) == true)
+            yield return $"{nameof(UserName)}, {nameof(Password)}: set both or neither, and use no colon in the user name.";
+        bool isSecure = Addresses.OfType<string>()
+            .Any(address => ConsulAddress.TryParse(address, out ConsulAddress? parsed) && parsed.Url.Scheme == Uri.UriSchemeHttps);
+        if ((TlsFiles.AreGiven || TlsServerName is not null) && !isSecure)
+            yield return $"{nameof(TrustedCaFile)}, {nameof(CertificateFile)}, {nameof(KeyFile)}, "
+                + $"{nameof(TlsServerName)}: these options need an https address.";
+        foreach (string problem in TlsFiles.Problems()) yield return problem;
+        if (EnvironmentProxy.Problem(Environment.GetEnvironmentVariable) is { } broken) yield return $"{broken}.";
     }
 
     IEnumerable<string> IServiceOptions.ProblemsOf(string election, LeaderElectionOptions options)
@@ -149,18 +138,25 @@ public sealed class ConsulOptions : IServiceOptions, IRotatingCredentials<Consul
             yield return "Name: the election's name must be valid Unicode text, but it contains half of a surrogate pair.";
     }
 
-    private IEnumerable<string> ConnectionProblems()
+    private static IEnumerable<string> AddressProblems(IList<string> addresses)
     {
-        if (UserName is null != Password is null || UserName?.Contains(':', StringComparison.Ordinal) == true)
-            yield return $"{nameof(UserName)}, {nameof(Password)}: set both or neither, and use no colon in the user name.";
-        bool isSecure = Addresses.OfType<string>()
-            .Any(address => ConsulAddress.TryParse(address, out ConsulAddress? parsed) && parsed.Url.Scheme == Uri.UriSchemeHttps);
-        if ((TlsFiles.AreGiven || TlsServerName is not null) && !isSecure)
-            yield return $"{nameof(TrustedCaFile)}, {nameof(CertificateFile)}, {nameof(KeyFile)}, "
-                + $"{nameof(TlsServerName)}: these options need an https address.";
-        if (TlsServerName is not null && Uri.CheckHostName(TlsServerName) == UriHostNameType.Unknown)
-            yield return $"{nameof(TlsServerName)}: '{TlsServerName}' must be a host name.";
-        foreach (string problem in TlsFiles.Problems()) yield return problem;
-        if (EnvironmentProxy.Problem(Environment.GetEnvironmentVariable) is { } broken) yield return $"{broken}.";
+        if (addresses.Count == 0)
+            yield return "set at least one address";
+        foreach (string address in addresses)
+        {
+            if (string.IsNullOrWhiteSpace(address))
+                yield return "an address is null or empty; set it to one such as http://127.0.0.1:8500";
+            else if (address.Contains('@')) // The message does not repeat the address, because it may contain a password.
+                yield return $"an address must not contain a user or password; set {nameof(Token)} instead";
+            else if (!ConsulAddress.TryParse(address, out _))
+                yield return $"'{address}' must be an address such as http://127.0.0.1:8500";
+        }
+    }
+
+    /// <summary>The message does not repeat the token, because it is a secret.</summary>
+    private static string? TokenProblem(string? token)
+    {
+        bool isValid = token is null || (token.Length > 0 && token.All(letter => letter is > ' ' and <= '~'));
+        return isValid ? null : "the token must consist of visible ASCII characters";
     }
 }

@@ -25,7 +25,7 @@ public sealed class EtcdCluster : IDisposable
     /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
     public EtcdCluster(EtcdOptions options, TimeProvider? timeProvider = null, ILoggerFactory? loggerFactory = null)
         : this(
-            EtcdOptions.ThrowIfBroken(options),
+            options.ThrowIfBroken(),
             ElectionRuntime.Of(timeProvider),
             (loggerFactory ?? NullLoggerFactory.Instance).CreateLogger<LeaderElection>())
     {

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using Microsoft.Extensions.Options;
 using Tenure.Connections;
 
 namespace Tenure;
@@ -7,12 +6,6 @@ namespace Tenure;
 /// <summary>The etcd cluster, and how the client connects to it.</summary>
 public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOptions>
 {
-    /// <summary>
-    /// No timeout needs to be this long. A configuration value of 1 means a day, and its author probably meant a
-    /// second.
-    /// </summary>
-    private static readonly TimeSpan OneDay = TimeSpan.FromDays(1);
-
     /// <summary>
     /// The client URLs of the cluster's members, such as <c>http://127.0.0.1:2379</c>, each with its port. Give all of
     /// them: if one member does not respond, the client tries the next. Without a scheme, an address means https if you
@@ -65,14 +58,16 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
-        Setting.List(nameof(Endpoints), Endpoints),
-        Setting.Duration(nameof(AttemptTimeout), value => AttemptTimeout = value),
-        Setting.Switch(nameof(DiscoverMembers), value => DiscoverMembers = value),
-        Setting.Text(nameof(UserName), value => UserName = value),
-        Setting.Text(nameof(Password), value => Password = value),
-        Setting.Text(nameof(TrustedCaFile), value => TrustedCaFile = value),
-        Setting.Text(nameof(CertificateFile), value => CertificateFile = value),
-        Setting.Text(nameof(KeyFile), value => KeyFile = value),
+        Setting.List(Endpoints).CheckMany(EndpointProblems),
+        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value).Must(
+            time => time > TimeSpan.Zero && time < OptionRules.OneDay,
+            "be positive and shorter than a day; for one second write 00:00:01, not 1"),
+        Setting.Switch(DiscoverMembers, value => DiscoverMembers = value),
+        Setting.Text(UserName, value => UserName = value),
+        Setting.Text(Password, value => Password = value),
+        Setting.Text(TrustedCaFile, value => TrustedCaFile = value),
+        Setting.Text(CertificateFile, value => CertificateFile = value),
+        Setting.Text(KeyFile, value => KeyFile = value),
     ];
 
     void IRotatingCredentials<EtcdOptions>.Follow(Func<EtcdOptions> latest) => Latest = latest;
@@ -83,25 +78,9 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
         return cluster.Candidate(context.Name, context.Options, owned: cluster);
     }
 
-    IEnumerable<string> IOptionTable.Problems()
+    IEnumerable<string> IOptionTable.ProblemsAcrossOptions()
     {
-        if (Endpoints.Count == 0)
-            yield return $"{nameof(Endpoints)}: set at least one endpoint.";
-        foreach (string endpoint in Endpoints)
-        {
-            if (string.IsNullOrWhiteSpace(endpoint))
-                yield return $"{nameof(Endpoints)}: an endpoint is null or empty; set it to an address such as http://127.0.0.1:2379.";
-            else if (endpoint.Contains('@')) // The message does not repeat the endpoint, because it may contain a password.
-                yield return $"{nameof(Endpoints)}: an endpoint must not contain a user or password; "
-                    + $"set {nameof(UserName)} and {nameof(Password)} instead.";
-            else if (!TryReach(endpoint, out _))
-                yield return $"{nameof(Endpoints)}: '{endpoint}' must be an address with a port, such as http://127.0.0.1:2379.";
-        }
-
-        if (AttemptTimeout <= TimeSpan.Zero || AttemptTimeout >= OneDay)
-            yield return $"{nameof(AttemptTimeout)}: {AttemptTimeout} must be positive and shorter than a day; "
-                + "for one second write 00:00:01, not 1.";
-        if (UserName is null != Password is null)
+        if ((UserName is null) != (Password is null))
             yield return $"{nameof(UserName)}, {nameof(Password)}: set both or neither.";
         if (TlsFiles.AreGiven
             && !Endpoints.Any(endpoint => endpoint is not null && TryReach(endpoint, out Uri? url) && url!.Scheme == "https"))
@@ -110,12 +89,6 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
     }
 
     internal SslClientAuthenticationOptions? LoadSecurity() => TlsFiles.AreGiven ? TlsFiles.Load() : null;
-
-    internal static EtcdOptions ThrowIfBroken(EtcdOptions options)
-    {
-        string[] problems = [.. ((IServiceOptions)options).Problems()];
-        return problems.Length == 0 ? options : throw new OptionsValidationException(nameof(EtcdOptions), typeof(EtcdOptions), problems);
-    }
 
     /// <summary>Reads one of the <see cref="Endpoints"/>. As for etcd's own client, a certificate file means TLS.</summary>
     internal bool TryReach(string text, out Uri? endpoint)
@@ -135,6 +108,22 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
             && endpoint.Scheme is "http" or "https"
             && HasPort(url)
             && endpoint is { AbsolutePath: "/", Query: "", Fragment: "", UserInfo: "" };
+    }
+
+    private IEnumerable<string> EndpointProblems(IList<string> endpoints)
+    {
+        if (endpoints.Count == 0)
+            yield return "set at least one endpoint";
+        foreach (string endpoint in endpoints)
+        {
+            if (string.IsNullOrWhiteSpace(endpoint))
+                yield return "an endpoint is null or empty; set it to an address such as http://127.0.0.1:2379";
+            else if (endpoint.Contains('@')) // The message does not repeat the endpoint, because it may contain a password.
+                yield return "an endpoint must not contain a user or password; "
+                    + $"set {nameof(UserName)} and {nameof(Password)} instead";
+            else if (!TryReach(endpoint, out _))
+                yield return $"'{endpoint}' must be an address with a port, such as http://127.0.0.1:2379";
+        }
     }
 
     /// <summary>Whether the text names a port. The parsed URL does not show this.</summary>

@@ -28,8 +28,8 @@ public sealed class LocalOptions : IServiceOptions
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
-        Setting.Text(nameof(Directory), value => Directory = value),
-        Setting.Switch(nameof(OnlyThisMachine), value => OnlyThisMachine = value),
+        Setting.Text(Directory, value => Directory = value).Check(DirectoryProblem),
+        Setting.Switch(OnlyThisMachine, value => OnlyThisMachine = value),
     ];
 
     internal IElectionBackend Connect(ElectionContext context) =>
@@ -38,15 +38,14 @@ public sealed class LocalOptions : IServiceOptions
             new ElectionFolder(Path.GetFullPath(Directory), context.Name, DurableFiles.Instance, OnlyThisMachine),
             MachineClock.Instance);
 
-    IEnumerable<string> IOptionTable.Problems()
+    private static string? DirectoryProblem(string? directory)
     {
-        if (string.IsNullOrWhiteSpace(Directory))
-            yield return $"{nameof(Directory)}: set a directory. A default exists only if XDG_STATE_HOME or a home directory is known.";
-        else if (Directory.Any(char.IsControl))
-            yield return $"{nameof(Directory)}: '{Directory}' must not contain control characters.";
-        else if (Encoding.UTF8.GetByteCount(Path.GetFullPath(Directory)) > ElectionFolder.MaxDirectoryBytes)
-            yield return $"{nameof(Directory)}: '{Directory}' must have at most {ElectionFolder.MaxDirectoryBytes} "
-                + "bytes as a full path, because sockets in it need a short path.";
+        if (string.IsNullOrWhiteSpace(directory))
+            return "set a directory. A default exists only if XDG_STATE_HOME or a home directory is known";
+        if (directory.Any(char.IsControl)) return $"'{directory}' must not contain control characters";
+        if (Encoding.UTF8.GetByteCount(Path.GetFullPath(directory)) <= ElectionFolder.MaxDirectoryBytes) return null;
+        return $"'{directory}' must have at most {ElectionFolder.MaxDirectoryBytes} bytes as a full path, "
+            + "because sockets in it need a short path";
     }
 
     private static string DefaultDirectory()

@@ -25,9 +25,10 @@ public class RecordElectionOptions : IServiceOptions
 
     private protected IReadOnlyList<Setting> CommonSettings =>
     [
-        Setting.Duration(nameof(PollInterval), value => PollInterval = value),
-        Setting.Duration(nameof(AttemptTimeout), value => AttemptTimeout = value),
-        Setting.Switch(nameof(WaitIfMissing), value => WaitIfMissing = value),
+        Setting.Duration(PollInterval, value => PollInterval = value).MustBePollInterval(),
+        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value)
+            .MustBeBetween(TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(5), "a millisecond and five minutes"),
+        Setting.Switch(WaitIfMissing, value => WaitIfMissing = value),
     ];
 
     /// <summary>Returns a copy of the options that all stores have. The caller may then change its own for another election.</summary>
@@ -37,15 +38,6 @@ public class RecordElectionOptions : IServiceOptions
         AttemptTimeout = AttemptTimeout,
         WaitIfMissing = WaitIfMissing,
     };
-
-    IEnumerable<string> IOptionTable.Problems() => CommonProblems();
-
-    private protected IEnumerable<string> CommonProblems()
-    {
-        foreach (string broken in OptionRules.PollInterval(PollInterval)) yield return broken;
-        if (AttemptTimeout < TimeSpan.FromMilliseconds(1) || AttemptTimeout > TimeSpan.FromMinutes(5))
-            yield return $"{nameof(AttemptTimeout)}: {AttemptTimeout} must be between a millisecond and five minutes.";
-    }
 
     IEnumerable<string> IServiceOptions.ProblemsOf(string election, LeaderElectionOptions options)
     {

@@ -6,8 +6,6 @@ namespace Tenure;
 /// <summary>The ZooKeeper ensemble, the client's credentials and its timeouts.</summary>
 public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<ZooKeeperOptions>
 {
-    private static readonly TimeSpan OneDay = TimeSpan.FromDays(1);
-
     /// <summary>
     /// The ensemble's servers, and the path of a znode if the elections are not below the root:
     /// <c>host:2181,host:2181/path</c>. Name all servers: if one does not respond, the client tries the next.
@@ -59,15 +57,16 @@ public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<Zoo
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
-        Setting.Text(nameof(ConnectString), value => ConnectString = value),
-        Setting.Duration(nameof(AttemptTimeout), value => AttemptTimeout = value),
-        Setting.Text(nameof(AuthScheme), value => AuthScheme = value),
-        Setting.Text(nameof(AuthData), value => AuthData = value),
-        Setting.Choice<ZooKeeperAccess>(nameof(Access), value => Access = value),
-        Setting.Switch(nameof(UseTls), value => UseTls = value),
-        Setting.Text(nameof(TrustedCaFile), value => TrustedCaFile = value),
-        Setting.Text(nameof(CertificateFile), value => CertificateFile = value),
-        Setting.Text(nameof(KeyFile), value => KeyFile = value),
+        Setting.Text(ConnectString, value => ConnectString = value).Check(ConnectStringProblem),
+        Setting.Duration(AttemptTimeout, value => AttemptTimeout = value)
+            .MustBePositive().MustBeShorterThanADay("for one second write 00:00:01, not 1"),
+        Setting.Text(AuthScheme, value => AuthScheme = value).Check(SchemeProblem),
+        Setting.Text(AuthData, value => AuthData = value),
+        Setting.Choice<ZooKeeperAccess>(Access, value => Access = value).MustBeDefined(),
+        Setting.Switch(UseTls, value => UseTls = value),
+        Setting.Text(TrustedCaFile, value => TrustedCaFile = value),
+        Setting.Text(CertificateFile, value => CertificateFile = value),
+        Setting.Text(KeyFile, value => KeyFile = value),
     ];
 
     void IRotatingCredentials<ZooKeeperOptions>.Follow(Func<ZooKeeperOptions> latest) => Latest = latest;
@@ -75,32 +74,23 @@ public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<Zoo
     internal IElectionBackend Connect(ElectionContext context) =>
         new ZooKeeperElectionBackend(context.Name, context.Options, this, context.Runtime, context.Logger);
 
-    IEnumerable<string> IOptionTable.Problems()
+    /// <summary>The messages do not repeat the credentials, because they are secret.</summary>
+    IEnumerable<string> IOptionTable.ProblemsAcrossOptions()
     {
-        if (ConnectString is null)
-            yield return $"{nameof(ConnectString)}: set the servers, such as host:2181,host:2181/path.";
-        else if (ZooKeeperAddress.TryParse(ConnectString, out _) is { } problem)
-            yield return $"{nameof(ConnectString)}: {problem}.";
-        if (AttemptTimeout <= TimeSpan.Zero)
-            yield return $"{nameof(AttemptTimeout)}: {AttemptTimeout} must be positive.";
-        if (AttemptTimeout >= OneDay)
-            yield return $"{nameof(AttemptTimeout)}: {AttemptTimeout} must be shorter than a day; for one second write 00:00:01, not 1.";
-        foreach (string unknown in ProblemsOfIdentity()) yield return unknown;
+        if (AuthData is not null && AuthScheme == "digest" && AuthData.IndexOf(':', StringComparison.Ordinal) < 1)
+            yield return $"{nameof(AuthData)}: the scheme digest needs a user and a password with a colon between them.";
+        if (Access == ZooKeeperAccess.Creator && AuthData is null && CertificateFile is null)
+            yield return $"{nameof(Access)}: {Access} needs {nameof(AuthData)} or {nameof(CertificateFile)} to identify the creator.";
         if (TlsFiles.AreGiven && !UseTls)
             yield return $"{nameof(TrustedCaFile)}, {nameof(CertificateFile)}, {nameof(KeyFile)}: these options need {nameof(UseTls)}.";
         foreach (string broken in TlsFiles.Problems()) yield return broken;
     }
 
-    /// <summary>The messages do not repeat the credentials, because they are secret.</summary>
-    private IEnumerable<string> ProblemsOfIdentity()
-    {
-        if (string.IsNullOrEmpty(AuthScheme) || !AuthScheme.All(char.IsAsciiLetterOrDigit))
-            yield return $"{nameof(AuthScheme)}: the name of a scheme has only letters and digits, such as digest.";
-        if (AuthData is not null && AuthScheme == "digest" && AuthData.IndexOf(':', StringComparison.Ordinal) < 1)
-            yield return $"{nameof(AuthData)}: the scheme digest needs a user and a password with a colon between them.";
-        if (!Enum.IsDefined(Access))
-            yield return $"{nameof(Access)}: {Access} must be {ZooKeeperAccess.Anyone} or {ZooKeeperAccess.Creator}.";
-        if (Access == ZooKeeperAccess.Creator && AuthData is null && CertificateFile is null)
-            yield return $"{nameof(Access)}: {Access} needs {nameof(AuthData)} or {nameof(CertificateFile)} to identify the creator.";
-    }
+    private static string? ConnectStringProblem(string? text) =>
+        text is null ? "set the servers, such as host:2181,host:2181/path" : ZooKeeperAddress.TryParse(text, out _);
+
+    private static string? SchemeProblem(string? scheme) =>
+        string.IsNullOrEmpty(scheme) || !scheme.All(char.IsAsciiLetterOrDigit)
+            ? "the name of a scheme has only letters and digits, such as digest"
+            : null;
 }

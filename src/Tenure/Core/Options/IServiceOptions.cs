@@ -11,6 +11,6 @@ internal interface IServiceOptions : IOptionTable
     /// <summary>One sentence for each rule of this service that the election's name or the candidate's options break.</summary>
     IEnumerable<string> ProblemsOf(string election, LeaderElectionOptions options) => [];
 
-    /// <summary>One sentence for each option that keeps the seats of a group from being separate elections.</summary>
-    IEnumerable<string> GroupProblems() => [];
+    /// <summary>One sentence for each option that fits only one election, if these options must serve several.</summary>
+    IEnumerable<string> ProblemsIfShared() => [];
 }

@@ -5,8 +5,7 @@ namespace Tenure;
 
 /// <summary>
 /// Reads options from a configuration. It refuses unknown keys and invalid values, because otherwise a user would
-/// notice the missing option only when it matters. Each class of options lists its settings itself. The framework's
-/// binder would find them by reflection, which may not work in a native program.
+/// notice the missing option only when it matters.
 /// </summary>
 internal static class SettingsReader
 {
@@ -14,25 +13,29 @@ internal static class SettingsReader
     /// valid.</exception>
     public static void Apply(string election, IConfiguration configuration, IOptionTable options)
     {
-        IEnumerable<string> problems = Missing(configuration) is { } path
-            ? [$"the configuration has no section {path}."]
-            : configuration.GetChildren().Select(section => Problem(section, options.Settings, options.Title)).OfType<string>();
+        IReadOnlyList<Setting> rows = options.Settings;
+        IEnumerable<string> problems = configuration is IConfigurationSection whole && IsMissing(whole)
+            ? [ProblemOfMissing(whole)]
+            : configuration.GetChildren().Select(Read).OfType<string>();
         BrokenOptionsException.ThrowIfAny(election, options, problems);
+
+        string? Read(IConfigurationSection section)
+        {
+            Setting? row = rows.FirstOrDefault(known => known.Key.Equals(section.Key, StringComparison.OrdinalIgnoreCase));
+            if (row is null) return $"{section.Path} is not an option of {options.Title}; there are {KeysOf(options)}.";
+            if (!section.Exists()) return null; // Null: the option is not set.
+            return row.TryRead(section) ? null : options.ProblemOfValue(section, row);
+        }
     }
 
-    /// <summary>
-    /// Returns the path of a section that does not exist, for example because of a typing error. Returns null if the
-    /// section exists, even if it is empty.
-    /// </summary>
-    private static string? Missing(IConfiguration configuration) =>
-        configuration is IConfigurationSection section && !section.Exists()
-            && !(section is ConfigurationSection own && own.TryGetValue(null, out _)) ? section.Path : null;
+    public static string KeysOf(IOptionTable options) => string.Join(", ", options.Settings.Select(row => row.Key));
 
-    private static string? Problem(IConfigurationSection section, IReadOnlyList<Setting> settings, string owner)
+    public static string ProblemOfMissing(IConfigurationSection section) => $"the configuration has no section {section.Path}.";
+
+    /// <summary>An empty section is not missing, although the framework says that it does not exist.</summary>
+    private static bool IsMissing(IConfigurationSection section)
     {
-        if (settings.FirstOrDefault(known => known.Key.Equals(section.Key, StringComparison.OrdinalIgnoreCase)) is not { } setting)
-            return $"{section.Path} is not an option of {owner}; there are {string.Join(", ", settings.Select(known => known.Key))}.";
-        if (section.Value is null && !section.GetChildren().Any()) return null; // Null: the option is not set.
-        return setting.Read(section) ? null : $"{section.Path}: '{section.Value}' must be {setting.Rule}.";
+        bool isDeclared = section is ConfigurationSection own && own.TryGetValue(null, out _);
+        return !isDeclared && !section.Exists();
     }
 }

@@ -40,7 +40,7 @@ internal static class OptionsRegistration
         string name = builder.Name;
         ArgumentNullException.ThrowIfNull(configure);
         Register(builder, configure, (provider, service) =>
-            ProblemsOfElection(provider, name, service).Concat(builder.IsGroup ? service.GroupProblems() : []));
+            ProblemsOfElection(provider, name, service).Concat(builder.IsGroup ? service.ProblemsIfShared() : []));
         builder.Services.TryAddSingleton<SharedOptionsFactory<TOptions>>();
         // Reading the options validates them. A test that has moved the elections to memory may not have the settings.
         builder.Services.AddOptions<LeaderElectionBuilder.StartupCheck>(name).ValidateOnStart().Configure<IServiceProvider>((_, provider) =>

@@ -28,9 +28,11 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
     IReadOnlyList<Setting> IOptionTable.Settings =>
     [
         .. CommonSettings,
-        Setting.Text(nameof(Table), value => Table = value),
-        Setting.Switch(nameof(CreateTable), value => CreateTable = value),
-        Setting.Choice<SqlDialect>(nameof(Dialect), value => Dialect = value),
+        Setting.Text(Table, value => Table = value)
+            .Must(name => name is not null && FenceTable.IsName(name), "be table or schema.table, with letters, digits and _"),
+        Setting.Switch(CreateTable, value => CreateTable = value),
+        Setting.Choice<SqlDialect>(Dialect, value => Dialect = value).Check(dialect =>
+            dialect is null || Enum.IsDefined(dialect.Value) ? null : $"{dialect} is not a value of {nameof(SqlDialect)}"),
     ];
 
     /// <summary>Returns a copy. The caller may then change its own options for another election.</summary>
@@ -47,15 +49,6 @@ public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
         {
             Reservation = name == election ? connection.Reserve() : null,
         };
-    }
-
-    IEnumerable<string> IOptionTable.Problems()
-    {
-        foreach (string problem in CommonProblems()) yield return problem;
-        if (Table is null || !FenceTable.IsName(Table))
-            yield return $"{nameof(Table)}: '{Table}' must be table or schema.table, with letters, digits and _.";
-        if (Dialect is { } dialect && !Enum.IsDefined(dialect))
-            yield return $"{nameof(Dialect)}: {dialect} is not a value of {nameof(SqlDialect)}.";
     }
 
     internal IElectionBackend Connect(ElectionContext context, ReservedConnection connection) =>
