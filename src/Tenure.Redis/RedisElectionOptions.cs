@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Options;
 using StackExchange.Redis;
 using Tenure.Redis;
@@ -5,7 +6,7 @@ using Tenure.Redis;
 namespace Tenure;
 
 /// <summary>Where Redis or Valkey holds an election, and how a candidate uses it.</summary>
-public sealed class RedisElectionOptions : RecordElectionOptions
+public sealed class RedisElectionOptions : RecordElectionOptions, IServiceOptions
 {
     /// <summary>
     /// Creates the default options. <see cref="RecordElectionOptions.WaitIfMissing"/> is on, because Redis can lose a
@@ -36,20 +37,41 @@ public sealed class RedisElectionOptions : RecordElectionOptions
     /// <summary>The number of the database; by default that of the connection.</summary>
     public int? Database { get; set; }
 
-    /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
-    internal void Validate(string election)
+    string IServiceOptions.Service => "Redis";
+
+    IReadOnlyList<Setting> IOptionTable.Settings => [.. OwnSettings, .. CommonSettings];
+
+    private IReadOnlyList<Setting> OwnSettings =>
+    [
+        Setting.Text(ConnectionString, value => ConnectionString = value)
+            .Check(text => text is null || Connection is not null ? null : RedisConnectionString.Problem(text)),
+        Setting.Text(KeyPrefix, value => KeyPrefix = value).Check(prefix =>
+            prefix is null || prefix.Any(char.IsControl) ? "it must not be null or contain control characters" : null),
+        Setting.WholeNumber(Database, value => Database = value).Must(number => number is null or >= 0, "not be negative"),
+    ];
+
+    string IOptionTable.ProblemOfValue(IConfigurationSection section, Setting row) => section.Value is null
+        ? $"{section.Path} must be a single value."
+        : $"{section.Path}: '{section.Value}' must be {row.Syntax}.";
+
+    /// <exception cref="OptionsValidationException">The section is missing, or a key or a value is wrong.</exception>
+    internal void Read(string election, IConfiguration configuration)
     {
-        if (Problems().ToList() is { Count: > 0 } problems) throw Invalid(election, problems);
+        if (configuration is IConfigurationSection section)
+            BrokenOptionsException.ThrowIfAny(election, this, SectionProblems(section));
+        SettingsReader.Apply(election, configuration, this);
     }
 
-    internal static OptionsValidationException Invalid(string election, IEnumerable<string> problems) =>
-        new InvalidOptions(election, problems.Select(problem => $"Election '{election}', Redis: {problem}"));
+    /// <summary>Checks the options that only Redis has. The election on its records checks the inherited ones.</summary>
+    /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
+    internal void Validate(string election) => BrokenOptionsException.ThrowIfAny(
+        election, this, [.. ConnectionProblems(), .. OwnSettings.SelectMany(row => row.Problems())]);
 
     /// <summary>Opens the record with a given name. The options are valid.</summary>
     internal RedisRecord Open(RedisConnection connection, string name, bool ownsConnection = false) =>
         new(connection, Database ?? -1, KeyPrefix + name, WaitIfMissing, ownsConnection);
 
-    private IEnumerable<string> Problems()
+    private IEnumerable<string> ConnectionProblems()
     {
         if (Connection is null && ConnectionString is null)
         {
@@ -59,17 +81,13 @@ public sealed class RedisElectionOptions : RecordElectionOptions
 
         if (Connection is not null && ConnectionString is not null)
             yield return $"set either {nameof(ConnectionString)} or {nameof(Connection)}, not both.";
-        else if (ConnectionString is not null && RedisConnectionString.Problem(ConnectionString) is { } problem)
-            yield return $"{nameof(ConnectionString)}: {problem}.";
-        if (KeyPrefix is null || KeyPrefix.Any(char.IsControl))
-            yield return $"{nameof(KeyPrefix)}: it must not be null or contain control characters.";
-        if (Database < 0) yield return $"{nameof(Database)}: {Database} must not be negative.";
     }
 
-    /// <summary>A host prints the exception twice, and the stack traces would hide the line that matters.</summary>
-    private sealed class InvalidOptions(string election, IEnumerable<string> problems)
-        : OptionsValidationException(election, typeof(RedisElectionOptions), problems)
+    /// <summary>A section without keys must not select the container's multiplexer, which may reach another server.</summary>
+    private IEnumerable<string> SectionProblems(IConfigurationSection section)
     {
-        public override string? StackTrace => null;
+        if (!section.Exists()) yield return SettingsReader.ProblemOfMissing(section);
+        if (!string.IsNullOrEmpty(section.Value))
+            yield return $"{section.Path} must be a section with the keys {SettingsReader.KeysOf(this)}, not a text.";
     }
 }

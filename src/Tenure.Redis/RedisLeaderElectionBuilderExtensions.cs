@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Options;
 using StackExchange.Redis;
 using Tenure;
 using Tenure.Redis;
@@ -44,7 +43,7 @@ public static class RedisLeaderElectionBuilderExtensions
     public static LeaderElectionBuilder UseRedis(this LeaderElectionBuilder builder, IConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
-        return builder.Register(connection: null, redis => RedisSettings.Apply(builder.Name, configuration, redis));
+        return builder.Register(connection: null, redis => redis.Read(builder.Name, configuration));
     }
 
     /// <summary>Uses this multiplexer.</summary>
@@ -86,7 +85,7 @@ public static class RedisLeaderElectionBuilderExtensions
                 if (connection is not null)
                 {
                     redis.Connection = connection(services)
-                        ?? throw RedisElectionOptions.Invalid(name, ["the function given to UseRedis returned null."]);
+                        ?? throw BrokenOptionsException.Of(name, redis, ["the function given to UseRedis returned null."]);
                 }
 
                 configure?.Invoke(redis);
@@ -99,18 +98,16 @@ public static class RedisLeaderElectionBuilderExtensions
         // The host evaluates these options at its start, and with them the ones above.
         builder.Services.AddOptions<RecordElectionOptions>(name).Configure<IServiceProvider>((records, services) =>
         {
-            RedisElectionOptions redis = OptionsOf(services);
-            (records.PollInterval, records.AttemptTimeout) = (redis.PollInterval, redis.AttemptTimeout);
+            RedisElectionOptions redis = services.OptionsOf<RedisElectionOptions>(name);
+            records.PollInterval = redis.PollInterval;
+            records.AttemptTimeout = redis.AttemptTimeout;
             records.WaitIfMissing = redis.WaitIfMissing;
         });
         return builder.UseRecords((services, record) =>
         {
-            RedisElectionOptions redis = OptionsOf(services);
+            RedisElectionOptions redis = services.OptionsOf<RedisElectionOptions>(name);
             return redis.Open(services.GetRequiredService<HostConnections>().For(redis), record);
         });
-
-        RedisElectionOptions OptionsOf(IServiceProvider services) =>
-            services.GetRequiredService<IOptionsMonitor<RedisElectionOptions>>().Get(name);
     }
 
     /// <summary>The host's connections: one for each connection string, and for each multiplexer of the application.</summary>

@@ -12,9 +12,12 @@ internal sealed class BrokenOptionsException(string? election, Type options, IEn
 {
     public override string? StackTrace => null;
 
+    public static BrokenOptionsException Of(string election, IOptionTable options, IEnumerable<string> problems) =>
+        new(election, options.GetType(), [.. problems.Select(problem => $"{options.Subject(election)}: {problem}")]);
+
     public static void ThrowIfAny(string election, IOptionTable options, IEnumerable<string> problems)
     {
-        string[] messages = [.. problems.Select(problem => $"{options.Subject(election)}: {problem}")];
-        if (messages.Length > 0) throw new BrokenOptionsException(election, options.GetType(), messages);
+        string[] found = [.. problems];
+        if (found.Length > 0) throw Of(election, options, found);
     }
 }
