@@ -13,8 +13,8 @@ public sealed class RefusedDeposalTests
     {
         LeaderInfo first = new("a", 1);
         StandInStore store = new(first, new LeaderInfo("a", tokenAfterChange));
-        using LeaseElectionBackend<Snapshot> backend = new(
-            "work", store, TimeSpan.FromMinutes(1), ElectionRuntime.Of(TimeProvider.System), NullLogger.Instance);
+        ElectionContext context = new("work", new LeaderElectionOptions(), ElectionRuntime.Of(TimeProvider.System), NullLogger.Instance);
+        using LeaseElectionBackend<Snapshot> backend = new(context, store);
 
         (await backend.DeposeAsync(CancellationToken.None)).ShouldBe(first);
 

@@ -15,7 +15,8 @@ public sealed class RefusedWatchTests
         StandInChannel etcd = new() { Snapshots = 5 };
         using EtcdClient client = new([etcd], TimeSpan.FromSeconds(1), runtime, NullLogger.Instance);
         LeaseShare share = new EtcdLeases(client, runtime, NullLogger.Instance).Join("nightly", TimeSpan.FromSeconds(10));
-        EtcdElectionSession session = new(client, "nightly", "me", share, new Backoff(TimeSpan.FromSeconds(1), runtime));
+        ElectionContext context = new("nightly", new LeaderElectionOptions { CandidateId = "me" }, runtime, NullLogger.Instance);
+        EtcdElectionSession session = new(context, client, share);
 
         // The stand-in responses at once, so whoever does not pause has seen it all when this returns.
         Task removed = session.WaitForRemovalAsync(CancellationToken.None);

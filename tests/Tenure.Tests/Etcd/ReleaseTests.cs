@@ -15,7 +15,8 @@ public sealed class ReleaseTests : IDisposable
         ElectionRuntime runtime = ElectionRuntime.Of(TimeProvider.System);
         _client = new EtcdClient([_channel], TimeSpan.FromMilliseconds(1), runtime, NullLogger.Instance);
         LeaseShare share = new EtcdLeases(_client, runtime, NullLogger.Instance).Join("nightly", TimeSpan.FromSeconds(10));
-        _session = new EtcdElectionSession(_client, "nightly", "me", share, new Backoff(TimeSpan.FromMilliseconds(1), runtime));
+        ElectionContext context = new("nightly", new LeaderElectionOptions { CandidateId = "me" }, runtime, NullLogger.Instance);
+        _session = new EtcdElectionSession(context, _client, share);
     }
 
     public void Dispose() => _client.Dispose();
