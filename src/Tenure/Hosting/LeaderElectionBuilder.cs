@@ -138,7 +138,7 @@ public sealed partial class LeaderElectionBuilder
     private LeaderElectionBuilder AddService()
     {
         if (!_hasService)
-            Services.AddSingleton<IHostedService>(provider => new LeaderService(provider.GetRequiredKeyedService<HostedElection>(Name)));
+            Services.AddSingleton<IHostedService>(provider => new WorkloadService(provider.GetRequiredKeyedService<HostedElection>(Name)));
         _hasService = true;
         return this;
     }

@@ -47,7 +47,7 @@ internal sealed class LeadershipRun(HostedElection hosted, Leadership leadership
         CancellationToken lost = ended.Token;
         foreach (IFence fence in hosted.Fences)
         {
-            if (!await TryAsync(() => RaiseTimeout.RaiseAsync(fence, leadership.Token, _time, lost), ended)) return false;
+            if (!await TryAsync(() => FenceRaise.RaiseAsync(fence, leadership.Token, _time, lost), ended)) return false;
         }
 
         bool[] returned = [];

@@ -219,7 +219,7 @@ public sealed class GroupFaultTests
 
     private static async Task<string> RefusalAsync(GroupHost refused)
     {
-        Task run = refused.Host.Services.GetServices<IHostedService>().OfType<LeaderService>().Single().ExecuteTask!;
+        Task run = refused.Host.Services.GetServices<IHostedService>().OfType<WorkloadService>().Single().ExecuteTask!;
         LeaderElectionException refusal = await Should.ThrowAsync<LeaderElectionException>(() => run.WaitAsync(Eventually.Deadline));
         int exitCode = Environment.ExitCode;
         Environment.ExitCode = 0;

@@ -134,7 +134,7 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
         FencingToken[] tokens = [.. batch.Where(run => run.Leadership.LossReason is null).Select(run => run.Leadership.Token)];
         if (tokens.Length == 0) return [];
         Task<IReadOnlyList<FenceRefusedException>>? raise = null;
-        await RaiseTimeout.RunAsync(
+        await FenceRaise.RunAsync(
             fence.Group, limited => raise = fence.RaiseAsync(tokens, limited), runner.Election.Runtime.Time, seat.Lost);
         return await raise!;
     }

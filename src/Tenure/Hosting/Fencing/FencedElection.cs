@@ -53,7 +53,7 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
         try
         {
             foreach (IFence fence in FencesOf(Name))
-                await RaiseTimeout.RaiseAsync(fence, leadership.Token, election.Runtime.Time, cancellationToken);
+                await FenceRaise.RaiseAsync(fence, leadership.Token, election.Runtime.Time, cancellationToken);
         }
         catch
         {

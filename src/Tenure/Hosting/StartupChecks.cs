@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Tenure;
 
 /// <summary>Finds at a host's startup what would make every leadership of an election fail.</summary>
-internal static class LeaderStartupCheck
+internal static class StartupChecks
 {
     /// <summary>A resource that is down must not delay the host. Each leadership checks its fences again.</summary>
     private static readonly TimeSpan FenceTimeout = TimeSpan.FromSeconds(5);

@@ -1,7 +1,7 @@
 namespace Tenure;
 
 /// <summary>Limits the raise of a fence. One that hangs would keep the lease, so the work would run on no replica.</summary>
-internal static class RaiseTimeout
+internal static class FenceRaise
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 

@@ -8,7 +8,7 @@ namespace Tenure;
 /// Runs the workload of one registration as long as the host runs. Its works may need any other hosted service, such as a
 /// message bus or a migration. So it begins after all of them have started, and ends before any of them stops.
 /// </summary>
-internal sealed class LeaderService(HostedElection hosted) : BackgroundService, IHostedLifecycleService
+internal sealed class WorkloadService(HostedElection hosted) : BackgroundService, IHostedLifecycleService
 {
     /// <summary>
     /// Another service may wait in its <c>StartAsync</c> for the leader's work. The campaign then begins after this
@@ -26,15 +26,15 @@ internal sealed class LeaderService(HostedElection hosted) : BackgroundService, 
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        LeaderStartupCheck.CheckBackend(hosted);
-        LeaderStartupCheck.CheckWorkload(hosted);
+        StartupChecks.CheckBackend(hosted);
+        StartupChecks.CheckWorkload(hosted);
         _started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         return Task.CompletedTask;
     }
 
     public async Task StartedAsync(CancellationToken cancellationToken)
     {
-        await Task.WhenAll(_fences.Select(fence => LeaderStartupCheck.CheckFenceAsync(hosted, fence, cancellationToken)));
+        await Task.WhenAll(_fences.Select(fence => StartupChecks.CheckFenceAsync(hosted, fence, cancellationToken)));
         _started?.TrySetResult();
     }
 
