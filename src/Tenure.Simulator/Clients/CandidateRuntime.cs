@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tenure.Simulator.Clocks;
 using Tenure.Simulator.Hosts;
 using Tenure.Takeover;
@@ -28,6 +29,8 @@ internal sealed class CandidateRuntime(SimulatedTime time, ProcessTasks tasks, R
     public override Task<T> RunBlocking<T>(Func<T> work) => Run(work);
 
     public override void StartWork(Func<Task> work) => _ = Run(work);
+
+    public override ConfiguredTaskAwaitable SwitchToThreadPool() => Task.CompletedTask.ConfigureAwait(continueOnCapturedContext: true);
 
     public override Task CancelWorkAsync(CancellationTokenSource source) => CancelAsync(source);
 

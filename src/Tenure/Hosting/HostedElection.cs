@@ -15,7 +15,7 @@ internal sealed class HostedElection(Registration registration, IServiceProvider
     /// <summary>The host's root services.</summary>
     public IServiceProvider Services => services;
 
-    public LeaderElection Election => services.Election(Name);
+    public LeaderElection Election => field ??= services.Election(Name);
 
     /// <summary>Creates the scopes of the works.</summary>
     public WorkServices WorkServices { get; } = new(registration, services);

@@ -2,7 +2,7 @@ namespace Tenure;
 
 /// <summary>
 /// A kind of work that a host runs under one name. It obtains leaderships, and runs the user's code under each of them with a
-/// <c>WorkRun</c>. It belongs to a <see cref="Registration"/>, so it keeps no state of a running host.
+/// <see cref="WorkRun"/>. It belongs to a <see cref="Registration"/>, so it keeps no state of a running host.
 /// </summary>
 internal interface IWorkload
 {

@@ -140,12 +140,6 @@ internal sealed class ElectionJournal(ElectionContext context)
         Health.WorkFailed($"the work reported no progress for {timeout}", timeout);
     }
 
-    public void WorkStillRuns(long token, TimeSpan grace)
-    {
-        _log.WorkStillRuns(Name, token, grace);
-        Health.WorkHangs($"the work of token {token} was cancelled, but is still running");
-    }
-
     /// <summary>A fence has refused a token of this candidate. That is a problem only if its leadership still lasts.</summary>
     public void Refused(FencingToken token, FenceProblem problem, FenceStatus fence)
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Tenure.Takeover;
 
 namespace Tenure;
@@ -87,6 +88,9 @@ internal partial class ElectionRuntime(TimeProvider time, TaskScheduler tasks, R
     /// <remarks>The work must handle its own exceptions. It gets no task, which would take memory for as long as it runs.</remarks>
     public virtual void StartWork(Func<Task> work) =>
         ThreadPool.UnsafeQueueUserWorkItem(static start => _ = start(), work, preferLocal: false);
+
+    /// <summary>Continues the calling method on the thread pool, with its context, so that it can call the user's code.</summary>
+    public virtual ConfiguredTaskAwaitable SwitchToThreadPool() => Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
     /// <summary>
     /// Cancels the source at once, and leaves its callbacks to the thread pool. Unlike <see cref="CancelAsync"/>, this is cheap

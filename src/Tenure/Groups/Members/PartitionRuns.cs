@@ -132,10 +132,6 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
     private async Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(IGroupFence fence, PartitionRun[] batch)
     {
         FencingToken[] tokens = [.. batch.Where(run => run.Leadership.LossReason is null).Select(run => run.Leadership.Token)];
-        if (tokens.Length == 0) return [];
-        Task<IReadOnlyList<FenceRefusedException>>? raise = null;
-        await FenceRaise.RunAsync(
-            fence.Group, limited => raise = fence.RaiseAsync(tokens, limited), runner.Election.Runtime.Time, seat.Lost);
-        return await raise!;
+        return tokens.Length == 0 ? [] : await FenceRaise.RaiseAsync(fence, tokens, runner.Election.Runtime, seat.Lost);
     }
 }

@@ -52,8 +52,7 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
         if (await campaign is not { } leadership) return null;
         try
         {
-            foreach (IFence fence in FencesOf(Name))
-                await FenceRaise.RaiseAsync(fence, leadership.Token, election.Runtime.Time, cancellationToken);
+            await FenceRaise.RaiseAsync(FencesOf(Name), leadership.Token, election.Runtime, cancellationToken);
         }
         catch
         {

@@ -13,7 +13,7 @@ namespace Tenure;
 /// <param name="leadership">The work's leadership.</param>
 /// <param name="root">The first scope of the leadership; null for that scope.</param>
 internal sealed class WorkScope(WorkServices services, AsyncServiceScope container, Leadership leadership, WorkScope? root)
-    : IKeyedServiceProvider, IServiceScope, IServiceScopeFactory, IAsyncDisposable
+    : IKeyedServiceProvider, IServiceScope, IServiceScopeFactory, IWorkScopeFactory, IAsyncDisposable
 {
     private readonly Lock _gate = new();
 
@@ -27,6 +27,8 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     private WorkScope Root => root ?? this;
 
     public IServiceScope CreateScope() => services.CreateScope(leadership, Root);
+
+    WorkScope IWorkScopeFactory.CreateScope(Leadership leadership) => services.CreateScope(leadership, Root);
 
     public object? GetService(Type serviceType) => GetKeyedService(serviceType, serviceKey: null);
 

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Tenure;
 
 /// <summary>Decides how the works of one election get the host's services: see docs/dev/adr/0048.</summary>
-internal sealed class WorkServices(Registration election, IServiceProvider host)
+internal sealed class WorkServices(Registration election, IServiceProvider host) : IWorkScopeFactory
 {
     private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, bool> _examined = new(concurrencyLevel: 1, capacity: 0);
@@ -24,9 +24,11 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
 
     private string FencedNames => string.Join(", ", election.Bindings.Select(binding => binding.Name));
 
+    public WorkScope CreateScope(Leadership leadership) => CreateScope(leadership, root: null);
+
     /// <param name="leadership">The leadership that the scope's services carry.</param>
     /// <param name="root">The first scope of that leadership; null to create it.</param>
-    public WorkScope CreateScope(Leadership leadership, WorkScope? root = null)
+    public WorkScope CreateScope(Leadership leadership, WorkScope? root)
     {
         leadership.Token.Hosted ??= new(leadership);
         return new(this, host.CreateAsyncScope(), leadership, root);
