@@ -40,7 +40,7 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
         {
             await new DepositionNotice(election).WaitForFormerAsync(leadership, stop.Token);
             await runner.RunAsync(
-                leadership, (tick, end) => Task.Run(() => command.RunAsync(tick, leadership, end, stopping), default), stop.Token);
+                leadership, (run, tick) => run.ExecuteAsync(end => command.RunAsync(tick, leadership, end, stopping)), stop.Token);
             if (stop.IsCancellationRequested) return;
             // The runner can notice that the deadline has passed before the leadership has its reason.
             string reason = (leadership.LossReason ?? LossReason.DeadlinePassed).InWords(leadership);

@@ -103,7 +103,8 @@ internal sealed class ScheduleCandidate : RecordProcess
         try
         {
             _checker.Runs.Database.Raise(leadership.Token);
-            await runner.RunAsync(leadership, (tick, cancelled) => WorkAsync(tick, leadership, cancelled), _stopping.Token);
+            await runner.RunAsync(
+                leadership, (run, tick) => run.ExecuteAsync(cancelled => WorkAsync(tick, leadership, cancelled)), _stopping.Token);
         }
         catch (FenceRefusedException)
         {

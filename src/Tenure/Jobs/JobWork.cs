@@ -44,14 +44,11 @@ internal sealed record JobWork : LeaderWork
             // The runner can notice a loss before the host does. The host should not report that the work has returned.
             await Task.Delay(TimeSpan.FromSeconds(1), stopping);
 
-            Task RunTickAsync(Tick tick, CancellationToken lost) => Task.Run(
-                async () =>
-                {
-                    TickUses.Track(tick);
-                    await using AsyncServiceScope scope = ((IServiceProvider)services).CreateAsyncScope();
-                    await work(scope.ServiceProvider, tick, leadership, lost);
-                },
-                CancellationToken.None);
+            Task<WorkOutcome> RunTickAsync(WorkRun run, Tick tick)
+            {
+                TickUses.Track(tick);
+                return run.ExecuteAsync(services, (scope, lost) => work(scope, tick, leadership, lost));
+            }
         }
     }
 

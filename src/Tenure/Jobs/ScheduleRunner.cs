@@ -3,6 +3,9 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
+/// <summary>Passes the code of one tick to its run.</summary>
+internal delegate Task<WorkOutcome> TickWork(WorkRun run, Tick tick);
+
 /// <summary>
 /// Runs a job's ticks while its candidate leads. It carries out the steps of the pure <see cref="JobScheduler"/>, and is
 /// the same for a host, the command line and the simulator.
@@ -53,15 +56,14 @@ internal sealed class ScheduleRunner
     private long Now => Timetable.Now(_clock);
 
     /// <summary>How late a tick may start before it counts as missed. A takeover must fit into this time.</summary>
-    public static TimeSpan GraceOf(LeaderElectionOptions options) =>
-        options.LeaseDuration * 2 > MinGrace ? options.LeaseDuration * 2 : MinGrace;
+    public static TimeSpan GraceOf(LeaderElectionOptions options) => (options.LeaseDuration * 2).AtLeast(MinGrace);
 
     /// <summary>Returns when the leadership has ended or <paramref name="stopping"/> is cancelled, and no run is left.</summary>
     /// <param name="leadership">The caller resigns afterwards.</param>
-    /// <param name="work">Runs one tick, and must not block. Its token is cancelled when the run has to end.</param>
+    /// <param name="work">Runs one tick.</param>
     /// <param name="stopping">No tick starts after this. The present run may go on for the drain timeout.</param>
     /// <exception cref="LeaderElectionException">The record cannot be used, and a retry cannot help.</exception>
-    public async Task RunAsync(Leadership leadership, Func<Tick, CancellationToken, Task> work, CancellationToken stopping)
+    public async Task RunAsync(Leadership leadership, TickWork work, CancellationToken stopping)
     {
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(stopping, leadership.Lost);
         JobScheduler scheduler = new(_plan, leadership.Token.Number, leadership.Token.Holder, _ended);
@@ -81,7 +83,7 @@ internal sealed class ScheduleRunner
                     if (await WaitForChangeAsync(seen!, until, stop.Token)) seen = null;
                     break;
                 case ScheduleStep.Yield(long higher):
-                    if (await OutlastAsync(stop.Token)) scheduler.Outlasted(higher);
+                    if (await _election.Runtime.TryDelayAsync(_election.Options.LeaseDuration, stop.Token)) scheduler.Outlasted(higher);
                     seen = null;
                     break;
                 default:
@@ -106,10 +108,7 @@ internal sealed class ScheduleRunner
                 {
                     seen ??= await _record.ReadAsync(givenUp.Token);
                     _journal.Observed(seen.State, leadership.Token.Number);
-                    LeadershipPhase phase = leadership.Remaining == TimeSpan.Zero ? LeadershipPhase.Lost
-                        : stop.IsCancellationRequested ? LeadershipPhase.Stopping
-                        : LeadershipPhase.Leading;
-                    ScheduleStep step = scheduler.Decide(seen.State, Now, phase);
+                    ScheduleStep step = scheduler.Decide(seen.State, Now, PhaseOf(leadership, stop));
                     if (step is not ScheduleStep.Write(ScheduleState state)) return (step, seen);
                     seen = await _record.TryWriteAsync(state, seen.Version, givenUp.Token);
                     // One conflict is normal: an operator has written during the run.
@@ -131,35 +130,40 @@ internal sealed class ScheduleRunner
 
     /// <summary>Returns the exception if a fence has refused this leadership.</summary>
     private async Task<Exception?> RunTickAsync(
-        JobScheduler scheduler, RunState run, Leadership leadership, Func<Tick, CancellationToken, Task> work, CancellationToken stop)
+        JobScheduler scheduler, RunState run, Leadership leadership, TickWork work, CancellationToken stop)
     {
         Tick tick = new(_election.Name, DateTimeOffset.FromUnixTimeMilliseconds(run.Tick), run.Attempt);
-        using RunDeadline deadline = new(leadership, _election.Options, _election.Runtime, stop);
-        Exception? failure = null;
+        TimeSpan drainTimeout = _election.Options.DrainTimeout;
+
+        // A run may finish before a resignation, because by default nobody would repeat it.
+        using WorkRun workRun = new(_election, leadership, policy: null, finishTime: drainTimeout, stop);
         using RunScope scope = _journal.Started(run, leadership.Token.Number);
         await using CancellationTokenRegistration draining = stop.Register(() =>
         {
-            if (leadership.LossReason is null or LossReason.HandedOver) _journal.Draining(tick, _election.Options.DrainTimeout);
+            if (leadership.LossReason is null or LossReason.HandedOver) _journal.Draining(tick, drainTimeout);
         });
-        try
-        {
-            await work(tick, deadline.Token);
-        }
-        catch (Exception exception)
-        {
-            failure = exception;
-        }
+        WorkOutcome outcome = await work(workRun, tick);
 
-        bool isRefused = failure is not null && FenceRefusedException.FindIn(failure)
-            is { Problem: FenceProblem.StaleToken or FenceProblem.HeldByAnother or FenceProblem.LeaseEnded };
-        // After a loss, errors are to be expected: the next leader ends this one's database connections.
-        RunStatus status = failure is null ? RunStatus.Succeeded
-            : failure is RunFailedException { IsInterruption: true } ? RunStatus.Interrupted
-            : isRefused || deadline.Token.IsCancellationRequested || leadership.Remaining == TimeSpan.Zero ? RunStatus.Interrupted
-            : RunStatus.Failed;
-        _ended = scheduler.Ended(run, status, status == RunStatus.Failed ? RunFailedException.Describe(failure!) : null, Now);
-        _journal.Ended(scope, _ended, failure, isRepeated: run.Attempt < _plan.Attempts);
-        return isRefused ? failure : null;
+        RunStatus status = outcome switch
+        {
+            WorkOutcome.Returned => RunStatus.Succeeded,
+            WorkOutcome.Failed failed when !IsInterruption(failed.Exception, workRun) => RunStatus.Failed,
+            _ => RunStatus.Interrupted,
+        };
+        string? error = status == RunStatus.Failed ? RunFailedException.Describe(outcome.Thrown!) : null;
+        _ended = scheduler.Ended(run, status, error, Now);
+        _journal.Ended(scope, _ended, outcome.Thrown, isRepeated: run.Attempt < _plan.Attempts);
+        return outcome is WorkOutcome.Refused ? outcome.Thrown : null;
+    }
+
+    /// <summary>After a loss, errors are to be expected: the next leader ends this one's database connections.</summary>
+    private static bool IsInterruption(Exception failure, WorkRun run) =>
+        failure is RunFailedException { IsInterruption: true } || run.IsCancelled || run.Leadership.Remaining == TimeSpan.Zero;
+
+    private static LeadershipPhase PhaseOf(Leadership leadership, CancellationToken stop)
+    {
+        if (leadership.Remaining == TimeSpan.Zero) return LeadershipPhase.Lost;
+        return stop.IsCancellationRequested ? LeadershipPhase.Stopping : LeadershipPhase.Leading;
     }
 
     /// <summary>Waits until the instant, the stop or a change of the record. Returns whether the record has changed.</summary>
@@ -167,11 +171,12 @@ internal sealed class ScheduleRunner
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task changed = _record.WaitForChangeAsync(seen.Version, over.Token);
+        long end = until ?? long.MaxValue;
         int restarts = 0;
-        for (long now = Now; !changed.IsCompleted && !stop.IsCancellationRequested && !(until <= now); now = Now)
+        for (long now = Now; !changed.IsCompleted && !stop.IsCancellationRequested && now < end; now = Now)
         {
             TaskCompletionSource due = new();
-            TimeSpan delay = TimeSpan.FromMilliseconds(Math.Min(until - now ?? MaxWait, MaxWait));
+            TimeSpan delay = TimeSpan.FromMilliseconds(Math.Min(end, now + MaxWait) - now);
             await using ITimer timer = _clock.CreateTimer(_ => due.TrySetResult(), state: null, delay, Timeout.InfiniteTimeSpan);
             // If the clock has moved since it was read, as a fake clock does, this timer would be late. But some fake
             // clocks move with every read.
@@ -185,12 +190,5 @@ internal sealed class ScheduleRunner
         _ = changed.ContinueWith(ended => ended.Exception, default, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Current);
         over.Cancel();
         return hasChanged;
-    }
-
-    private async Task<bool> OutlastAsync(CancellationToken stop)
-    {
-        await Task.Delay(_election.Options.LeaseDuration, _election.Runtime.Time, stop)
-            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
-        return !stop.IsCancellationRequested;
     }
 }

@@ -106,7 +106,7 @@ internal sealed class DemoWorker
     {
         FencingToken token = leadership.Token;
         ScheduleRunner runner = new(_election, new() { Expression = "@every 1s" }, _time);
-        return runner.RunAsync(leadership, (tick, _) => Task.Run(() => RunTickAsync(tick), default), CancellationToken.None);
+        return runner.RunAsync(leadership, (run, tick) => run.ExecuteAsync(_ => RunTickAsync(tick)), CancellationToken.None);
 
         async Task RunTickAsync(Tick tick)
         {
