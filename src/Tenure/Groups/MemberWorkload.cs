@@ -42,11 +42,8 @@ internal sealed class MemberWorkload(
         GroupRunner runner = new(hosted.Election, options, groupWork, hosted.GetService<PartitionGroup>()) { AwaitsDeposed = true };
         return runner.RunAsync(stopping);
 
-        async Task RunPartitionAsync(Partition partition, Leadership leadership)
-        {
-            await using WorkScope scope = hosted.WorkServices.CreateScope(leadership);
-            await work(scope, partition, leadership, leadership.Lost);
-        }
+        Task<WorkOutcome> RunPartitionAsync(WorkRun run, Partition partition) =>
+            run.ExecuteAsync(hosted.WorkServices, (scope, lost) => work(scope, partition, run.Leadership, lost));
 
         // The result may be a query, which must run while its scope lasts.
         async Task<IEnumerable<string>> GetNamesAsync(CancellationToken cancellationToken)

@@ -118,11 +118,8 @@ internal sealed class GroupJournal
         _partitionLog.PartitionStarted(token.Scope, token.Number);
     }
 
-    public void Ended(Leadership leadership, bool wasOverdue)
-    {
-        if (wasOverdue) _election.Health.HungWorkEnded();
+    public void Ended(Leadership leadership) =>
         _partitionLog.PartitionEnded(leadership.Token.Scope, leadership.Token.Number, leadership.LossReason);
-    }
 
     public void Returned(FencingToken token)
     {
@@ -130,12 +127,12 @@ internal sealed class GroupJournal
     }
 
     /// <summary>After a loss, errors are to be expected, and are no problem of this member.</summary>
-    public void Failed(Leadership leadership, Exception exception)
+    public void Failed(Leadership leadership, WorkOutcome failure)
     {
-        (FencingToken token, bool stillOwns) = (leadership.Token, leadership.Left > TimeSpan.Zero);
+        FencingToken token = leadership.Token;
+        bool stillOwns = leadership.Left > TimeSpan.Zero;
         if (stillOwns) Instruments.Failures.Add(1, _election.Journal.Tags);
-        if (FenceRefusedException.FindIn(exception)
-            is { Problem: FenceProblem.StaleToken or FenceProblem.HeldByAnother or FenceProblem.LeaseEnded } refusal)
+        if (failure is WorkOutcome.Refused(_, FenceRefusedException refusal))
         {
             string advice = stillOwns ? RefusalAdvice(refusal) : "";
             _partitionLog.PartitionRefused(token.Scope, token.Number, $"{refusal.Message} {advice}".TrimEnd());
@@ -143,6 +140,7 @@ internal sealed class GroupJournal
             return;
         }
 
+        Exception exception = failure.Thrown!;
         _partitionLog.PartitionFailed(token.Scope, token.Number, exception);
         // A tenant's name is the application's data, like the exception's message, so the health check has neither.
         if (stillOwns) _election.Health.WorkFailed($"the work of a partition failed with {exception.GetType().Name}", TimeSpan.Zero);
@@ -162,11 +160,7 @@ internal sealed class GroupJournal
         _election.Health.WorkFailed($"the work of a partition reported no progress for {timeout}", timeout);
     }
 
-    public void Overdue(FencingToken token)
-    {
-        _partitionLog.PartitionOverdue(token.Scope, token.Number);
-        _election.Health.WorkHangs("the work of a partition was cancelled, but is still running");
-    }
+    public void Overdue(FencingToken token) => _partitionLog.PartitionOverdue(token.Scope, token.Number);
 
     public void NamesRead(string?[] invalid)
     {

@@ -3,9 +3,15 @@ using Tenure.Protocols.Groups;
 namespace Tenure.Groups;
 
 /// <summary>What a member runs.</summary>
-/// <param name="RunAsync">Runs one partition or name until its leadership is lost.</param>
-internal sealed record GroupWork(Func<Partition, Leadership, Task> RunAsync)
+/// <param name="RunAsync">Passes the code of one partition or name to its run. The code runs until its leadership is lost.</param>
+internal sealed record GroupWork(Func<WorkRun, Partition, Task<WorkOutcome>> RunAsync)
 {
+    /// <summary>For code that needs no services.</summary>
+    public GroupWork(Func<Partition, Leadership, Task> work)
+        : this((WorkRun run, Partition partition) => run.ExecuteAsync(_ => work(partition, run.Leadership)))
+    {
+    }
+
     /// <summary>Are raised before each start.</summary>
     public IReadOnlyList<IGroupFence> Fences { get; init; } = [];
 

@@ -5,23 +5,27 @@ namespace Tenure.Groups;
 /// <summary>
 /// One leadership of one partition, from the raise of its fences to the end of its work. It has no lease, and no timer until
 /// it is cancelled. It is over when its work and its callbacks have returned, or when its deadline has passed.
+/// However the work ends, the member restarts the partition while it owns it.
 /// </summary>
-internal sealed class PartitionRun : ILeadershipOwner
+internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
 {
     private readonly PartitionRuns _runs;
     private readonly Partition _partition;
-    private ITimer? _timer;
+    private readonly WorkRun _work;
+    private ITimer? _deadlineTimer;
     private OpenRequests? _requests;
     private volatile bool _hasStarted;
-    private bool _isOverdue;
+    private bool _isFinished;
     private WorkResult _result;
 
     public PartitionRun(PartitionRuns runs, WorkKey key, long token)
     {
-        (_runs, Key) = (runs, key);
+        _runs = runs;
+        Key = key;
         _partition = new Partition(Election.Name, key.Partition, key.Name) { Run = this };
         FencingToken own = FencingToken.Create(_partition.ToString(), token, runs.Seat.Token.Holder);
         Leadership = new Leadership(this, own with { Writes = Election.Journal.Writes }, runs.Seat);
+        _work = new WorkRun(Election, Leadership, policy: this);
     }
 
     public WorkKey Key { get; }
@@ -29,6 +33,8 @@ internal sealed class PartitionRun : ILeadershipOwner
     public Leadership Leadership { get; }
 
     public bool HasStarted => _hasStarted;
+
+    string IDrainPolicy.OverdueMessage => "the work of a partition was cancelled, but is still running";
 
     private LeaderElection Election => _runs.Runner.Election;
 
@@ -54,10 +60,10 @@ internal sealed class PartitionRun : ILeadershipOwner
     }
 
     /// <summary>Ends the run because a fence could not be raised, or because its work has thrown.</summary>
-    /// <param name="exception">Null if the failure has been reported.</param>
-    public void Fail(Exception? exception)
+    /// <param name="failure">Null if the failure has been reported.</param>
+    public void Fail(WorkOutcome? failure)
     {
-        if (exception is not null) Journal.Failed(Leadership, exception);
+        if (failure is not null) Journal.Failed(Leadership, failure);
         End(LossReason.Resigned, WorkResult.Failed);
     }
 
@@ -71,7 +77,7 @@ internal sealed class PartitionRun : ILeadershipOwner
             Leadership.End(reason);
             if (_hasStarted)
             {
-                SetTimer(reason == LossReason.Stalled ? TimeSpan.Zero : Election.Options.DrainTimeout, Expire);
+                _work.BeginDrain();
                 return;
             }
 
@@ -111,23 +117,31 @@ internal sealed class PartitionRun : ILeadershipOwner
             .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
     }
 
+    /// <summary>Stalled work has had its time.</summary>
+    TimeSpan IDrainPolicy.BeginDrain() => Leadership.LossReason == LossReason.Stalled ? TimeSpan.Zero : Election.Options.DrainTimeout;
+
+    /// <summary>
+    /// The work may have read how much time it has, and may rely on that. So its deadline stops following the seat's, and the
+    /// partition is free only after it.
+    /// </summary>
+    void IDrainPolicy.OnOverdue()
+    {
+        lock (_runs.Gate)
+        {
+            if (_isFinished) return;
+            Journal.Overdue(Leadership.Token);
+            TimeSpan left = Leadership.Freeze();
+            TimeSpan untilFree = left > TimeSpan.Zero ? left + Election.Options.Terms.Margin : TimeSpan.Zero;
+            _deadlineTimer = Election.Runtime.StartTimer(untilFree, () => _runs.Remove(this, _result));
+        }
+    }
+
     private async Task RunAsync()
     {
-        Leadership.Current = Leadership;
-        try
-        {
-            // A pause may lie between the raise and this line.
-            if (Leadership.Remaining > TimeSpan.Zero) await _runs.Runner.Work.RunAsync(_partition, Leadership);
-            if (Leadership.LossReason is null && Leadership.Left > TimeSpan.Zero) Journal.Returned(Leadership.Token);
-        }
-        catch (OperationCanceledException) when (Leadership.Lost.IsCancellationRequested)
-        {
-            // The work was signalled to stop, and it stopped.
-        }
-        catch (Exception exception)
-        {
-            Fail(exception);
-        }
+        WorkOutcome outcome = await _runs.Runner.Work.RunAsync(_work, _partition);
+        bool stillOwns = Leadership.LossReason is null && Leadership.Left > TimeSpan.Zero;
+        if (outcome is WorkOutcome.Returned && stillOwns) Journal.Returned(Leadership.Token);
+        if (outcome is WorkOutcome.Refused or WorkOutcome.Failed) Fail(outcome);
 
         // The work may have left tasks running that watch its token.
         End(LossReason.Resigned);
@@ -143,40 +157,18 @@ internal sealed class PartitionRun : ILeadershipOwner
         }
         catch (Exception exception)
         {
-            Journal.Failed(Leadership, exception);
+            Journal.Failed(Leadership, WorkOutcome.Of(exception));
         }
 
         lock (_runs.Gate)
         {
             Leadership.Forfeit();
-            _timer?.Dispose();
-            _timer = null;
-            Journal.Ended(Leadership, _isOverdue);
+            _isFinished = true;
+            _work.Dispose();
+            _deadlineTimer?.Dispose();
+            Journal.Ended(Leadership);
         }
 
         _runs.Remove(this, _result);
-    }
-
-    /// <summary>
-    /// The work may have read how much time it has, and may rely on that. So its deadline stops following the seat's, and the
-    /// partition is free only after it.
-    /// </summary>
-    private void Expire()
-    {
-        lock (_runs.Gate)
-        {
-            if (_timer is null || _isOverdue) return;
-            _isOverdue = true;
-            Journal.Overdue(Leadership.Token);
-            TimeSpan left = Leadership.Freeze();
-            SetTimer(left > TimeSpan.Zero ? left + Election.Options.Terms.Margin : TimeSpan.Zero, () => _runs.Remove(this, _result));
-        }
-    }
-
-    private void SetTimer(TimeSpan delay, Action elapsed)
-    {
-        _timer?.Dispose();
-        _timer = Election.Runtime.Time.CreateTimer(_ => elapsed(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _timer.Change(TimeSpan.FromMilliseconds(Math.Ceiling(delay.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
     }
 }

@@ -79,7 +79,8 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
     {
         lock (_gate)
         {
-            (List<(WorkKey, WorkResult)> ended, _ended) = (_ended, []);
+            List<(WorkKey, WorkResult)> ended = _ended;
+            _ended = [];
             return ended;
         }
     }
@@ -116,7 +117,7 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
                 ILookup<string, PartitionRun> runs = batch.ToLookup(run => run.Leadership.Token.Scope);
                 foreach (FenceRefusedException refusal in refusals)
                 {
-                    foreach (PartitionRun run in runs[refusal.Presented.Scope]) run.Fail(refusal);
+                    foreach (PartitionRun run in runs[refusal.Presented.Scope]) run.Fail(WorkOutcome.Of(refusal));
                 }
             }
 
@@ -125,7 +126,7 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
         catch (Exception exception)
         {
             if (batch.Any(run => run.Leadership.LossReason is null)) runner.Journal.RaiseFailed(batch.Length, exception);
-            foreach (PartitionRun run in batch) run.Fail(exception: null);
+            foreach (PartitionRun run in batch) run.Fail(failure: null);
         }
     }
 
