@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging;
 using Tenure.Cli.Output;
@@ -17,10 +18,16 @@ internal sealed class LeaderCommandRun(Leadership leadership, GuardedCommand com
     /// Returns the command's exit code. It throws if the leadership was lost before the command ended. In both cases,
     /// nothing of the command is left.
     /// </summary>
-    public async Task<int> RunAsync()
+    public async Task<int> RunAsync(LeaderElection election)
     {
-        GuardVerdict verdict = await RunAsync([], () => WaitAsync(HandOverOrEnd, leadership.Lost));
-        if (verdict != GuardVerdict.StopRequested && !leadership.Lost.IsCancellationRequested) return command.ExitCode;
+        // The guard limits the time in which the command must end.
+        using WorkRun run = new(election, leadership, policy: null);
+        GuardVerdict verdict = GuardVerdict.None;
+        WorkOutcome outcome = await run.ExecuteAsync(async lost => verdict = await RunAsync([], () => WaitAsync(HandOverOrEnd, lost)));
+        if (outcome.Thrown is not null) ExceptionDispatchInfo.Throw(outcome.Thrown);
+        bool hasEndedByItself = outcome is WorkOutcome.Returned && verdict != GuardVerdict.StopRequested && !run.IsCancelled;
+        if (hasEndedByItself) return command.ExitCode;
+
         // The resignation that follows would otherwise read like a handover.
         if (leadership.LossReason is null) logger.LeaseExpiring(leadership.Token.Scope, leadership.Token.Number);
         throw new CommandFailedException($"the leadership of '{leadership.Token.Scope}' {Fate()}", ExitCode.LeadershipLost);

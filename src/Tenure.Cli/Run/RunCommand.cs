@@ -195,6 +195,7 @@ internal static class RunCommand
         await new DepositionNotice(election).WaitForFormerAsync(leadership, cancellationToken);
         SignalRelay.Start(command, TimeProvider.System);
         cancellationToken.ThrowIfCancellationRequested(); // A signal came in between, and nobody has passed it on.
-        return await new LeaderCommandRun(leadership, command, TimeProvider.System, loggers.CreateLogger<LeaderCommandRun>()).RunAsync();
+        LeaderCommandRun run = new(leadership, command, TimeProvider.System, loggers.CreateLogger<LeaderCommandRun>());
+        return await run.RunAsync(election);
     }
 }
