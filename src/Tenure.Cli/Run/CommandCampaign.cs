@@ -9,8 +9,7 @@ namespace Tenure.Cli.Run;
 internal sealed class CommandCampaign(LeaderElection election, bool waits)
 {
     private readonly GroupExclusion _exclusion = new(election);
-    private readonly UnopposedCampaign _unopposed =
-        new(election, election.Options, TimeProvider.System, retryFor: election.Options.LeaseDuration);
+    private readonly UnopposedCampaign _unopposed = new(election, retryFor: election.Options.LeaseDuration);
 
     /// <summary>Changes nothing at the service.</summary>
     public async Task ThrowIfOpposedAsync(CancellationToken cancellationToken)

@@ -81,7 +81,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     public async ValueTask<Leadership?> TryCampaignAsync(CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        UnopposedCampaign campaign = new(this, Options, Runtime.Time, retryFor: TimeSpan.Zero);
+        UnopposedCampaign campaign = new(this, retryFor: TimeSpan.Zero);
         if (await campaign.FindLeaderAsync(cancellationToken) is not null) return null;
         return (await campaign.RunAsync(cancellationToken)).Leadership;
     }

@@ -38,6 +38,6 @@ public sealed class Watchdog : IDisposable
     {
         TimeSpan left = _timeout - _time.GetElapsedTime(Volatile.Read(ref _lastProgress));
         if (left <= TimeSpan.Zero) _expired();
-        else _timer.Change(TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
+        else _timer.Change(left.RoundUpToMilliseconds(), Timeout.InfiniteTimeSpan);
     }
 }

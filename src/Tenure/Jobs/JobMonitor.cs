@@ -51,7 +51,8 @@ internal sealed class JobMonitor(LeaderElection election, TimeProvider clock) : 
             bool isRecent = _requested is var (timestamp, instant)
                 && election.Runtime.Time.GetElapsedTime(timestamp) < Lease && Math.Abs(Now - instant) < Lease.TotalMilliseconds;
             if (_isReading || isRecent) return;
-            (_isReading, _requested) = (true, (election.Runtime.Time.GetTimestamp(), Now));
+            _isReading = true;
+            _requested = (election.Runtime.Time.GetTimestamp(), Now);
         }
 
         _ = election.Runtime.Run(ReadAsync);
@@ -60,18 +61,17 @@ internal sealed class JobMonitor(LeaderElection election, TimeProvider clock) : 
     private async Task ReadAsync()
     {
         using Activity untraced = Untraced.Start();
-        using CancellationTokenSource timeout = new(Lease, election.Runtime.Time);
         Reading? before = _last;
         Reading reading;
         try
         {
             long sent = Now;
-            reading = new Reading((await _record.ReadAsync(timeout.Token).WaitAsync(timeout.Token)).State, sent, Error: null);
+            var stored = await election.Runtime.WithTimeoutAsync(Lease, _record.ReadAsync, CancellationToken.None);
+            reading = new Reading(stored.State, sent, Error: null);
         }
         catch (Exception exception)
         {
-            string error = timeout.IsCancellationRequested ? $"no response within {Lease.TotalSeconds:0.###} s" : exception.Message;
-            reading = new Reading(before?.State, before?.At, error);
+            reading = new Reading(before?.State, before?.At, exception.Message);
         }
 
         lock (_gate)

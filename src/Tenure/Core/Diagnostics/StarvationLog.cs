@@ -20,10 +20,10 @@ internal sealed class StarvationLog(ElectionContext context)
     private async Task CheckAsync()
     {
         ThreadPoolProbe probe = ThreadPoolProbe.Start();
-        await Task.Delay(LongestPoolDelay, context.Runtime.Time);
+        await context.Runtime.DelayAsync(LongestPoolDelay, CancellationToken.None);
         long waiting = ThreadPool.PendingWorkItemCount;
         if (!probe.HasRun) context.Log.ThreadPoolStarved(context.Name, waiting);
-        while (!probe.HasRun) await Task.Delay(LongestPoolDelay, context.Runtime.Time);
+        while (!probe.HasRun) await context.Runtime.DelayAsync(LongestPoolDelay, CancellationToken.None);
         Volatile.Write(ref _isChecking, 0);
     }
 }

@@ -73,7 +73,7 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
 
     private async Task LogCountsAsync()
     {
-        do await Task.Delay(CountFor, runtime.Time);
+        do await runtime.DelayAsync(CountFor, CancellationToken.None);
         while (LogCounts());
     }
 

@@ -18,6 +18,6 @@ internal static class Jitter
     public static TimeSpan Draw(TimeSpan latency, Random random)
     {
         TimeSpan spread = latency * RoundTrips;
-        return (spread < Shortest ? Shortest : spread < Longest ? spread : Longest) * random.NextDouble();
+        return spread.AtLeast(Shortest).AtMost(Longest) * random.NextDouble();
     }
 }

@@ -14,12 +14,6 @@ internal sealed class PreferenceElection(
 {
     private const long NoRequest = 0;
 
-    /// <summary>
-    /// We only need to know that a task has ended, not how. The continuation runs on the scheduler of the runtime.
-    /// </summary>
-    private const ConfigureAwaitOptions HoweverItEnds =
-        ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing;
-
     private readonly ElectionJournal _journal = new(
         new ElectionContext(NameOf(context.Name), context.Options.WithoutTokensAbove(), context.Runtime, new DetailLog(context.Logger))
         {
@@ -75,7 +69,7 @@ internal sealed class PreferenceElection(
         {
             // Remove the request before anybody learns of the victory. Otherwise standbys would hand over to nobody.
             await context.Runtime.CancelAsync(waiting);
-            await request.WaitAsync(WaitTimeout, context.Runtime.Time, CancellationToken.None).ConfigureAwait(HoweverItEnds);
+            await request.WaitAsync(WaitTimeout, context.Runtime.Time, CancellationToken.None).SuppressThrowing();
         }
     }
 
@@ -90,11 +84,7 @@ internal sealed class PreferenceElection(
         {
             Candidacy candidacy = new(_journal.Context, backend, _journal);
             await using (Leadership request = await candidacy.RunAsync(leave))
-            {
-                using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(request.Lost, leave);
-                await Task.Delay(Timeout.InfiniteTimeSpan, context.Runtime.Time, over.Token).ConfigureAwait(HoweverItEnds);
-            }
-
+                await context.Runtime.WaitForCancellationAsync(request.Lost, leave);
             await backoff.PauseAsync(leave);
         }
     }
@@ -105,7 +95,8 @@ internal sealed class PreferenceElection(
         {
             await WaitForPreferredAsync(cancellationToken);
             Leadership leadership = await campaign(cancellationToken);
-            if (await WaitForRequestAsync(_ => true, WaitTimeout, cancellationToken) is not { } request || !IsPending(request))
+            long request = await WaitForRequestAsync(_ => true, WaitTimeout, cancellationToken) ?? NoRequest;
+            if (!IsPending(request))
             {
                 _ = context.Runtime.Run(() => WatchAsync(leadership));
                 return leadership;
@@ -129,7 +120,8 @@ internal sealed class PreferenceElection(
 
     private async Task WatchAsync(Leadership leadership)
     {
-        if (await WaitForRequestAsync(IsPending, Timeout.InfiniteTimeSpan, leadership.Lost) is { } request) HandOver(leadership, request);
+        long? request = await WaitForRequestAsync(IsPending, Timeout.InfiniteTimeSpan, leadership.Lost);
+        if (request is not null) HandOver(leadership, request.Value);
     }
 
     private bool IsPending(long request) => request != NoRequest && request != Volatile.Read(ref _expired);
@@ -144,19 +136,18 @@ internal sealed class PreferenceElection(
     /// Watches the preference election until the awaited request appears, and returns it. Returns null if that takes too long or the
     /// preference election cannot be read.
     /// </summary>
-    private async Task<long?> WaitForRequestAsync(Predicate<long> isAwaited, TimeSpan longest, CancellationToken cancellationToken)
+    private async Task<long?> WaitForRequestAsync(Predicate<long> isAwaited, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource late = new(longest, context.Runtime.Time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        using TimeoutScope scope = context.Runtime.StartTimeout(timeout, cancellationToken);
         try
         {
-            await foreach (LeaderInfo? leader in backend.ObserveAsync(either.Token))
+            await foreach (LeaderInfo? leader in backend.ObserveAsync(scope.Token))
             {
                 long request = leader?.TokenNumber ?? NoRequest;
                 if (isAwaited(request)) return request;
             }
         }
-        catch (OperationCanceledException) when (either.IsCancellationRequested)
+        catch (OperationCanceledException) when (scope.Token.IsCancellationRequested)
         {
             // The time is over.
         }

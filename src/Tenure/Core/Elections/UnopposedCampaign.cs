@@ -4,10 +4,8 @@ namespace Tenure;
 
 /// <summary>A campaign that never waits for another candidate. It ends as soon as another candidate leads.</summary>
 /// <param name="election">The candidate.</param>
-/// <param name="options">The candidate's options.</param>
-/// <param name="time">The candidate's clock.</param>
 /// <param name="retryFor">How long transient errors are retried.</param>
-internal sealed class UnopposedCampaign(LeaderElection election, LeaderElectionOptions options, TimeProvider time, TimeSpan retryFor)
+internal sealed class UnopposedCampaign(LeaderElection election, TimeSpan retryFor)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
@@ -16,6 +14,8 @@ internal sealed class UnopposedCampaign(LeaderElection election, LeaderElectionO
     /// name cannot distinguish a rival in this process from this candidate.
     /// </summary>
     private static readonly ConcurrentDictionary<(string Election, LeaderInfo Leader), bool> Won = [];
+
+    private TimeProvider Time => election.Runtime.Time;
 
     /// <summary>Returns the candidate that leads, or null if nobody does. This changes nothing at the service.</summary>
     /// <exception cref="LeaderElectionException">The service does not respond, so the leader is unknown.</exception>
@@ -34,7 +34,7 @@ internal sealed class UnopposedCampaign(LeaderElection election, LeaderElectionO
         Task<Leadership> campaign = election.CampaignAsync(over.Token).AsTask();
         await Task.WhenAny(campaign, rival);
         // This ends the task that still runs. If this candidate won at the same moment, the victory counts.
-        await over.CancelAsync();
+        await election.Runtime.CancelWorkAsync(over);
         try
         {
             Leadership leadership = await campaign;
@@ -56,39 +56,39 @@ internal sealed class UnopposedCampaign(LeaderElection election, LeaderElectionO
     /// </summary>
     private async Task<LeaderInfo> FindRivalAsync(CancellationToken over)
     {
-        long began = time.GetTimestamp(), vacant = began;
+        long began = Time.GetTimestamp(), vacant = began;
         ElectionProblem? earlier = election.Health.ServiceError;
         while (true)
         {
-            await Task.Delay(PollInterval, time, over);
+            await election.Runtime.DelayAsync(PollInterval, over);
             if (await RetryAsync(each => election.GetLeaderAsync(each).AsTask(), over) is { } leader)
             {
-                bool isRival = leader.CandidateId != options.CandidateId || Won.ContainsKey((election.Name, leader));
-                if (isRival || time.GetElapsedTime(vacant) > options.LeaseDuration) return leader;
+                bool isRival = leader.CandidateId != election.Options.CandidateId || Won.ContainsKey((election.Name, leader));
+                if (isRival || Time.GetElapsedTime(vacant) > election.Options.LeaseDuration) return leader;
                 continue;
             }
 
             // A service can serve reads and refuse writes, as a read-only replica does. The campaign would retry for ever.
-            vacant = time.GetTimestamp();
+            vacant = Time.GetTimestamp();
             ElectionProblem? error = election.Health.ServiceError;
             bool hasFailedSince = error is not null && !ReferenceEquals(error, earlier);
-            if (hasFailedSince && time.GetElapsedTime(began) >= retryFor)
+            if (hasFailedSince && Time.GetElapsedTime(began) >= retryFor)
                 throw new LeaderElectionException(error!.Message, isTransient: true);
         }
     }
 
     private async Task<LeaderInfo?> RetryAsync(Func<CancellationToken, Task<LeaderInfo?>> read, CancellationToken cancellationToken)
     {
-        long began = time.GetTimestamp();
+        long began = Time.GetTimestamp();
         while (true)
         {
             try
             {
                 return await read(cancellationToken);
             }
-            catch (LeaderElectionException exception) when (exception.IsTransient && time.GetElapsedTime(began) < retryFor)
+            catch (LeaderElectionException exception) when (exception.IsTransient && Time.GetElapsedTime(began) < retryFor)
             {
-                await Task.Delay(PollInterval, time, cancellationToken);
+                await election.Runtime.DelayAsync(PollInterval, cancellationToken);
             }
         }
     }

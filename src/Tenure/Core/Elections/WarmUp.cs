@@ -37,7 +37,9 @@ internal static class WarmUp
         using LeaderElection second = Candidate("second");
         await using Leadership leadership = await first.CampaignAsync();
         Task<Leadership> next = second.CampaignAsync().AsTask();
-        await Task.Delay(Lease / 2); // The second candidate starts to wait, and the first one renews its lease.
+
+        // The second candidate starts to wait, and the first one renews its lease.
+        await first.Runtime.DelayAsync(Lease / 2, CancellationToken.None);
         await leadership.ResignAsync();
         await (await next).DisposeAsync();
 
@@ -56,7 +58,11 @@ internal static class WarmUp
 
     private static async Task RunLaterAsync(Func<Task> warmUp)
     {
-        await Task.Delay(Later);
+        ElectionRuntime runtime = ElectionRuntime.Of(time: null);
+        await runtime.DelayAsync(Later, CancellationToken.None);
+
+        // The compiler must not delay the renewals of real elections.
+        await runtime.SwitchToThreadPool();
         try
         {
             await warmUp();

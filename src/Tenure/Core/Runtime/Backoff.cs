@@ -26,7 +26,7 @@ internal sealed class Backoff(TimeSpan maxPause, ElectionRuntime runtime)
         if (runtime.Time.GetElapsedTime(_resumed) > maxPause) Reset();
         TimeSpan pause = _next * (0.5 + (runtime.Random.NextDouble() / 2));
         _next = (_next * 2).AtMost(maxPause);
-        await Task.Delay(pause, runtime.Time, cancellationToken);
+        await runtime.DelayAsync(pause, cancellationToken);
         _resumed = runtime.Time.GetTimestamp();
     }
 

@@ -31,8 +31,7 @@ internal sealed class Mailbox<T>(int capacity)
             _waiter = waiter;
         }
 
-        // Timers count whole milliseconds. If we rounded down, a timer would fire before anything is due.
-        TimeSpan due = TimeSpan.FromMilliseconds(Math.Ceiling(timeout.TotalMilliseconds));
+        TimeSpan due = timeout.RoundUpToMilliseconds();
         using (time.CreateTimer(_ => waiter.TrySetResult(), null, due, Timeout.InfiniteTimeSpan))
         using (cancellationToken.UnsafeRegister(_ => waiter.TrySetResult(), null))
             await waiter.Task;

@@ -23,8 +23,6 @@ internal static class TimerExtensions
         while (clock.Now - now > Tolerance);
     }
 
-    /// <summary>Timers count whole milliseconds. If we rounded down, the timer would fire before anything is due.</summary>
-    private static TimeSpan Until(MonotonicTime deadline, MonotonicTime now) => deadline == MonotonicTime.Never
-        ? Timeout.InfiniteTimeSpan
-        : TimeSpan.FromMilliseconds(Math.Ceiling(Math.Max(0, (deadline - now).TotalMilliseconds)));
+    private static TimeSpan Until(MonotonicTime deadline, MonotonicTime now) =>
+        deadline == MonotonicTime.Never ? Timeout.InfiniteTimeSpan : (deadline - now).AtLeast(TimeSpan.Zero).RoundUpToMilliseconds();
 }

@@ -7,7 +7,7 @@ internal static class KindChange
 
     /// <summary>How long the name must be free, so that a standby of the leader would have taken it.</summary>
     public static TimeSpan PauseAfterLeader(LeaderElection election) =>
-        new[] { PauseAfterCrash(election), new[] { election.Options.Terms.RenewEvery, MaxPause }.Min() }.Max();
+        election.Options.Terms.RenewEvery.AtMost(MaxPause).AtLeast(PauseAfterCrash(election));
 
     /// <summary>
     /// On one machine, a lease ends with its process, but a command of <c>tenure run</c> may last until its deadline. The lock

@@ -9,9 +9,6 @@ internal sealed class NameClaim : IAsyncDisposable
     /// <summary>Begins the name under which a member campaigns for the claim. This is a stored format.</summary>
     public const string Mark = "(group)";
 
-    private const ConfigureAwaitOptions HoweverItEnds =
-        ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing;
-
     private static readonly TimeSpan RetryAfterRefusal = TimeSpan.FromMinutes(10);
 
     private readonly LeaderElection _candidate;
@@ -62,7 +59,7 @@ internal sealed class NameClaim : IAsyncDisposable
             }
 
             // Its standbys come first, so that a deployment changes the kind once, after the last of them has gone.
-            await Task.Delay(KindChange.PauseAfterLeader(_candidate), _runtime.Time, stopping);
+            await _runtime.DelayAsync(KindChange.PauseAfterLeader(_candidate), stopping);
         }
 
         _journal.NameIsFree();
@@ -167,8 +164,7 @@ internal sealed class NameClaim : IAsyncDisposable
     {
         await using Leadership claim = await _candidate.CampaignAsync(withdrawn);
         Claimed(claim.Token.Number);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(claim.Lost, _over.Token);
-        await Task.Delay(Timeout.InfiniteTimeSpan, _runtime.Time, either.Token).ConfigureAwait(HoweverItEnds);
+        await _runtime.WaitForCancellationAsync(claim.Lost, _over.Token);
     }
 
     private async Task RetryAsync(Func<CancellationToken, Task> attempt, CancellationToken over)
@@ -187,10 +183,10 @@ internal sealed class NameClaim : IAsyncDisposable
             {
                 Refused(exception);
                 // A member that has seen a claim had the permission. Its refusal may pass soon, as when a password is rotated.
-                if (Volatile.Read(ref _token) == 0) await Task.Delay(RetryAfterRefusal, _runtime.Time, over).ConfigureAwait(HoweverItEnds);
+                if (Volatile.Read(ref _token) == 0) await _runtime.DelayAsync(RetryAfterRefusal, over).SuppressThrowing();
             }
 
-            await backoff.PauseAsync(over).ConfigureAwait(HoweverItEnds);
+            await backoff.PauseAsync(over).SuppressThrowing();
         }
     }
 

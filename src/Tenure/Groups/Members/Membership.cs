@@ -30,7 +30,8 @@ internal sealed class Membership
         (_runner, _seat, _runtime, _journal) = (runner, seat.Leadership, runner.Election.Runtime, runner.Journal);
         _core = new(runner.Settings, new MemberState(seat.Number, _seat.Token.Number, _seat.Token.Holder, runner.Replica));
         Self = new GroupMember(_core.Self);
-        Runs = new PartitionRuns(runner, _seat, _claim = claim, Wake);
+        _claim = claim;
+        Runs = new PartitionRuns(runner, _seat, claim, Wake);
     }
 
     public GroupMember Self { get; }
@@ -57,7 +58,7 @@ internal sealed class Membership
             while (Step(record, watchers, stopping.IsCancellationRequested || _claim.Lost.IsCancellationRequested) is { } next)
             {
                 TimeSpan wait = next - _runtime.Clock.Now;
-                await _wakeups.ReceiveAsync(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, _runtime.Time, CancellationToken.None);
+                await _wakeups.ReceiveAsync(wait.AtLeast(TimeSpan.Zero), _runtime.Time, CancellationToken.None);
             }
         }
         finally

@@ -88,11 +88,10 @@ internal sealed class NameList(
 
     private async Task<string[]?> TryReadAsync(CancellationToken over)
     {
-        using CancellationTokenSource timeout = new(interval > MinTimeout ? interval : MinTimeout, runtime.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, over);
+        using TimeoutScope timeout = runtime.StartTimeout(interval.AtLeast(MinTimeout), over);
         try
         {
-            string[] names = Collect(await source(either.Token).WaitAsync(either.Token));
+            string[] names = Collect(await source(timeout.Token).WaitAsync(timeout.Token));
             if (names.Length > MaxNames) throw new InvalidOperationException($"The list has more than {MaxNames} names.");
             journal.NamesRead(invalid: [.. names.Where(name => !IsValid(name))]);
             return [.. names.Where(IsValid).Distinct().Order(StringComparer.Ordinal)];
@@ -100,7 +99,7 @@ internal sealed class NameList(
         catch (Exception exception)
         {
             over.ThrowIfCancellationRequested();
-            journal.NamesFailed(timeout.IsCancellationRequested ? new TimeoutException("The source did not respond.") : exception);
+            journal.NamesFailed(timeout.IsExpired ? new TimeoutException("The source did not respond.") : exception);
             return null;
         }
     }

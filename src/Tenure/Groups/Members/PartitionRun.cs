@@ -113,8 +113,7 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
     {
         CallerContext.Leave();
         End(LossReason.Resigned, WorkResult.Resigned);
-        await leadership.DrainedAsync()
-            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        await leadership.DrainedAsync().SuppressThrowing();
     }
 
     /// <summary>Stalled work has had its time.</summary>

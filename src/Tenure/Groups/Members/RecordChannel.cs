@@ -76,8 +76,7 @@ internal sealed class RecordChannel(LeaderElection election, GroupJournal journa
         catch (Exception exception)
         {
             if (!over.IsCancellationRequested) journal.RequestFailed(exception);
-            await _backoff.PauseAsync(over)
-                .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+            await _backoff.PauseAsync(over).SuppressThrowing();
         }
 
         request.IsDone = true;

@@ -35,8 +35,9 @@ internal sealed class SeatFinder(LeaderElection election, GroupLayout layout, Gr
             byte number = (byte)(free.Length == 0
                 ? election.Runtime.Random.Next(GroupLayout.MaxMembers)
                 : free[election.Runtime.Random.Next(Math.Min(free.Length, FirstChoices << attempt))]);
-            TimeSpan timeout = FirstTimeout * (1 << attempt), maxTimeout = FirstTimeout + (3 * election.Options.LeaseDuration);
-            if (await TryWinAsync(number, seen, timeout < maxTimeout ? timeout : maxTimeout, stopping) is { } seat) return seat;
+            TimeSpan timeout = FirstTimeout * (1 << attempt);
+            TimeSpan maxTimeout = FirstTimeout + (3 * election.Options.LeaseDuration);
+            if (await TryWinAsync(number, seen, timeout.AtMost(maxTimeout), stopping) is { } seat) return seat;
         }
     }
 

@@ -84,13 +84,12 @@ internal sealed class SeatWatchers(LeaderElection election, bool awaitsDeposed, 
                 wake();
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(over, seat.Leadership.Lost);
                 // If this member cannot write the removal, the seat's other watcher must get its turn.
-                await Task.Delay(election.Options.LeaseDuration, election.Runtime.Time, either.Token);
+                await election.Runtime.DelayAsync(election.Options.LeaseDuration, either.Token);
             }
             catch (Exception)
             {
                 // The campaign has logged its failure. Or the victory is over, and the member may still be listed.
-                await backoff.PauseAsync(over)
-                    .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+                await backoff.PauseAsync(over).SuppressThrowing();
             }
         }
     }
