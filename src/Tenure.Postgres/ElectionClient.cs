@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Npgsql;
 
 namespace Tenure.Postgres;
@@ -16,26 +15,27 @@ internal sealed class ElectionClient : IDisposable
     private readonly TimeSpan _connectTimeout;
     private readonly bool _listens;
     private readonly bool _createsTable;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly ElectionContext _context;
     private int _hasLoggedPooler;
 
     /// <param name="options">Valid options.</param>
-    public ElectionClient(string election, PostgresOptions options, TimeProvider time, ILogger logger)
+    public ElectionClient(ElectionContext context, PostgresOptions options)
     {
         string text = options.EffectiveConnectionString;
         NpgsqlConnectionStringBuilder settings = new(text);
         _place = $"PostgreSQL at {ConnectionText.Place(settings)}";
         _connectTimeout = settings.Timeout == 0 ? TimeSpan.MaxValue : TimeSpan.FromSeconds(settings.Timeout);
-        (AttemptTimeout, _listens, _createsTable, _time, _logger) =
-            (options.AttemptTimeout, options.Listen, options.CreateTable, time, logger);
+        _listens = options.Listen;
+        _createsTable = options.CreateTable;
+        _context = context;
+        AttemptTimeout = options.AttemptTimeout;
 
         Func<PostgresOptions>? latest = options.Latest;
-        ReloadedConnectionString statements = new(election, text, () => latest?.Invoke().ConnectionString, logger);
+        ReloadedConnectionString statements = new(context.Name, text, () => latest?.Invoke().ConnectionString, context.Logger);
         _member = new SharedConnections.Member(
             statements,
             options.ListenConnectionString is { } listen
-                ? new(election, listen, () => latest?.Invoke().ListenConnectionString, logger)
+                ? new(context.Name, listen, () => latest?.Invoke().ListenConnectionString, context.Logger)
                 : statements);
         _shared = SharedConnections.Join(options, _member);
     }
@@ -101,12 +101,12 @@ internal sealed class ElectionClient : IDisposable
 
     /// <summary>All elections and records of a process poll at the same moments, so that their reads become few statements.</summary>
     public TimeSpan UntilPoll(TimeSpan interval) =>
-        interval - TimeSpan.FromTicks((_time.GetElapsedTime(0).Ticks + PollOffset) % interval.Ticks);
+        interval - TimeSpan.FromTicks((_context.Runtime.Time.GetElapsedTime(0).Ticks + PollOffset) % interval.Ticks);
 
     /// <summary>Subscribes to a channel until the result or the client is disposed of.</summary>
     public Subscription Subscribe(string channel)
     {
-        Subscription subscription = new(channel, _time, _logger, LogPoolerOnce);
+        Subscription subscription = new(channel, _context.Runtime.Time, _context.Logger, LogPoolerOnce);
         if (_listens) _shared.Listener.Subscribe(subscription);
         subscription.Disposed += () => _shared.Listener.Unsubscribe(subscription);
         CancellationTokenRegistration closing = _closing.Token.UnsafeRegister(_ => subscription.Dispose(), null);
@@ -122,6 +122,6 @@ internal sealed class ElectionClient : IDisposable
 
     private void LogPoolerOnce()
     {
-        if (Interlocked.Exchange(ref _hasLoggedPooler, 1) == 0) _logger.NothingToHear();
+        if (Interlocked.Exchange(ref _hasLoggedPooler, 1) == 0) _context.Logger.NothingToHear();
     }
 }

@@ -5,11 +5,11 @@ namespace Tenure.Postgres;
 
 /// <summary>The writes of one campaign to an election's row.</summary>
 /// <param name="id">This campaign's <c>lease_id</c>. It identifies an attempt whose response was lost.</param>
-internal sealed class PostgresLease(
-    string election, Guid id, PostgresLeaseStore store, ElectionClient client, LeaderElectionOptions options, ElectionRuntime runtime)
+internal sealed class PostgresLease(ElectionContext context, Guid id, PostgresLeaseStore store, ElectionClient client)
     : ILease<ElectionRow>
 {
-    private readonly string _duration = $"{Text((long)Math.Ceiling(options.LeaseDuration.TotalMilliseconds))} milliseconds";
+    private readonly string _duration =
+        $"{Text((long)Math.Ceiling(context.Options.LeaseDuration.TotalMilliseconds))} milliseconds";
     private volatile bool _mayHold;
 
     public bool IsHeldIn(ElectionRow snapshot) => !snapshot.IsFree && snapshot.LeaseId == id;
@@ -36,7 +36,7 @@ internal sealed class PostgresLease(
         if (client.IsClosed) throw store.Errors.Disposed();
         if (taken is not null)
         {
-            if (!taken.IsFenceRaised) throw store.Errors.WithoutFence(election, taken.Token);
+            if (!taken.IsFenceRaised) throw store.Errors.WithoutFence(context.Name, taken.Token);
             // Another candidate may have chosen another table at the same moment. At least one of the two sees both rows now.
             await store.Locator.LocateAsync(cancellationToken);
             if (taken.Token <= ElectionRow.LastUsableToken) store.Tokens.Add(taken.Token);
@@ -47,7 +47,7 @@ internal sealed class PostgresLease(
     }
 
     public Task WaitAsStandbyAsync(ElectionRow snapshot, CancellationToken cancellationToken) =>
-        snapshot is { IsFree: true, IsUsable: false } ? throw store.Errors.Unusable(election, snapshot) : Task.CompletedTask;
+        snapshot is { IsFree: true, IsUsable: false } ? throw store.Errors.Unusable(context.Name, snapshot) : Task.CompletedTask;
 
     public Task<bool> RenewAsync(CancellationToken cancellationToken) =>
         ChangeAsync(store.Locator.Table.Renew, _duration, queueTimeout: null, cancellationToken);
@@ -73,15 +73,17 @@ internal sealed class PostgresLease(
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>The attempts end when the lease has expired, or the candidate is disposed of.</summary>
-    private void FreeInBackground() =>
-        RepeatedRelease.Start(() => FreeAsync(CancellationToken.None), options.LeaseDuration, _ => !client.IsClosed, runtime);
+    private void FreeInBackground() => RepeatedRelease.Start(
+        () => FreeAsync(CancellationToken.None), context.Options.LeaseDuration, _ => !client.IsClosed, context.Runtime);
 
     private async Task<Taken?> SendTakeAsync(ElectionTable table, CancellationToken cancellationToken)
     {
         // The take itself lifts the token, because it may also have to raise a fence.
-        long above = Math.Max(options.TokensAbove, store.Tokens.Highest.Token);
-        string[] values = [election, options.CandidateId, id.ToString(), _duration, table.Channel(election), Text(above)];
-        if (table.Fences is not null) values = [.. values, Uri.EscapeDataString(election), Uri.EscapeDataString(options.CandidateId)];
+        long above = Math.Max(context.Options.TokensAbove, store.Tokens.Highest.Token);
+        string candidate = context.Options.CandidateId;
+        string[] values = [context.Name, candidate, id.ToString(), _duration, table.Channel(context.Name), Text(above)];
+        if (table.Fences is not null)
+            values = [.. values, Uri.EscapeDataString(context.Name), Uri.EscapeDataString(candidate)];
         Request request = client.NewRequest(table.Take, values, row => new Taken(row.GetInt64(0), row.GetBoolean(2)), cancellationToken);
         request.OnSend = () => _mayHold = true; // Until then, there is nothing to release.
         request.OnLateRow = FreeInBackground;
@@ -94,15 +96,15 @@ internal sealed class PostgresLease(
     /// </summary>
     private async Task<bool> ChangeAsync(Statement statement, string argument, TimeSpan? queueTimeout, CancellationToken cancellationToken)
     {
-        long start = runtime.Time.GetTimestamp();
-        for (Backoff backoff = new(runtime); ; await backoff.PauseAsync(cancellationToken))
+        long start = context.Runtime.Time.GetTimestamp();
+        for (Backoff backoff = new(context.Runtime); ; await backoff.PauseAsync(cancellationToken))
         {
             Request request = client.NewRequest(
-                statement, [election, id.ToString(), argument], row => row.GetBoolean(1), cancellationToken);
+                statement, [context.Name, id.ToString(), argument], row => row.GetBoolean(1), cancellationToken);
             request.QueueTimeout = queueTimeout ?? request.QueueTimeout;
             if (await client.ExecuteAsync(store.Locator.Table, request) is not bool isChanged) return false;
             if (isChanged) return true;
-            if (runtime.Time.GetElapsedTime(start) >= client.AttemptTimeout) throw store.Errors.Locked();
+            if (context.Runtime.Time.GetElapsedTime(start) >= client.AttemptTimeout) throw store.Errors.Locked();
         }
     }
 

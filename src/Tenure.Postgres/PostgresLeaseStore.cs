@@ -1,27 +1,21 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Leases;
 using Tenure.Records;
 
 namespace Tenure.Postgres;
 
 /// <summary>Stores an election's lease in a row. The database's clock decides when it expires.</summary>
-internal sealed class PostgresLeaseStore(
-    string election,
-    ElectionClient client,
-    PostgresOptions postgres,
-    LeaderElectionOptions options,
-    ElectionRuntime runtime,
-    ILogger logger) : ILeaseStore<ElectionRow>
+internal sealed class PostgresLeaseStore(ElectionContext context, ElectionClient client, PostgresOptions postgres)
+    : ILeaseStore<ElectionRow>
 {
-    private readonly LeaseTimer _lostRow = new(options.ClockDrift, runtime.Time);
+    private readonly LeaseTimer _lostRow = new(context.Options.ClockDrift, context.Runtime.Time);
 
-    public TableLocator Locator { get; } = new(election, postgres, client, logger);
+    public TableLocator Locator { get; } = new(context.Name, postgres, client, context.Logger);
 
     /// <summary>The candidate continues from the highest token that it has seen if the row is lost.</summary>
-    public TokenHistory Tokens { get; } = new(runtime.Time);
+    public TokenHistory Tokens { get; } = new(context.Runtime.Time);
 
     /// <summary>The election's notification channel. It is known after the first read.</summary>
-    public string Channel => Locator.Table.Channel(election);
+    public string Channel => Locator.Table.Channel(context.Name);
 
     public PostgresErrors Errors => client.Errors(Locator.Table);
 
@@ -40,10 +34,11 @@ internal sealed class PostgresLeaseStore(
         ElectionTable table = await Locator.LocateAsync(cancellationToken);
         long known = Tokens.Highest.Token;
         ElectionRow? row = await Locator.ReadRowAsync(table, cancellationToken);
-        if (known > 0 && (row?.Token ?? 0) < known && Tokens.IsNewLoss(known)) logger.RowLost(election, table.QuotedName, known);
+        if (known > 0 && (row?.Token ?? 0) < known && Tokens.IsNewLoss(known))
+            context.Logger.RowLost(context.Name, table.QuotedName, known);
 
         // The holder of a row that was deleted may not know it yet, so a standby waits for one lease.
-        if (row is null) return ElectionRow.Missing(_lostRow.Observe(state: this, options.LeaseDuration));
+        if (row is null) return ElectionRow.Missing(_lostRow.Observe(state: this, context.Options.LeaseDuration));
         if (row.IsUsable) Tokens.Add(row.Token!.Value);
         _lostRow.Reset();
         return row;
@@ -51,17 +46,17 @@ internal sealed class PostgresLeaseStore(
 
     public ILeaseWatch<ElectionRow> CreateWatch() => new ElectionWatch(this, client, postgres.PollInterval);
 
-    public ILease<ElectionRow> CreateLease() => LeaseOf(runtime.NewGuid());
+    public ILease<ElectionRow> CreateLease() => LeaseOf(context.Runtime.NewGuid());
 
     public async Task<bool> TryDeposeAsync(ElectionRow snapshot, CancellationToken cancellationToken)
     {
-        await LeaseOf(snapshot.LeaseId ?? throw Errors.WithoutLease(election)).FreeAsync(cancellationToken);
+        await LeaseOf(snapshot.LeaseId ?? throw Errors.WithoutLease(context.Name)).FreeAsync(cancellationToken);
         return true;
     }
 
-    public IVersionedObject OpenRecord(string key) => new PostgresRecord(client, postgres, election, key);
+    public IVersionedObject OpenRecord(string key) => new PostgresRecord(client, postgres, context.Name, key);
 
     public void Dispose() => client.Dispose();
 
-    private PostgresLease LeaseOf(Guid id) => new(election, id, this, client, options, runtime);
+    private PostgresLease LeaseOf(Guid id) => new(context, id, this, client);
 }

@@ -112,8 +112,7 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
 
     internal IElectionBackend Connect(ElectionContext context)
     {
-        ElectionClient client = new(context.Name, this, context.Runtime.Time, context.Logger);
-        PostgresLeaseStore store = new(context.Name, client, this, context.Options, context.Runtime, context.Logger);
+        PostgresLeaseStore store = new(context, new ElectionClient(context, this), this);
         return new LeaseElectionBackend<ElectionRow>(context, store);
     }
 

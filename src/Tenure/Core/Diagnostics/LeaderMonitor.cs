@@ -50,22 +50,23 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
     private async Task PollAsync()
     {
         TimeSpan interval = context.Options.Terms.RenewEvery;
-        for (TimeSpan delay = interval < FirstPoll ? interval : FirstPoll; await IsRunningAfterAsync(delay); delay = interval)
+        TimeSpan delay = interval.AtMost(FirstPoll);
+        while (await context.Runtime.TryDelayAsync(delay, _disposed.Token))
         {
             // After a campaign was given up, only a poll can show that its error is over.
             bool isNeeded = health.IsCampaigning || health.ServiceError is { IsFatal: false } || Volatile.Read(ref _isObserving) == 1;
             if (!IsLeader && isNeeded) await PollOnceAsync();
+            delay = interval;
         }
     }
 
     private async Task PollOnceAsync()
     {
-        using CancellationTokenSource timeout = new(context.Options.LeaseDuration, context.Runtime.Time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _disposed.Token);
         Report? before = _last;
         try
         {
-            LeaderInfo? leader = await backend.GetLeaderAsync(either.Token).WaitAsync(either.Token);
+            LeaderInfo? leader = await context.Runtime.WithTimeoutAsync(
+                context.Options.LeaseDuration, backend.GetLeaderAsync, _disposed.Token);
             health.PollSucceeded(leader);
             // What the observer has reported since the request was sent may be newer than the response.
             Interlocked.CompareExchange(ref _last, new Report(leader, context.Runtime.Time.GetTimestamp()), before);
@@ -73,10 +74,7 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
         }
         catch (Exception exception)
         {
-            if (!IsLeader)
-                health.PollFailed(timeout.IsCancellationRequested
-                    ? $"no response within {context.Options.LeaseDuration.TotalSeconds:0.###} s"
-                    : exception.Message);
+            if (!IsLeader) health.PollFailed(exception.Message);
         }
     }
 
@@ -94,14 +92,7 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
                 // The polls report the error, and keep the leader current in the meantime.
             }
         }
-        while (await IsRunningAfterAsync(context.Options.RetryDelay));
-    }
-
-    private async Task<bool> IsRunningAfterAsync(TimeSpan delay)
-    {
-        await Task.Delay(delay, context.Runtime.Time, _disposed.Token)
-            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
-        return !_disposed.IsCancellationRequested;
+        while (await context.Runtime.TryDelayAsync(context.Options.RetryDelay, _disposed.Token));
     }
 
     private TimeSpan Age(Report report) => context.Runtime.Time.GetElapsedTime(report.At);

@@ -7,8 +7,7 @@ namespace Tenure;
 /// Sends the requests of one campaign of a <see cref="Candidacy"/> to the coordination service, and reports the
 /// responses. It makes no decisions.
 /// </summary>
-internal sealed class Campaign(
-    CampaignId id, IElectionSession session, ElapsedClock clock, ElectionRuntime runtime, Candidacy candidacy)
+internal sealed class Campaign(CampaignId id, IElectionSession session, ElectionRuntime runtime, Candidacy candidacy)
 {
     /// <summary>How many attempts in a row may fail quickly. Each can be a race that this candidate has lost.</summary>
     private const int MaxQuickAttempts = 20;
@@ -71,11 +70,11 @@ internal sealed class Campaign(
         int quickAttempts = 0;
         while (true)
         {
-            MonotonicTime sent = clock.Now;
+            MonotonicTime sent = runtime.Clock.Now;
             if (await session.TryAcquireLeaseAsync(_over.Token) is not { } granted)
             {
                 // A backend that returns without waiting for the lease would otherwise flood its service.
-                quickAttempts = clock.Now - sent < QuickAttempt ? quickAttempts + 1 : 0;
+                quickAttempts = runtime.Clock.Now - sent < QuickAttempt ? quickAttempts + 1 : 0;
                 if (quickAttempts > MaxQuickAttempts) await backoff.PauseAsync(_over.Token);
                 continue;
             }

@@ -214,7 +214,7 @@ internal sealed class Candidacy : ILeadershipOwner
         switch (effect)
         {
             case StartCampaign start:
-                _campaign = new Campaign(start.Campaign, LiftingSession.Open(_backend, _options), _clock, _runtime, this);
+                _campaign = new Campaign(start.Campaign, LiftingSession.Open(_backend, _options), _runtime, this);
                 _campaign.Start();
                 break;
             case SendRenewal renewal:

@@ -12,8 +12,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
     BackendCapabilities IElectionBackend.Capabilities =>
         new() { MissingLease = store as IMissingLeaseWait, DeposeAsync = DeposeAsync };
 
-    public IElectionSession OpenSession() =>
-        new LeaseSession<T>(store, CreateReader, () => Volatile.Read(ref _evicted).Token, context.Options.LeaseDuration, context.Runtime);
+    public IElectionSession OpenSession() => new LeaseSession<T>(context, store, () => Volatile.Read(ref _evicted).Token);
 
     public async Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) =>
         LeaderIn(await store.ReadAsync(cancellationToken));
@@ -38,7 +37,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
     public async IAsyncEnumerable<LeaderInfo?> ObserveAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using LeaseReader<T> reader = CreateReader();
+        using LeaseReader<T> reader = new(context, store);
         T snapshot = await reader.ReadAsync(cancellationToken);
         while (true)
         {
@@ -81,8 +80,6 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
     public IVersionedObject OpenRecord(string key) => store.OpenRecord(key);
 
     public void Dispose() => store.Dispose();
-
-    private LeaseReader<T> CreateReader() => new(store, new ReadRetry(context.Name, context.Runtime, context.Logger), context.Runtime);
 
     private LeaderInfo? LeaderIn(T snapshot)
     {

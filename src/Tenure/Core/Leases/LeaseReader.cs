@@ -1,23 +1,24 @@
 namespace Tenure.Leases;
 
 /// <summary>Follows a lease for one waiting candidate, leader or observer. It retries after transient errors.</summary>
-internal sealed class LeaseReader<T>(ILeaseStore<T> store, ReadRetry retry, ElectionRuntime runtime) : IDisposable
+internal sealed class LeaseReader<T>(ElectionContext context, ILeaseStore<T> store) : IDisposable
     where T : class, ILeaseSnapshot
 {
     private readonly ILeaseWatch<T> _watch = store.CreateWatch();
+    private readonly ReadRetry _retry = new(context.Name, context.Runtime, context.Logger);
     private TimeSpan? _latency;
 
     /// <summary>Whether a read has shown how fast the store responds, which the jitter depends on.</summary>
     public bool HasRead => _latency is not null;
 
-    public Task<T> ReadAsync(CancellationToken cancellationToken) => retry.RunAsync(ReadOnceAsync, cancellationToken);
+    public Task<T> ReadAsync(CancellationToken cancellationToken) => _retry.RunAsync(ReadOnceAsync, cancellationToken);
 
     /// <summary>Returns the lease when it has changed or expired, or when it is time to poll.</summary>
     /// <param name="trusts">Whether the caller can use a snapshot that may be late. If not, the lease is read.</param>
     public Task<T> ReadNextAsync(T last, Func<T, bool> trusts, CancellationToken cancellationToken)
     {
         bool hasWaited = false;
-        return retry.RunAsync(WaitAndReadAsync, cancellationToken);
+        return _retry.RunAsync(WaitAndReadAsync, cancellationToken);
 
         async Task<T> WaitAndReadAsync(CancellationToken cancellationToken)
         {
@@ -40,7 +41,7 @@ internal sealed class LeaseReader<T>(ILeaseStore<T> store, ReadRetry retry, Elec
         if (!_watch.NeedsJitter) return null;
         try
         {
-            return await _watch.WaitAsync(last, Jitter.Draw(_latency!.Value, runtime.Random), cancellationToken);
+            return await _watch.WaitAsync(last, Jitter.Draw(_latency!.Value, context.Runtime.Random), cancellationToken);
         }
         catch (LeaderElectionException exception) when (exception.IsTransient)
         {
@@ -52,9 +53,9 @@ internal sealed class LeaseReader<T>(ILeaseStore<T> store, ReadRetry retry, Elec
 
     private async Task<T> ReadOnceAsync(CancellationToken cancellationToken)
     {
-        long sent = runtime.Time.GetTimestamp();
+        long sent = context.Runtime.Time.GetTimestamp();
         T snapshot = await store.ReadAsync(cancellationToken);
-        _latency = runtime.Time.GetElapsedTime(sent);
+        _latency = context.Runtime.Time.GetElapsedTime(sent);
         return snapshot;
     }
 }

@@ -6,16 +6,15 @@ namespace Tenure.Leases;
 /// </summary>
 /// <param name="nextEviction">Returns a token that is cancelled when this candidate next evicts a leader.</param>
 internal sealed class LeaseSession<T>(
-    ILeaseStore<T> store, Func<LeaseReader<T>> createReader, Func<CancellationToken> nextEviction, TimeSpan duration,
-    ElectionRuntime runtime) : IElectionSession
+    ElectionContext context, ILeaseStore<T> store, Func<CancellationToken> nextEviction) : IElectionSession
     where T : class, ILeaseSnapshot
 {
     /// <summary>The attempts of a release while the caller waits. Further attempts run in the background.</summary>
     private const int ReleaseAttempts = 3;
 
     private readonly ILease<T> _lease = store.CreateLease();
-    private readonly Backoff _backoff = new(runtime);
-    private LeaseReader<T> _reader = createReader();
+    private readonly Backoff _backoff = new(context.Runtime);
+    private LeaseReader<T> _reader = new(context, store);
     private long _token;
 
     public bool CanRepeatRelease => true;
@@ -29,7 +28,7 @@ internal sealed class LeaseSession<T>(
         if (isAvailable && await _lease.TryTakeAsync(snapshot, cancellationToken) is { } token)
         {
             _token = token;
-            return duration;
+            return context.Options.LeaseDuration;
         }
 
         if (isAvailable || !_reader.HasRead) snapshot = await _reader.ReadAsync(cancellationToken);
@@ -43,7 +42,7 @@ internal sealed class LeaseSession<T>(
         {
             // A watch cannot continue after a cancellation.
             _reader.Dispose();
-            _reader = createReader();
+            _reader = new(context, store);
         }
 
         return null;
@@ -56,7 +55,7 @@ internal sealed class LeaseSession<T>(
         _lease.LiftTokensAsync(_token, above, cancellationToken);
 
     public async Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken) =>
-        await _lease.RenewAsync(cancellationToken) ? duration : TimeSpan.Zero;
+        await _lease.RenewAsync(cancellationToken) ? context.Options.LeaseDuration : TimeSpan.Zero;
 
     public async Task WaitForRemovalAsync(CancellationToken cancellationToken)
     {
@@ -81,7 +80,7 @@ internal sealed class LeaseSession<T>(
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         _reader.Dispose();
-        long began = runtime.Time.GetTimestamp();
+        long began = context.Runtime.Time.GetTimestamp();
         for (int attempt = 1; ; attempt++)
         {
             try
@@ -90,7 +89,7 @@ internal sealed class LeaseSession<T>(
                 return;
             }
             catch (LeaderElectionException exception) when (exception.IsTransient
-                && attempt < ReleaseAttempts && runtime.Time.GetElapsedTime(began) < store.ReleaseTime)
+                && attempt < ReleaseAttempts && context.Runtime.Time.GetElapsedTime(began) < store.ReleaseTime)
             {
                 await _backoff.PauseAsync(cancellationToken);
             }
@@ -98,7 +97,7 @@ internal sealed class LeaseSession<T>(
             {
                 // The library repeats only the release of a lease that it knows of. But a take whose response was lost
                 // blocks all candidates too.
-                RepeatedRelease.Start(ReleaseIfHeldAsync, RepeatedRelease.MaxTime, error => error.IsTransient, runtime);
+                RepeatedRelease.Start(ReleaseIfHeldAsync, RepeatedRelease.MaxTime, error => error.IsTransient, context.Runtime);
                 throw;
             }
         }
