@@ -5,9 +5,6 @@ namespace Tenure.Postgres;
 /// <summary>One candidate's use of the <see cref="SharedConnections"/>, with its own timeouts, errors and lifetime.</summary>
 internal sealed class ElectionClient : IDisposable
 {
-    /// <summary>Keeps the polls of different processes apart.</summary>
-    private static readonly long PollOffset = Random.Shared.NextInt64(TimeSpan.TicksPerHour);
-
     private readonly SharedConnections.Member _member;
     private readonly SharedConnections _shared;
     private readonly CancellationTokenSource _closing = new();
@@ -100,8 +97,7 @@ internal sealed class ElectionClient : IDisposable
     }
 
     /// <summary>All elections and records of a process poll at the same moments, so that their reads become few statements.</summary>
-    public TimeSpan UntilPoll(TimeSpan interval) =>
-        interval - TimeSpan.FromTicks((_context.Runtime.Time.GetElapsedTime(0).Ticks + PollOffset) % interval.Ticks);
+    public TimeSpan UntilPoll(TimeSpan interval) => _context.Runtime.Clock.UntilGrid(interval);
 
     /// <summary>Subscribes to a channel until the result or the client is disposed of.</summary>
     public Subscription Subscribe(string channel)

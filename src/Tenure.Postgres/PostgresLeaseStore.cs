@@ -21,6 +21,8 @@ internal sealed class PostgresLeaseStore(ElectionContext context, ElectionClient
 
     public bool ExpiresLeases => true;
 
+    public bool BatchesRequests => true;
+
     /// <summary>The take checks the row itself. So even a standby finds out at once if it may not write.</summary>
     public Task<ElectionRow> BeginAttemptAsync(CancellationToken cancellationToken)
     {

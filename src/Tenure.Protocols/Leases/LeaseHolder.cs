@@ -62,6 +62,12 @@ internal sealed record LeaseHolder
     public Stage Stage { get; private set; }
 
     /// <summary>
+    /// If set, each renewal is brought forward to an instant of this grid. An early renewal is always safe, because the
+    /// deadline depends only on when a request was sent.
+    /// </summary>
+    public TimeGrid? Grid { get; set; }
+
+    /// <summary>
     /// Until when the candidate may rely on the lease. For others, the value matters only while this candidate leads.
     /// </summary>
     public MonotonicTime Deadline { get; private set; }
@@ -180,11 +186,13 @@ internal sealed record LeaseHolder
         effects.Add(new StopWork(_campaign, reason));
     }
 
+    private MonotonicTime RenewalAfter(MonotonicTime sent) => Grid?.Next(sent, _renewEvery) ?? sent + _renewEvery;
+
     private void RenewWhereDue(MonotonicTime now, List<LeaseEffect> effects)
     {
         if (!Renews || now < _nextRenewal) return;
         _lastSent = now;
-        _nextRenewal = now + _renewEvery;
+        _nextRenewal = RenewalAfter(now);
         effects.Add(new SendRenewal(_campaign, now));
     }
 
@@ -204,7 +212,7 @@ internal sealed record LeaseHolder
         TimeSpan counted = granted < _terms.Duration ? granted : _terms.Duration;
         _newestAcknowledged = sent;
         _renewEvery = counted < _terms.Duration && counted / 3 < _terms.RenewEvery ? counted / 3 : _terms.RenewEvery;
-        _nextRenewal = _lastSent + _renewEvery;
+        _nextRenewal = RenewalAfter(_lastSent);
         Deadline = sent + _terms.Validity(counted);
         if (Stage == Stage.Standing)
             LeadWhereWon(now, effects);

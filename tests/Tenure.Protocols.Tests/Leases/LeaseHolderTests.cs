@@ -151,6 +151,26 @@ public sealed class LeaseHolderTests
         _holder.NextDeadline.ShouldBe(At(4.4));
     }
 
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(0.9, 1)]
+    [InlineData(1, 4)]
+    [InlineData(2, 4)]
+    [InlineData(3.9, 4)]
+    public void On_a_grid_a_renewal_comes_earlier_and_never_later(double granted, double due)
+    {
+        LeaseHolder holder = new(Terms with { RenewEvery = TimeSpan.FromSeconds(3) }) { Grid = new TimeGrid(At(1)) };
+        holder.Campaign(_effects);
+        holder.Granted(First, At(granted), Full, At(granted), _effects);
+        holder.NextDeadline.ShouldBe(At(due));
+
+        // Neither a late timer nor a slow response moves the next renewal.
+        holder.Tick(At(due + 0.5), _effects);
+        holder.NextDeadline.ShouldBe(At(due + 3));
+        holder.Renewed(First, At(due + 0.5), Full, At(due + 1), _effects);
+        holder.NextDeadline.ShouldBe(At(due + 3));
+    }
+
     [Fact]
     public void Who_renews_often_goes_on_doing_so_where_less_is_granted()
     {

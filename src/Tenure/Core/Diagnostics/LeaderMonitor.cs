@@ -56,7 +56,7 @@ internal sealed class LeaderMonitor(ElectionContext context, IElectionBackend ba
             // After a campaign was given up, only a poll can show that its error is over.
             bool isNeeded = health.IsCampaigning || health.ServiceError is { IsFatal: false } || Volatile.Read(ref _isObserving) == 1;
             if (!IsLeader && isNeeded) await PollOnceAsync();
-            delay = interval;
+            delay = backend.Capabilities.UntilPoll(interval, context.Runtime.Clock);
         }
     }
 

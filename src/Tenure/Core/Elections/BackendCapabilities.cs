@@ -20,6 +20,12 @@ internal sealed record BackendCapabilities
     /// <summary>Whether the service can hold only one election.</summary>
     public bool IsSingleElection { get; init; }
 
+    /// <summary>
+    /// Whether simultaneous requests of many elections are sent as one. Renewals and polls then fall on the
+    /// <see cref="ElapsedClock.Grid"/>. At any other service, that would only turn an even load into bursts.
+    /// </summary>
+    public bool BatchesRequests { get; init; }
+
     /// <summary>Null if the backend never waits for a missing lease.</summary>
     public IMissingLeaseWait? MissingLease { get; init; }
 
@@ -34,4 +40,7 @@ internal sealed record BackendCapabilities
     /// <see cref="WarmUp"/> is measured to pay: see ADR 15.
     /// </summary>
     public Func<Task>? WarmUpAsync { get; init; }
+
+    /// <summary>Returns how long to wait for the next of the polls that have this interval.</summary>
+    public TimeSpan UntilPoll(TimeSpan interval, ElapsedClock clock) => BatchesRequests ? clock.UntilGrid(interval) : interval;
 }

@@ -186,6 +186,7 @@ internal sealed class Candidacy : ILeadershipOwner
         {
             MonotonicTime now = _clock.Now;
             if (now > _due) NoteDelay(now - _due);
+            if (_backend.Capabilities.BatchesRequests) _holder.Grid = _clock.Grid;
             try
             {
                 happened(now, _effects);

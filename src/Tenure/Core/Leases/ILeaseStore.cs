@@ -13,6 +13,9 @@ internal interface ILeaseStore<T> : IDisposable
     /// <summary>Whether the store itself ends a lease that is not renewed. Then a holder in a snapshot leads.</summary>
     bool ExpiresLeases => false;
 
+    /// <inheritdoc cref="BackendCapabilities.BatchesRequests"/>
+    bool BatchesRequests => false;
+
     /// <summary>No further attempt of a release starts after this time while the caller waits.</summary>
     TimeSpan ReleaseTime => TimeSpan.MaxValue;
 

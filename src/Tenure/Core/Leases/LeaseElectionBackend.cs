@@ -9,8 +9,12 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
     /// <summary>Is cancelled and replaced after each eviction.</summary>
     private CancellationTokenSource _evicted = new();
 
-    BackendCapabilities IElectionBackend.Capabilities =>
-        new() { MissingLease = store as IMissingLeaseWait, DeposeAsync = DeposeAsync };
+    BackendCapabilities IElectionBackend.Capabilities => field ??= new()
+    {
+        BatchesRequests = store.BatchesRequests,
+        MissingLease = store as IMissingLeaseWait,
+        DeposeAsync = DeposeAsync,
+    };
 
     public IElectionSession OpenSession() => new LeaseSession<T>(context, store, () => Volatile.Read(ref _evicted).Token);
 

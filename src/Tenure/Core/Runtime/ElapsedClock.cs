@@ -1,4 +1,5 @@
 using Tenure.Protocols;
+using Tenure.Protocols.Leases;
 
 namespace Tenure;
 
@@ -16,6 +17,9 @@ internal sealed class ElapsedClock(TimeProvider time)
     /// safety margin of a lease.
     /// </summary>
     private static readonly TimeSpan Noise = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Keeps the grids of processes apart that were started together.</summary>
+    private static readonly TimeSpan GridOffset = TimeSpan.FromDays(Random.Shared.NextDouble());
 
     private readonly Lock _gate = new();
     private readonly long _origin = time.GetTimestamp();
@@ -45,5 +49,24 @@ internal sealed class ElapsedClock(TimeProvider time)
                 return new MonotonicTime((monotonic + _gained).Ticks);
             }
         }
+    }
+
+    /// <summary>
+    /// The grid of this process, as this clock reads it now. Each clock has its own origin and its own gains, so the grid
+    /// follows the timestamps, which all of them share. It differs from run to run, so a simulation must not use it.
+    /// </summary>
+    public TimeGrid Grid
+    {
+        get
+        {
+            lock (_gate) return new TimeGrid(MonotonicTime.Zero + _gained - Time.GetElapsedTime(0, _origin) - GridOffset);
+        }
+    }
+
+    /// <summary>Returns the time until the next instant of the <see cref="Grid"/>.</summary>
+    public TimeSpan UntilGrid(TimeSpan interval)
+    {
+        MonotonicTime now = Now;
+        return (Grid.Next(now, interval) - now).RoundUpToMilliseconds();
     }
 }

@@ -145,10 +145,11 @@ internal sealed class GroupExclusion(LeaderElection election)
     private async Task WatchAsync(Versioned<GroupState> seen, Leadership leadership)
     {
         CancellationToken lost = leadership.Lost;
+        TimeSpan interval = LeasesBetweenReads * election.Options.LeaseDuration;
         while (seen.State.Members.IsEmpty)
         {
             Task change = seen.Version is null
-                ? Task.Delay(LeasesBetweenReads * election.Options.LeaseDuration, _runtime.Time, lost)
+                ? _runtime.DelayAsync(election.Backend.Capabilities.UntilPoll(interval, _runtime.Clock), lost)
                 : Record.WaitForChangeAsync(seen.Version, lost);
             await change.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
             if (lost.IsCancellationRequested) return;
