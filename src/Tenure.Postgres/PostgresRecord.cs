@@ -8,7 +8,8 @@ namespace Tenure.Postgres;
 internal sealed class PostgresRecord(ElectionClient client, PostgresOptions options, string election, string key)
     : IPollingRecord
 {
-    private static readonly Statement FindTable = new("SELECT to_regclass($1) IS NOT NULL", StatementKind.Single);
+    private static readonly Statement FindTable =
+        new("SELECT to_regclass($1) IS NOT NULL", StatementKind.Single) { SharesResult = true };
 
     /// <summary>The election logs which table it uses.</summary>
     private readonly TableLocator _locator = new(election, options, client, NullLogger.Instance);
@@ -16,16 +17,26 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
     /// <summary>Each leader looks for a group's record. A missing table must not fill the server's log with errors.</summary>
     private volatile bool _mayLackTable = options.CreateTable;
 
+    private volatile bool _wasMissing;
+
     public string Name => $"the PostgreSQL record {election}/{key}";
 
     public TimeSpan PollInterval => options.PollInterval;
 
-    public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) => ReadAsync(table => table.Read, cancellationToken);
+    /// <summary>Most leaders never find a group's record. Its version shows that too, and is read in batches.</summary>
+    public async Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken)
+    {
+        if (_wasMissing && await ReadAsync(table => table.ReadVersion, cancellationToken) is null) return null;
+        VersionedContent? found = await ReadAsync(table => table.Read, cancellationToken);
+        _wasMissing = found is null;
+        return found;
+    }
 
     public async Task<string?> TryWriteAsync(
         ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
     {
         if (RecordVersion.Parse(expected) is null) return null;
+        _wasMissing = false;
         string text = Convert.ToBase64String(content.Span);
         RecordTable table = await LocateAsync(cancellationToken);
         try

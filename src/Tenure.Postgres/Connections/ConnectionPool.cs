@@ -23,9 +23,7 @@ internal sealed class ConnectionPool : IDisposable
     /// <summary>Further requests fail with a transient error, except renewals and releases.</summary>
     private const int MaxQueueLength = 50_000;
 
-    private const int MaxBatchSize = 500;
-
-    /// <summary>How often timeouts and cancellations are checked while requests are pending.</summary>
+    /// <summary>How often timeouts, cancellations and the end of a burst are checked while requests are pending.</summary>
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>After this time, a statement counts as blocked, and waiting requests get another connection.</summary>
@@ -44,7 +42,7 @@ internal sealed class ConnectionPool : IDisposable
     private readonly ElectionRuntime _runtime;
     private readonly ITimer _timer;
     private readonly Lock _gate = new();
-    private readonly List<Request> _queue = [];
+    private readonly RequestQueue _queue;
     private readonly List<Slot> _slots = [];
     private TimeSpan _timerPeriod = Timeout.InfiniteTimeSpan;
     private long? _connectFailedAt;
@@ -55,6 +53,7 @@ internal sealed class ConnectionPool : IDisposable
     {
         _factory = factory;
         _runtime = runtime;
+        _queue = new RequestQueue(runtime.Time);
         _timer = runtime.Time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -68,7 +67,6 @@ internal sealed class ConnectionPool : IDisposable
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (_queue.Count >= MaxQueueLength && request.Statement.Kind != StatementKind.Lease)
                 throw new TimeoutException($"{MaxQueueLength} requests already wait for a connection");
-            request.QueuedAt = Now;
             _queue.Add(request);
             Dispatch();
         }
@@ -106,7 +104,7 @@ internal sealed class ConnectionPool : IDisposable
     {
         lock (_gate)
         {
-            _queue.RemoveAll(request => request.ExpireInQueue(Since(request.QueuedAt)));
+            _queue.RemoveExpired();
             foreach (Slot slot in _slots) slot.Batch?.ForEach(request => request.ExpireInFlight(Since(slot.ChangedAt)));
             Dispatch();
         }
@@ -115,17 +113,24 @@ internal sealed class ConnectionPool : IDisposable
     /// <summary>Does all that the present state calls for. It runs after each change, under the lock.</summary>
     private void Dispatch()
     {
-        if (_isDisposed) FailQueue(new ObjectDisposedException(nameof(ConnectionPool)));
+        if (_isDisposed) _queue.FailAll(new ObjectDisposedException(nameof(ConnectionPool)));
         // A spare connection is used only while those before it are blocked. Otherwise steady traffic would keep it open.
         while (_slots.Find(slot => slot.Connection is not null && !IsBlocked(slot)) is { IsIdle: true } idle && Next() is { } first)
             Send(idle, first);
         if (MayConnect() && Next() is not null) Connect();
         while (_slots.FindLast(slot => slot.IsIdle) is { } spare && IsSurplus(spare)) Close(spare);
 
-        TimeSpan period = _queue.Count > 0 || _slots.Exists(slot => slot.Batch is not null) ? TickInterval
-            : _slots.Count > 1 ? IdleTimeout
-            : Timeout.InfiniteTimeSpan;
-        if (period != _timerPeriod) _timer.Change(period, _timerPeriod = period);
+        TimeSpan period = TimerPeriod();
+        if (period == _timerPeriod) return;
+        _timerPeriod = period;
+        _timer.Change(period, period);
+    }
+
+    private TimeSpan TimerPeriod()
+    {
+        bool hasRequests = _queue.Count > 0 || _slots.Exists(slot => slot.Batch is not null);
+        if (hasRequests) return TickInterval;
+        return _slots.Count > 1 ? IdleTimeout : Timeout.InfiniteTimeSpan;
     }
 
     /// <summary>
@@ -136,9 +141,8 @@ internal sealed class ConnectionPool : IDisposable
     {
         bool isSingleAllowed = _slots.Count(
             slot => slot.Batch?[0].Statement.Kind == StatementKind.Single && !Hangs(slot)) < MaxConnections - 1;
-        Request? lease = _queue.Find(request => request.Statement.Kind == StatementKind.Lease);
-        Request? other = _queue.Find(request =>
-            request.Statement.Kind == StatementKind.Read || (request.Statement.Kind == StatementKind.Single && isSingleAllowed));
+        Request? lease = _queue.Peek(kind => kind == StatementKind.Lease);
+        Request? other = _queue.Peek(kind => kind == StatementKind.Read || (kind == StatementKind.Single && isSingleAllowed));
         return _wasLeaseLast ? other ?? lease : lease ?? other;
     }
 
@@ -153,17 +157,12 @@ internal sealed class ConnectionPool : IDisposable
 
     private void Send(Slot slot, Request first)
     {
-        List<Request> batch = [];
-        _queue.RemoveAll(request =>
-        {
-            if (request != first && (batch.Count >= MaxBatchSize || !request.CanShareWith(first))) return false;
-            if (!request.ExpireInQueue(Since(request.QueuedAt))) batch.Add(request);
-            return true;
-        });
+        List<Request> batch = _queue.TakeBatch(first);
         if (batch.Count == 0) return;
 
         _wasLeaseLast = first.Statement.Kind == StatementKind.Lease;
-        (slot.Batch, slot.ChangedAt) = (batch, Now);
+        slot.Batch = batch;
+        slot.ChangedAt = Now;
         foreach (Request request in batch) request.OnSend?.Invoke();
         _ = _runtime.RunBlocking(() => Execute(slot, batch));
     }
@@ -198,7 +197,7 @@ internal sealed class ConnectionPool : IDisposable
         // All statements are idempotent. The server may have closed the connection while it was idle. And if the
         // database's default isolation is serializable, statements on different rows can conflict.
         bool mayRetry = (isBroken && slot.WasUsed) || failure is PostgresException { SqlState: PostgresErrorCodes.SerializationFailure };
-        if (mustSplit || mayRetry) _queue.InsertRange(0, batch);
+        if (mustSplit || mayRetry) _queue.Return(batch);
         else batch.ForEach(request => request.Response.TrySetException(failure));
 
         // The host name may already lead to the new primary, but an open connection stays with the standby.
@@ -210,7 +209,9 @@ internal sealed class ConnectionPool : IDisposable
 
     private void Free(Slot slot)
     {
-        (slot.Batch, slot.ChangedAt, slot.WasUsed) = (null, Now, true);
+        slot.Batch = null;
+        slot.ChangedAt = Now;
+        slot.WasUsed = true;
         Dispatch();
     }
 
@@ -229,7 +230,8 @@ internal sealed class ConnectionPool : IDisposable
             NpgsqlConnection connection = _factory.Open(firstHost: pending);
             lock (_gate)
             {
-                (slot.Connection, slot.ChangedAt) = (connection, Now);
+                slot.Connection = connection;
+                slot.ChangedAt = Now;
                 Dispatch();
             }
         }
@@ -240,7 +242,7 @@ internal sealed class ConnectionPool : IDisposable
                 _slots.Remove(slot);
                 _connectFailedAt = Now;
                 // An open connection keeps working if the server is full, or the password has changed.
-                if (_slots.TrueForAll(other => other.Connection is null || Hangs(other))) FailQueue(failure);
+                if (_slots.TrueForAll(other => other.Connection is null || Hangs(other))) _queue.FailAll(failure);
                 Dispatch();
             }
         }
@@ -250,12 +252,6 @@ internal sealed class ConnectionPool : IDisposable
     {
         _slots.Remove(slot);
         _ = _runtime.RunBlocking(slot.Connection!.Dispose);
-    }
-
-    private void FailQueue(Exception failure)
-    {
-        foreach (Request request in _queue) request.Response.TrySetException(failure);
-        _queue.Clear();
     }
 
     /// <summary>A connection that is being opened, is idle, or executes a batch.</summary>

@@ -10,6 +10,12 @@ namespace Tenure.Postgres;
 /// </summary>
 internal sealed class NotificationListener(ConnectionFactory factory, ElectionRuntime runtime) : IDisposable
 {
+    /// <summary>So many new channels at once show that many elections are starting.</summary>
+    private const int MinBurst = 4;
+
+    /// <summary>During a burst, new channels are collected for this time, because each change visits all channels.</summary>
+    private static readonly TimeSpan BurstInterval = TimeSpan.FromMilliseconds(200);
+
     private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
@@ -128,7 +134,10 @@ internal sealed class NotificationListener(ConnectionFactory factory, ElectionRu
         string[] added, removed;
         lock (_gate)
         {
-            (added, removed, _interrupt) = ([.. _subscriptions.Keys.Except(_active)], [.. _active.Except(_subscriptions.Keys)], interrupt);
+            added = [.. _subscriptions.Keys.Where(channel => !_active.Contains(channel))];
+            removed = [.. _active.Where(channel => !_subscriptions.ContainsKey(channel))];
+            if (added.Length >= MinBurst) interrupt.CancelAfter(BurstInterval);
+            else _interrupt = interrupt;
             _active.ExceptWith(removed);
         }
 
@@ -144,7 +153,7 @@ internal sealed class NotificationListener(ConnectionFactory factory, ElectionRu
         }
         catch (OperationCanceledException) when (interrupt.IsCancellationRequested)
         {
-            // A new channel is needed, or the last election has left.
+            // A new channel may be needed, or the last election has left.
         }
         finally
         {

@@ -35,11 +35,13 @@ internal sealed class Request(Statement statement, string[] values, Func<NpgsqlD
     public long QueuedAt { get; set; }
 
     /// <summary>Whether the request must not share its statement with others.</summary>
-    public bool IsIsolated { get; set; } = statement.Kind == StatementKind.Single;
+    public bool IsIsolated { get; set; } = statement.Kind == StatementKind.Single && !statement.SharesResult;
 
     public TaskCompletionSource<object?> Response { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public bool CanShareWith(Request other) => !IsIsolated && !other.IsIsolated && Timeout == other.Timeout && Statement == other.Statement;
+    public bool CanShareWith(Request other) =>
+        !IsIsolated && !other.IsIsolated && Timeout == other.Timeout && Statement == other.Statement
+        && (!statement.SharesResult || values.SequenceEqual(other.Values));
 
     /// <summary>Completes a queued request if its caller no longer waits. Returns whether the request is complete.</summary>
     public bool ExpireInQueue(TimeSpan waited)

@@ -38,6 +38,7 @@ internal static class RequestBatch
             results[index] = requests[index].Read(reader);
         }
 
+        if (first.Statement.SharesResult) Array.Fill(results, results[0]);
         return results;
     }
 }

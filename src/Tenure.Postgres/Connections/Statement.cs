@@ -17,4 +17,8 @@ internal enum StatementKind
 /// A statement whose parameters are all text. A batched statement gets an array for each parameter, with one element
 /// for each request. The first column of its result is the request's position in these arrays, counted from 1.
 /// </summary>
-internal sealed record Statement(string Text, StatementKind Kind);
+internal sealed record Statement(string Text, StatementKind Kind)
+{
+    /// <summary>Whether requests for a <see cref="StatementKind.Single"/> statement share one row if their values are equal.</summary>
+    public bool SharesResult { get; init; }
+}
