@@ -1,4 +1,5 @@
 using Npgsql;
+using Tenure.Leases;
 
 namespace Tenure.Postgres;
 
@@ -38,6 +39,8 @@ internal sealed class ElectionClient : IDisposable
     }
 
     public TimeSpan AttemptTimeout { get; }
+
+    public AdmissionQueue Admission => _shared.Pool.Admission;
 
     public bool IsClosed => _closing.IsCancellationRequested;
 

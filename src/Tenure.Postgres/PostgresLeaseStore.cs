@@ -23,6 +23,8 @@ internal sealed class PostgresLeaseStore(ElectionContext context, ElectionClient
 
     public bool BatchesRequests => true;
 
+    public AdmissionQueue Admission => client.Admission;
+
     /// <summary>The take checks the row itself. So even a standby finds out at once if it may not write.</summary>
     public Task<ElectionRow> BeginAttemptAsync(CancellationToken cancellationToken)
     {

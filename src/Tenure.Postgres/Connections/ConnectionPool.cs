@@ -1,6 +1,7 @@
 using System.Data;
 using System.Text;
 using Npgsql;
+using Tenure.Leases;
 
 namespace Tenure.Postgres;
 
@@ -54,8 +55,12 @@ internal sealed class ConnectionPool : IDisposable
         _factory = factory;
         _runtime = runtime;
         _queue = new RequestQueue(runtime.Time);
+        Admission = new AdmissionQueue(runtime.Time);
         _timer = runtime.Time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
+
+    /// <summary>Each attempt to take a lease is a statement of its own, so these wait before they enter the pool.</summary>
+    public AdmissionQueue Admission { get; }
 
     private long Now => _runtime.Time.GetTimestamp();
 

@@ -16,6 +16,9 @@ internal interface ILeaseStore<T> : IDisposable
     /// <inheritdoc cref="BackendCapabilities.BatchesRequests"/>
     bool BatchesRequests => false;
 
+    /// <summary>Limits the attempts of all elections that share this store's connections; null if there is no limit.</summary>
+    AdmissionQueue? Admission => null;
+
     /// <summary>No further attempt of a release starts after this time while the caller waits.</summary>
     TimeSpan ReleaseTime => TimeSpan.MaxValue;
 

@@ -15,6 +15,7 @@ internal sealed class LeaseSession<T>(
     private readonly ILease<T> _lease = store.CreateLease();
     private readonly Backoff _backoff = new(context.Runtime);
     private LeaseReader<T> _reader = new(context, store);
+    private AdmissionQueue.Ticket? _ticket;
     private long _token;
 
     public bool CanRepeatRelease => true;
@@ -22,29 +23,35 @@ internal sealed class LeaseSession<T>(
     public async Task<LeaseGrant?> TryAcquireLeaseAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        CancellationToken evicted = nextEviction();
-        T snapshot = await store.BeginAttemptAsync(cancellationToken);
-        bool isAvailable = IsAvailable(snapshot);
-        if (isAvailable && await _lease.TryTakeAsync(snapshot, cancellationToken) is { } token)
+        _ticket ??= store.Admission?.Enter(isTakeover: _reader.HasRead);
+        if (_ticket is { IsAdmitted: false })
         {
-            _token = token;
-            return context.Options.LeaseDuration;
+            // The caller counts the lease from before its call, so the attempt is left to the next call.
+            await _ticket.WaitAsync(cancellationToken);
+            return null;
+        }
+
+        CancellationToken evicted = nextEviction();
+        T snapshot;
+        bool isAvailable;
+        try
+        {
+            snapshot = await store.BeginAttemptAsync(cancellationToken);
+            isAvailable = IsAvailable(snapshot);
+            if (isAvailable && await _lease.TryTakeAsync(snapshot, cancellationToken) is { } token)
+            {
+                _token = token;
+                return context.Options.LeaseDuration;
+            }
+        }
+        finally
+        {
+            _ticket?.Dispose();
+            _ticket = null;
         }
 
         if (isAvailable || !_reader.HasRead) snapshot = await _reader.ReadAsync(cancellationToken);
-        await _lease.WaitAsStandbyAsync(snapshot, cancellationToken);
-        try
-        {
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, evicted);
-            await WaitForTurnAsync(snapshot, either.Token);
-        }
-        catch (OperationCanceledException) when (evicted.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
-        {
-            // A watch cannot continue after a cancellation.
-            _reader.Dispose();
-            _reader = new(context, store);
-        }
-
+        await WaitAsStandbyAsync(snapshot, evicted, cancellationToken);
         return null;
     }
 
@@ -79,6 +86,7 @@ internal sealed class LeaseSession<T>(
 
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
+        _ticket?.Dispose();
         _reader.Dispose();
         long began = context.Runtime.Time.GetTimestamp();
         for (int attempt = 1; ; attempt++)
@@ -117,6 +125,22 @@ internal sealed class LeaseSession<T>(
     {
         store.ThrowIfForeign(snapshot);
         return snapshot.Remaining <= TimeSpan.Zero || _lease.IsHeldIn(snapshot);
+    }
+
+    private async Task WaitAsStandbyAsync(T snapshot, CancellationToken evicted, CancellationToken cancellationToken)
+    {
+        await _lease.WaitAsStandbyAsync(snapshot, cancellationToken);
+        try
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, evicted);
+            await WaitForTurnAsync(snapshot, either.Token);
+        }
+        catch (OperationCanceledException) when (evicted.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            // A watch cannot continue after a cancellation.
+            _reader.Dispose();
+            _reader = new(context, store);
+        }
     }
 
     /// <summary>Returns when a new attempt to take the lease makes sense.</summary>
