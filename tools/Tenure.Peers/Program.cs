@@ -31,8 +31,8 @@ Func<Servers, CancellationToken, Task>? command = args[..^(size is null ? 0 : 1)
 if (command is null)
 {
     Console.Error.WriteLine(
-        "Usage: Tenure.Peers [TRIALS], or Tenure.Peers jobs [effects [FAULTS] | delay [TICKS] | takeover [KILLS] | idle [JOBS]], "
-        + "or Tenure.Peers crashes TENURE [TRIALS], or Tenure.Peers embedded [TRIALS], "
+        "Usage: Tenure.Peers [TRIALS], or Tenure.Peers jobs [effects [FAULTS] | delay [TICKS] | takeover [KILLS] | idle [JOBS] "
+        + "| many [COUNT]], or Tenure.Peers crashes TENURE [TRIALS], or Tenure.Peers embedded [TRIALS], "
         + $"or Tenure.Peers {PartitionSettings.Usage}, with positive numbers.");
     return 2;
 }

@@ -21,6 +21,9 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
     /// <summary>Quartz.NET reads its triggers every 30 s, and Tenure closes the spare connections of its start after 30 s.</summary>
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(40);
 
+    private static readonly string[] IdleColumns =
+        ["startup, s", "connections", "statements/s", "WAL, KiB/s", "CPU, % of a core", "resident, MiB"];
+
     private readonly List<ReplicaGroup> _groups = [];
 
     /// <summary>Each part gets its size, or null for the full size.</summary>
@@ -30,10 +33,13 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
         ["delay"] = (comparison, size) => comparison.DelayAsync(ticks: size ?? 20),
         ["takeover"] = (comparison, size) => comparison.TakeoverAsync(kills: size ?? 3),
         ["idle"] = (comparison, size) => comparison.IdleAsync(size is { } jobs ? [jobs] : [1, 1_000, 10_000]),
+        ["many"] = (comparison, size) => comparison.ManyAsync(size ?? 1_000),
     };
 
     /// <summary>A tick that is far enough ahead to plan a fault for it.</summary>
     private static DateTimeOffset Soon => DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 4);
+
+    private static string InHalfAYear => $"0 0 0 1 {DateTime.UtcNow.AddMonths(6).Month} ?";
 
     public void Dispose() => _groups.ForEach(group => group.Dispose());
 
@@ -139,23 +145,46 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
     {
         // The largest come first, so that they have settled when the measurement begins.
         List<(ReplicaGroup Group, int Jobs)> rows = [];
-        string inHalfAYear = $"0 0 0 1 {DateTime.UtcNow.AddMonths(6).Month} ?";
         foreach (int jobs in sizes.Reverse())
         {
             ReplicaGroup[] groups = Add(Scheduler.All.Where(scheduler => !scheduler.IsTuned));
-            await Task.WhenAll(groups.Select(group => group.StartAsync(replicas: 1, inHalfAYear, jobs)));
+            await Task.WhenAll(groups.Select(group => group.StartAsync(replicas: 1, InHalfAYear, jobs)));
             rows.AddRange(groups.Select(group => (group, jobs)));
         }
 
         await DelayUntilAsync(Soon);
         return Table(
             $"One process with idle jobs, over {IdleTime.TotalSeconds} s:",
-            ["scheduler", "jobs", "startup, s", "connections", "statements/s", "WAL, KiB/s", "CPU, % of a core", "resident, MiB"],
+            ["scheduler", "jobs", .. IdleColumns],
             await Task.WhenAll(
-                rows.OrderBy(row => (row.Group.Scheduler.Library, row.Jobs)).Select(row => MeasureIdleAsync(row.Group, row.Jobs))));
+                rows.OrderBy(row => (row.Group.Scheduler.Library, row.Jobs))
+                    .Select(row => MeasureIdleAsync(row.Group, $"{row.Group.Scheduler}", row.Jobs))));
     }
 
-    private async Task<string[]> MeasureIdleAsync(ReplicaGroup group, int jobs)
+    /// <summary>Measures only Tenure, one row after the other, so that the startup has the machine to itself.</summary>
+    private async Task<string> ManyAsync(int count)
+    {
+        const string Losses = "SELECT sum(token - 1) + count(*) FILTER (WHERE expires < now()) FROM tenure_election";
+        List<string[]> rows = [];
+        foreach ((string kind, string cron) in new[] { ("elections", ""), ("jobs", InHalfAYear) })
+        {
+            using ReplicaGroup group = new(server, new Scheduler(Library.Tenure, IsTuned: false), cancellationToken);
+            await group.StartAsync(replicas: 1, cron, count);
+            await MeasureAsync(group, kind);
+            await group.AddStandbyAsync(count);
+            await MeasureAsync(group, $"{kind}, with a standby");
+        }
+
+        return Table($"One idle host, over {IdleTime.TotalSeconds} s:", ["kind", "count", .. IdleColumns, "lost"], [.. rows]);
+
+        async Task MeasureAsync(ReplicaGroup group, string label)
+        {
+            await DelayUntilAsync(Soon);
+            rows.Add([.. await MeasureIdleAsync(group, label, count), $"{(await group.QueryAsync(Losses))[0][0]}"]);
+        }
+    }
+
+    private async Task<string[]> MeasureIdleAsync(ReplicaGroup group, string label, int jobs)
     {
         const string Counters = """
             SELECT sum(calls), sum(wal_bytes),
@@ -170,10 +199,9 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
         double[] after = (await group.QueryAsync(Counters))[0];
         TimeSpan time = Stopwatch.GetElapsedTime(began);
         process.Refresh();
-        bool isCrowded = group.Scheduler.Library == Library.Tenure && jobs > Replica.MaxJobsAtOnce;
         return
         [
-            isCrowded ? "Tenure, longer intervals" : $"{group.Scheduler}", $"{jobs:N0}", $"{group.Startup.TotalSeconds:0.0}", $"{after[2]}",
+            label, $"{jobs:N0}", $"{group.Startup.TotalSeconds:0.0}", $"{after[2]}",
             $"{(after[0] - before[0]) / time.TotalSeconds:N1}", $"{(after[1] - before[1]) / 1024 / time.TotalSeconds:N1}",
             $"{100 * ((process.TotalProcessorTime - used) / time):0.0}", $"{process.WorkingSet64 >> 20:N0}",
         ];

@@ -11,9 +11,6 @@ namespace Tenure.Peers.Jobs;
 /// <summary>A process that runs jobs with one library. It prints "ready", and exits when its input is closed.</summary>
 internal static class Replica
 {
-    /// <summary>Ten times as many campaigns at once wait for the connection until their timeout, and do not settle.</summary>
-    public const int MaxJobsAtOnce = 1000;
-
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     /// <summary>The peers create their jobs by reflection.</summary>
@@ -35,35 +32,12 @@ internal static class Replica
         return 0;
     }
 
-    /// <summary>The hosts of a process share their connections, so their idle cost is that of one large host.</summary>
-    private static async Task<List<IHost>> StartTenureAsync(ReplicaSettings settings)
-    {
-        List<IHost> hosts = [];
-        foreach (string[] names in settings.JobNames().Chunk(MaxJobsAtOnce))
-        {
-            hosts.Add(await StartHostAsync(settings, names));
-            foreach (string name in settings.IdleJobs > MaxJobsAtOnce ? names : [])
-            {
-                ScheduledJob job = hosts[^1].Services.GetRequiredKeyedService<ScheduledJob>(name);
-                while (await job.GetStatusAsync() is null) await Task.Delay(Second);
-            }
-        }
-
-        return hosts;
-    }
-
-    private static async Task<IHost> StartHostAsync(ReplicaSettings settings, string[] names)
+    private static async Task<IHost> StartTenureAsync(ReplicaSettings settings)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        bool isCrowded = settings.IdleJobs > MaxJobsAtOnce;
-        foreach (string name in names)
+        foreach (string name in settings.JobNames())
         {
-            LeaderElectionBuilder election = builder.Services.AddLeaderElection(name).UsePostgres(postgres =>
-            {
-                postgres.ConnectionString = settings.ConnectionString;
-                if (isCrowded) postgres.PollInterval = 10 * Second;
-            });
-            if (isCrowded) election.Configure(options => options.LeaseDuration = 60 * Second);
+            LeaderElectionBuilder election = builder.Services.AddLeaderElection(name).UsePostgres(settings.ConnectionString);
             if (settings.Scheduler.IsTuned) election.Configure(options => options.LeaseDuration = 2 * Second);
             if (settings.IdleJobs == 0)
             {
@@ -72,7 +46,8 @@ internal static class Replica
                 election.WithSqlFence(_ => _job.Database);
             }
 
-            election.RunOnSchedule(settings.Cron, RunOnceAsync, job => job.Attempts = 5);
+            if (settings.Cron.Length == 0) election.RunWhileLeader((_, _, lost) => Task.Delay(Timeout.Infinite, lost));
+            else election.RunOnSchedule(settings.Cron, RunOnceAsync, job => job.Attempts = 5);
         }
 
         IHost host = builder.Build();

@@ -15,6 +15,7 @@ internal sealed class ReplicaGroup(string server, Scheduler scheduler, Cancellat
     private readonly string _database = $"jobs_{Guid.NewGuid():n}";
     private readonly List<Process> _processes = [];
     private readonly List<Task> _supervisors = [];
+    private string _settings = "";
     private bool _isDisposed;
 
     public Scheduler Scheduler => scheduler;
@@ -31,24 +32,30 @@ internal sealed class ReplicaGroup(string server, Scheduler scheduler, Cancellat
     {
         await QueryAsync(server, $"CREATE DATABASE {_database}", []);
         await QueryAsync($"CREATE EXTENSION pg_stat_statements; {MeasuredJob.Tables}");
-        string settings = JsonSerializer.Serialize(new ReplicaSettings(scheduler, ConnectionString, cron, idleJobs));
+        _settings = JsonSerializer.Serialize(new ReplicaSettings(scheduler, ConnectionString, cron, idleJobs));
         long began = Stopwatch.GetTimestamp();
-        for (int replica = 0; replica < replicas; replica++)
-        {
-            TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            _supervisors.Add(SuperviseAsync(settings, ready));
-            await await Task.WhenAny(ready.Task, _supervisors[^1]).WaitAsync(StartTimeout, cancellationToken);
-        }
+        for (int replica = 0; replica < replicas; replica++) await AddReplicaAsync();
 
         // Tenure's host does not wait for its campaigns. A job is stored when it has a leader.
         if (scheduler.Library == Library.Tenure)
         {
-            await ExpectAsync("SELECT to_regclass('tenure_election_record') IS NOT NULL");
-            await ExpectAsync($"SELECT count(*) >= {idleJobs} FROM tenure_election_record");
+            string table = cron.Length == 0 ? "tenure_election" : "tenure_election_record";
+            await ExpectAsync($"SELECT to_regclass('{table}') IS NOT NULL");
+            await ExpectAsync($"SELECT count(*) >= {idleJobs} FROM {table}");
         }
 
         Startup = Stopwatch.GetElapsedTime(began);
         if (idleJobs == 0) await ExpectAsync("SELECT count(*) > 0 FROM effects");
+    }
+
+    /// <summary>Starts a second replica of Tenure, and waits until it has tried to take each election.</summary>
+    public async Task AddStandbyAsync(int elections)
+    {
+        await AddReplicaAsync();
+        await ExpectAsync($"""
+            SELECT sum(calls - rows) >= {elections} FROM pg_stat_statements JOIN pg_database ON oid = dbid
+            WHERE datname = current_database() AND query LIKE '%taken AS%'
+            """);
     }
 
     public Task PlanFaultAsync(DateTimeOffset tick, Signal signal, FaultPoint point) =>
@@ -80,6 +87,13 @@ internal sealed class ReplicaGroup(string server, Scheduler scheduler, Cancellat
             _isDisposed = true;
             foreach (Process process in _processes) process.Kill();
         }
+    }
+
+    private async Task AddReplicaAsync()
+    {
+        TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _supervisors.Add(SuperviseAsync(_settings, ready));
+        await await Task.WhenAny(ready.Task, _supervisors[^1]).WaitAsync(StartTimeout, cancellationToken);
     }
 
     private async Task ExpectAsync(string query)

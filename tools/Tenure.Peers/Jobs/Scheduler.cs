@@ -17,7 +17,7 @@ internal sealed record Scheduler(Library Library, bool IsTuned)
 }
 
 /// <summary>What a replica is started with.</summary>
-/// <param name="Cron">Six fields, in a spelling that all libraries accept.</param>
+/// <param name="Cron">Six fields, in a spelling that all libraries accept; empty for elections without a job.</param>
 /// <param name="IdleJobs">How many jobs to add that never run; 0 for one job that runs.</param>
 internal sealed record ReplicaSettings(Scheduler Scheduler, string ConnectionString, string Cron, int IdleJobs = 0)
 {
