@@ -93,6 +93,49 @@ public sealed class SharedConnectionTests(SharedPostgres shared, ITestOutputHelp
     }
 
     [SkippableFact]
+    public async Task Elections_that_were_won_at_different_times_renew_together()
+    {
+        TimeSpan interval = TimeSpan.FromSeconds(1);
+        List<Leadership> leaderships = [];
+        for (int job = 0; job < Elections; job++) leaderships.Add(await CampaignAsync(NewCandidate(null, Renewing, $"job-{job}")));
+
+        await Task.WhenAll(leaderships.Select(RenewedAsync));
+
+        // xmin is the transaction that wrote the row.
+        await UntilAsync(
+            "few statements have renewed all rows",
+            async () => await SqlAsync("SELECT count(DISTINCT xmin::text) FROM tenure_election") is <= 3L);
+
+        void Renewing(LeaderElectionOptions options)
+        {
+            options.LeaseDuration = Deadline;
+            options.RenewInterval = interval;
+        }
+    }
+
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Records_that_were_missing_are_read_together_and_found_when_they_appear(bool hasTable)
+    {
+        using Relay relay = new(Server.Port) { Delay = TimeSpan.FromMilliseconds(5) };
+        LeaderElection reader = NewCandidate(postgres => postgres.ConnectionString = $"{ConnectionString};Port={relay.Port}");
+        if (hasTable) await reader.OpenRecord("other").TryWriteAsync("x"u8.ToArray(), null, default);
+        IVersionedObject[] records = [.. Enumerable.Range(0, Elections).Select(key => reader.OpenRecord($"{key}"))];
+        await CountFoundAsync();
+        int before = relay.Questions;
+
+        (await CountFoundAsync()).ShouldBe(0);
+
+        (relay.Questions - before).ShouldBeLessThan(Elections / 2);
+        await reader.OpenRecord("50").TryWriteAsync("x"u8.ToArray(), null, default);
+        (await CountFoundAsync()).ShouldBe(1);
+
+        async Task<int> CountFoundAsync() =>
+            (await Task.WhenAll(records.Select(record => record.ReadAsync(default)))).Count(found => found is not null);
+    }
+
+    [SkippableFact]
     public async Task Locked_rows_do_not_delay_the_renewals_of_other_elections()
     {
         // A statement that waited for a lock would block its connection for the whole test.
