@@ -8,6 +8,9 @@ public sealed class Events : ILoggerFactory, ILogger
 {
     public ConcurrentBag<int> Ids { get; } = [];
 
+    /// <summary>The names of the events at Information and above.</summary>
+    public ConcurrentBag<string?> Visible { get; } = [];
+
     public ILogger CreateLogger(string categoryName) => this;
 
     public void AddProvider(ILoggerProvider provider)
@@ -24,7 +27,11 @@ public sealed class Events : ILoggerFactory, ILogger
         EventId eventId,
         TState state,
         Exception? exception,
-        Func<TState, Exception?, string> formatter) => Ids.Add(eventId.Id);
+        Func<TState, Exception?, string> formatter)
+    {
+        if (logLevel >= LogLevel.Information) Visible.Add(eventId.Name);
+        Ids.Add(eventId.Id);
+    }
 
     public void Dispose()
     {

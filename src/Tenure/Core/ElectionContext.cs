@@ -19,12 +19,19 @@ internal sealed class ElectionContext(string name, LeaderElectionOptions options
     /// <summary>Writes to <see cref="Logger"/> in the background, so that it can neither delay nor end an election.</summary>
     public ILogger Log { get; private init; } = new BackgroundLogger(logger, runtime);
 
+    /// <summary>The <see cref="Log"/> for failed requests.</summary>
+    public FailureLog Failures => LazyInitializer.EnsureInitialized(ref field, () => new FailureLog(name, Log, runtime.Time));
+
     public Instruments Instruments { get; init; } = Instruments.Default;
 
     /// <summary>Creates the context of a candidate without a host.</summary>
     public static ElectionContext Create(
-        string name, LeaderElectionOptions options, TimeProvider? timeProvider, ILoggerFactory? loggerFactory) =>
-        new(name, options, ElectionRuntime.Of(timeProvider), (loggerFactory ?? NullLoggerFactory.Instance).CreateLogger<LeaderElection>());
+        string name, LeaderElectionOptions options, TimeProvider? timeProvider, ILoggerFactory? loggerFactory)
+    {
+        // Unlike the generic overload, this returns the same logger each time, so candidates share their failures.
+        ILogger logger = (loggerFactory ?? NullLoggerFactory.Instance).CreateLogger(typeof(LeaderElection).FullName!);
+        return new ElectionContext(name, options, ElectionRuntime.Of(timeProvider), logger);
+    }
 
     /// <summary>Returns the context of this candidate in another election at the same service.</summary>
     public ElectionContext For(string election, LeaderElectionOptions? otherOptions = null) =>

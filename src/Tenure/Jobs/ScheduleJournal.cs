@@ -72,7 +72,7 @@ internal sealed class ScheduleJournal(LeaderElection election, TimeProvider cloc
 
     public void Draining(Tick tick, TimeSpan limit) => _log.RunDraining(_job, Tick.Format(tick.Time), limit);
 
-    public void RequestFailed(Exception exception) => _log.ScheduleUnreachable(_job, exception.Message);
+    public void RequestFailed(Exception exception) => election.Context.Failures.ScheduleUnreachable(_job, exception.Message);
 
     private static string Outlook(bool isRepeated) => isRepeated ? "will be retried" : "will not be retried";
 

@@ -16,8 +16,9 @@ public sealed class ReadRetryTests : IDisposable
     {
         await ReadAsync(Enumerable.Range(0, 360).Select(attempt => $"no response within {attempt} ms"));
 
-        _log.Lines.Select(line => line.Level)
+        _log.Lines.Select(line => line.Level).Where(level => level != LogLevel.Debug)
             .ShouldBe([.. Enumerable.Repeat(LogLevel.Warning, 12), LogLevel.Information]);
+        _log.Lines.Count(line => line.Level == LogLevel.Debug).ShouldBe(360 - 12);
     }
 
     [Fact]

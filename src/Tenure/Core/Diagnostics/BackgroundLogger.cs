@@ -27,6 +27,8 @@ internal sealed class BackgroundLogger(ILogger logger, ElectionRuntime runtime) 
     /// </summary>
     public static DateTimeOffset? Happened => _happened;
 
+    public ILogger Target => logger;
+
     /// <summary>Waits until all lines so far are written, because the process is about to end.</summary>
     public static void WaitForAll(TimeSpan maxWait) => SpinWait.SpinUntil(() => Volatile.Read(ref _waiting) == 0, maxWait);
 

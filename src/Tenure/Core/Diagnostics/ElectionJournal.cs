@@ -76,7 +76,7 @@ internal sealed class ElectionJournal(ElectionContext context)
     public void CampaignFailed(Exception exception, bool isFatal)
     {
         if (isFatal) _log.CampaignGivenUp(Name, exception.Message);
-        else _log.CampaignFailed(Name, exception.Message);
+        else context.Failures.CampaignFailed(Name, exception.Message);
         Instruments.CampaignFailures.Add(1, Tags);
         Health.RequestFailed(exception.Message, isFatal);
     }
@@ -86,6 +86,7 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void Elected(Leadership leadership, TimeSpan took)
     {
+        context.Failures.Recovered();
         _log.Elected(Name, _candidate, leadership.Token.Number);
         Instruments.TimeToLead.Record(took.TotalSeconds);
         Instruments.Leaderships.Add(1, Tags);
@@ -105,6 +106,7 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void Renewed(TimeSpan took, bool isGone)
     {
+        context.Failures.Recovered(nameof(LogMessages.RenewalFailed));
         Instruments.RenewalDuration.Record(
             took.TotalSeconds,
             new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, isGone ? "gone" : "renewed"));
@@ -113,7 +115,7 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void RenewalFailed(TimeSpan took, Exception exception)
     {
-        _log.RenewalFailed(Name, exception.Message);
+        context.Failures.RenewalFailed(Name, exception.Message);
         Starvation.Check();
         Instruments.RenewalDuration.Record(took.TotalSeconds, new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, "failed"));
         Health.RequestFailed(exception.Message, isFatal: false);
@@ -161,7 +163,7 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void LostCallbackThrew(long token, Exception callback) => _log.LostCallbackThrew(Name, token, callback);
 
-    public void ReleaseFailed(Exception exception) => _log.ReleaseFailed(Name, exception.Message);
+    public void ReleaseFailed(Exception exception) => context.Failures.ReleaseFailed(Name, exception.Message);
 
     private static string TagOf(LossReason reason) => reason switch
     {

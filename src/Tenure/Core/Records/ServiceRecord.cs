@@ -102,6 +102,7 @@ internal sealed class ServiceRecord(ElectionContext context, IVersionedObject st
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Backoff backoff = new(Runtime);
+        FailureLog failures = new(Name, context.Log, Runtime.Time);
         Task? hint = null;
         try
         {
@@ -118,12 +119,13 @@ internal sealed class ServiceRecord(ElectionContext context, IVersionedObject st
                 try
                 {
                     VersionedContent? found = await stored.ReadAsync(cancellationToken);
+                    failures.Recovered();
                     responded?.Invoke();
                     if (found?.Version != version) return found;
                 }
                 catch (LeaderElectionException exception) when (exception.IsTransient)
                 {
-                    context.Log.RecordUnreadable(Name, exception.Message);
+                    failures.RecordUnreadable(Name, exception.Message);
                 }
 
                 if (hasEnded) await backoff.PauseAsync(cancellationToken);

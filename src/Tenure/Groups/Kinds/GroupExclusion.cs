@@ -97,7 +97,8 @@ internal sealed class GroupExclusion(LeaderElection election)
 
     private void Report(Exception exception)
     {
-        if (_lastFailure != exception.Message) election.Logger.GroupUnseen(election.Name, OneLine.Of(exception.Message));
+        if (_lastFailure != exception.Message)
+            election.Context.Failures.GroupUnseen(election.Name, OneLine.Of(exception.Message));
         _lastFailure = exception.Message;
     }
 
@@ -116,7 +117,7 @@ internal sealed class GroupExclusion(LeaderElection election)
             }
             catch (LeaderElectionException exception)
             {
-                election.Logger.GroupRequestFailed(election.Name, exception.Message);
+                election.Context.Failures.GroupRequestFailed(election.Name, exception.Message);
             }
         }
     }

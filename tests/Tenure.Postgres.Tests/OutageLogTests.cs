@@ -1,0 +1,56 @@
+using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Tenure.Contract;
+using Xunit.Abstractions;
+
+namespace Tenure.Postgres.Tests;
+
+public sealed class OutageLogTests(ITestOutputHelper output) : ElectionTestBase
+{
+    private const int Jobs = 36;
+
+    private static readonly HashSet<string?> Failures =
+    [
+        "CampaignFailed", "RenewalFailed", "ReleaseFailed", "ObservationFailed", "ObservationGoesOn", "RecordUnreadable",
+        "ScheduleUnreachable", "GroupUnseen",
+    ];
+
+    [SkippableFact]
+    public async Task An_outage_of_one_lease_logs_each_loss_and_fewer_failures_than_there_are_jobs()
+    {
+        TimeSpan lease = TimeSpan.FromSeconds(TestRun.Choose(usual: 3, inLongRun: 10));
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        using Events events = new();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton<ILoggerFactory>(events);
+        for (int job = 0; job < Jobs; job++)
+        {
+            builder.Services.AddLeaderElection($"job-{job}", options => options.LeaseDuration = lease)
+                .UsePostgres(server.ConnectionString)
+                .RunOnSchedule("@yearly", (_, _, _, _) => Task.CompletedTask);
+        }
+
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        await LoggedForAllAsync("JobClaimed");
+        events.Visible.Clear();
+
+        await server.KillAsync();
+        Stopwatch outage = Stopwatch.StartNew();
+        await LoggedForAllAsync("Lost");
+        await UntilAsync("the outage has lasted for a lease", () => Task.FromResult(outage.Elapsed >= lease));
+        await server.ServeAsync();
+        await LoggedForAllAsync("JobClaimed");
+
+        string?[] lines = [.. events.Visible];
+        await host.StopAsync();
+        output.WriteLine($"{lines.Length} lines: {string.Join(", ", lines.CountBy(name => name!))}");
+        lines.ShouldContain("RenewalFailed");
+        lines.Count(Failures.Contains).ShouldBeLessThan(Jobs);
+
+        Task LoggedForAllAsync(string name) =>
+            UntilAsync(name, () => Task.FromResult(events.Visible.Count(each => each == name) >= Jobs));
+    }
+}

@@ -1,0 +1,49 @@
+using Microsoft.Extensions.Logging;
+using Tenure.Tests.Hosting;
+
+namespace Tenure.Tests.Elections;
+
+/// <summary>Several elections with one log. <see cref="ReadRetryTests"/> has the rules for a single one.</summary>
+public sealed class FailureLogTests : IDisposable
+{
+    private readonly ManualTime _time = new();
+    private readonly LineLog _log = new();
+    private readonly FailureLog _first;
+    private readonly FailureLog _second;
+
+    public FailureLogTests()
+    {
+        _first = new FailureLog("a", _log, _time);
+        _second = new FailureLog("b", _log, _time);
+    }
+
+    private IEnumerable<LogLevel> Levels => _log.Lines.Select(line => line.Level);
+
+    public void Dispose() => _log.Dispose();
+
+    [Theory]
+    [InlineData("10.0.0.1: refused", 29, LogLevel.Debug)]
+    [InlineData("10.0.0.1: refused", 30, LogLevel.Warning)]
+    [InlineData("10.0.0.2: refused", 0, LogLevel.Warning)]
+    [InlineData("10.0.0.1: wrong password", 0, LogLevel.Warning)]
+    public void Only_what_another_election_has_just_logged_is_a_detail(string reason, int seconds, LogLevel level)
+    {
+        _first.RenewalFailed("a", "10.0.0.1: refused");
+        _time.Pause(TimeSpan.FromSeconds(seconds));
+        _second.RenewalFailed("b", reason);
+
+        Levels.ShouldBe([LogLevel.Warning, level]);
+    }
+
+    [Fact]
+    public void A_failure_is_new_again_after_its_own_requests_have_succeeded()
+    {
+        _first.RenewalFailed("a", "refused");
+        _first.CampaignFailed("a", "refused");
+        _first.Recovered(nameof(LogMessages.RenewalFailed));
+        _first.RenewalFailed("a", "refused");
+        _first.CampaignFailed("a", "refused");
+
+        Levels.ShouldBe([LogLevel.Warning, LogLevel.Warning, LogLevel.Warning, LogLevel.Debug]);
+    }
+}
