@@ -82,7 +82,7 @@ internal sealed class KubeConfig
         if (cluster.Text("proxy-url") is not { } url) return _machine.Proxy();
         try
         {
-            return new FixedProxy(ProxyAddress.Parse(url));
+            return ProxyAddress.Parse(url).ToProxy();
         }
         catch (FormatException exception)
         {

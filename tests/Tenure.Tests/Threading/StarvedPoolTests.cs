@@ -40,7 +40,7 @@ public sealed class StarvedPoolTests
         proxy.Start();
         SocketsHttpHandler handler = new()
         {
-            Proxy = new FixedProxy(ProxyAddress.Parse($"http://user:secret@{proxy.LocalEndpoint}")),
+            Proxy = ProxyAddress.Parse($"http://user:secret@{proxy.LocalEndpoint}").ToProxy(),
             SslOptions = Tls.Options([X509Certificate2.CreateFromPem(root.Pem)], own: null),
         };
         using RenewalHttpClient http = new(handler) { DefaultRequestHeaders = { { "X-Token", "abc" } } };

@@ -24,4 +24,7 @@ internal sealed record ProxyAddress(Uri Uri, NetworkCredential? Credential)
             new UriBuilder(proxy) { Scheme = scheme, UserName = "", Password = "" }.Uri,
             proxy.UserInfo == "" ? null : new NetworkCredential(parts[0], parts[1]));
     }
+
+    /// <summary>Sends all requests through this proxy, even requests for this machine.</summary>
+    public WebProxy ToProxy() => new(Uri, BypassOnLocal: false) { Credentials = Credential };
 }
