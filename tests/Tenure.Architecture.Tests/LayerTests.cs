@@ -17,6 +17,7 @@ public sealed class LayerTests
         ["Tenure"] =
         [
             "Tenure.Analyzers", "Tenure.Common", "Tenure.Protocols", "Tenure.Wire", "Cronos", "Grpc.Net.Client",
+            "Microsoft.CodeAnalysis.BannedApiAnalyzers",
             "Microsoft.Extensions.Diagnostics.HealthChecks", "Microsoft.Extensions.Hosting", "Microsoft.Extensions.Http",
         ],
         ["Tenure.Analyzers"] = ["Microsoft.CodeAnalysis.CSharp.Workspaces"],

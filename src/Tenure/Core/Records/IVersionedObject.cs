@@ -43,7 +43,9 @@ public interface IVersionedObject
     /// <param name="version">The version that the caller has read; null if the record did not exist.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     Task WaitForChangeAsync(string? version, CancellationToken cancellationToken) =>
+#pragma warning disable RS0030 // It starts no timer, and runs in the adapters of users.
         Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+#pragma warning restore RS0030
 
     /// <summary>
     /// Checks the store's settings. An election calls it before its first campaign, and logs the result as warnings.

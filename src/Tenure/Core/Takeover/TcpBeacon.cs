@@ -91,7 +91,9 @@ internal sealed class TcpBeacon
             catch (SocketException)
             {
                 // The process has too many open files, or the other side has already gone.
+#pragma warning disable RS0030 // The asynchronous socket needs the thread pool anyway.
                 await Task.Delay(AcceptPause, TimeProvider.System);
+#pragma warning restore RS0030
             }
         }
     }

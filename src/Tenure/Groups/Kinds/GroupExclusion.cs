@@ -152,7 +152,7 @@ internal sealed class GroupExclusion(LeaderElection election)
             Task change = seen.Version is null
                 ? _runtime.DelayAsync(election.Backend.Capabilities.UntilPoll(interval, _runtime.Clock), lost)
                 : Record.WaitForChangeAsync(seen.Version, lost);
-            await change.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+            await change.SuppressThrowing();
             if (lost.IsCancellationRequested) return;
             seen = (change.IsCompletedSuccessfully ? await ReadAsync(retryFor: TimeSpan.Zero, lost) : null) ?? None;
         }
