@@ -79,7 +79,7 @@ public static class RedisLeaderElectionBuilderExtensions
     {
         string name = builder.Name;
         builder.Services.TryAddSingleton<HostConnections>();
-        builder.Services.AddOptions<RedisElectionOptions>(name)
+        builder.Services.AddIndexedOptions<RedisElectionOptions>(name)
             .Configure<IServiceProvider>((redis, services) =>
             {
                 if (connection is not null)

@@ -26,7 +26,7 @@ public static class LeaderElectionHealthChecksBuilderExtensions
         IEnumerable<string>? tags = null)
     {
         // A mistyped name would otherwise fail each request of the health endpoint.
-        builder.Services.AddOptions<LeaderElectionBuilder.StartupCheck>($"health of {election}").ValidateOnStart()
+        builder.Services.AddIndexedOptions<LeaderElectionBuilder.StartupCheck>($"health of {election}").ValidateOnStart()
             .Configure<IServiceProvider>((_, provider) =>
             {
                 if (provider.GetService<IServiceProviderIsKeyedService>()?.IsKeyedService(typeof(ILeaderElection), election) == false)

@@ -1,6 +1,4 @@
-using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Options;
-using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Tenure;
 
@@ -26,8 +24,3 @@ internal sealed class LatestOptions<TOptions>(string election, IOptionsFactory<T
         }
     }
 }
-
-/// <summary>The container creates a new factory for each caller, and each would hold the configuration steps of all elections.</summary>
-internal sealed record SharedOptionsFactory<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
-    IOptionsFactory<TOptions> Factory)
-    where TOptions : class;

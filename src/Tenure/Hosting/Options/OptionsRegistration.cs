@@ -21,6 +21,15 @@ internal static class OptionsRegistration
         where TOptions : class, IOptionTable =>
         Register(builder, configure, problemsInHost).ValidateOnStart();
 
+    /// <summary>The framework's <c>AddOptions</c>, for a class of options that may have thousands of names.</summary>
+    public static OptionsBuilder<TOptions> AddIndexedOptions<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
+        this IServiceCollection services, string name)
+        where TOptions : class
+    {
+        services.TryAddSingleton<IOptionsFactory<TOptions>, IndexedOptionsFactory<TOptions>>();
+        return services.AddOptions<TOptions>(name);
+    }
+
     /// <summary>Returns an election's options.</summary>
     /// <exception cref="OptionsValidationException">An option breaks a rule.</exception>
     public static TOptions OptionsOf<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
@@ -41,12 +50,12 @@ internal static class OptionsRegistration
         ArgumentNullException.ThrowIfNull(configure);
         Register(builder, configure, (provider, service) =>
             ProblemsOfElection(provider, name, service).Concat(builder.IsGroup ? service.ProblemsIfShared() : []));
-        builder.Services.TryAddSingleton<SharedOptionsFactory<TOptions>>();
         // Reading the options validates them. A test that has moved the elections to memory may not have the settings.
-        builder.Services.AddOptions<LeaderElectionBuilder.StartupCheck>(name).ValidateOnStart().Configure<IServiceProvider>((_, provider) =>
-        {
-            if (provider.GetService<BackendOverride>() is null) provider.OptionsOf<TOptions>(name);
-        });
+        builder.Services.AddIndexedOptions<LeaderElectionBuilder.StartupCheck>(name).ValidateOnStart()
+            .Configure<IServiceProvider>((_, provider) =>
+            {
+                if (provider.GetService<BackendOverride>() is null) provider.OptionsOf<TOptions>(name);
+            });
         return builder.UseBuiltInBackend((provider, context) =>
         {
             TOptions service = provider.OptionsOf<TOptions>(name);
@@ -56,8 +65,7 @@ internal static class OptionsRegistration
     }
 
     /// <summary>
-    /// Reads options from a configuration. The host does not start if a key is unknown or a value is not
-    /// valid.
+    /// Reads options from a configuration. The host does not start if a key is unknown or a value is not valid.
     /// </summary>
     public static Action<TOptions> Read<TOptions>(this LeaderElectionBuilder builder, IConfiguration configuration)
         where TOptions : class, IOptionTable
@@ -73,9 +81,13 @@ internal static class OptionsRegistration
         Func<IServiceProvider, TOptions, IEnumerable<string>>? problemsInHost)
         where TOptions : class, IOptionTable
     {
-        builder.Services.AddSingleton<IValidateOptions<TOptions>>(provider =>
-            new OptionsValidator<TOptions>(builder.Name, options => problemsInHost?.Invoke(provider, options) ?? []));
-        OptionsBuilder<TOptions> named = builder.Services.AddOptions<TOptions>(builder.Name);
+        string name = builder.Name;
+        builder.Services.AddSingleton<IValidateOptions<TOptions>>(provider => new OptionsValidator<TOptions>(name, options =>
+        {
+            string[] problems = [.. options.Problems(), .. problemsInHost?.Invoke(provider, options) ?? []];
+            BrokenOptionsException.ThrowIfAny(name, options, problems);
+        }));
+        OptionsBuilder<TOptions> named = builder.Services.AddIndexedOptions<TOptions>(name);
         return configure is null ? named : named.Configure(configure);
     }
 
@@ -99,6 +111,6 @@ internal static class OptionsRegistration
         where TOptions : class, IServiceOptions =>
         new LatestOptions<TOptions>(
             name,
-            provider.GetRequiredService<SharedOptionsFactory<TOptions>>().Factory,
+            provider.GetRequiredService<IOptionsFactory<TOptions>>(),
             provider.OptionsOf<TOptions>(name)).Get;
 }

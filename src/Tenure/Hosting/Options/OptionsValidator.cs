@@ -2,15 +2,19 @@ using Microsoft.Extensions.Options;
 
 namespace Tenure;
 
-/// <summary>Checks one election's options against their table, and against the rest of the host.</summary>
-internal sealed class OptionsValidator<TOptions>(string election, Func<TOptions, IEnumerable<string>> problemsInHost)
-    : IValidateOptions<TOptions>
-    where TOptions : class, IOptionTable
+/// <summary>
+/// Checks one election's options. The check throws a <see cref="BrokenOptionsException"/>, because the framework would
+/// turn a failed result into an exception with a stack trace.
+/// </summary>
+internal sealed class OptionsValidator<TOptions>(string election, Action<TOptions> throwIfBroken) : IValidateOptions<TOptions>
+    where TOptions : class
 {
+    public string Election => election;
+
     public ValidateOptionsResult Validate(string? name, TOptions options)
     {
         if (name != election) return ValidateOptionsResult.Skip;
-        BrokenOptionsException.ThrowIfAny(election, options, [.. options.Problems(), .. problemsInHost(options)]);
+        throwIfBroken(options);
         return ValidateOptionsResult.Success;
     }
 }
