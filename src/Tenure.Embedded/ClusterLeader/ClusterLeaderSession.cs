@@ -106,7 +106,7 @@ internal sealed class ClusterLeaderSession(
     }
 
     /// <summary>
-    /// Requests a quorum to confirm that this member leads, and returns the time of the lease. The members that answer
+    /// Asks a quorum to confirm that this member leads, and returns the time of the lease. The members that respond
     /// elect nobody else for that time after their last contact with the leader. That contact was after the call began, so the caller
     /// can count from there. Returns zero if this member does not lead in that term.
     /// </summary>
