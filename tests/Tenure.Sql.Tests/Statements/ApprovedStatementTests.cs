@@ -23,20 +23,19 @@ public sealed class ApprovedStatementTests
     }
 
     /// <summary>Swedish, for example, has a decimal comma and a minus sign that is not ASCII.</summary>
-    [Theory]
-    [MemberData(nameof(Files))]
-    public async Task The_statements_do_not_depend_on_the_culture(string database)
+    [Fact]
+    public async Task The_statements_do_not_depend_on_the_culture()
     {
         CultureInfo culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
         culture.NumberFormat.NumberDecimalSeparator = ",";
         culture.NumberFormat.NegativeSign = "\u2212";
 
-        string actual = await Task.Run(() =>
+        string[] actual = await Task.Run(() =>
         {
             CultureInfo.CurrentCulture = culture;
-            return StatementCatalog.Describe(database);
+            return StatementCatalog.Rebuild();
         });
 
-        actual.ShouldBe(StatementCatalog.Describe(database));
+        actual.ShouldBe(StatementCatalog.Rebuild());
     }
 }

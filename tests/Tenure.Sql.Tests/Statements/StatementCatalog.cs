@@ -38,6 +38,9 @@ internal static partial class StatementCatalog
         .Distinct()
         .Order(StringComparer.Ordinal));
 
+    /// <summary>Builds the statements anew, in the current culture.</summary>
+    public static string[] Rebuild() => [.. Types.Where(HasStatements).SelectMany(Evaluate).Select(entry => entry.Text)];
+
     private static string DatabaseOf(Type type) =>
         Databases.FirstOrDefault(name => type.FullName!.Contains(name, StringComparison.Ordinal), Common);
 
