@@ -36,11 +36,6 @@ SELECT request.position, changed.election IS NOT NULL
 FROM request LEFT JOIN changed USING (election, lease_id) LEFT JOIN "the_schema"."the_table" AS held USING (election, lease_id)
 WHERE changed.election IS NOT NULL OR held.expires > clock_timestamp()
 
--- ElectionTable Look
-SELECT request.position, token, holder, lease_id,
-    extract(epoch FROM greatest(least(expires, clock.time + interval '1 hour'), clock.time) - clock.time)::float8
-FROM unnest($1) WITH ORDINALITY AS request (election, position) JOIN "the_schema"."the_table" USING (election), (SELECT clock_timestamp() AS time) AS clock
-
 -- ElectionTable Name
 the_table
 
@@ -69,6 +64,11 @@ WHERE changed.election IS NOT NULL OR held.expires > clock_timestamp()
 
 -- ElectionTable Schema
 the_schema
+
+-- ElectionTable Select
+SELECT request.position, token, holder, lease_id,
+    extract(epoch FROM greatest(least(expires, clock.time + interval '1 hour'), clock.time) - clock.time)::float8
+FROM unnest($1) WITH ORDINALITY AS request (election, position) JOIN "the_schema"."the_table" USING (election), (SELECT clock_timestamp() AS time) AS clock
 
 -- ElectionTable Subject
 election
