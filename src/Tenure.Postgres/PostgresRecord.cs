@@ -18,6 +18,7 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
     private volatile bool _mayLackTable = options.CreateTable;
 
     private volatile bool _wasMissing;
+    private volatile RecordTable? _table;
 
     public string Name => $"the PostgreSQL record {election}/{key}";
 
@@ -102,7 +103,9 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
 
     private async Task<RecordTable> LocateAsync(CancellationToken cancellationToken)
     {
-        RecordTable table = new(await _locator.LocateAsync(cancellationToken));
+        ElectionTable elections = await _locator.LocateAsync(cancellationToken);
+        RecordTable? table = _table;
+        if (table?.Schema != elections.Schema) _table = table = new RecordTable(elections);
         return PostgresTable.IsIdentifier(table.Name) ? table : throw new LeaderElectionException(
             $"{Name}: the name of the table {table.QuotedName} has more than {PostgresTable.MaxIdentifierBytes} bytes; "
             + $"records need a shorter {nameof(PostgresOptions.Table)}",

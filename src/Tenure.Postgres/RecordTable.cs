@@ -26,7 +26,7 @@ internal sealed class RecordTable(ElectionTable elections)
 
     public Statement Read => Select("content", "(SELECT $1, $2, 1)", StatementKind.Single);
 
-    public Statement ReadVersion => Select("''::bytea", "unnest($1, $2) WITH ORDINALITY", StatementKind.Read);
+    public Statement ReadVersion => field ??= Select("''::bytea", "unnest($1, $2) WITH ORDINALITY", StatementKind.Read);
 
     /// <summary>The further parameters are the content in Base64, and the channel.</summary>
     public Statement Insert => Write($"""

@@ -45,7 +45,7 @@ internal sealed class ConnectionPool : IDisposable
     private readonly Lock _gate = new();
     private readonly RequestQueue _queue;
     private readonly List<Slot> _slots = [];
-    private TimeSpan _timerPeriod = Timeout.InfiniteTimeSpan;
+    private TimeSpan _timerDelay = Timeout.InfiniteTimeSpan;
     private long? _connectFailedAt;
     private bool _wasLeaseLast;
     private bool _isDisposed;
@@ -109,8 +109,14 @@ internal sealed class ConnectionPool : IDisposable
     {
         lock (_gate)
         {
+            _timerDelay = Timeout.InfiniteTimeSpan;
             _queue.RemoveExpired();
-            foreach (Slot slot in _slots) slot.Batch?.ForEach(request => request.ExpireInFlight(Since(slot.ChangedAt)));
+            foreach (Slot slot in _slots)
+            {
+                TimeSpan waited = Since(slot.ChangedAt);
+                slot.Batch?.ForEach(request => request.ExpireInFlight(waited));
+            }
+
             Dispatch();
         }
     }
@@ -125,13 +131,14 @@ internal sealed class ConnectionPool : IDisposable
         if (MayConnect() && Next() is not null) Connect();
         while (_slots.FindLast(slot => slot.IsIdle) is { } spare && IsSurplus(spare)) Close(spare);
 
-        TimeSpan period = TimerPeriod();
-        if (period == _timerPeriod) return;
-        _timerPeriod = period;
-        _timer.Change(period, period);
+        // A periodic timer would pile up ticks while the process is too busy to run them.
+        TimeSpan delay = TimerDelay();
+        if (delay == _timerDelay) return;
+        _timerDelay = delay;
+        _timer.Change(delay, Timeout.InfiniteTimeSpan);
     }
 
-    private TimeSpan TimerPeriod()
+    private TimeSpan TimerDelay()
     {
         bool hasRequests = _queue.Count > 0 || _slots.Exists(slot => slot.Batch is not null);
         if (hasRequests) return TickInterval;

@@ -20,8 +20,13 @@ internal sealed class RequestQueue(TimeProvider time)
     /// <summary>No request waits longer than this for the end of a burst.</summary>
     private static readonly TimeSpan MaxBurstWait = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>A long queue is swept less often: once a second with 10,000 requests. A sweep holds the pool's lock.</summary>
+    private static readonly TimeSpan SweepIntervalPerRequest = TimeSpan.FromMicroseconds(100);
+
     /// <summary>No lane is empty, and each begins with its oldest request.</summary>
     private readonly List<List<Request>> _lanes = [];
+
+    private long _sweptAt = time.GetTimestamp();
 
     public int Count => _lanes.Sum(lane => lane.Count);
 
@@ -53,6 +58,8 @@ internal sealed class RequestQueue(TimeProvider time)
 
     public void RemoveExpired()
     {
+        if (time.GetElapsedTime(_sweptAt) < Count * SweepIntervalPerRequest) return;
+        _sweptAt = time.GetTimestamp();
         foreach (List<Request> lane in _lanes) lane.RemoveAll(Expire);
         _lanes.RemoveAll(lane => lane.Count == 0);
     }
