@@ -102,6 +102,7 @@ public sealed class LedgerTests : IDisposable
         IReadOnlyList<JsonElement> lines = WrittenLedger.Read(Ledger);
         lines.Select(line => line.Text("source")).Distinct().Order().ShouldBe(["n1", "n2", "n3"]);
         JsonElement led = lines.First(Leads);
+        led.GetProperty("term").ValueKind.ShouldBe(JsonValueKind.Number);
         lines.First(line => line.Text("event") == "MemberNamed" && line.Text("member") == led.Text("leader")).Text("name")
             .ShouldBe(led.Text("source"));
     }
