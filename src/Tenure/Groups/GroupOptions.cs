@@ -57,7 +57,7 @@ public sealed class GroupOptions : IOptionTable
     }
 
     /// <summary>One sentence for each rule that the group's name or the candidate's options break.</summary>
-    internal IEnumerable<string> ProblemsOf(string group, LeaderElectionOptions election)
+    internal static IEnumerable<string> ProblemsOf(string group, LeaderElectionOptions election)
     {
         const int MaxGroupLength = 128;
         if (group.Length > MaxGroupLength) yield return $"Name: a group's name may have {MaxGroupLength} characters.";

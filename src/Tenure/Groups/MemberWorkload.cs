@@ -27,7 +27,7 @@ internal sealed class MemberWorkload(
         new MemberWorkload(work, names, problem).AddTo(builder);
         builder.AddOptions(
             (options => options.Layout = layout) + configure,
-            (services, options) => options.ProblemsOf(name, services.OptionsOf<LeaderElectionOptions>(name)));
+            (services, _) => GroupOptions.ProblemsOf(name, services.OptionsOf<LeaderElectionOptions>(name)));
         return builder;
     }
 
