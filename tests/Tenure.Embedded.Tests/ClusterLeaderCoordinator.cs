@@ -16,11 +16,8 @@ internal sealed class ClusterLeaderCoordinator(Action<EmbeddedOptions> configure
 
     public LeaderElection CreateCandidate(string election, LeaderElectionOptions options, TimeProvider time) =>
         new(
-            election,
-            options,
-            Of(election).Nodes[options.CandidateId.Split('@')[0]].ClusterLeaderCandidate(election, options, isOwned: true),
-            ElectionRuntime.Of(time),
-            NullLogger.Instance);
+            new ElectionContext(election, options, ElectionRuntime.Of(time), NullLogger.Instance),
+            Of(election).Nodes[options.CandidateId.Split('@')[0]].ClusterLeaderCandidate(election, options, isOwned: true));
 
     public async Task DeposeAsync(string election)
     {
