@@ -6,23 +6,21 @@ namespace Tenure.Postgres;
 /// The pool and the listener that all elections of this process share if they have the same connection settings. They
 /// are closed when the last of these elections leaves.
 /// </summary>
-internal sealed class SharedConnections
+internal sealed class SharedConnections : IDisposable
 {
     /// <summary>In seconds. A listening connection may be silent for hours, and nothing else would show that its server has gone.</summary>
     private const int ListenerKeepAlive = 10;
 
-    private static readonly Lock Gate = new();
-    private static readonly Dictionary<Key, SharedConnections> All = [];
+    private static readonly SharedResource<Key, SharedConnections> All = new();
 
-    private readonly Key _key;
-    private readonly List<Member> _members = [];
+    private readonly Lock _gate = new();
+    private readonly Dictionary<Member, IDisposable> _members = [];
 
     private SharedConnections(Key key)
     {
         // The connections belong to no election, so they use no election's clock.
         ElectionRuntime machine = ElectionRuntime.Of(null);
         ApplicationDataSource? application = key.DataSource is null ? null : new ApplicationDataSource(key.DataSource);
-        _key = key;
         Pool = new ConnectionPool(new ConnectionFactory(Members().Select(member => member.Statements.Read()), application), machine);
         Listener = new NotificationListener(
             new ConnectionFactory(
@@ -40,22 +38,21 @@ internal sealed class SharedConnections
     public static SharedConnections Join(PostgresOptions options, Member member)
     {
         Key key = new(options.DataSource, options.EffectiveConnectionString, options.ListenConnectionString);
-        lock (Gate)
-        {
-            if (!All.TryGetValue(key, out SharedConnections? shared)) All.Add(key, shared = new SharedConnections(key));
-            shared._members.Add(member);
-            return shared;
-        }
+        var handle = All.Acquire(key, () => new SharedConnections(key));
+        SharedConnections shared = handle.Value;
+        lock (shared._gate) shared._members.Add(member, handle);
+        return shared;
     }
 
     public void Leave(Member member)
     {
-        lock (Gate)
-        {
-            if (!_members.Remove(member) || _members.Count > 0) return;
-            All.Remove(_key);
-        }
+        IDisposable? handle;
+        lock (_gate) _members.Remove(member, out handle);
+        handle?.Dispose();
+    }
 
+    void IDisposable.Dispose()
+    {
         Listener.Dispose();
         Pool.Dispose();
     }
@@ -64,7 +61,7 @@ internal sealed class SharedConnections
     private IEnumerable<Member> Members()
     {
         Member[] members;
-        lock (Gate) members = [.. _members];
+        lock (_gate) members = [.. _members.Keys];
         foreach (Member member in members) yield return member;
     }
 

@@ -40,13 +40,13 @@ public sealed class RegistrationTests
     {
         EtcdOptions one = new() { Endpoints = { "a:1", "b:1" } }, same = new() { Endpoints = { "a:1", "b:1" } };
         EtcdOptions other = new() { Endpoints = { "a:1", "b:1" }, AttemptTimeout = TimeSpan.FromSeconds(2) };
-        using HostConnections<EtcdCluster> clusters = new();
+        using SharedResource<string, EtcdCluster> clusters = new();
 
         Of(one).ShouldBeSameAs(Of(same));
         Of(one).ShouldNotBeSameAs(Of(other));
 
         EtcdCluster Of(EtcdOptions etcd) =>
-            clusters.Of(etcd.Identity, () => new EtcdCluster(etcd, ElectionRuntime.Of(null), NullLogger.Instance));
+            clusters.Acquire(etcd.Identity, () => new EtcdCluster(etcd, ElectionRuntime.Of(null), NullLogger.Instance)).Value;
     }
 
     [Fact]

@@ -21,11 +21,11 @@ public static class ConsulLeaderElectionBuilderExtensions
     /// </summary>
     public static LeaderElectionBuilder UseConsul(this LeaderElectionBuilder builder, Action<ConsulOptions> configure)
     {
-        builder.Services.TryAddSingleton<HostConnections<ConsulAgents>>();
+        builder.Services.TryAddSingleton<SharedResource<string, ConsulAgents>>();
         return builder.Use(configure, (provider, context, consul) =>
         {
-            ConsulAgents agents = provider.GetRequiredService<HostConnections<ConsulAgents>>()
-                .Of(consul.Identity, () => new ConsulAgents(consul, context.Runtime.Time));
+            ConsulAgents agents = provider.GetRequiredService<SharedResource<string, ConsulAgents>>()
+                .Acquire(consul.Identity, () => new ConsulAgents(consul, context.Runtime.Time)).Value;
             return ConsulLeaseStore.Connect(context, consul, agents);
         });
     }

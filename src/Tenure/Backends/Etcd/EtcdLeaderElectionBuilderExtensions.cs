@@ -20,11 +20,11 @@ public static class EtcdLeaderElectionBuilderExtensions
     /// </summary>
     public static LeaderElectionBuilder UseEtcd(this LeaderElectionBuilder builder, Action<EtcdOptions> configure)
     {
-        builder.Services.TryAddSingleton<HostConnections<EtcdCluster>>();
+        builder.Services.TryAddSingleton<SharedResource<string, EtcdCluster>>();
         return builder.Use(configure, (provider, context, etcd) =>
         {
-            return provider.GetRequiredService<HostConnections<EtcdCluster>>()
-                .Of(etcd.Identity, () => new EtcdCluster(etcd, context.Runtime, context.Logger))
+            return provider.GetRequiredService<SharedResource<string, EtcdCluster>>()
+                .Acquire(etcd.Identity, () => new EtcdCluster(etcd, context.Runtime, context.Logger)).Value
                 .Candidate(context.Name, context.Options);
         });
     }
