@@ -1,4 +1,4 @@
-namespace Tenure.Etcd;
+namespace Tenure;
 
 /// <summary>
 /// A campaign that ends when its candidate is disposed of. Its lease and key then expire, as after a killed process.
