@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text;
-using Microsoft.Extensions.Logging;
 using Tenure.ZooKeeper.Client;
 
 namespace Tenure.ZooKeeper;
@@ -11,63 +10,42 @@ internal sealed class ZooKeeperElectionBackend : IElectionBackend
     /// <summary>How many times a read of the leader tries all servers before it fails.</summary>
     private const int Rounds = 2;
 
-    private readonly string _election;
-    private readonly LeaderElectionOptions _options;
+    private readonly ElectionContext _context;
     private readonly ElectionPaths _paths;
-    private readonly ZooKeeperEnsemble _ensemble;
     private readonly ZooKeeperAccess _access;
-    private readonly Lock _gate = new();
-    private ZooKeeperSession _reader;
+    private readonly CancellationTokenSource _disposed = new();
+    private readonly CandidateLifetime _lifetime;
+    private readonly SharedResource<SessionPool.Key, SessionPool>.Handle _pool;
 
-    /// <param name="election">The election's name.</param>
-    /// <param name="options">How the candidate takes part.</param>
     /// <param name="zooKeeper">Valid options.</param>
-    /// <param name="runtime">The clock for the timeouts, and the random numbers for the pauses.</param>
-    /// <param name="logger">Logs servers that failed.</param>
-    public ZooKeeperElectionBackend(
-        string election, LeaderElectionOptions options, ZooKeeperOptions zooKeeper, ElectionRuntime runtime, ILogger logger)
+    public ZooKeeperElectionBackend(ElectionContext context, ZooKeeperOptions zooKeeper)
     {
         if (ZooKeeperAddress.TryParse(zooKeeper.ConnectString, out ZooKeeperAddress? address) is { } problem)
             throw new ArgumentException(problem, nameof(zooKeeper));
 
-        _election = election;
-        _options = options;
-        _paths = new ElectionPaths(address.Chroot, election);
-        // A lease must last longer than one server's timeout and the connection to the next.
-        TimeSpan timeout = new(Math.Min(zooKeeper.AttemptTimeout.Ticks, options.LeaseDuration.Ticks / 3));
-        _ensemble = new ZooKeeperEnsemble(address.Servers, timeout, runtime, logger) { Greeting = ZooKeeperGreeting.Of(zooKeeper) };
+        _context = context;
+        _paths = new ElectionPaths(address.Chroot, context.Name);
         _access = zooKeeper.Access;
-        _reader = new ZooKeeperSession(_ensemble, options.LeaseDuration);
-    }
-
-    /// <summary>
-    /// The session for reading the leader. Only reads keep it alive. If it has expired, the next read creates a new
-    /// one.
-    /// </summary>
-    private ZooKeeperSession Reader
-    {
-        get
-        {
-            lock (_gate) return _reader.IsExpired ? _reader = new ZooKeeperSession(_ensemble, _options.LeaseDuration) : _reader;
-        }
+        _lifetime = new CandidateLifetime($"ZooKeeper at {address.Servers[0].Host}:{address.Servers[0].Port}", _disposed.Token);
+        _pool = SessionPool.Acquire(context, zooKeeper, address);
     }
 
     BackendCapabilities IElectionBackend.Capabilities =>
         new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = InMemoryWarmUp.RunAsync };
 
-    public IElectionSession OpenSession() => new ZooKeeperElectionSession(
-        _election, _options.CandidateId, _options.LeaseDuration, _paths, _access, _ensemble, NewBackoff());
+    public IElectionSession OpenSession() =>
+        new CandidateBoundSession(new ZooKeeperElectionSession(_context, _paths, _access, _pool.Value), _lifetime);
 
     public async Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) => (await PollAsync(cancellationToken)).Leader;
 
     public async IAsyncEnumerable<LeaderInfo?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ReadRetry retry = new(_election, _ensemble.Runtime, _ensemble.Logger);
+        ReadRetry retry = new(_context.Name, _context.Runtime, _context.Logger);
         while (true)
         {
-            Snapshot seen = await retry.RunAsync(token => PollAsync(Reader, watches: true, token), cancellationToken);
+            Snapshot seen = await retry.RunAsync(token => PollOnceAsync(watches: true, token), cancellationToken);
             yield return seen.Leader;
-            await seen.Session.KeepAliveUntilAsync(seen.Changed, cancellationToken);
+            await _lifetime.RunAsync(token => seen.Session.KeepAliveUntilAsync(seen.Changed, token), cancellationToken);
         }
     }
 
@@ -79,27 +57,32 @@ internal sealed class ZooKeeperElectionBackend : IElectionBackend
     }
 
     /// <summary>The name of a znode contains the id of its campaign, so a late request deletes no other one.</summary>
-    public async Task<bool> TryEvictAsync(LeaderInfo leader, CancellationToken cancellationToken) =>
-        await PollAsync(cancellationToken) is var seen && seen.Leader == leader && await TryDeleteAsync(seen, cancellationToken);
+    public async Task<bool> TryEvictAsync(LeaderInfo leader, CancellationToken cancellationToken)
+    {
+        Snapshot seen = await PollAsync(cancellationToken);
+        return seen.Leader == leader && await TryDeleteAsync(seen, cancellationToken);
+    }
 
     public IVersionedObject OpenRecord(string key) =>
-        new ZooKeeperRecord(() => Reader, _paths.Record(key), _access, _ensemble.Runtime);
+        new ZooKeeperRecord(_pool.Value, _paths.Record(key), _access, _context.Runtime);
 
-    public void Dispose() => _ensemble.Dispose();
+    public void Dispose()
+    {
+        _disposed.Cancel();
+        _pool.Dispose();
+    }
 
     private static async Task<bool> TryDeleteAsync(Snapshot seen, CancellationToken cancellationToken) =>
         (await seen.Session.CallAsync(ZooKeeperRequest.Delete(seen.Znode!), cancellationToken, ZooKeeperCode.NoNode)).IsOk;
 
-    private Backoff NewBackoff() => new(_ensemble.Runtime);
-
     private async Task<Snapshot> PollAsync(CancellationToken cancellationToken)
     {
-        Backoff backoff = NewBackoff();
+        Backoff backoff = new(_context.Runtime);
         for (int left = Rounds; ; left--)
         {
             try
             {
-                return await PollAsync(Reader, watches: false, cancellationToken);
+                return await PollOnceAsync(watches: false, cancellationToken);
             }
             catch (ZooKeeperException exception) when (exception.IsTransient && left > 1)
             {
@@ -108,10 +91,13 @@ internal sealed class ZooKeeperElectionBackend : IElectionBackend
         }
     }
 
+    private Task<Snapshot> PollOnceAsync(bool watches, CancellationToken cancellationToken) =>
+        _lifetime.RunAsync(token => ReadLeaderAsync(_pool.Value.Reader, watches, token), cancellationToken);
+
     /// <summary>
     /// Reads the leader. If there is one, only its znode is watched, because nothing changes until it disappears.
     /// </summary>
-    private async Task<Snapshot> PollAsync(ZooKeeperSession session, bool watches, CancellationToken cancellationToken)
+    private async Task<Snapshot> ReadLeaderAsync(ZooKeeperSession session, bool watches, CancellationToken cancellationToken)
     {
         while (true)
         {

@@ -4,41 +4,43 @@ using Tenure.ZooKeeper.Client;
 namespace Tenure.ZooKeeper;
 
 /// <summary>
-/// One campaign with ZooKeeper's election recipe. Its own ZooKeeper session is the lease: see
-/// <see cref="ElectionPaths"/>.
+/// One campaign with ZooKeeper's election recipe: see <see cref="ElectionPaths"/>. Its lease is a
+/// <see cref="SharedSession"/>.
 /// </summary>
 internal sealed class ZooKeeperElectionSession(
-    string election,
-    string candidateId,
-    TimeSpan duration,
-    ElectionPaths paths,
-    ZooKeeperAccess access,
-    ZooKeeperEnsemble ensemble,
-    Backoff backoff)
-    : IElectionSession
+    ElectionContext context, ElectionPaths paths, ZooKeeperAccess access, SessionPool pool) : IElectionSession
 {
-    /// <summary>How many times we try to close the session before we let it expire.</summary>
+    /// <summary>How many times we try to remove the znode before the release fails.</summary>
     private const int ReleaseAttempts = 3;
 
-    private readonly Guid _mark = Guid.NewGuid();
-    private readonly ZooKeeperSession _session = new(ensemble, duration);
+    private readonly CandidateZnode _znode = new(paths);
     private readonly ElectionZnode _electionZnode = new(paths, access);
-    private MonotonicTime _lastResponse;
+    private readonly Backoff _backoff = new(context.Runtime);
+    private SharedSession? _lease;
     private QueuedCandidate _own;
     private bool _hasWarned;
 
     public bool CanRepeatRelease => true;
 
-    /// <summary>
-    /// Takes a lease of three quarters of the session's time. The session is renewed after each quarter.
-    /// <see cref="RenewAsync"/> explains why the time since the previous renewal does not count.
-    /// </summary>
+    private ZooKeeperSession Session => _lease!.Session;
+
     public async Task<LeaseGrant?> TryAcquireLeaseAsync(CancellationToken cancellationToken)
     {
-        await _session.ConnectAsync(cancellationToken);
-        TimeSpan granted = _session.Ticket.Timeout;
-        if (granted != duration) ensemble.Logger.ZooKeeperTimeoutDiffers(election, granted, duration);
-        return granted - (granted / 4);
+        MonotonicTime requestedAt = context.Runtime.Clock.Now;
+        _lease = pool.Join(_znode);
+        await Session.ConnectAsync(cancellationToken);
+        if (!await MayDeleteAsync(cancellationToken))
+        {
+            // Closing a session needs no permission, but it would end the leaderships of all campaigns in it.
+            await ReleaseAsync(cancellationToken);
+            _lease = pool.CreateSession(_znode);
+            await Session.ConnectAsync(cancellationToken);
+        }
+
+        TimeSpan granted = Session.Ticket.Timeout;
+        TimeSpan requested = context.Options.LeaseDuration;
+        if (granted != requested) context.Logger.ZooKeeperTimeoutDiffers(context.Name, granted, requested);
+        return _lease.Grant(requestedAt);
     }
 
     public async Task<long?> StandAsync(CancellationToken cancellationToken)
@@ -53,6 +55,7 @@ internal sealed class ZooKeeperElectionSession(
                 int place = IndexOfOwn(queue);
                 if (place < 0) return null;
                 _own = queue[place];
+                _znode.Name = _own.Name;
                 if (place == 0) return _own.Token;
                 // Watch only the candidate before this one, so that one departure wakes only one candidate. The
                 // candidate before may have given up while others still lead.
@@ -66,26 +69,16 @@ internal sealed class ZooKeeperElectionSession(
     }
 
     /// <summary>The offset is a permanent child of the election's znode, so that znode stays too.</summary>
-    public Task LiftTokensAsync(long above, CancellationToken cancellationToken) => _session.CallAsync(
+    public Task LiftTokensAsync(long above, CancellationToken cancellationToken) => Session.CallAsync(
         ZooKeeperRequest.CreatePersistent(paths.Candidate(TokenOffset.NameOf(above - _own.Czxid)), access),
         cancellationToken,
         ZooKeeperCode.NodeExists);
 
-    /// <summary>
-    /// Renews the session. The ensemble's leader must respond, so a server that has lost the leader cannot. But the
-    /// leader learns only from the server's next heartbeat that the session was active, some time after the response. The
-    /// leader is sure to know of the previous request. So the lease counts from that request, or from the connection to
-    /// this server, which queries the leader about the session.
-    /// </summary>
     public async Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken)
     {
-        MonotonicTime sent = ensemble.Clock.Now;
         try
         {
-            await _session.CallAsync(ZooKeeperRequest.Sync, cancellationToken);
-            MonotonicTime lastContact = LastContact();
-            if (_lastResponse < sent) _lastResponse = sent;
-            return _session.Ticket.Timeout - (lastContact < sent ? sent - lastContact : TimeSpan.Zero);
+            return await _lease!.RenewAsync(_znode, cancellationToken);
         }
         catch (ZooKeeperException exception) when (exception.Code == ZooKeeperCode.SessionExpired)
         {
@@ -105,14 +98,14 @@ internal sealed class ZooKeeperElectionSession(
         }
     }
 
-    /// <summary>Closes the session. ZooKeeper deletes the znode in the same transaction.</summary>
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
+        if (_lease is null) return;
         for (int left = ReleaseAttempts; ; left--)
         {
             try
             {
-                await _session.CloseAsync(cancellationToken);
+                await _lease.LeaveAsync(_znode, cancellationToken);
                 return;
             }
             catch (ZooKeeperException exception) when (exception.Code == ZooKeeperCode.SessionExpired)
@@ -121,34 +114,49 @@ internal sealed class ZooKeeperElectionSession(
             }
             catch (ZooKeeperException exception) when (exception.IsWorthRetrying && left > 1)
             {
-                await backoff.PauseAsync(cancellationToken);
+                await _backoff.PauseAsync(cancellationToken);
             }
         }
     }
 
-    /// <summary>The latest moment at which the ensemble's leader certainly learned of the session.</summary>
-    private MonotonicTime LastContact() => _lastResponse < _session.OpenedAt ? _session.OpenedAt : _lastResponse;
+    /// <summary>Tests the permission with a transaction that changes nothing, because its last step always fails.</summary>
+    private async Task<bool> MayDeleteAsync(CancellationToken cancellationToken)
+    {
+        string path = paths.CandidatePrefix(_znode.Mark);
+        ZooKeeperRequest probe = ZooKeeperMulti.Of(
+            path, ZooKeeperRequest.CreatePersistent(path), ZooKeeperRequest.Delete(path), ZooKeeperRequest.Check(path));
+        try
+        {
+            await _lease!.ConfirmAsync(probe, context.Runtime.Clock.Now, cancellationToken);
+            return true;
+        }
+        catch (ZooKeeperException exception) when (!exception.IsTransient)
+        {
+            return false; // If the reason also prevents the campaign, the creation of its znode reports it.
+        }
+    }
 
     private int IndexOfOwn(IReadOnlyList<QueuedCandidate> queue) =>
-        queue.TakeWhile(candidate => !ElectionPaths.IsMarked(candidate.Name, _mark)).Count() is var place
-            && place < queue.Count ? place : -1;
+        queue.ToList().FindIndex(candidate => ElectionPaths.IsMarked(candidate.Name, _znode.Mark));
 
     /// <summary>Creates the candidate's znode, unless an earlier attempt whose response was lost has done so.</summary>
     private async Task EnterAsync(CancellationToken cancellationToken)
     {
-        ZooKeeperRequest create = ZooKeeperRequest.CreateEphemeralSequential(paths.CandidatePrefix(_mark), candidateId, access);
+        ZooKeeperRequest create = ZooKeeperRequest.CreateEphemeralSequential(
+            paths.CandidatePrefix(_znode.Mark), context.Options.CandidateId, access);
+        _lease!.BeginCreation(_znode);
         while (true)
         {
             try
             {
-                if ((await _session.CallAsync(create, cancellationToken, ZooKeeperCode.NoNode)).IsOk) return;
-                await _electionZnode.CreateAsync(_session, cancellationToken);
+                if ((await Session.CallAsync(create, cancellationToken, ZooKeeperCode.NoNode)).IsOk) return;
+                await _electionZnode.CreateAsync(Session, cancellationToken);
             }
             catch (ZooKeeperException exception) when (exception.IsWorthRetrying)
             {
-                await backoff.PauseAsync(cancellationToken);
+                await _backoff.PauseAsync(cancellationToken);
                 // This server may not have seen yet what another server has executed.
-                await PersistAsync(() => _session.CallAsync(ZooKeeperRequest.Sync, cancellationToken), cancellationToken);
+                await RetryAsync(() => Session.CallAsync(ZooKeeperRequest.Sync, cancellationToken), cancellationToken);
                 if (IndexOfOwn(await ReadQueueAsync(cancellationToken)) >= 0) return;
             }
         }
@@ -156,17 +164,17 @@ internal sealed class ZooKeeperElectionSession(
 
     private async Task WarnWhereOpenAsync(CancellationToken cancellationToken)
     {
-        if (await PersistAsync(() => _electionZnode.IsOpenAgainstSettingAsync(_session, cancellationToken), cancellationToken))
-            ensemble.Logger.ZooKeeperElectionOpen(election, paths.Election);
+        if (await RetryAsync(() => _electionZnode.IsOpenAgainstSettingAsync(Session, cancellationToken), cancellationToken))
+            context.Logger.ZooKeeperElectionOpen(context.Name, paths.Election);
     }
 
     private async Task<IReadOnlyList<QueuedCandidate>> ReadQueueAsync(CancellationToken cancellationToken)
     {
-        ElectionQueue queue = await PersistAsync(() => ElectionQueue.ReadAsync(_session, paths, cancellationToken), cancellationToken);
+        ElectionQueue queue = await RetryAsync(() => ElectionQueue.ReadAsync(Session, paths, cancellationToken), cancellationToken);
         if (queue.ForeignNodes is [var foreignNode, ..] && !_hasWarned)
         {
             _hasWarned = true;
-            ensemble.Logger.ZooKeeperStranger(election, paths.Candidate(foreignNode));
+            context.Logger.ZooKeeperStranger(context.Name, paths.Candidate(foreignNode));
         }
 
         return queue.Candidates;
@@ -174,31 +182,36 @@ internal sealed class ZooKeeperElectionSession(
 
     private async Task WaitForDeletionAsync(QueuedCandidate candidate, CancellationToken cancellationToken)
     {
-        ZooKeeperRequest existsRequest = ZooKeeperRequest.Exists(paths.Candidate(candidate.Name), watches: true);
-        while (true)
+        string path = paths.Candidate(candidate.Name);
+        // A watch on a deleted znode would stay as long as the connection, so after a change the first read sets none.
+        do
         {
-            ZooKeeperResponse response = await PersistAsync(
-                () => _session.CallAsync(existsRequest, cancellationToken, ZooKeeperCode.NoNode), cancellationToken);
+            ZooKeeperResponse response = await ExistsAsync(watches: true);
             // Another candidate may have a znode of the same name by now.
             if (!response.IsOk || ZnodeStat.Read(response.Body).Czxid != candidate.Czxid) return;
             await response.Changed.WaitAsync(cancellationToken);
         }
+        while ((await ExistsAsync(watches: false)).IsOk);
+
+        Task<ZooKeeperResponse> ExistsAsync(bool watches) => RetryAsync(
+            () => Session.CallAsync(ZooKeeperRequest.Exists(path, watches), cancellationToken, ZooKeeperCode.NoNode),
+            cancellationToken);
     }
 
     /// <summary>Retries as long as the session exists.</summary>
-    private async Task<T> PersistAsync<T>(Func<Task<T>> attempt, CancellationToken cancellationToken)
+    private async Task<T> RetryAsync<T>(Func<Task<T>> attempt, CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
                 T result = await attempt();
-                backoff.Reset();
+                _backoff.Reset();
                 return result;
             }
             catch (ZooKeeperException exception) when (exception.IsWorthRetrying)
             {
-                await backoff.PauseAsync(cancellationToken);
+                await _backoff.PauseAsync(cancellationToken);
             }
         }
     }

@@ -71,8 +71,7 @@ public sealed class ZooKeeperOptions : IServiceOptions, IRotatingCredentials<Zoo
 
     void IRotatingCredentials<ZooKeeperOptions>.Follow(Func<ZooKeeperOptions> latest) => Latest = latest;
 
-    internal IElectionBackend Connect(ElectionContext context) =>
-        new ZooKeeperElectionBackend(context.Name, context.Options, this, context.Runtime, context.Logger);
+    internal IElectionBackend Connect(ElectionContext context) => new ZooKeeperElectionBackend(context, this);
 
     /// <summary>The messages do not repeat the credentials, because they are secret.</summary>
     IEnumerable<string> IOptionTable.ProblemsAcrossOptions()

@@ -8,9 +8,8 @@ namespace Tenure.ZooKeeper;
 /// counter that restarts after a deletion. So the znode has one child with a random name, and a write also requires
 /// that this child still exists.
 /// </summary>
-/// <param name="reader">Returns a session that is not known to have expired.</param>
 internal sealed class ZooKeeperRecord(
-    Func<ZooKeeperSession> reader, string path, ZooKeeperAccess access, ElectionRuntime runtime) : IVersionedObject
+    SessionPool pool, string path, ZooKeeperAccess access, ElectionRuntime runtime) : IVersionedObject
 {
     private const string IdPrefix = "tenure-id-";
 
@@ -22,7 +21,7 @@ internal sealed class ZooKeeperRecord(
     /// </summary>
     public async Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken)
     {
-        ZooKeeperSession session = reader();
+        ZooKeeperSession session = pool.Reader;
         await session.CallAsync(
             ZooKeeperMulti.Of(path, ZooKeeperRequest.Check(path)), cancellationToken, ZooKeeperCode.NoNode);
         ZooKeeperResponse found = await session.CallAsync(
@@ -34,7 +33,7 @@ internal sealed class ZooKeeperRecord(
         ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
     {
         if (RecordVersion.Parse(expected) is not { } mzxid) return null;
-        ZooKeeperSession session = reader();
+        ZooKeeperSession session = pool.Reader;
         byte[] data = content.ToArray();
         return expected is null
             ? await CreateAsync(session, data, cancellationToken)
@@ -43,7 +42,7 @@ internal sealed class ZooKeeperRecord(
 
     public async Task WaitForChangeAsync(string? version, CancellationToken cancellationToken)
     {
-        ZooKeeperSession session = reader();
+        ZooKeeperSession session = pool.Reader;
         ZooKeeperResponse found = await session.CallAsync(
             ZooKeeperRequest.Exists(path, watches: true), cancellationToken, ZooKeeperCode.NoNode);
         if ((found.IsOk ? ZnodeStat.Read(found.Body).Mzxid : 0) == RecordVersion.Parse(version))

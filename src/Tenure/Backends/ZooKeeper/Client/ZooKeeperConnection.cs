@@ -20,7 +20,8 @@ internal sealed class ZooKeeperConnection
     private readonly ElectionRuntime _runtime;
 
     private readonly Lock _gate = new();
-    private readonly SemaphoreSlim _writing = new(1);
+    private readonly Lock _writing = new();
+    private readonly ITimer _silence;
     private readonly Dictionary<int, PendingRequest> _pending = [];
     private readonly Dictionary<string, TaskCompletionSource> _watches = [];
     private CancellationTokenRegistration _disposal;
@@ -35,6 +36,7 @@ internal sealed class ZooKeeperConnection
         _lastZxid = lastZxid;
         _timeout = ensemble.WaitTimeout;
         _runtime = ensemble.Runtime;
+        _silence = _runtime.Time.CreateTimer(_ => TimeOut(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     public string Server { get; }
@@ -56,15 +58,14 @@ internal sealed class ZooKeeperConnection
         DnsEndPoint server, SessionTicket ticket, long lastZxid, ZooKeeperEnsemble ensemble)
     {
         string name = $"{server.Host}:{server.Port}";
-        if (ensemble.Closed.IsCancellationRequested) throw Disposed(name);
+        if (ensemble.Closed.IsCancellationRequested) throw ZooKeeperException.Disposed(name);
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         TimeSpan timeout = ensemble.Allowance.Timeout;
-        using CancellationTokenSource late = new(timeout, ensemble.Runtime.Time);
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, ensemble.Closed);
+        using TimeoutScope attempt = ensemble.Runtime.StartTimeout(timeout, ensemble.Closed);
         try
         {
             // The wait has its own cancellation, because a DNS query ignores it.
-            CancellationToken token = either.Token;
+            CancellationToken token = attempt.Token;
             (Stream stream, SessionTicket granted) = await await ensemble.Runtime.RunBlocking(() => ConnectAsync(token)).WaitAsync(token);
             ZooKeeperConnection connection = new(name, stream, lastZxid, ensemble);
             connection.Start(ensemble.Closed);
@@ -83,8 +84,8 @@ internal sealed class ZooKeeperConnection
         {
             socket.Dispose();
             if (exception is ZooKeeperException) throw;
-            if (ensemble.Closed.IsCancellationRequested) throw Disposed(name);
-            throw late.IsCancellationRequested ? NoResponse(name, "connecting", timeout) : Lost(name, exception);
+            if (ensemble.Closed.IsCancellationRequested) throw ZooKeeperException.Disposed(name);
+            throw attempt.IsExpired ? NoResponse(name, "connecting", timeout) : Lost(name, exception);
         }
 
         async Task<(Stream, SessionTicket)> ConnectAsync(CancellationToken token)
@@ -99,27 +100,24 @@ internal sealed class ZooKeeperConnection
         }
     }
 
-    /// <summary>Sends a request and waits for its response. If the response does not come in time, the connection closes.</summary>
+    /// <summary>
+    /// Sends a request and waits for its response. If the response does not come in time, the connection closes. A server
+    /// responds in order, so that time starts at the previous response. Otherwise a long burst would never get through.
+    /// </summary>
     public async Task<ZooKeeperResponse> CallAsync(ZooKeeperRequest request)
     {
-        using CancellationTokenSource late = new(_timeout, _runtime.Time);
-        await using CancellationTokenRegistration alarm = late.Token.UnsafeRegister(
-            _ => Close(NoResponse(Server, $"{request.Operation} {request.Path}", _timeout)), null);
         PendingRequest pending = new(request);
-        await _writing.WaitAsync(CancellationToken.None);
         try
         {
-            // Only the end of the connection may stop this write. If the caller could cancel it, half a frame would
-            // destroy everything after it.
-            await _stream.WriteAsync(request.ToFrame(Expect(pending)), CancellationToken.None);
+            // The stream blocks, so the frame is written when the lock is released. Only the end of the connection may
+            // stop this write, because half a frame would destroy everything after it.
+            ValueTask written;
+            lock (_writing) written = _stream.WriteAsync(request.ToFrame(Expect(pending)), CancellationToken.None);
+            await written;
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException)
         {
             Close(Lost(Server, exception));
-        }
-        finally
-        {
-            _writing.Release();
         }
 
         return await pending.Response.Task;
@@ -139,6 +137,7 @@ internal sealed class ZooKeeperConnection
         }
 
         _disposal.Unregister();
+        _silence.Dispose();
         _stream.Dispose();
         foreach (PendingRequest request in pending) request.Response.TrySetException(reason);
         foreach (TaskCompletionSource watch in watches) watch.TrySetResult();
@@ -154,12 +153,9 @@ internal sealed class ZooKeeperConnection
     private static ZooKeeperException NoResponse(string server, string what, TimeSpan timeout) =>
         new(ZooKeeperCode.OperationTimeout, server, $"{what}: no response within {timeout.TotalMilliseconds:0} ms");
 
-    private static ZooKeeperException Disposed(string server) =>
-        new(ZooKeeperCode.SessionClosed, server, CandidateLifetime.DisposedMessage);
-
     private void Start(CancellationToken disposed)
     {
-        _disposal = disposed.UnsafeRegister(_ => Close(Disposed(Server)), null);
+        _disposal = disposed.UnsafeRegister(_ => Close(ZooKeeperException.Disposed(Server)), null);
         _ = _runtime.RunBlocking(ReceiveAsync);
     }
 
@@ -171,15 +167,33 @@ internal sealed class ZooKeeperConnection
             if (_end is not null) throw _end;
             _lastXid = _lastXid == int.MaxValue ? 1 : _lastXid + 1; // Negative numbers have a special meaning.
             _pending.Add(_lastXid, request);
+            if (_pending.Count == 1) RestartTimeout();
             return _lastXid;
         }
+    }
+
+    private void RestartTimeout()
+    {
+        if (_end is null) _silence.Change(_pending.Count > 0 ? _timeout : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    private void TimeOut()
+    {
+        ZooKeeperRequest oldest;
+        lock (_gate)
+        {
+            if (_pending.Count == 0) return;
+            oldest = _pending[_pending.Keys.Min()].Request;
+        }
+
+        Close(NoResponse(Server, $"{oldest.Operation} {oldest.Path}", _timeout));
     }
 
     private async Task ReceiveAsync()
     {
         try
         {
-            while (true) Take(await FrameReader.ReadAsync(_stream, CancellationToken.None));
+            while (true) Dispatch(await FrameReader.ReadAsync(_stream, CancellationToken.None));
         }
         catch (Exception exception) when (exception is IOException or InvalidDataException or ObjectDisposedException)
         {
@@ -187,14 +201,14 @@ internal sealed class ZooKeeperConnection
         }
     }
 
-    private void Take(JuteReader frame)
+    private void Dispatch(JuteReader frame)
     {
         int xid = frame.Int();
         long zxid = frame.Long();
         ZooKeeperCode code = (ZooKeeperCode)frame.Int();
         if (xid == EventXid)
         {
-            Happened(frame);
+            ReceiveEvent(frame);
             return;
         }
 
@@ -205,6 +219,7 @@ internal sealed class ZooKeeperConnection
         {
             if (!_pending.Remove(xid, out pending))
                 throw new InvalidDataException($"the server responded to request {xid}, which was not sent");
+            RestartTimeout();
             changed = LeavesWatch(pending.Request, code) ? Watch(pending.Request.Path) : Task.CompletedTask;
         }
 
@@ -224,7 +239,7 @@ internal sealed class ZooKeeperConnection
         return watch.Task;
     }
 
-    private void Happened(JuteReader frame)
+    private void ReceiveEvent(JuteReader frame)
     {
         frame.Int(); // The event's type.
         frame.Int(); // The session's state. The caller reads the znode again anyway.

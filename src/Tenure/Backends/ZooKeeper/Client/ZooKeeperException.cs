@@ -19,6 +19,9 @@ internal sealed class ZooKeeperException(ZooKeeperCode code, string server, stri
     public static ZooKeeperException Expired(string server, SessionTicket ticket) =>
         new(ZooKeeperCode.SessionExpired, server, $"the session 0x{ticket.Id:x} has expired");
 
+    public static ZooKeeperException Disposed(string server) =>
+        new(ZooKeeperCode.SessionClosed, server, CandidateLifetime.DisposedMessage);
+
     private static bool IsHealing(ZooKeeperCode code) => code is
         ZooKeeperCode.ConnectionLoss or ZooKeeperCode.OperationTimeout or ZooKeeperCode.SessionMoved
         or ZooKeeperCode.NotReadOnly or ZooKeeperCode.RequestTimeout or ZooKeeperCode.Throttled;

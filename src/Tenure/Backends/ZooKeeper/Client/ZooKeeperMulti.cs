@@ -9,7 +9,7 @@ internal static class ZooKeeperMulti
     private const int NoOperation = -1;
 
     /// <param name="path">The znode that error messages name.</param>
-    /// <param name="steps">Checks and creations, and at most one SetData at the end.</param>
+    /// <param name="steps">Checks, creations and deletions, and at most one SetData at the end.</param>
     public static ZooKeeperRequest Of(string path, params ZooKeeperRequest[] steps) =>
         new(ZooKeeperOperation.Multi, path, body =>
         {
@@ -25,7 +25,9 @@ internal static class ZooKeeperMulti
     {
         while (true)
         {
-            (int type, bool isEnd, _) = (results.Int(), results.Bool(), results.Int());
+            int type = results.Int();
+            bool isEnd = results.Bool();
+            results.Int(); // A step that failed repeats this code in its body.
             if (isEnd || type == (int)ZooKeeperOperation.SetData) return ZooKeeperCode.Ok;
             if (type == (int)ZooKeeperOperation.Create) results.Text();
             if (type == NoOperation && results.Int() is not 0 and var code) return (ZooKeeperCode)code;

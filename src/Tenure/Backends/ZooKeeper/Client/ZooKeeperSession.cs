@@ -45,6 +45,7 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
     public async Task<ZooKeeperResponse> CallAsync(
         ZooKeeperRequest request, CancellationToken cancellationToken, ZooKeeperCode expected = ZooKeeperCode.Ok)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         ZooKeeperConnection connection = await ConnectedAsync().WaitAsync(cancellationToken);
         ZooKeeperResponse response = await connection.CallAsync(request).WaitAsync(cancellationToken);
         Interlocked.Exchange(ref _lastContact, ensemble.Clock.Now.Ticks);
@@ -62,7 +63,7 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
     public async Task KeepAliveUntilAsync(Task changed, CancellationToken cancellationToken)
     {
         TimeSpan interval = Ticket.Timeout / 3;
-        while (await Task.WhenAny(changed, Task.Delay(interval, ensemble.Runtime.Time, cancellationToken)) != changed)
+        while (await Task.WhenAny(changed, ensemble.Runtime.DelayAsync(interval, cancellationToken)) != changed)
         {
             cancellationToken.ThrowIfCancellationRequested();
             try
@@ -86,7 +87,7 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
         lock (_gate) connecting = _connecting;
         if (connecting is null) return;
         _isClosing = true;
-        await ((Task)connecting).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await connecting.WaitAsync(cancellationToken).SuppressThrowing();
         if (_ticket.Id != 0 && !_isExpired) await CallAsync(ZooKeeperRequest.CloseSession, cancellationToken, ZooKeeperCode.SessionExpired);
     }
 
@@ -98,15 +99,15 @@ internal sealed class ZooKeeperSession(ZooKeeperEnsemble ensemble, TimeSpan time
     {
         lock (_gate)
         {
-            bool isOpen = _connecting is { IsCompleted: false } or { IsCompletedSuccessfully: true, Result.IsOpen: true };
-            if (!isOpen)
+            if (_connecting is { IsCompleted: false }) return _connecting;
+            if (_connecting is { IsCompletedSuccessfully: true })
             {
-                ZooKeeperConnection? last = _connecting is { IsCompletedSuccessfully: true } ? _connecting.Result : null;
-                _lastZxid = Math.Max(_lastZxid, last?.LastZxid ?? 0);
-                _connecting = ensemble.Runtime.Run(ReconnectAsync);
+                ZooKeeperConnection last = _connecting.Result;
+                if (last.IsOpen) return _connecting;
+                _lastZxid = Math.Max(_lastZxid, last.LastZxid);
             }
 
-            return _connecting!;
+            return _connecting = ensemble.Runtime.Run(ReconnectAsync);
         }
     }
 
