@@ -58,8 +58,8 @@ public sealed class KubernetesOptions : IServiceOptions
     /// <summary>The environment variables and files of this machine. Tests replace them.</summary>
     internal Machine Machine { get; set; } = Machine.Own;
 
-    internal IElectionBackend Connect(ElectionContext context) => new LeaseElectionBackend<LeaseSnapshot>(
-        context, new KubernetesLeaseStore(context.Name, context.Options, this, context.Runtime, context.Logger));
+    internal IElectionBackend Connect(ElectionContext context) =>
+        new LeaseElectionBackend<LeaseSnapshot>(context, new KubernetesLeaseStore(context, this));
 
     IEnumerable<string> IOptionTable.ProblemsAcrossOptions()
     {

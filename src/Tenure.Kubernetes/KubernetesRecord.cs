@@ -39,9 +39,8 @@ internal sealed class KubernetesRecord(Leases election, string key) : IVersioned
         await foreach (LeaseEvent received in _leases.WatchAsync(null, TimeSpan.FromMinutes(1), cancellationToken))
         {
             if (received.IsBookmark) continue;
-            LeaseObject? lease = received == LeaseEvent.Begun ? await _leases.GetAsync(cancellationToken)
-                : received.IsChange ? received.Lease
-                : null;
+            LeaseObject? lease = received.IsChange ? received.Lease : null;
+            if (received == LeaseEvent.Begun) lease = await _leases.GetAsync(cancellationToken);
             if (lease?.ResourceVersion != version) return;
         }
     }

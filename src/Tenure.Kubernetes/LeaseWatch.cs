@@ -1,5 +1,4 @@
 using System.Net;
-using Microsoft.Extensions.Logging;
 using Tenure.Kubernetes.Api;
 using Tenure.Leases;
 
@@ -9,13 +8,8 @@ namespace Tenure.Kubernetes;
 /// Watches one Lease. It only saves time. Candidates also measure the time themselves, and read the Lease before they
 /// act. So the watch may be late, fail or be forbidden.
 /// </summary>
-internal sealed class LeaseWatch(
-    string election,
-    Leases leases,
-    LeaseObservation observation,
-    TimeSpan pollInterval,
-    ElectionRuntime runtime,
-    ILogger logger) : ILeaseWatch<LeaseSnapshot>
+internal sealed class LeaseWatch(ElectionContext context, Leases leases, LeaseObservation observation, TimeSpan pollInterval)
+    : ILeaseWatch<LeaseSnapshot>
 {
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(10);
 
@@ -35,21 +29,21 @@ internal sealed class LeaseWatch(
     public async Task<LeaseSnapshot?> WaitAsync(
         LeaseSnapshot last, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        _watching ??= runtime.Run(WatchAsync);
-        TimeSpan poll = _isLive ? TimeSpan.FromHours(1) : pollInterval * (0.5 + (runtime.Random.NextDouble() / 2));
-        TimeSpan maxWait = timeout < poll ? timeout.Value : poll;
-        LeaseObject? lease = await _changes.ReceiveAsync(maxWait, runtime.Time, cancellationToken);
+        _watching ??= context.Runtime.Run(WatchAsync);
+        TimeSpan poll = _isLive ? TimeSpan.FromHours(1) : pollInterval * (0.5 + (context.Runtime.Random.NextDouble() / 2));
+        TimeSpan maxWait = timeout is null ? poll : poll.AtMost(timeout.Value);
+        LeaseObject? lease = await _changes.ReceiveAsync(maxWait, context.Runtime.Time, cancellationToken);
         return lease is null ? null : observation.SnapshotOf(lease);
     }
 
     /// <summary>Closes the connection, in the background.</summary>
-    public void Dispose() => _ = runtime.CancelAsync(_over);
+    public void Dispose() => _ = context.Runtime.CancelAsync(_over);
 
     private async Task WatchAsync()
     {
         try
         {
-            for (Backoff backoff = new(MaxPause, runtime); ; await backoff.PauseAsync(_over.Token))
+            for (Backoff backoff = new(MaxPause, context.Runtime); ; await backoff.PauseAsync(_over.Token))
                 await WatchOnceAsync();
         }
         catch (OperationCanceledException) when (_over.IsCancellationRequested)
@@ -62,15 +56,14 @@ internal sealed class LeaseWatch(
     {
         try
         {
-            TimeSpan length = MaxDuration * (0.5 + (runtime.Random.NextDouble() / 2));
-            using CancellationTokenSource late = new(length + MaxPause, runtime.Time);
-            using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, _over.Token);
-            await foreach (LeaseEvent received in leases.WatchAsync(_version, length, either.Token)) Receive(received);
+            TimeSpan length = MaxDuration * (0.5 + (context.Runtime.Random.NextDouble() / 2));
+            using TimeoutScope timeout = context.Runtime.StartTimeout(length + MaxPause, _over.Token);
+            await foreach (LeaseEvent received in leases.WatchAsync(_version, length, timeout.Token)) Receive(received);
         }
         catch (Exception exception) when (!_over.IsCancellationRequested)
         {
             _version = null; // The version may be too old now, or it may be the reason for the failure (410 Gone).
-            Notify(exception);
+            LogFailure(exception);
         }
         finally
         {
@@ -98,15 +91,15 @@ internal sealed class LeaseWatch(
         _changes.Post(null);
     }
 
-    private void Notify(Exception failed)
+    private void LogFailure(Exception failed)
     {
         if (failed is KubernetesException { Code: HttpStatusCode.Forbidden })
         {
-            if (!_isRefused) logger.WatchRefused(election, failed.Message);
+            if (!_isRefused) context.Logger.WatchRefused(context.Name, failed.Message);
             _isRefused = true;
             return;
         }
 
-        logger.WatchFailed(election, failed.Message);
+        context.Logger.WatchFailed(context.Name, failed.Message);
     }
 }

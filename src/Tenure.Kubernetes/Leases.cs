@@ -11,12 +11,12 @@ namespace Tenure.Kubernetes;
 /// The requests for one Lease. Each change names the version that it replaces, so it never overwrites anything that we
 /// have not read.
 /// </summary>
-internal sealed class Leases(ApiClient client, string leaseNamespace, string name, bool isRenewal = false)
+internal sealed class Leases(ApiClient client, string leaseNamespace, string name, RequestKind kind = RequestKind.Plain)
 {
     private readonly string _all = $"apis/coordination.k8s.io/v1/namespaces/{leaseNamespace}/leases";
 
     /// <summary>The same requests for a renewal, which also get through while the thread pool is starved.</summary>
-    public Leases ForRenewal => new(client, leaseNamespace, name, isRenewal: true);
+    public Leases ForRenewal => new(client, leaseNamespace, name, RequestKind.Renewal);
 
     public string Name => name;
 
@@ -78,7 +78,7 @@ internal sealed class Leases(ApiClient client, string leaseNamespace, string nam
     {
         try
         {
-            return new LeaseObject(await client.RequestAsync(method, path, body?.Json, $"{method} {Place}", isRenewal, cancellationToken));
+            return new LeaseObject(await client.RequestAsync(method, path, body?.Json, $"{method} {Place}", kind, cancellationToken));
         }
         catch (KubernetesException exception) when (isExpected(exception))
         {

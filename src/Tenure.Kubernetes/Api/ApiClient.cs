@@ -13,8 +13,8 @@ internal sealed class ApiClient : IDisposable
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
 
-    private readonly Access _access;
-    private readonly Connections _connections;
+    private readonly SharedResource<Connections.Key, Connections>.Handle _connections;
+    private readonly TimeSpan _stallTime;
     private readonly TimeSpan _attemptTimeout;
     private readonly ElectionRuntime _runtime;
     private readonly TimeProvider _time;
@@ -24,17 +24,20 @@ internal sealed class ApiClient : IDisposable
     private long _retryAfterReceivedAt;
     private TimeSpan _retryAfter;
 
-    /// <param name="access">The connection settings for this client alone. They are disposed of with it.</param>
-    public ApiClient(Access access, TimeSpan attemptTimeout, ElectionRuntime runtime)
+    /// <param name="options">Valid options.</param>
+    public ApiClient(ElectionContext context, KubernetesOptions options)
     {
-        _access = access;
-        _attemptTimeout = attemptTimeout;
-        Allowance = new ConnectAllowance(attemptTimeout, servers: 1, runtime.Time);
-        _runtime = runtime;
-        _time = runtime.Time;
-        ApiErrors = new ApiErrors(access);
-        _connections = new Connections(access);
+        _runtime = context.Runtime;
+        _time = _runtime.Time;
+        _attemptTimeout = options.AttemptTimeout;
+        // A short lease cannot wait for the timeout. Its next renewal must already avoid a connection that hangs.
+        _stallTime = context.Options.LeaseDuration / 4;
+        _connections = Connections.Acquire(options, _runtime);
+        Allowance = new ConnectAllowance(_attemptTimeout, servers: 1, _time);
+        ApiErrors = new ApiErrors(Access);
     }
+
+    public Access Access => _connections.Value.Access;
 
     public ApiErrors ApiErrors { get; }
 
@@ -42,18 +45,16 @@ internal sealed class ApiClient : IDisposable
 
     /// <summary>Sends a request for one object, with the timeout of one attempt.</summary>
     /// <param name="what">A description of the request, for messages.</param>
-    /// <param name="isRenewal">Whether it must also get through while the thread pool is starved. It may then be sent twice.</param>
     public async Task<JsonObject> RequestAsync(
-        HttpMethod method, string path, JsonObject? body, string what, bool isRenewal, CancellationToken cancellationToken)
+        HttpMethod method, string path, JsonObject? body, string what, RequestKind kind, CancellationToken cancellationToken)
     {
         TimeSpan timeout = Allowance.Timeout;
-        using CancellationTokenSource late = new(timeout, _time);
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken, _closing.Token);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
+        using TimeoutScope attempt = _runtime.StartTimeout(timeout, either.Token);
         try
         {
-            using HttpResponseMessage response = await SendAsync(method, path, body, isRenewal, either.Token);
-            byte[] content = await response.Content.ReadAsByteArrayAsync(either.Token);
+            using HttpResponseMessage response = await SendAsync(method, path, body, kind, attempt);
+            byte[] content = await response.Content.ReadAsByteArrayAsync(attempt.Token);
             if (!response.IsSuccessStatusCode) throw Refusal(response, content, what, _permitted.ContainsKey(what));
             _permitted.TryAdd(what, default);
             return ReadObject(content);
@@ -68,16 +69,15 @@ internal sealed class ApiClient : IDisposable
     public async Task<LineStream> StreamAsync(string path, string what, CancellationToken cancellationToken)
     {
         TimeSpan timeout = Allowance.Timeout;
-        using CancellationTokenSource late = new(timeout, _time);
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken, _closing.Token);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
+        using TimeoutScope attempt = _runtime.StartTimeout(timeout, either.Token);
         HttpResponseMessage? response = null;
         try
         {
-            response = await SendAsync(HttpMethod.Get, path, null, isRenewal: false, either.Token);
+            response = await SendAsync(HttpMethod.Get, path, null, RequestKind.Watch, attempt);
             if (!response.IsSuccessStatusCode)
-                throw Refusal(response, await response.Content.ReadAsByteArrayAsync(either.Token), what, wasPermitted: false);
-            return new LineStream(response, await response.Content.ReadAsStreamAsync(either.Token), ApiErrors);
+                throw Refusal(response, await response.Content.ReadAsByteArrayAsync(attempt.Token), what, wasPermitted: false);
+            return new LineStream(response, await response.Content.ReadAsStreamAsync(attempt.Token), ApiErrors, _closing.Token);
         }
         catch (Exception exception)
         {
@@ -86,32 +86,34 @@ internal sealed class ApiClient : IDisposable
         }
     }
 
-    /// <summary>Stops all present requests.</summary>
+    /// <summary>Stops the requests and watches of this candidate.</summary>
     public void Dispose()
     {
         _ = _closing.CancelAsync();
         _connections.Dispose();
-        _access.Dispose();
     }
 
     /// <summary>If the server refuses the credentials, the request is repeated with those that the kubeconfig has now.</summary>
     private async Task<HttpResponseMessage> SendAsync(
-        HttpMethod method, string path, JsonObject? body, bool isRenewal, CancellationToken cancellationToken)
+        HttpMethod method, string path, JsonObject? body, RequestKind kind, TimeoutScope attempt)
     {
-        HttpResponseMessage response = await SendOnceAsync(method, path, body, isRenewal, cancellationToken);
-        if (response.StatusCode != HttpStatusCode.Unauthorized || !await _runtime.RunBlocking(_access.ReloadCredentials)) return response;
+        Credentials used = Access.Stored;
+        HttpResponseMessage response = await SendOnceAsync(method, path, body, kind, attempt);
+        if (response.StatusCode != HttpStatusCode.Unauthorized) return response;
+        if (!await _runtime.RunBlocking(() => Access.ReloadCredentials(used))) return response;
         response.Dispose();
-        return await SendOnceAsync(method, path, body, isRenewal, cancellationToken);
+        return await SendOnceAsync(method, path, body, kind, attempt);
     }
 
     private async Task<HttpResponseMessage> SendOnceAsync(
-        HttpMethod method, string path, JsonObject? body, bool isRenewal, CancellationToken cancellationToken)
+        HttpMethod method, string path, JsonObject? body, RequestKind kind, TimeoutScope attempt)
     {
-        await WaitForRetryAfterAsync(cancellationToken);
+        attempt.Token.ThrowIfCancellationRequested();
+        await WaitForRetryAfterAsync(attempt.Token);
         using HttpRequestMessage request = new(method, path);
         if (body is not null) request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
         long sent = _time.GetTimestamp();
-        HttpResponseMessage response = await _connections.SendAsync(request, isRenewal, cancellationToken);
+        HttpResponseMessage response = await _connections.Value.SendAsync(request, kind, _stallTime, attempt);
         Allowance.Succeeded(_time.GetElapsedTime(sent));
         return response;
     }
@@ -131,11 +133,15 @@ internal sealed class ApiClient : IDisposable
     private KubernetesException Refusal(HttpResponseMessage response, byte[] content, string what, bool wasPermitted)
     {
         ApiStatus? status = ApiStatus.Parse(content);
-        TimeSpan? wait = response.Headers.RetryAfter?.Delta
-            ?? (status?.Details?.RetryAfterSeconds is > 0 and { } seconds ? TimeSpan.FromSeconds(seconds) : null);
-        if (wait is { } retryAfter && response.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable)
+        TimeSpan retryAfter = response.Headers.RetryAfter?.Delta ?? TimeSpan.FromSeconds(status?.Details?.RetryAfterSeconds ?? 0);
+        bool isOverloaded = response.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable;
+        if (isOverloaded && retryAfter > TimeSpan.Zero)
         {
-            lock (_gate) (_retryAfter, _retryAfterReceivedAt) = (retryAfter < LongestWait ? retryAfter : LongestWait, _time.GetTimestamp());
+            lock (_gate)
+            {
+                _retryAfter = retryAfter.AtMost(LongestWait);
+                _retryAfterReceivedAt = _time.GetTimestamp();
+            }
         }
 
         return ApiErrors.Of(what, response.StatusCode, status, wasPermitted);
@@ -150,7 +156,7 @@ internal sealed class ApiClient : IDisposable
         lock (_gate) left = _retryAfter - _time.GetElapsedTime(_retryAfterReceivedAt);
         if (left <= TimeSpan.Zero) return;
         if (left > _attemptTimeout) throw ApiErrors.Throttled(left);
-        await Task.Delay(left, _time, cancellationToken);
+        await _runtime.DelayAsync(left, cancellationToken);
     }
 
     private Exception Translate(Exception failed, TimeSpan timeout, CancellationToken cancellationToken) => failed switch

@@ -9,12 +9,12 @@ using Tenure.Kubernetes.Configuration;
 namespace Tenure.Kubernetes.Api;
 
 /// <summary>
-/// One candidate's connections to the API server, with its credentials. They use HTTP/1.1, with one request at a time
-/// on each connection. So a connection that hangs affects only one request. It closes when that request times out, and
-/// the next request opens another.
+/// The connections to the API server, and the credentials, of all candidates with the same kubeconfig: see ADR 50. With
+/// HTTP/2, one connection carries their requests and watches. It may hang, so a request without a response moves all
+/// later requests to a new one.
 /// </summary>
-/// <param name="access">How to reach the server.</param>
-internal sealed class Connections(Access access) : IDisposable
+/// <param name="access">How to reach the server. It is disposed of with the connections.</param>
+internal sealed class Connections(Access access, ElectionRuntime runtime) : IDisposable
 {
     /// <summary>
     /// After so many seconds without data, a connection checks whether the other end still exists, because a watch may
@@ -24,53 +24,107 @@ internal sealed class Connections(Access access) : IDisposable
 
     private const int KeepAliveProbes = 3;
 
-    private readonly Lock _gate = new();
-    private HttpClient? _former;
-    private RenewalHttpClient? _http;
-    private OwnCertificate? _shown;
-    private bool _isOver;
+    /// <summary>How many renewals of a burst open a connection of their own at a time, while the thread pool is starved.</summary>
+    private const int MaxFallbacks = 16;
 
-    /// <summary>Returns when the first part of the response has arrived.</summary>
-    public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, bool isRenewal, CancellationToken cancellationToken)
+    private static readonly SharedResource<Key, Connections> All = new();
+
+    private readonly Lock _gate = new();
+    private Client? _current;
+    private bool _isDisposed;
+
+    public Access Access => access;
+
+    /// <param name="options">Valid options.</param>
+    public static SharedResource<Key, Connections>.Handle Acquire(KubernetesOptions options, ElectionRuntime runtime) =>
+        All.Acquire(
+            new Key(runtime, options.Machine, options.KubeConfig, options.Context),
+            () => new Connections(Access.Find(options), runtime));
+
+    /// <param name="stallTime">After this time without a response, a connection that has worked gets no more requests.</param>
+    public async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, RequestKind kind, TimeSpan stallTime, TimeoutScope timeout)
     {
-        Credentials credentials = await access.ReadCredentialsAsync(cancellationToken);
-        (request.Version, request.VersionPolicy) = (HttpVersion.Version11, HttpVersionPolicy.RequestVersionExact);
-        request.Headers.Host = access.TlsServerName;
-        request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
-        request.Headers.UserAgent.Add(new ProductInfoHeaderValue("tenure", null));
-        if (credentials.Token is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
-        foreach ((string header, string value) in access.Impersonation) request.Headers.TryAddWithoutValidation(header, value);
-        RenewalHttpClient http = Showing(credentials.Certificate);
-        HttpResponseMessage response = isRenewal
-            ? await http.SendRenewalAsync(request, cancellationToken)
-            : await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        if (response.StatusCode == HttpStatusCode.Unauthorized) access.Plugin?.Refused(credentials);
-        return response;
+        Credentials credentials = await access.ReadCredentialsAsync(timeout.Token);
+        Prepare(request, credentials);
+        Client client = BeginRequest(credentials.Certificate);
+        try
+        {
+            using ITimer? stall = client.HasResponded
+                ? runtime.Time.CreateTimer(_ => Retire(client), null, stallTime, Timeout.InfiniteTimeSpan)
+                : null;
+            HttpResponseMessage response = await (kind switch
+            {
+                RequestKind.Renewal => client.Http.SendRenewalAsync(request, timeout.Token),
+                RequestKind.Watch => client.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, timeout.Token),
+                _ => client.Http.SendAsync(request, timeout.Token),
+            });
+            client.HasResponded = true;
+            if (response.StatusCode == HttpStatusCode.Unauthorized) access.Plugin?.Refused(credentials);
+            return response;
+        }
+        finally
+        {
+            if (timeout.IsExpired) Retire(client);
+            RemoveUser(client);
+        }
     }
 
     public void Dispose()
     {
         lock (_gate)
         {
-            _isOver = true;
-            _http?.Dispose();
-            _former?.Dispose();
+            _isDisposed = true;
+            if (_current is not null) Retire(_current);
         }
+
+        access.Dispose();
     }
 
-    /// <summary>
-    /// Returns a client with this certificate. A certificate belongs to a connection, so a new certificate needs new
-    /// connections. Requests on the old connections may finish.
-    /// </summary>
-    private RenewalHttpClient Showing(OwnCertificate? certificate)
+    private void Prepare(HttpRequestMessage request, Credentials credentials)
+    {
+        request.Version = HttpVersion.Version20;
+        request.VersionPolicy = HttpVersionPolicy.RequestVersionOrLower;
+        request.Headers.Host = access.TlsServerName;
+        request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
+        request.Headers.UserAgent.Add(new ProductInfoHeaderValue("tenure", null));
+        if (credentials.Token is { } token) request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
+        foreach ((string header, string value) in access.Impersonation) request.Headers.TryAddWithoutValidation(header, value);
+    }
+
+    /// <summary>A certificate belongs to a connection, so a new certificate needs a new client.</summary>
+    private Client BeginRequest(OwnCertificate? certificate)
     {
         lock (_gate)
         {
-            ObjectDisposedException.ThrowIf(_isOver, this);
-            if (_http is not null && certificate == _shown) return _http;
-            _former?.Dispose();
-            (_former, _shown) = (_http, certificate);
-            return _http = new RenewalHttpClient(Handler(certificate)) { BaseAddress = access.Server, Timeout = Timeout.InfiniteTimeSpan };
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            if (_current is not null && _current.Certificate != certificate) Retire(_current);
+            _current ??= new Client(certificate, new RenewalHttpClient(Handler(certificate), maxFallbacks: MaxFallbacks)
+            {
+                BaseAddress = access.Server,
+                Timeout = Timeout.InfiniteTimeSpan,
+            });
+            _current.Users++;
+            return _current;
+        }
+    }
+
+    /// <summary>Gives the client no more requests. Its connections close when their requests and watches have ended.</summary>
+    private void Retire(Client client)
+    {
+        lock (_gate)
+        {
+            if (_current != client) return;
+            _current = null;
+            RemoveUser(client);
+        }
+    }
+
+    private void RemoveUser(Client client)
+    {
+        lock (_gate)
+        {
+            if (--client.Users == 0) client.Http.Dispose();
         }
     }
 
@@ -79,6 +133,8 @@ internal sealed class Connections(Access access) : IDisposable
         SslOptions = Tls.Options(access.Authorities, certificate),
         Proxy = access.Proxy,
         ConnectCallback = ConnectAsync,
+        EnableMultipleHttp2Connections = true, // Otherwise watches could take all streams that the server allows.
+        KeepAlivePingDelay = TimeSpan.FromMinutes(1), // For callers that always cancel before their timeout.
         ActivityHeadersPropagator = null, // Otherwise each renewal would start a trace.
         AllowAutoRedirect = false,
         UseCookies = false,
@@ -93,5 +149,21 @@ internal sealed class Connections(Access access) : IDisposable
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, KeepAliveSeconds);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, KeepAliveProbes);
         return SocketStream.ConnectAsync(socket, context.DnsEndPoint, cancellationToken);
+    }
+
+    /// <param name="Runtime">Each host has one, and so has each candidate without a host, together with its seats.</param>
+    internal sealed record Key(ElectionRuntime Runtime, Machine Machine, string? KubeConfig, string? Context);
+
+    private sealed class Client(OwnCertificate? certificate, RenewalHttpClient http)
+    {
+        public OwnCertificate? Certificate => certificate;
+
+        public RenewalHttpClient Http => http;
+
+        /// <summary>The requests that wait for a response, and one more until the client is retired.</summary>
+        public int Users { get; set; } = 1;
+
+        /// <summary>Before the first response, a delay may only mean that connecting is slow.</summary>
+        public bool HasResponded { get; set; }
     }
 }

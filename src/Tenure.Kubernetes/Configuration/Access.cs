@@ -56,7 +56,8 @@ internal sealed class Access : IDisposable
     /// <summary>Whether credentials may be sent. As in kubectl, they are never sent without encryption.</summary>
     public bool MaySendCredentials => Server.Scheme == Uri.UriSchemeHttps;
 
-    private Credentials Stored => _reloaded ?? new Credentials(Token, ClientCertificate);
+    /// <summary>The credentials in the kubeconfig when it was last read.</summary>
+    public Credentials Stored => _reloaded ?? new Credentials(Token, ClientCertificate);
 
     /// <summary>
     /// Finds the settings: first those in the options, then those that kubectl would find, and in a pod its service
@@ -84,20 +85,23 @@ internal sealed class Access : IDisposable
     public string NamespaceOf(KubernetesOptions options) => options.Namespace ?? Namespace ?? DefaultNamespace;
 
     /// <exception cref="ConfigurationException">There are no credentials at the moment.</exception>
-    public async Task<Credentials> ReadCredentialsAsync(CancellationToken cancellationToken) =>
-        !MaySendCredentials ? Credentials.None
-        : Plugin is not null ? await Plugin.GetAsync(cancellationToken)
-        : TokenFile is null ? Stored : Stored with { Token = ReadToken(TokenFile) };
+    public async Task<Credentials> ReadCredentialsAsync(CancellationToken cancellationToken)
+    {
+        if (!MaySendCredentials) return Credentials.None;
+        if (Plugin is not null) return await Plugin.GetAsync(cancellationToken);
+        return TokenFile is null ? Stored : Stored with { Token = ReadToken(TokenFile) };
+    }
 
     /// <summary>
     /// Takes the token and the client certificate from the kubeconfig as it is now, if that still names the same server.
-    /// Returns whether they have changed. It may block.
+    /// Returns whether they differ from those that the server refused. It may block.
     /// </summary>
-    public bool ReloadCredentials()
+    public bool ReloadCredentials(Credentials refused)
     {
         if (ReadAgain is null || Plugin is not null) return false;
         lock (_gate)
         {
+            if (Stored != refused) return true; // Another request was refused first, and has reloaded them.
             try
             {
                 Access latest = ReadAgain();

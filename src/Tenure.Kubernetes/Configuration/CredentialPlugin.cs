@@ -3,7 +3,7 @@ namespace Tenure.Kubernetes.Configuration;
 /// <summary>
 /// Stores the credentials of a plugin. It runs the plugin to get new ones before the old ones expire, and when the server
 /// refuses them. A plugin may need several seconds, which is longer than the timeout of one attempt. So only one
-/// question runs at a time, and all callers wait for the same response.
+/// process runs at a time, and all callers wait for the same response.
 /// </summary>
 internal sealed class CredentialPlugin(PluginCommand command)
 {
@@ -46,8 +46,14 @@ internal sealed class CredentialPlugin(PluginCommand command)
         if (response is not { Kind: "ExecCredential", Status: { } status } || response.ApiVersion != command.ApiVersion)
             throw Wrong($"must return an ExecCredential of {command.ApiVersion} that has a status");
         Credentials credentials = Read(status);
-        DateTimeOffset now = DateTimeOffset.UtcNow, end = status.ExpirationTimestamp ?? DateTimeOffset.MaxValue;
-        lock (_gate) (_known, _due, _end) = (credentials, now + ((end - now) * Fresh), end);
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        lock (_gate)
+        {
+            _known = credentials;
+            _end = status.ExpirationTimestamp ?? DateTimeOffset.MaxValue;
+            _due = now + ((_end - now) * Fresh);
+        }
+
         return credentials;
     }
 

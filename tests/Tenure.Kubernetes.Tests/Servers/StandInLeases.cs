@@ -155,11 +155,12 @@ internal sealed class StandInLeases
     }
 
     /// <summary>
-    /// What has happened to one Lease since a version, and then a bookmark each second; from no version on, how it is
-    /// comes first.
+    /// What has happened to one Lease since a version, and one bookmark; from no version on, how it is comes first.
+    /// The real server sends a bookmark each minute. More would make the client of HTTP/2 send pings all the time.
     /// </summary>
     private async Task WatchAsync(StandInRequest request, string key, Func<Task> goingOn)
     {
+        bool hasSentBookmark = false;
         using CancellationTokenSource over =
             new(TimeSpan.FromSeconds(int.Parse((string?)request.Context.Request.Query["timeoutSeconds"] ?? "60")));
         request.Context.Response.ContentType = "application/json";
@@ -181,7 +182,9 @@ internal sealed class StandInLeases
             }
 
             if (lines.Count > 0) continue;
-            if (await IsQuietAsync(happened)) lines = [Bookmark(after)];
+            if (!await IsQuietAsync(happened) || hasSentBookmark) continue;
+            lines = [Bookmark(after)];
+            hasSentBookmark = true;
         }
     }
 

@@ -9,8 +9,12 @@ namespace Tenure.Connections;
 /// <summary>An HTTP client that can also send renewals while the thread pool is starved: see <see cref="StarvationFallback"/>.</summary>
 /// <param name="handler">Its TLS options and its proxy also apply to the fallback.</param>
 /// <param name="unixSocket">The path of the socket to which the handler connects, if any.</param>
-internal sealed class RenewalHttpClient(SocketsHttpHandler handler, string? unixSocket = null) : HttpClient(handler)
+/// <param name="maxFallbacks">How many connections the fallback has at a time. Further renewals wait for their turn.</param>
+internal sealed class RenewalHttpClient(SocketsHttpHandler handler, string? unixSocket = null, int maxFallbacks = int.MaxValue)
+    : HttpClient(handler)
 {
+    private readonly SemaphoreSlim _fallbacks = new(maxFallbacks);
+
     /// <summary>Sends a request that the server may safely receive twice, and returns the whole response.</summary>
     /// <param name="request">Its content must be in memory.</param>
     /// <param name="cancellationToken">Must carry the attempt's timeout.</param>
@@ -29,8 +33,20 @@ internal sealed class RenewalHttpClient(SocketsHttpHandler handler, string? unix
         (headers["Content-Length"], headers["Connection"]) = ($"{body.Length}", "close");
         string method = request.Method.Method;
         string serverName = request.Headers.Host ?? DefaultRequestHeaders.Host ?? url.IdnHost;
-        return await StarvationFallback.SendAsync(
-            token => SendAsync(request, token), token => SendBlocking(method, url, serverName, headers, body, token), cancellationToken);
+        return await StarvationFallback.SendAsync(token => SendAsync(request, token), SendInTurn, cancellationToken);
+
+        HttpResponseMessage SendInTurn(CancellationToken token)
+        {
+            _fallbacks.Wait(token);
+            try
+            {
+                return SendBlocking(method, url, serverName, headers, body, token);
+            }
+            finally
+            {
+                _fallbacks.Release();
+            }
+        }
     }
 
     private static string HostAndPort(Uri url) => $"{(url.HostNameType == UriHostNameType.IPv6 ? url.Host : url.IdnHost)}:{url.Port}";
