@@ -165,9 +165,15 @@ public sealed class SharedConnectionTests(SharedPostgres shared, ITestOutputHelp
         {
             for (int round = 0; round < 3; round++)
             {
+                // A session that was stopped during a renewal would keep the row locked, whatever the pool does.
+                await using NpgsqlConnection locking = new($"{ConnectionString};Pooling=false");
+                await locking.OpenAsync();
+                await using NpgsqlCommand hold = new("BEGIN; SELECT FROM tenure_election FOR UPDATE", locking);
+                await hold.ExecuteNonQueryAsync();
                 string[] sessions = (string[])(await SessionsAsync("array_agg(pid::text)"))!;
                 paused.AddRange(sessions);
                 await Command.RunAsync("kill", ["-STOP", .. sessions]);
+                await locking.CloseAsync();
 
                 await RenewedAsync(leadership);
                 await RenewedAsync(leadership);
