@@ -51,8 +51,8 @@ public sealed class ReadRetryTests : IDisposable
     private async Task ReadAsync(IEnumerable<string> failures)
     {
         Queue<string> left = new(failures);
-        ElectionRuntime runtime = new(new InstantTimers(_time), TaskScheduler.Default, new Random(1));
-        ReadRetry retry = new("nightly", runtime, _log);
+        InlineLogRuntime runtime = new(new InstantTimers(_time));
+        ReadRetry retry = new(new ElectionContext("nightly", new LeaderElectionOptions(), runtime, _log));
         await retry.RunAsync(
             _ =>
             {
@@ -62,6 +62,11 @@ public sealed class ReadRetryTests : IDisposable
                     : Task.FromResult(true);
             },
             CancellationToken.None).WaitAsync(Eventually.Deadline);
+    }
+
+    private sealed class InlineLogRuntime(TimeProvider time) : ElectionRuntime(time, TaskScheduler.Default, new Random(1))
+    {
+        public override void RunLog(Action work) => work();
     }
 
     /// <summary>Ends each pause at once.</summary>

@@ -27,7 +27,7 @@ internal sealed class EtcdElectionBackend(ElectionContext context, EtcdClient cl
     public async IAsyncEnumerable<LeaderInfo?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         Backoff backoff = new(context.Runtime);
-        ReadRetry retry = new(context.Name, context.Runtime, context.Logger);
+        ReadRetry retry = new(context);
         while (true)
         {
             EtcdQueue queue = await Lifetime.RunAsync(alive => retry.RunAsync(SearchAsync, alive), cancellationToken);

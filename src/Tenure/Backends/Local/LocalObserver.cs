@@ -7,7 +7,7 @@ namespace Tenure.Local;
 internal sealed class LocalObserver(ElectionContext context, ElectionFolder folder, MachineClock clock) : IDisposable
 {
     private readonly ElectionView _view = new(folder, clock);
-    private readonly ReadRetry _retry = new(folder.Election, context.Runtime, context.Logger);
+    private readonly ReadRetry _retry = new(context);
     private FolderWatch? _watch;
     private LivenessProbe? _liveness;
     private ClaimStatus? _seen;

@@ -40,7 +40,7 @@ internal sealed class ZooKeeperElectionBackend : IElectionBackend
 
     public async IAsyncEnumerable<LeaderInfo?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ReadRetry retry = new(_context.Name, _context.Runtime, _context.Logger);
+        ReadRetry retry = new(_context);
         while (true)
         {
             Snapshot seen = await retry.RunAsync(token => PollOnceAsync(watches: true, token), cancellationToken);

@@ -5,7 +5,7 @@ internal sealed class LeaseReader<T>(ElectionContext context, ILeaseStore<T> sto
     where T : class, ILeaseSnapshot
 {
     private readonly ILeaseWatch<T> _watch = store.CreateWatch();
-    private readonly ReadRetry _retry = new(context.Name, context.Runtime, context.Log);
+    private readonly ReadRetry _retry = new(context);
     private TimeSpan? _latency;
 
     /// <summary>Whether a read has shown how fast the store responds, which the jitter depends on.</summary>
