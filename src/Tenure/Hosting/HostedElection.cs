@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Tenure;
 
@@ -16,6 +17,9 @@ internal sealed class HostedElection(Registration registration, IServiceProvider
     public IServiceProvider Services => services;
 
     public LeaderElection Election => field ??= services.Election(Name);
+
+    /// <summary>The host's logger. A candidate that the application has registered may have another one, or none.</summary>
+    public ILogger Logger { get; } = services.GetRequiredService<ILogger<LeaderElection>>();
 
     /// <summary>Creates the scopes of the works.</summary>
     public WorkServices WorkServices { get; } = new(registration, services);

@@ -52,7 +52,7 @@ internal sealed class WorkloadService(HostedElection hosted) : BackgroundService
         IWorkload? workload = hosted.Registration.Workload;
         if (workload is null) return;
         TimeSpan drainTimeout = _election.Options.DrainTimeout;
-        if (_host.ShutdownTimeout < drainTimeout) _election.Logger.DrainCutShort(_election.Name, _host.ShutdownTimeout, drainTimeout);
+        if (_host.ShutdownTimeout < drainTimeout) hosted.Logger.DrainCutShort(_election.Name, _host.ShutdownTimeout, drainTimeout);
         using CancellationTokenSource stopping = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
         await using CancellationTokenRegistration early =
             (_lifetime?.ApplicationStopping ?? default).Register(() => _ = stopping.CancelAsync());

@@ -57,7 +57,10 @@ internal sealed record JobWork : LeaderWork
         services.AddKeyedSingleton(name, (provider, _) => new ScheduledJob(provider.Election(name), ClockOf(provider, name)));
         services.TryAddSingleton(provider => AmbiguousService.Single<ScheduledJob>(provider, "jobs", job => job.Name));
         services.AddKeyedSingleton(name, (provider, _) =>
-            new ScheduleRunner(provider.Election(name), provider.OptionsOf<ScheduleOptions>(name), ClockOf(provider, name)));
+        {
+            HostedElection hosted = provider.GetRequiredKeyedService<HostedElection>(name);
+            return new ScheduleRunner(hosted.Election, provider.OptionsOf<ScheduleOptions>(name), ClockOf(provider, name), hosted.Logger);
+        });
     }
 
     /// <summary>Ticks follow the container's clock, so that a test can let a week pass without ending a lease.</summary>

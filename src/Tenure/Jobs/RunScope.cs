@@ -13,7 +13,7 @@ internal sealed class RunScope : IDisposable
     private readonly Activity? _activity;
     private readonly IDisposable? _logScope;
 
-    public RunScope(LeaderElection election, RunState run, long token)
+    public RunScope(LeaderElection election, ILogger logger, RunState run, long token)
     {
         string tick = RunText.Instant(run.Tick);
         // Each run is a trace of its own, also if the host was started within an activity.
@@ -22,7 +22,7 @@ internal sealed class RunScope : IDisposable
             ?.SetTag(TenureDiagnostics.TokenTag, token)
             .SetTag(TenureDiagnostics.TickTag, tick)
             .SetTag(TenureDiagnostics.AttemptTag, run.Attempt);
-        _logScope = BeginLogScope(election.Logger, election.Name, tick, run.Attempt);
+        _logScope = BeginLogScope(logger, election.Name, tick, run.Attempt);
     }
 
     public void Ended(RunState run, Exception? failure)

@@ -4,9 +4,9 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>Reports what happens to one candidate's job to the log, the metrics, the traces and the health check.</summary>
-internal sealed class ScheduleJournal(LeaderElection election, TimeProvider clock)
+internal sealed class ScheduleJournal(LeaderElection election, TimeProvider clock, ILogger logger)
 {
-    private readonly ILogger _log = election.Context.Log;
+    private readonly ILogger _log = logger == election.Logger ? election.Context.Log : new BackgroundLogger(logger, election.Runtime);
     private readonly string _job = election.Name;
     private ScheduleState? _last;
 
@@ -47,7 +47,7 @@ internal sealed class ScheduleJournal(LeaderElection election, TimeProvider cloc
         _log.RunStarted(_job, RunText.Instant(run.Tick), run.Attempt, token);
         // The tick of a requested run is its start, and a later attempt is delayed on purpose.
         if (run is { Attempt: 1, IsManual: false }) Instruments.StartDelay.Record((run.Started - run.Tick) / 1000.0, Tags);
-        return new RunScope(election, run, token);
+        return new RunScope(election, logger, run, token);
     }
 
     /// <param name="scope">What <see cref="Started"/> has returned.</param>

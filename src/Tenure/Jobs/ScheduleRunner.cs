@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Microsoft.Extensions.Logging;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
@@ -34,12 +35,13 @@ internal sealed class ScheduleRunner
     /// <param name="election">The job's candidate.</param>
     /// <param name="options">Valid options.</param>
     /// <param name="clock">The clock of the ticks. Leases and timeouts follow the election's clock.</param>
+    /// <param name="logger">Receives the job's events; by default the candidate's logger does.</param>
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
-    public ScheduleRunner(LeaderElection election, ScheduleOptions options, TimeProvider clock)
+    public ScheduleRunner(LeaderElection election, ScheduleOptions options, TimeProvider clock, ILogger? logger = null)
     {
         _election = election;
         _clock = clock;
-        _journal = new ScheduleJournal(election, clock);
+        _journal = new ScheduleJournal(election, clock, logger ?? election.Logger);
         election.Health.SetMonitor(_journal.Monitor);
         _record = new ScheduleDocument(election);
         Timetable ticks = Timetable.Parse(options.Expression, Timetable.FindZone(options.TimeZone, out _)!, out _)!;

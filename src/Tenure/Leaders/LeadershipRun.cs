@@ -33,7 +33,7 @@ internal sealed class LeadershipRun(
         await run.CancelAsync();
         bool haveAllReturned = outcomes.Append(whole).All(outcome => outcome is WorkOutcome.Returned);
         if (!haveAllReturned) return;
-        _election.Logger.WorkEnded(_election.Name, TokenNumber);
+        hosted.Logger.WorkEnded(_election.Name, TokenNumber);
         if (leadership.LossReason != LossReason.Stalled) _election.Health.Problems.Clear(ElectionProblem.WorkFailing);
     }
 
@@ -71,7 +71,7 @@ internal sealed class LeadershipRun(
     {
         bool isUnexplained = StillLeads && refusal.Problem != FenceProblem.LeaseEnded;
         string advice = isUnexplained ? " " + ElectionJournal.RefusalAdvice(_election.Name, refusal.Status) : "";
-        _election.Logger.WorkRefused(_election.Name, refusal.Presented.Number, refusal.Highest?.Number, refusal.Message + advice);
+        hosted.Logger.WorkRefused(_election.Name, refusal.Presented.Number, refusal.Highest?.Number, refusal.Message + advice);
         if (!isUnexplained) return;
         _election.Journal.Refused(refusal.Presented, refusal.Problem, refusal.Status);
         leadership.Cause = new EndCause(ElectionProblem.TokenRefused);
@@ -86,6 +86,6 @@ internal sealed class LeadershipRun(
             leadership.Cause = new EndCause("work_failed");
         }
 
-        _election.Logger.WorkThrew(_election.Name, TokenNumber, exception);
+        hosted.Logger.WorkThrew(_election.Name, TokenNumber, exception);
     }
 }
