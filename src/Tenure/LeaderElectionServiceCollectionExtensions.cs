@@ -84,8 +84,8 @@ public static class LeaderElectionServiceCollectionExtensions
         return services
             .AddKeyedSingleton(serviceKey, (_, _) => Open(path, options, services))
             .AddSingleton(provider => AsHostFence(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey)))
-            .AddSingleton<IHostedService>(
-                provider => new FencedDirectoryCheck(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey), services.ElectionNames()));
+            .AddSingleton<IHostedService>(provider =>
+                new FencedDirectoryCheck(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey), services.ElectionNames()));
     }
 
     private static HostFence AsHostFence(FencedDirectory directory) => new(directory, () => directory.Peek().Scope);

@@ -10,7 +10,8 @@ public sealed class LeadershipTests : IDisposable
     private readonly LeaderElectionOptions _options = new() { CandidateId = "a" };
     private readonly LeaderElection _election;
 
-    public LeadershipTests() => _election = new LeaderElection(new("work", _options, ElectionRuntime.Of(_time), NullLogger.Instance), _backend);
+    public LeadershipTests() =>
+        _election = new LeaderElection(new("work", _options, ElectionRuntime.Of(_time), NullLogger.Instance), _backend);
 
     public void Dispose() => _election.Dispose();
 

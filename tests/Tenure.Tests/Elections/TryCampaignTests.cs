@@ -9,7 +9,8 @@ public sealed class TryCampaignTests
     {
         MemoryBackend backend = new() { OnTheWay = new(), Granted = TimeSpan.FromHours(1) };
         LeaderElectionOptions options = new() { CandidateId = "a", LeaseDuration = backend.Granted };
-        using LeaderElection election = new(new($"try-{Guid.NewGuid():n}", options, ElectionRuntime.Of(null), NullLogger.Instance), backend);
+        using LeaderElection election =
+            new(new($"try-{Guid.NewGuid():n}", options, ElectionRuntime.Of(null), NullLogger.Instance), backend);
         Task<Leadership?>[] tries = [.. Enumerable.Range(0, 3).Select(_ => election.TryCampaignAsync().AsTask())];
 
         backend.OnTheWay.SetResult();
@@ -23,7 +24,8 @@ public sealed class TryCampaignTests
     public async Task A_try_throws_if_the_service_serves_reads_and_refuses_writes()
     {
         MemoryBackend backend = new() { Failure = new LeaderElectionException("read-only", isTransient: true) };
-        using LeaderElection election = new(new("work", new LeaderElectionOptions(), ElectionRuntime.Of(null), NullLogger.Instance), backend);
+        using LeaderElection election =
+            new(new("work", new LeaderElectionOptions(), ElectionRuntime.Of(null), NullLogger.Instance), backend);
 
         (await Should.ThrowAsync<LeaderElectionException>(election.TryCampaignAsync().AsTask().WaitAsync(Eventually.Deadline))).Message
             .ShouldBe("read-only");

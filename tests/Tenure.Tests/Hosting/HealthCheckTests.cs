@@ -40,7 +40,8 @@ public sealed class HealthCheckTests : IAsyncDisposable
     [Fact]
     public async Task A_candidate_that_waits_for_its_turn_is_healthy()
     {
-        using LeaderElection other = new(new("work", new LeaderElectionOptions(), ElectionRuntime.Of(_time), NullLogger.Instance), _backend);
+        using LeaderElection other =
+            new(new("work", new LeaderElectionOptions(), ElectionRuntime.Of(_time), NullLogger.Instance), _backend);
         await using Leadership leadership = await other.CampaignAsync();
         using CancellationTokenSource enough = new();
         Task<Leadership> campaign = _election.CampaignAsync(enough.Token).AsTask();

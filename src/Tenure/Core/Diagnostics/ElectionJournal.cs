@@ -20,7 +20,8 @@ internal sealed class ElectionJournal(ElectionContext context)
     public KeyValuePair<string, object?>[] Tags { get; private set; } = [];
 
     /// <summary>Where fences log their verdicts on this candidate's tokens.</summary>
-    public WriteJournal Writes => LazyInitializer.EnsureInitialized(ref field, () => new WriteJournal(context.Logger, context.Runtime, Refused));
+    public WriteJournal Writes =>
+        LazyInitializer.EnsureInitialized(ref field, () => new WriteJournal(context.Logger, context.Runtime, Refused));
 
     private StarvationLog Starvation => LazyInitializer.EnsureInitialized(ref field, () => new StarvationLog(context));
 

@@ -14,7 +14,8 @@ internal sealed class StarvationLog(ElectionContext context)
     public void Check()
     {
         // The delay is real time, which a simulated or a caller's own clock cannot measure.
-        if (context.Runtime.Time == MachineTime.Instance && Interlocked.Exchange(ref _isChecking, 1) == 0) _ = context.Runtime.Run(CheckAsync);
+        if (context.Runtime.Time == MachineTime.Instance && Interlocked.Exchange(ref _isChecking, 1) == 0)
+            _ = context.Runtime.Run(CheckAsync);
     }
 
     private async Task CheckAsync()

@@ -113,7 +113,8 @@ internal sealed class PreferenceElection(
     {
         long granted = Volatile.Read(ref _granted);
         if (!IsPending(granted)) return;
-        bool isWithdrawn = await WaitForRequestAsync(request => request != granted, context.Options.LeaseDuration, cancellationToken) is not null;
+        bool isWithdrawn =
+            await WaitForRequestAsync(request => request != granted, context.Options.LeaseDuration, cancellationToken) is not null;
         cancellationToken.ThrowIfCancellationRequested();
         if (!isWithdrawn) Volatile.Write(ref _expired, granted);
     }

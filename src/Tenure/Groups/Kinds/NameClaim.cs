@@ -136,7 +136,8 @@ internal sealed class NameClaim : IAsyncDisposable
                     _ = _runtime.CancelWorkAsync(_lost);
                     Withdraw();
                 }
-                else if (leader is null || _reader.Capabilities.HasQueue || leader.CandidateId == _candidate.Options.CandidateId) Campaign();
+                else if (leader is null || _reader.Capabilities.HasQueue || leader.CandidateId == _candidate.Options.CandidateId)
+                    Campaign();
                 else Withdraw();
             }
         }
