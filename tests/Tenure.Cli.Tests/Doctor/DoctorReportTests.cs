@@ -1,5 +1,4 @@
 using Tenure.Cli.Doctor;
-using Tenure.Cli.Output;
 
 namespace Tenure.Cli.Tests.Doctor;
 
