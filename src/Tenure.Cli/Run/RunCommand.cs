@@ -124,11 +124,6 @@ internal static class RunCommand
                     ? throw new CommandFailedException(exception.Message, code)
                     : ExitCode.Done;
             }
-            finally
-            {
-                // A short command can end before a warning about the store is written.
-                BackgroundLogger.WaitForAll(TimeSpan.FromSeconds(1));
-            }
         });
         return command;
     }
