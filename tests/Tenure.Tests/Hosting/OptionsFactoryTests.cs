@@ -6,6 +6,17 @@ namespace Tenure.Tests.Hosting;
 /// <summary>A host indexes the steps that configure its options, and an application's own steps work as without the index.</summary>
 public sealed class OptionsFactoryTests
 {
+    [Fact]
+    public void An_applications_own_factory_for_all_options_also_creates_those_of_elections()
+    {
+        ServiceCollection services = new();
+        services.AddLeaderElection("work", options => options.CandidateId = "encrypted");
+        services.AddTransient(typeof(IOptionsFactory<>), typeof(DecryptingFactory<>));
+        using ServiceProvider provider = services.BuildServiceProvider();
+
+        provider.OptionsOf<LeaderElectionOptions>("work").CandidateId.ShouldBe("decrypted");
+    }
+
     private readonly ServiceCollection _services = new();
 
     [Fact]
@@ -65,5 +76,16 @@ public sealed class OptionsFactoryTests
     private sealed class StepThatIgnoresItsName() : ConfigureNamedOptions<LeaderElectionOptions>("third", null)
     {
         public override void Configure(string? name, LeaderElectionOptions options) => Append("4")(options);
+    }
+
+    private sealed class DecryptingFactory<T>(IEnumerable<IConfigureOptions<T>> steps) : IOptionsFactory<T>
+        where T : class
+    {
+        public T Create(string name)
+        {
+            T options = new OptionsFactory<T>(steps, []).Create(name);
+            if (options is LeaderElectionOptions { CandidateId: "encrypted" } election) election.CandidateId = "decrypted";
+            return options;
+        }
     }
 }
