@@ -46,6 +46,26 @@ public sealed class ZooKeeperSharingTests(ZooKeeperElectionTests.SharedServer sh
         _relay!.Connections.ShouldBe(2);
     }
 
+    /// <summary>The transaction that ends a session has all of its paths, and a server must be able to read it.</summary>
+    [SkippableFact]
+    public async Task Elections_whose_paths_fill_a_session_get_another_one()
+    {
+        // Each of these characters takes nine bytes of a path, so all paths together take 370 kB.
+        string[] names = [.. Enumerable.Range(0, 100).Select(i => $"{Election}-{i}-{new string('名', 400)}")];
+        foreach (string name in names) await AddAsync(name, Deadline);
+
+        Leadership[] leaderships = await Task.WhenAll(names.Select(name => CampaignAsync(Hosted(name))));
+
+        _relay!.Connections.ShouldBe(2);
+        foreach ((string name, Leadership leadership) in names.Zip(leaderships).Take(60))
+        {
+            await leadership.ResignAsync();
+            await CampaignAsync(Hosted(name));
+        }
+
+        _relay.Connections.ShouldBe(2, "a deleted znode leaves room for another");
+    }
+
     [SkippableFact]
     public async Task Other_lease_durations_and_credentials_get_other_sessions()
     {

@@ -1,3 +1,4 @@
+using System.Text;
 using Tenure.Protocols;
 using Tenure.ZooKeeper.Client;
 
@@ -6,8 +7,14 @@ namespace Tenure.ZooKeeper;
 /// <summary>The znode of one campaign in a <see cref="SharedSession"/>, whose lock protects the times.</summary>
 internal sealed class CandidateZnode(ElectionPaths paths)
 {
+    /// <summary>The length of the number that ZooKeeper adds to the name.</summary>
+    private const int SequenceDigits = 10;
+
     /// <summary>Part of the name, so no request of this campaign can delete the znode of another.</summary>
     public Guid Mark { get; } = Guid.NewGuid();
+
+    /// <summary>The size of the path in a transaction, where its length precedes it.</summary>
+    public int PathBytes => sizeof(int) + Encoding.UTF8.GetByteCount(paths.CandidatePrefix(Mark)) + SequenceDigits;
 
     /// <summary>Null until the campaign has seen its znode.</summary>
     public string? Name { get; set; }

@@ -10,14 +10,20 @@ namespace Tenure.ZooKeeper;
 /// <param name="duration">The requested timeout.</param>
 internal sealed class SharedSession(ZooKeeperEnsemble ensemble, TimeSpan duration)
 {
+    /// <summary>
+    /// The transaction that ends a session lists the paths of all its znodes. A server writes it at any size, but
+    /// cannot start again if it is far above <c>jute.maxbuffer</c> (ZOOKEEPER-4306). This is a quarter of that default.
+    /// </summary>
+    private const int MaxPathBytes = 256 * 1024;
+
     private readonly Lock _gate = new();
     private readonly SessionContacts _contacts = new();
 
     /// <summary>The znodes on which a campaign may rely.</summary>
-    private readonly HashSet<CandidateZnode> _held = [];
+    private readonly ZnodeSet _held = [];
 
     /// <summary>The znodes on which no campaign relies, until their deletion is confirmed.</summary>
-    private readonly HashSet<CandidateZnode> _abandoned = [];
+    private readonly ZnodeSet _abandoned = [];
 
     private Renewal? _renewal;
     private Task _sweep = Task.CompletedTask;
@@ -43,7 +49,13 @@ internal sealed class SharedSession(ZooKeeperEnsemble ensemble, TimeSpan duratio
     /// <summary>Refuses while a renewal is overdue, because the new leadership could end before its first renewal.</summary>
     public bool TryJoin(CandidateZnode znode)
     {
-        lock (_gate) return !IsOver && IdleTime <= Timeout / 3 && _held.Add(znode);
+        lock (_gate)
+        {
+            bool isFull = _held.PathBytes + _abandoned.PathBytes >= MaxPathBytes;
+            if (isFull || IsOver || IdleTime > Timeout / 3) return false;
+            _held.Add(znode);
+            return true;
+        }
     }
 
     /// <summary>Call it before the znode is created, and after the first <see cref="Grant"/>.</summary>
