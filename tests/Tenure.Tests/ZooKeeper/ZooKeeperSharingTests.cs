@@ -11,6 +11,7 @@ namespace Tenure.Tests.ZooKeeper;
 public sealed class ZooKeeperSharingTests(ZooKeeperElectionTests.SharedServer shared) : ElectionTestBase
 {
     private const int CreateAndRead = 0b101;
+    private const int CreateAndDelete = 0b1100;
     private const ZooKeeperOperation SetAcl = (ZooKeeperOperation)7;
 
     private readonly ServiceCollection _services = new();
@@ -183,6 +184,23 @@ public sealed class ZooKeeperSharingTests(ZooKeeperElectionTests.SharedServer sh
 
         (await _zooKeeper.CountCandidatesAsync(Election)).ShouldBe(0);
         await ShouldLeadAsync(neighbour);
+    }
+
+    [SkippableFact]
+    public async Task A_candidate_that_may_not_read_fails_alone()
+    {
+        await LeadNeighbourAsync(Deadline);
+        IElectionSession neighbour = Hosted(Neighbour).Backend.OpenSession();
+        await neighbour.TryAcquireLeaseAsync(default);
+        await _zooKeeper.CreateAsync(ElectionPath, permissions: CreateAndDelete);
+        IElectionSession campaign = Hosted(Election).Backend.OpenSession();
+        await campaign.TryAcquireLeaseAsync(default);
+        await Should.ThrowAsync<LeaderElectionException>(campaign.StandAsync(default));
+
+        Exception? failure = await Record.ExceptionAsync(() => campaign.ReleaseAsync(default));
+
+        (await neighbour.RenewAsync(default)).Duration.ShouldBeGreaterThan(TimeSpan.Zero);
+        failure.ShouldBeNull();
     }
 
     [SkippableFact]

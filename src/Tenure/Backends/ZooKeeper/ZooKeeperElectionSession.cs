@@ -119,12 +119,19 @@ internal sealed class ZooKeeperElectionSession(
         }
     }
 
-    /// <summary>Tests the permission with a transaction that changes nothing, because its last step always fails.</summary>
+    /// <summary>
+    /// Tests the permissions to find and delete the znode, with a transaction that changes nothing, because its last
+    /// step always fails. A check needs the permission to read.
+    /// </summary>
     private async Task<bool> MayDeleteAsync(CancellationToken cancellationToken)
     {
         string path = paths.CandidatePrefix(_znode.Mark);
         ZooKeeperRequest probe = ZooKeeperMulti.Of(
-            path, ZooKeeperRequest.CreatePersistent(path), ZooKeeperRequest.Delete(path), ZooKeeperRequest.Check(path));
+            path,
+            ZooKeeperRequest.Check(paths.Election),
+            ZooKeeperRequest.CreatePersistent(path),
+            ZooKeeperRequest.Delete(path),
+            ZooKeeperRequest.Check(path));
         try
         {
             await _lease!.ConfirmAsync(probe, context.Runtime.Clock.Now, cancellationToken);
@@ -132,7 +139,7 @@ internal sealed class ZooKeeperElectionSession(
         }
         catch (ZooKeeperException exception) when (!exception.IsTransient)
         {
-            return false; // If the reason also prevents the campaign, the creation of its znode reports it.
+            return false; // If the reason also prevents the campaign, a later request reports it.
         }
     }
 
