@@ -81,6 +81,27 @@ public sealed class ZooKeeperAccessTests(ZooKeeperElectionTests.SharedServer sha
     }
 
     [SkippableFact]
+    public async Task An_election_is_created_with_new_credentials_while_another_leads_with_the_former_ones()
+    {
+        ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
+        string servers = coordinator.Servers.ConnectString;
+        await using RotatingHost host = new(
+            new() { ["ConnectString"] = servers, ["AuthData"] = "app:former", ["Access"] = "Creator" },
+            (election, settings) => election.UseZooKeeper(settings),
+            Election,
+            $"{Election}-neighbour");
+        await host[Election].GetLeaderAsync();
+        await using Leadership neighbour = await host.CampaignAsync($"{Election}-neighbour");
+
+        host.Configuration["AuthData"] = User;
+        await (await host.CampaignAsync(Election)).ResignAsync();
+
+        using LeaderElection replica = Known("b", coordinator.Port);
+        await using Leadership successor = await CampaignAsync(replica);
+        neighbour.LossReason.ShouldBeNull();
+    }
+
+    [SkippableFact]
     public async Task Credentials_of_a_scheme_that_the_server_does_not_know_end_the_campaign_and_are_not_repeated()
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();

@@ -27,6 +27,7 @@ internal sealed class ZooKeeperElectionSession(
     public async Task<LeaseGrant?> TryAcquireLeaseAsync(CancellationToken cancellationToken)
     {
         MonotonicTime requestedAt = context.Runtime.Clock.Now;
+        await pool.CheckCredentialsAsync(cancellationToken);
         _lease = pool.Join(_znode);
         await Session.ConnectAsync(cancellationToken);
         if (!await MayDeleteAsync(cancellationToken))

@@ -24,6 +24,9 @@ internal sealed class ZooKeeperGreeting(ReloadingTls? tls, Func<(string Scheme, 
             () => options.Latest?.Invoke() is { } latest ? (latest.AuthScheme, latest.AuthData) : first);
     }
 
+    /// <summary>Returns what a new connection would send now. It may block.</summary>
+    public (string Scheme, string? Data) ReadCredentials() => credentials();
+
     /// <summary>Returns the stream for all further data. It is encrypted if the options require TLS.</summary>
     public async Task<Stream> SecureAsync(Stream connection, string host, CancellationToken cancellationToken)
     {

@@ -13,6 +13,8 @@ internal sealed class SessionPool(ZooKeeperEnsemble ensemble, TimeSpan duration)
     private readonly Lock _gate = new();
     private readonly List<SharedSession> _shared = [];
     private ZooKeeperSession _reader = new(ensemble, duration);
+    private Task _credentialCheck = Task.CompletedTask;
+    private (string Scheme, string? Data)? _credentials;
 
     /// <summary>Only reads keep this session alive. If it has expired, the next read creates a new one.</summary>
     public ZooKeeperSession Reader
@@ -45,6 +47,25 @@ internal sealed class SessionPool(ZooKeeperEnsemble ensemble, TimeSpan duration)
             duration);
     }
 
+    /// <summary>
+    /// Closes the present sessions to further campaigns if the credentials have changed. A connection keeps those that
+    /// it began with, so it would create elections that only the former password may enter.
+    /// </summary>
+    public async Task CheckCredentialsAsync(CancellationToken cancellationToken)
+    {
+        Task check;
+        lock (_gate)
+        {
+            if (_credentialCheck.IsCompleted) _credentialCheck = ensemble.Runtime.RunBlocking(CheckCredentials);
+            check = _credentialCheck;
+        }
+
+        // The user's code provides them. If it hangs, the campaign continues with those that the session has.
+        using TimeoutScope timeout = ensemble.Runtime.StartTimeout(ensemble.WaitTimeout, cancellationToken);
+        await check.WaitAsync(timeout.Token).SuppressThrowing();
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
     /// <summary>Adds a campaign to the oldest session that accepts it, so that surplus ones end. It sends nothing.</summary>
     public SharedSession Join(CandidateZnode znode)
     {
@@ -71,6 +92,16 @@ internal sealed class SessionPool(ZooKeeperEnsemble ensemble, TimeSpan duration)
     }
 
     public void Dispose() => ensemble.Dispose();
+
+    private void CheckCredentials()
+    {
+        (string, string?) present = ensemble.Greeting.ReadCredentials();
+        lock (_gate)
+        {
+            if (_credentials is { } former && former != present) _shared.Clear();
+            _credentials = present;
+        }
+    }
 
     /// <param name="Runtime">Each host has one, and so has each candidate without a host, together with its seats.</param>
     internal sealed record Key(
