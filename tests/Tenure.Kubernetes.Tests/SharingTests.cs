@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Tenure.Contract;
 using Tenure.Kubernetes.Tests.Servers;
@@ -91,16 +92,64 @@ public sealed class SharingTests(SharedApiServer shared) : ElectionTestBase, ICl
             new() { KubeConfig = server.KubeConfig, AttemptTimeout = TimeSpan.FromSeconds(timeoutSeconds) },
             new() { LeaseDuration = TimeSpan.FromSeconds(leaseSeconds), RenewInterval = TimeSpan.FromSeconds(0.4) });
         Leadership leadership = await CampaignAsync(candidate);
-        string? hanging = null;
 
+        HangNextConnection(server);
+
+        for (int renewal = 0; renewal < 2; renewal++) await RenewedAsync(leadership).WaitAsync(Deadline / 3);
+    }
+
+    /// <summary>It uses reads, because a renewal also opens a connection whenever the thread pool is busy.</summary>
+    [SkippableFact]
+    [Trait("Category", "Liveness")]
+    public async Task Requests_leave_a_new_connection_that_hangs()
+    {
+        await using StandInApiServer server = new();
+        await server.ServeAsync();
+        using LeaderElection candidate = KubernetesElection.Create(
+            Election,
+            new() { KubeConfig = server.KubeConfig, AttemptTimeout = Deadline },
+            new() { LeaseDuration = TimeSpan.FromSeconds(4) });
+        HangNextConnection(server);
+        List<Task> reads = [];
+        long began = Stopwatch.GetTimestamp();
+
+        await UntilAsync("a response", () =>
+        {
+            // With more requests than a connection has streams, the client would open another one anyway.
+            if (reads.Count <= Stopwatch.GetElapsedTime(began).TotalSeconds)
+                reads.Add(candidate.GetLeaderAsync().AsTask());
+            return Task.FromResult(reads.Exists(read => read.IsCompletedSuccessfully));
+        }).WaitAsync(Deadline / 2);
+    }
+
+    [SkippableFact]
+    public async Task A_connection_that_took_much_of_a_lease_to_open_is_used_again()
+    {
+        ApiServer server = await shared.Server;
+        using Relay relay = new(new Uri(server.Address).Port) { ConnectDelay = TimeSpan.FromSeconds(2) };
+        string kubeConfig = server.WriteKubeConfig(
+            $"token: {ApiServer.Admin}",
+            $"server: 'https://127.0.0.1:{relay.Port}', certificate-authority-data: {server.Certificates.AuthorityData}");
+        using LeaderElection candidate = KubernetesElection.Create(
+            Election,
+            new() { KubeConfig = kubeConfig, AttemptTimeout = Deadline },
+            new() { LeaseDuration = TimeSpan.FromSeconds(4) });
+
+        await candidate.GetLeaderAsync();
+        await candidate.GetLeaderAsync();
+
+        relay.Connections.ShouldBe(1);
+    }
+
+    private static void HangNextConnection(StandInApiServer server)
+    {
+        string? hanging = null;
         server.Intercept = async request =>
         {
             hanging ??= request.Connection.Id;
             if (request.Connection.Id == hanging) await Task.Delay(Timeout.Infinite, request.RequestAborted);
             return false;
         };
-
-        for (int renewal = 0; renewal < 2; renewal++) await RenewedAsync(leadership).WaitAsync(Deadline / 3);
     }
 
     private string[] Add(int count, string kubeConfig)

@@ -41,7 +41,7 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
             new Key(runtime, options.Machine, options.KubeConfig, options.Context),
             () => new Connections(Access.Find(options), runtime));
 
-    /// <param name="stallTime">After this time without a response, a connection that has worked gets no more requests.</param>
+    /// <param name="stallTime">After this time without a response, a connection gets no more requests.</param>
     public async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, RequestKind kind, TimeSpan stallTime, TimeoutScope timeout)
     {
@@ -50,16 +50,15 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
         Client client = BeginRequest(credentials.Certificate);
         try
         {
-            using ITimer? stall = client.HasResponded
-                ? runtime.Time.CreateTimer(_ => Retire(client), null, stallTime, Timeout.InfiniteTimeSpan)
-                : null;
+            using ITimer stall =
+                runtime.Time.CreateTimer(_ => Retire(client), null, stallTime, Timeout.InfiniteTimeSpan);
             HttpResponseMessage response = await (kind switch
             {
                 RequestKind.Renewal => client.Http.SendRenewalAsync(request, timeout.Token),
                 RequestKind.Watch => client.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, timeout.Token),
                 _ => client.Http.SendAsync(request, timeout.Token),
             });
-            client.HasResponded = true;
+            NoteResponse(client);
             if (response.StatusCode == HttpStatusCode.Unauthorized) access.Plugin?.Refused(credentials);
             return response;
         }
@@ -106,6 +105,23 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
             });
             _current.Users++;
             return _current;
+        }
+    }
+
+    /// <summary>
+    /// A client that was retired before its first response was only slow to connect, and its successor will be too. So
+    /// the first of them that responds gets the further requests.
+    /// </summary>
+    private void NoteResponse(Client client)
+    {
+        lock (_gate)
+        {
+            if (client.HasResponded) return;
+            client.HasResponded = true;
+            if (_isDisposed || _current is { HasResponded: true }) return;
+            if (_current is not null) Retire(_current);
+            _current = client;
+            client.Users++;
         }
     }
 
@@ -160,7 +176,7 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
 
         public RenewalHttpClient Http => http;
 
-        /// <summary>The requests that wait for a response, and one more until the client is retired.</summary>
+        /// <summary>The requests that wait for a response, and one more while it is the current client.</summary>
         public int Users { get; set; } = 1;
 
         /// <summary>Before the first response, a delay may only mean that connecting is slow.</summary>
