@@ -129,7 +129,8 @@ public sealed class SharingTests(SharedApiServer shared) : ElectionTestBase, ICl
         using Relay relay = new(new Uri(server.Address).Port) { ConnectDelay = TimeSpan.FromSeconds(2) };
         string kubeConfig = server.WriteKubeConfig(
             $"token: {ApiServer.Admin}",
-            $"server: 'https://127.0.0.1:{relay.Port}', certificate-authority-data: {server.Certificates.AuthorityData}");
+            $"server: 'https://127.0.0.1:{relay.Port}', "
+            + $"certificate-authority-data: {server.Certificates.AuthorityData}");
         using LeaderElection candidate = KubernetesElection.Create(
             Election,
             new() { KubeConfig = kubeConfig, AttemptTimeout = Deadline },

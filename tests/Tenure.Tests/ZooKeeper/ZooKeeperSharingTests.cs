@@ -47,7 +47,7 @@ public sealed class ZooKeeperSharingTests(ZooKeeperElectionTests.SharedServer sh
         _relay!.Connections.ShouldBe(2);
     }
 
-    /// <summary>The transaction that ends a session has all of its paths, and a server must be able to read it.</summary>
+    /// <summary>The transaction that ends a session has all of its paths, and a server must read it.</summary>
     [SkippableFact]
     public async Task Elections_whose_paths_fill_a_session_get_another_one()
     {
