@@ -27,29 +27,30 @@ public static class LeaderElectionServiceCollectionExtensions
         this IServiceCollection services, string name, Action<LeaderElectionOptions>? configure = null)
     {
         FencingToken.ThrowIfNotName(name, nameof(name));
-        Registration registration = Registry.Of(services).Add(name, services);
-        LeaderElectionBuilder builder = new(services, registration);
+        LeaderElectionBuilder builder = new(services, Registry.Add(name, services));
         services.AddLogging();
         // A real service measures leases by a real clock, so the container's clock, which may be a fake, must not.
         services.TryAddSingleton(_ => ElectionRuntime.Of(time: null));
         builder.AddOptions(configure);
-        services.AddKeyedSingleton(name, (provider, _) => new HostedElection(registration, provider));
+        services.AddKeyedSingleton(name, (provider, _) => new HostedElection(RegistrationIn(provider), provider));
         services.AddKeyedSingleton(name, (provider, _) =>
         {
-            LeaderElection election = CreateCandidate(provider, registration).JoinHost();
+            LeaderElection election = CreateCandidate(provider, RegistrationIn(provider)).JoinHost();
             election.Health.SetMonitor(new OtherKindMonitor(election.Health));
             return new OwnedCandidate(election);
         });
         services.AddKeyedSingleton<ILeaderElection>(name, (provider, _) =>
         {
             LeaderElection election = provider.GetRequiredKeyedService<OwnedCandidate>(name).Election;
-            return registration.HasFence ? new FencedElection(election, provider) : election;
+            return RegistrationIn(provider).HasFence ? new FencedElection(election, provider) : election;
         });
         services.AddKeyedSingleton<ILeaderStatus>(name, (provider, _) => provider.Election(name).Monitor.StartObserving());
         services.TryAddSingleton(provider => new ServiceGraph(services, provider.GetService<IServiceProviderIsKeyedService>()));
         services.TryAddSingleton(provider => Single<ILeaderElection>(provider, services));
         services.TryAddSingleton(provider => Single<ILeaderStatus>(provider, services));
         return builder;
+
+        Registration RegistrationIn(IServiceProvider provider) => provider.GetRequiredKeyedService<Registration>(name);
     }
 
     /// <summary>

@@ -15,6 +15,7 @@ public sealed partial class LeaderElectionBuilder
     private static readonly TimeSpan ReleaseTakes = TimeSpan.FromSeconds(5);
 
     private bool _hasService;
+    private bool _hasWorkload;
 
     internal LeaderElectionBuilder(IServiceCollection services, Registration registration)
     {
@@ -28,7 +29,7 @@ public sealed partial class LeaderElectionBuilder
     /// <summary>The election's name.</summary>
     public string Name => Registration.Name;
 
-    internal Registration Registration { get; }
+    internal Registration Registration { get; private set; }
 
     /// <summary>Whether the host is a member of a group of this name. It is final only when the container has been built.</summary>
     public bool IsGroup => Registration.HasPartitions;
@@ -79,7 +80,7 @@ public sealed partial class LeaderElectionBuilder
     /// <summary>Uses a backend of the library, which runs on the library's own threads.</summary>
     internal LeaderElectionBuilder UseBuiltInBackend(Func<IServiceProvider, ElectionContext, IElectionBackend> connect)
     {
-        Registration.Connect = connect;
+        Update(Registration with { Connect = connect });
         Services.AddKeyedSingleton(Name, (provider, _) => connect(provider, provider.ContextOf(Name)));
         return this;
     }
@@ -93,9 +94,12 @@ public sealed partial class LeaderElectionBuilder
     public LeaderElectionBuilder WithFence(Func<IServiceProvider, IFence> fence)
     {
         ArgumentNullException.ThrowIfNull(fence);
-        Registration.Fences.Add(provider => fence(provider)
-            ?? throw new InvalidOperationException($"Election '{Name}': the function given to {nameof(WithFence)} returned null."));
+        Update(Registration with { Fences = [.. Registration.Fences, Create] });
         return AddService();
+
+        IFence Create(IServiceProvider provider) => fence(provider)
+            ?? throw new InvalidOperationException(
+                $"Election '{Name}': the function given to {nameof(WithFence)} returned null.");
     }
 
     /// <inheritdoc cref="WithFence(Func{IServiceProvider, IFence})" path="/summary"/>
@@ -122,17 +126,33 @@ public sealed partial class LeaderElectionBuilder
     /// <exception cref="InvalidOperationException">The name has another workload.</exception>
     internal LeaderElectionBuilder Run(IWorkload workload)
     {
-        if (Registration.Workload is IWorkload earlier)
+        // A test may have removed the election, to add it again with other work for its partitions.
+        bool replacesRemoved = !_hasWorkload && Registration.HasPartitions && workload.HasPartitions;
+        if (Registration.Workload is IWorkload earlier && !replacesRemoved)
         {
             string kind = (workload.HasPartitions ? workload : earlier).Description;
             throw new InvalidOperationException(
                 $"Election '{Name}' cannot be {kind} and have other work. Give each an election of its own.");
         }
 
-        Registration.Workload = workload;
+        return SetWorkload(workload);
+    }
+
+    private LeaderElectionBuilder SetWorkload(IWorkload workload)
+    {
+        Update(Registration with { Workload = workload });
+        if (_hasWorkload) return this;
+        _hasWorkload = true;
         Services.AddOptions<HostOptions>().PostConfigure<IOptionsMonitor<LeaderElectionOptions>>(
             (host, elections) => GiveTimeToDrain(host, elections, Name));
         return AddService();
+    }
+
+    /// <exception cref="InvalidOperationException">The host has been built, so its services are read-only.</exception>
+    private void Update(Registration next)
+    {
+        Services.AddKeyedSingleton(Name, next);
+        Registration = next;
     }
 
     private LeaderElectionBuilder AddService()

@@ -1,29 +1,31 @@
 namespace Tenure;
 
 /// <summary>
-/// What the application has declared for one name. <see cref="LeaderElectionBuilder"/> fills it before the container is built.
+/// What the application has declared for one name. <see cref="LeaderElectionBuilder"/> adds a new version to its
+/// services for each backend, fence and work, which reaches neither a copy of them nor a container that was built.
 /// Several containers can be built from the same services, so the state of a running host is in <see cref="HostedElection"/>.
 /// </summary>
-internal sealed class Registration(string name)
+internal sealed record Registration(string Name)
 {
-    public string Name => name;
-
     /// <summary>Connects to the coordination service; null if the application has named none.</summary>
-    public Func<IServiceProvider, ElectionContext, IElectionBackend>? Connect { get; set; }
+    public Func<IServiceProvider, ElectionContext, IElectionBackend>? Connect { get; init; }
 
     /// <summary>Null if the host runs nothing, and the application campaigns by itself.</summary>
-    public IWorkload? Workload { get; set; }
+    public IWorkload? Workload { get; init; }
 
     /// <summary>One entry for each call of <c>WithFence</c>.</summary>
-    public List<Func<IServiceProvider, IFence>> Fences { get; } = [];
+    public IReadOnlyList<Func<IServiceProvider, IFence>> Fences { get; init; } = [];
 
     /// <summary>Give the leadership to the services of a work's scope.</summary>
-    public List<IServiceBinding> Bindings { get; } = [];
+    public List<IServiceBinding> Bindings { get; private init; } = [];
 
     /// <summary>The singletons of <c>CreatePerLeadership</c>.</summary>
-    public HashSet<Type> PerLeadership { get; } = [];
+    public HashSet<Type> PerLeadership { get; private init; } = [];
 
     public bool HasFence => Fences.Count > 0;
 
     public bool HasPartitions => Workload?.HasPartitions == true;
+
+    /// <summary>Copies the collections that all versions of one builder share.</summary>
+    public Registration ForNewBuilder() => this with { Bindings = [.. Bindings], PerLeadership = [.. PerLeadership] };
 }

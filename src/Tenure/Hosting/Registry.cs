@@ -2,40 +2,61 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure;
 
-/// <summary>Everything that a host runs: one <see cref="Registration"/> for each call of <c>AddLeaderElection</c>.</summary>
+/// <summary>Everything that a host runs: the last <see cref="Registration"/> of each name in its container.</summary>
 internal sealed class Registry
 {
-    private readonly OrderedDictionary<string, Registration> _registrations = [];
+    private readonly IServiceProvider _services;
+
+    private Registry(IServiceProvider services) => _services = services;
 
     /// <summary>In the order in which they were added.</summary>
-    public IReadOnlyList<Registration> Registrations => _registrations.Values;
+    public IReadOnlyList<Registration> Registrations =>
+    [
+        .. _services.GetKeyedServices<Registration>(KeyedService.AnyKey)
+            .GroupBy(registration => registration.Name, (_, versions) => versions.Last()),
+    ];
 
-    /// <summary>Returns the registry of these services, and adds one if they have none.</summary>
-    public static Registry Of(IServiceCollection services)
-    {
-        ServiceDescriptor? descriptor = services.FirstOrDefault(service => service.ServiceType == typeof(Registry));
-        if (descriptor?.ImplementationInstance is Registry existing) return existing;
-        Registry registry = new();
-        services.AddSingleton(registry);
-        return registry;
-    }
-
-    public static Registry Of(IServiceProvider services) => services.GetService<Registry>() ?? new Registry();
-
-    public Registration? Find(string name) => _registrations.GetValueOrDefault(name);
+    public static Registry Of(IServiceProvider services) => new(services);
 
     /// <exception cref="ArgumentException">The services already have this election.</exception>
-    public Registration Add(string name, IServiceCollection services)
+    public static Registration Add(string name, IServiceCollection services)
     {
-        // A test may have removed the election, to add it again. Its work and fences stay unless all of its services are gone.
-        if (_registrations.TryGetValue(name, out Registration? earlier))
+        Registration? earlier = null;
+        if (!UsedNames.Of(services).Add(name))
         {
-            if (HasService(typeof(ILeaderElection))) throw new ArgumentException($"The election '{name}' was added before.", nameof(name));
-            if (HasService(typeof(HostedElection))) return earlier;
+            if (FindService(typeof(ILeaderElection)) is not null)
+                throw new ArgumentException($"The election '{name}' was added before.", nameof(name));
+            // A test has removed the election, to add it again. Its work and fences stay unless they are gone too.
+            earlier = FindService(typeof(Registration))?.KeyedImplementationInstance as Registration;
         }
 
-        return _registrations[name] = new Registration(name);
+        Registration registration = earlier?.ForNewBuilder() ?? new Registration(name);
+        services.AddKeyedSingleton(name, registration);
+        return registration;
 
-        bool HasService(Type type) => services.Any(service => service.ServiceType == type && Equals(service.ServiceKey, name));
+        ServiceDescriptor? FindService(Type type) =>
+            services.LastOrDefault(service => service.ServiceType == type && Equals(service.ServiceKey, name));
+    }
+
+    public Registration? Find(string name) => _services.GetKeyedService<Registration>(name);
+
+    /// <summary>Saves a search through all services for each new name. Copies of a collection share it.</summary>
+    private sealed class UsedNames
+    {
+        private readonly HashSet<string> _names = [];
+
+        public static UsedNames Of(IServiceCollection services)
+        {
+            ServiceDescriptor? found = services.FirstOrDefault(service => service.ServiceType == typeof(UsedNames));
+            if (found?.ImplementationInstance is UsedNames existing) return existing;
+            UsedNames names = new();
+            services.AddSingleton(names);
+            return names;
+        }
+
+        public bool Add(string name)
+        {
+            lock (_names) return _names.Add(name);
+        }
     }
 }

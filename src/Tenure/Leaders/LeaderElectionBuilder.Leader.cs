@@ -39,15 +39,7 @@ public sealed partial class LeaderElectionBuilder
     }
 
     /// <exception cref="InvalidOperationException">The name has another kind of workload.</exception>
-    internal LeaderElectionBuilder Add(LeaderWork work)
-    {
-        if (Registration.Workload is not LeaderWorkload workload)
-        {
-            workload = new LeaderWorkload();
-            Run(workload);
-        }
-
-        workload.Works.Add(work);
-        return this;
-    }
+    internal LeaderElectionBuilder Add(LeaderWork work) => Registration.Workload is LeaderWorkload earlier
+        ? SetWorkload(new LeaderWorkload([.. earlier.Works, work]))
+        : Run(new LeaderWorkload([work]));
 }

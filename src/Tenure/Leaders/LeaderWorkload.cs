@@ -1,9 +1,9 @@
 namespace Tenure;
 
 /// <summary>Campaigns as long as the host runs, and runs all works together during each leadership.</summary>
-internal sealed class LeaderWorkload : IWorkload
+internal sealed class LeaderWorkload(IReadOnlyList<LeaderWork> works) : IWorkload
 {
-    public List<LeaderWork> Works { get; } = [];
+    public IReadOnlyList<LeaderWork> Works => works;
 
     public string Description => "a leader";
 
