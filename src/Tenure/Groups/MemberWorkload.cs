@@ -23,11 +23,10 @@ internal sealed class MemberWorkload(
         Func<HostedElection, string?>? problem = null)
     {
         ArgumentNullException.ThrowIfNull(work);
-        string name = builder.Name;
         new MemberWorkload(work, names, problem).AddTo(builder);
         builder.AddOptions(
             (options => options.Layout = layout) + configure,
-            (services, _) => GroupOptions.ProblemsOf(name, services.OptionsOf<LeaderElectionOptions>(name)));
+            (services, name) => GroupOptions.ProblemsOf(name, services.OptionsOf<LeaderElectionOptions>(name)));
         return builder;
     }
 

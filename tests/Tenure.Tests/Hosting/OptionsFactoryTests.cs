@@ -6,6 +6,8 @@ namespace Tenure.Tests.Hosting;
 /// <summary>A host indexes the steps that configure its options, and an application's own steps work as without the index.</summary>
 public sealed class OptionsFactoryTests
 {
+    private readonly ServiceCollection _services = new();
+
     [Fact]
     public void An_applications_own_factory_for_all_options_also_creates_those_of_elections()
     {
@@ -16,8 +18,6 @@ public sealed class OptionsFactoryTests
 
         provider.OptionsOf<LeaderElectionOptions>("work").CandidateId.ShouldBe("decrypted");
     }
-
-    private readonly ServiceCollection _services = new();
 
     [Fact]
     public void Steps_run_in_the_order_of_their_registration_and_only_for_their_name()
@@ -47,6 +47,28 @@ public sealed class OptionsFactoryTests
 
         Should.Throw<OptionsValidationException>(() => provider.OptionsOf<LeaderElectionOptions>("work"))
             .Message.ShouldBe("no address");
+    }
+
+    /// <summary>An application may keep options for the candidates that it creates later.</summary>
+    [Fact]
+    public void Options_are_also_validated_under_a_name_that_is_no_election()
+    {
+        _services.AddLeaderElection("work");
+        _services.Configure<LeaderElectionOptions>("tenants", options => options.LeaseDuration = TimeSpan.Zero);
+        using ServiceProvider provider = _services.BuildServiceProvider();
+
+        Should.Throw<OptionsValidationException>(() => provider.OptionsOf<LeaderElectionOptions>("tenants"))
+            .Message.ShouldBe("Election 'tenants': LeaseDuration: 00:00:00 must be positive.");
+    }
+
+    [Fact]
+    public void Steps_for_all_names_run_once_without_a_name()
+    {
+        _services.ConfigureAll<LeaderElectionOptions>(options => options.CandidateId = "0").ConfigureAll(Append("1"));
+        _services.AddLeaderElection("work");
+        using ServiceProvider provider = _services.BuildServiceProvider();
+
+        provider.GetRequiredService<IOptionsFactory<LeaderElectionOptions>>().Create(null!).CandidateId.ShouldBe("01");
     }
 
     /// <summary>Steps that the index did not recognize would be sorted and copied for each election.</summary>

@@ -40,6 +40,7 @@ internal sealed class IndexedOptionsFactory<[DynamicallyAccessedMembers(PublicPa
         private readonly ILookup<string?, (int Index, TStep Item)> _byName = steps.Index().ToLookup(step => NameOf(step.Item));
 
         public TStep[] For(string name) =>
-            [.. _byName[name].Concat(_byName[null]).OrderBy(step => step.Index).Select(step => step.Item)];
+            [.. _byName[name].UnionBy(_byName[null], step => step.Index)
+                .OrderBy(step => step.Index).Select(step => step.Item)];
     }
 }

@@ -13,13 +13,22 @@ internal static class OptionsRegistration
     /// <summary>Adds options that the host validates when it starts.</summary>
     /// <param name="builder">The election.</param>
     /// <param name="configure">Sets the options.</param>
-    /// <param name="problemsInHost">Checks the rules that depend on more than these options.</param>
+    /// <param name="problemsInHost">
+    /// Checks the rules that depend on more than these options. It gets a name, because one validator serves all names
+    /// of the class, also those under which the application keeps options for its own use.
+    /// </param>
     public static void AddOptions<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
         this LeaderElectionBuilder builder,
         Action<TOptions>? configure,
-        Func<IServiceProvider, TOptions, IEnumerable<string>>? problemsInHost = null)
-        where TOptions : class, IOptionTable =>
-        Register(builder, configure, problemsInHost).ValidateOnStart();
+        Func<IServiceProvider, string, IEnumerable<string>>? problemsInHost = null)
+        where TOptions : class, IOptionTable
+    {
+        var validator = ServiceDescriptor.Singleton<IValidateOptions<TOptions>, OptionsValidator<TOptions>>(provider =>
+            CreateValidator<TOptions>(election: null, (name, _) => problemsInHost?.Invoke(provider, name) ?? []));
+        builder.Services.TryAddEnumerable(validator);
+        OptionsBuilder<TOptions> named = builder.Services.AddIndexedOptions<TOptions>(builder.Name).ValidateOnStart();
+        if (configure is not null) named.Configure(configure);
+    }
 
     /// <summary>The framework's <c>AddOptions</c>, for a class of options that may have thousands of names.</summary>
     public static OptionsBuilder<TOptions> AddIndexedOptions<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
@@ -48,8 +57,11 @@ internal static class OptionsRegistration
     {
         string name = builder.Name;
         ArgumentNullException.ThrowIfNull(configure);
-        Register(builder, configure, (provider, service) =>
-            ProblemsOfElection(provider, name, service).Concat(builder.IsGroup ? service.ProblemsIfShared() : []));
+        builder.Services.AddSingleton<IValidateOptions<TOptions>>(provider => CreateValidator<TOptions>(
+            name,
+            (_, service) => ProblemsOfElection(provider, name, service)
+                .Concat(builder.IsGroup ? service.ProblemsIfShared() : [])));
+        builder.Services.AddIndexedOptions<TOptions>(name).Configure(configure);
         // Reading the options validates them. A test that has moved the elections to memory may not have the settings.
         builder.Services.AddIndexedOptions<LeaderElectionBuilder.StartupCheck>(name).ValidateOnStart()
             .Configure<IServiceProvider>((_, provider) =>
@@ -93,21 +105,11 @@ internal static class OptionsRegistration
             provider.GetServices<IValidateOptions<TOptions>>());
     }
 
-    private static OptionsBuilder<TOptions> Register<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
-        LeaderElectionBuilder builder,
-        Action<TOptions>? configure,
-        Func<IServiceProvider, TOptions, IEnumerable<string>>? problemsInHost)
-        where TOptions : class, IOptionTable
-    {
-        string name = builder.Name;
-        builder.Services.AddSingleton<IValidateOptions<TOptions>>(provider => new OptionsValidator<TOptions>(name, options =>
-        {
-            string[] problems = [.. options.Problems(), .. problemsInHost?.Invoke(provider, options) ?? []];
-            BrokenOptionsException.ThrowIfAny(name, options, problems);
-        }));
-        OptionsBuilder<TOptions> named = builder.Services.AddIndexedOptions<TOptions>(name);
-        return configure is null ? named : named.Configure(configure);
-    }
+    private static OptionsValidator<TOptions> CreateValidator<TOptions>(
+        string? election, Func<string, TOptions, IEnumerable<string>> problemsInHost)
+        where TOptions : class, IOptionTable =>
+        new(election, (name, options) =>
+            BrokenOptionsException.ThrowIfAny(name, options, options.Problems().Concat(problemsInHost(name, options))));
 
     private static IEnumerable<string> ProblemsOfElection(IServiceProvider provider, string name, IServiceOptions service)
     {
