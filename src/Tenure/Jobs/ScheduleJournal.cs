@@ -12,6 +12,8 @@ internal sealed class ScheduleJournal(LeaderElection election, TimeProvider cloc
 
     public JobMonitor Monitor { get; } = new(election, clock);
 
+    private FailureLog Failures => field ??= new FailureLog(_job, _log, election.Runtime.Time);
+
     private JobInstruments Instruments { get; } = JobInstruments.Default;
 
     private KeyValuePair<string, object?>[] Tags => election.Journal.Tags;
@@ -72,7 +74,10 @@ internal sealed class ScheduleJournal(LeaderElection election, TimeProvider cloc
 
     public void Draining(Tick tick, TimeSpan limit) => _log.RunDraining(_job, Tick.Format(tick.Time), limit);
 
-    public void RequestFailed(Exception exception) => election.Context.Failures.ScheduleUnreachable(_job, exception.Message);
+    public void RequestFailed(Exception exception) => Failures.ScheduleUnreachable(_job, exception.Message);
+
+    /// <summary>All reads and writes of a step have succeeded, so the next failure begins a new outage.</summary>
+    public void Settled() => Failures.Recovered();
 
     private static string Outlook(bool isRepeated) => isRepeated ? "will be retried" : "will not be retried";
 

@@ -111,7 +111,12 @@ internal sealed class ScheduleRunner
                     seen ??= await _record.ReadAsync(givenUp.Token);
                     _journal.Observed(seen.State, leadership.Token.Number);
                     ScheduleStep step = scheduler.Decide(seen.State, Now, PhaseOf(leadership, stop));
-                    if (step is not ScheduleStep.Write(ScheduleState state)) return (step, seen);
+                    if (step is not ScheduleStep.Write(ScheduleState state))
+                    {
+                        _journal.Settled();
+                        return (step, seen);
+                    }
+
                     seen = await _record.TryWriteAsync(state, seen.Version, givenUp.Token);
                     // One conflict is normal: an operator has written during the run.
                     if (seen is null && ++refused > 2) await backoff.PauseAsync(givenUp.Token);

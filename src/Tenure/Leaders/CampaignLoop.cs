@@ -22,6 +22,8 @@ internal static class CampaignLoop
     {
         LeaderElection election = hosted.Election;
         ILeaderElection candidate = hosted.GetService<ILeaderElection>();
+        // A candidate that the application has registered itself has no such monitor yet.
+        if (!election.Journal.IsHosted) election.Health.SetMonitor(new OtherKindMonitor(election.Health));
         GroupExclusion exclusion = new(election);
         return RunAsync(election, exclusion, CampaignAsync, lead, stoppingToken);
 
