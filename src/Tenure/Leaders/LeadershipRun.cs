@@ -23,7 +23,7 @@ internal sealed class LeadershipRun(
     /// <summary>Returns when all works have ended. It never throws.</summary>
     public async Task RunAsync()
     {
-        using WorkRun run = new(_election, leadership, policy: this, finishTime: TimeSpan.Zero, stopping);
+        using WorkRun run = new(_election, leadership, policy: this, finishTime: null, stopping);
         WorkOutcome[] outcomes = [];
         WorkOutcome whole = await run.RaiseAndExecuteAsync(
             hosted, async (root, _) => outcomes = await Task.WhenAll(works.Select(work => RunOneAsync(run, root, work))));

@@ -108,6 +108,21 @@ public sealed class WorkloadTests
         (await run.ExecuteAsync(_ => Task.CompletedTask)).ShouldBeOfType<WorkOutcome.Cancelled>();
     }
 
+    /// <summary>The enclosing run of a tick learns of the stop in a later callback of the same token.</summary>
+    [Fact]
+    public async Task Work_with_a_finish_time_of_zero_is_cancelled_outside_the_callbacks_of_the_stop()
+    {
+        using LeaderElection election = LeaderElection.CreateInMemory("work", new InMemoryElections());
+        await using Leadership leadership = await election.CampaignAsync();
+        using CancellationTokenSource stop = new();
+        using WorkRun run = new(election, leadership, policy: null, finishTime: TimeSpan.Zero, stop.Token);
+        await run.ExecuteAsync(lost => Task.FromResult(lost.Register(() => throw new FormatException())));
+
+        Should.NotThrow(() => stop.Cancel());
+
+        await Eventually.IsTrueAsync("the cancellation", () => run.IsCancelled);
+    }
+
     /// <summary>A kind of work that runs once on each replica, on one replica at a time.</summary>
     private sealed class Once(Func<IServiceProvider, CancellationToken, Task> work) : IWorkload, IDrainPolicy, IWorkloadMonitor
     {
@@ -126,7 +141,7 @@ public sealed class WorkloadTests
         {
             hosted.Election.Health.SetMonitor(this);
             await using Leadership leadership = await hosted.Election.CampaignAsync(stopping);
-            using WorkRun run = new(hosted.Election, leadership, policy: this, finishTime: TimeSpan.Zero, stopping);
+            using WorkRun run = new(hosted.Election, leadership, policy: this, finishTime: null, stopping);
             WorkOutcome outcome = await run.RaiseAndExecuteAsync(hosted, work);
             _hasFailed = outcome is WorkOutcome.Failed;
             _outcome.SetResult(outcome);

@@ -10,14 +10,18 @@ internal sealed class WorkCancellation : IDisposable
     private readonly CancellationTokenSource _source = new();
     private readonly ElectionContext _context;
     private readonly Leadership _leadership;
-    private readonly TimeSpan _finishTime;
+    private readonly TimeSpan? _finishTime;
     private readonly Action _cancelling;
     private readonly CancellationTokenRegistration _lost;
     private readonly CancellationTokenRegistration _stopped;
 
     /// <param name="cancelling">Called before the work's own callbacks, which may block.</param>
     public WorkCancellation(
-        ElectionContext context, Leadership leadership, TimeSpan finishTime, Action cancelling, CancellationToken stopping)
+        ElectionContext context,
+        Leadership leadership,
+        TimeSpan? finishTime,
+        Action cancelling,
+        CancellationToken stopping)
     {
         _context = context;
         _leadership = leadership;
@@ -32,7 +36,7 @@ internal sealed class WorkCancellation : IDisposable
     /// <summary>Work that watches <see cref="Leadership.Lost"/> itself can end before <see cref="Token"/> has followed it.</summary>
     public bool IsCancelled => Token.IsCancellationRequested || (!MayFinish && _leadership.Lost.IsCancellationRequested);
 
-    private bool MayFinish => _finishTime > TimeSpan.Zero;
+    private bool MayFinish => _finishTime is not null;
 
     private ElectionRuntime Runtime => _context.Runtime;
 
@@ -75,7 +79,7 @@ internal sealed class WorkCancellation : IDisposable
         while (!Token.IsCancellationRequested)
         {
             TimeSpan lease = _leadership.Left - (_context.Options.LeaseDuration / 10);
-            TimeSpan finish = _finishTime - Runtime.Time.GetElapsedTime(began);
+            TimeSpan finish = _finishTime!.Value - Runtime.Time.GetElapsedTime(began);
             TimeSpan left = finish.AtMost(lease);
             if (left.TotalMilliseconds < 1) break;
             await Runtime.TryDelayAsync(left, Token);

@@ -32,10 +32,18 @@ internal sealed class WorkRun : IDisposable
     }
 
     /// <summary>Creates a run that can also be cancelled while the lease is still renewed.</summary>
-    /// <param name="finishTime">How long the work may go on after a stop or a handover before it is cancelled.</param>
+    /// <param name="finishTime">
+    /// How long the work may go on after a stop or a handover before it is cancelled in the background. With null, it
+    /// is cancelled within the callbacks of the stop or the handover.
+    /// </param>
     /// <param name="stopping">Requests the stop.</param>
     /// <inheritdoc cref="WorkRun(LeaderElection, Leadership, IDrainPolicy)"/>
-    public WorkRun(LeaderElection election, Leadership leadership, IDrainPolicy? policy, TimeSpan finishTime, CancellationToken stopping)
+    public WorkRun(
+        LeaderElection election,
+        Leadership leadership,
+        IDrainPolicy? policy,
+        TimeSpan? finishTime,
+        CancellationToken stopping)
         : this(election, leadership, policy) =>
         _cancellation = new WorkCancellation(election.Context, leadership, finishTime, BeginDrain, stopping);
 
