@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Tenure;
 
 /// <summary>
@@ -23,6 +25,8 @@ internal sealed class LeadershipRun(
     /// <summary>Returns when all works have ended. It never throws.</summary>
     public async Task RunAsync()
     {
+        // A log provider may read it to enrich the lines about the outcome.
+        Leadership.Current = leadership;
         using WorkRun run = new(_election, leadership, policy: this, finishTime: null, stopping);
         WorkOutcome[] outcomes = [];
         WorkOutcome whole = await run.RaiseAndExecuteAsync(
@@ -33,7 +37,7 @@ internal sealed class LeadershipRun(
         await run.CancelAsync();
         bool haveAllReturned = outcomes.Append(whole).All(outcome => outcome is WorkOutcome.Returned);
         if (!haveAllReturned) return;
-        hosted.Logger.WorkEnded(_election.Name, TokenNumber);
+        Log(log => log.WorkEnded(_election.Name, TokenNumber));
         if (leadership.LossReason != LossReason.Stalled) _election.Health.Problems.Clear(ElectionProblem.WorkFailing);
     }
 
@@ -71,7 +75,8 @@ internal sealed class LeadershipRun(
     {
         bool isUnexplained = StillLeads && refusal.Problem != FenceProblem.LeaseEnded;
         string advice = isUnexplained ? " " + ElectionJournal.RefusalAdvice(_election.Name, refusal.Status) : "";
-        hosted.Logger.WorkRefused(_election.Name, refusal.Presented.Number, refusal.Highest?.Number, refusal.Message + advice);
+        Log(log => log.WorkRefused(
+            _election.Name, refusal.Presented.Number, refusal.Highest?.Number, refusal.Message + advice));
         if (!isUnexplained) return;
         _election.Journal.Refused(refusal.Presented, refusal.Problem, refusal.Status);
         leadership.Cause = new EndCause(ElectionProblem.TokenRefused);
@@ -86,6 +91,19 @@ internal sealed class LeadershipRun(
             leadership.Cause = new EndCause("work_failed");
         }
 
-        hosted.Logger.WorkThrew(_election.Name, TokenNumber, exception);
+        Log(log => log.WorkThrew(_election.Name, TokenNumber, exception));
+    }
+
+    /// <summary>Writes at once, so that the line is not lost if the process exits next.</summary>
+    private void Log(Action<ILogger> write)
+    {
+        try
+        {
+            write(hosted.Logger);
+        }
+        catch (Exception)
+        {
+            // A log that fails must not keep the leader from cancelling its other works and resigning.
+        }
     }
 }

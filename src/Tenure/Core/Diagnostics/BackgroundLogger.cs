@@ -32,7 +32,18 @@ internal sealed class BackgroundLogger(ILogger logger, ElectionRuntime runtime) 
     /// <summary>Waits until all lines so far are written, because the process is about to end.</summary>
     public static void WaitForAll(TimeSpan maxWait) => SpinWait.SpinUntil(() => Volatile.Read(ref _waiting) == 0, maxWait);
 
-    public bool IsEnabled(LogLevel logLevel) => logger.IsEnabled(logLevel);
+    public bool IsEnabled(LogLevel logLevel)
+    {
+        try
+        {
+            return logger.IsEnabled(logLevel);
+        }
+        catch (Exception)
+        {
+            // One provider has failed, and the others may still want the line.
+            return true;
+        }
+    }
 
     /// <summary>A scope does not reach the thread that writes.</summary>
     public IDisposable? BeginScope<TState>(TState state)
