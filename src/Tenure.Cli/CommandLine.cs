@@ -37,6 +37,9 @@ namespace Tenure.Cli;
 /// </summary>
 internal static class CommandLine
 {
+    /// <summary>A standard error that nobody reads must not keep the process from its end.</summary>
+    public static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(2);
+
     // Each command handles signals itself: a server hands over its leadership, `run` forwards signals, and the demo
     // cleans up.
     private static readonly InvocationConfiguration Invocation = new()
@@ -78,6 +81,19 @@ internal static class CommandLine
 
         using var termination = new TerminationSignal();
         return termination.EndWith(await InvokeAsync(parsed, termination));
+    }
+
+    /// <summary>Runs the command, and waits for the lines that the library logs in the background.</summary>
+    public static async Task<int> InvokeAndFlushAsync(ParseResult parsed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await parsed.InvokeAsync(Invocation, cancellationToken);
+        }
+        finally
+        {
+            BackgroundLogger.WaitForAll(LogTimeout);
+        }
     }
 
     /// <param name="arguments">The arguments that the user typed.</param>
@@ -123,7 +139,7 @@ internal static class CommandLine
     {
         try
         {
-            return await parsed.InvokeAsync(Invocation, termination.Token);
+            return await InvokeAndFlushAsync(parsed, termination.Token);
         }
         catch (OperationCanceledException) when (termination.Number != 0)
         {

@@ -42,8 +42,9 @@ internal sealed class ErrorLog(TextWriter output) : ILoggerFactory, ILoggerProvi
 
     void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException("It writes to standard error alone.");
 
-    /// <summary>A short command can end before a warning about the store is written.</summary>
-    void IDisposable.Dispose() => BackgroundLogger.WaitForAll(TimeSpan.FromSeconds(1));
+    void IDisposable.Dispose()
+    {
+    }
 
     private static bool IsReportedByCommand(EventId eventId) => eventId.Name
         is nameof(Tenure.LogMessages.Lost) or nameof(Tenure.LogMessages.CampaignGivenUp) or nameof(GroupLogMessages.PartitionOverdue);

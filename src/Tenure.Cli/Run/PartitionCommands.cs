@@ -50,7 +50,6 @@ internal sealed class PartitionCommands(LeaderElection election, IReadOnlyList<s
         {
             // The member does not wait for a run that is past its deadline, but this process must be the last to exit.
             for (int slot = 0; slot < GroupFlags.MaxCommands; slot++) await _slots.WaitAsync(CancellationToken.None);
-            BackgroundLogger.WaitForAll(StopSignals.LogTimeout);
         }
     }
 

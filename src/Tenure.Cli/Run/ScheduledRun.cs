@@ -31,10 +31,6 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
         {
             throw failure;
         }
-        finally
-        {
-            BackgroundLogger.WaitForAll(StopSignals.LogTimeout);
-        }
 
         async Task LeadAsync(Leadership leadership)
         {

@@ -12,9 +12,6 @@ namespace Tenure.Cli.Run;
 [UnsupportedOSPlatform("windows")]
 internal sealed class StopSignals(IStoppableCommand command, TimeProvider time)
 {
-    /// <summary>A standard error that nobody reads must not keep the process from its end.</summary>
-    public static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(2);
-
     private static SignalHandlers? _asLongAsTheProcessLives;
 
     private readonly EndRequests _requests = new(time);
