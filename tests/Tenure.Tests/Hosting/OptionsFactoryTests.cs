@@ -71,6 +71,17 @@ public sealed class OptionsFactoryTests
         provider.GetRequiredService<IOptionsFactory<LeaderElectionOptions>>().Create(null!).CandidateId.ShouldBe("01");
     }
 
+    [Fact]
+    public void The_container_reports_a_validator_that_depends_on_its_own_options()
+    {
+        _services.AddLeaderElection("work");
+        _services.AddSingleton<IValidateOptions<LeaderElectionOptions>, CircularValidator>();
+        ServiceProviderOptions validated = new() { ValidateOnBuild = true };
+
+        Should.Throw<AggregateException>(() => _services.BuildServiceProvider(validated))
+            .Message.ShouldContain("circular dependency");
+    }
+
     /// <summary>Steps that the index did not recognize would be sorted and copied for each election.</summary>
     [Fact]
     public void The_options_of_one_election_cost_no_more_among_a_thousand()
@@ -98,6 +109,13 @@ public sealed class OptionsFactoryTests
     private sealed class StepThatIgnoresItsName() : ConfigureNamedOptions<LeaderElectionOptions>("third", null)
     {
         public override void Configure(string? name, LeaderElectionOptions options) => Append("4")(options);
+    }
+
+    private sealed class CircularValidator(IOptionsMonitor<LeaderElectionOptions> all)
+        : IValidateOptions<LeaderElectionOptions>
+    {
+        public ValidateOptionsResult Validate(string? name, LeaderElectionOptions options) =>
+            options == all.CurrentValue ? ValidateOptionsResult.Skip : ValidateOptionsResult.Success;
     }
 
     private sealed class DecryptingFactory<T>(IEnumerable<IConfigureOptions<T>> steps) : IOptionsFactory<T>

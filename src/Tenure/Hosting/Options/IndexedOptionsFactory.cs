@@ -11,15 +11,17 @@ namespace Tenure;
 internal sealed class IndexedOptionsFactory<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
     IEnumerable<IConfigureOptions<TOptions>> configure,
     IEnumerable<IPostConfigureOptions<TOptions>> postConfigure,
-    IEnumerable<IValidateOptions<TOptions>> validate) : IOptionsFactory<TOptions>
+    IEnumerable<IValidateOptions<TOptions>> validate,
+    ApplicationOptionsFactories application) : IOptionsFactory<TOptions>
     where TOptions : class
 {
     private readonly Steps<IConfigureOptions<TOptions>> _configure = new(configure);
     private readonly Steps<IPostConfigureOptions<TOptions>> _postConfigure = new(postConfigure);
     private readonly Steps<IValidateOptions<TOptions>> _validate = new(validate);
+    private readonly IOptionsFactory<TOptions>? _ofApplication = application.Create<TOptions>();
 
-    public TOptions Create(string name) =>
-        new OptionsFactory<TOptions>(_configure.For(name), _postConfigure.For(name), _validate.For(name)).Create(name);
+    public TOptions Create(string name) => _ofApplication?.Create(name)
+        ?? new OptionsFactory<TOptions>(_configure.For(name), _postConfigure.For(name), _validate.For(name)).Create(name);
 
     /// <summary>The only name to which a step applies, or null if it may apply to any.</summary>
     private static string? NameOf(object step) => step switch

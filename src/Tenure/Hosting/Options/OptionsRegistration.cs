@@ -35,7 +35,9 @@ internal static class OptionsRegistration
         this IServiceCollection services, string name)
         where TOptions : class
     {
-        services.TryAddSingleton(provider => CreateFactory<TOptions>(services, provider));
+        services.TryAddSingleton(provider => new ApplicationOptionsFactories(services, provider));
+        // By its type, because the container reports a circular dependency only among constructors. Otherwise it hangs.
+        services.TryAddSingleton<IOptionsFactory<TOptions>, IndexedOptionsFactory<TOptions>>();
         return services.AddOptions<TOptions>(name);
     }
 
@@ -85,24 +87,6 @@ internal static class OptionsRegistration
         ArgumentNullException.ThrowIfNull(configuration);
         string name = builder.Name;
         return options => SettingsReader.Apply(name, configuration, options);
-    }
-
-    /// <summary>An application may have its own factory for all options, for example to decrypt secrets. That one comes first.</summary>
-    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = ServiceGraph.AsTheContainer)]
-    [UnconditionalSuppressMessage("Trimming", "IL2055", Justification = ServiceGraph.AsTheContainer)]
-    [UnconditionalSuppressMessage("Trimming", "IL2072", Justification = ServiceGraph.AsTheContainer)]
-    private static IOptionsFactory<TOptions> CreateFactory<[DynamicallyAccessedMembers(PublicParameterlessConstructor)] TOptions>(
-        IServiceCollection services, IServiceProvider provider)
-        where TOptions : class
-    {
-        Type? general = services.LastOrDefault(service => !service.IsKeyedService && service.ServiceType == typeof(IOptionsFactory<>))
-            ?.ImplementationType;
-        if (general is not null && general != typeof(OptionsFactory<>))
-            return (IOptionsFactory<TOptions>)ActivatorUtilities.CreateInstance(provider, general.MakeGenericType(typeof(TOptions)));
-        return new IndexedOptionsFactory<TOptions>(
-            provider.GetServices<IConfigureOptions<TOptions>>(),
-            provider.GetServices<IPostConfigureOptions<TOptions>>(),
-            provider.GetServices<IValidateOptions<TOptions>>());
     }
 
     private static OptionsValidator<TOptions> CreateValidator<TOptions>(
