@@ -54,11 +54,15 @@ internal sealed class ApiErrors(Access access)
                 ? "the server does not know this path; it must be an API server with coordination.k8s.io/v1, which "
                     + "Kubernetes has since 1.14"
                 : "the server gave no reason";
+        bool concernsServer = code is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError;
         return new KubernetesException(
             $"{Place}: {request}: {serverText} ({(int)code} {status?.Reason ?? code.ToString()}){Rule(code, status)}",
             CanHeal(code, wasPermitted),
             code,
-            status);
+            status)
+        {
+            SharedCause = concernsServer ? $"{Place}: {serverText} ({(int)code})" : null,
+        };
     }
 
     public KubernetesException Of(Exception failed) => failed switch

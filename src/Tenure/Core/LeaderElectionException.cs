@@ -12,4 +12,10 @@ public class LeaderElectionException : Exception
 
     /// <summary>Whether a later attempt can succeed. A campaign retries by itself.</summary>
     public bool IsTransient { get; }
+
+    /// <summary>
+    /// The cause without the record's name, if the message names a record although the whole service may have failed.
+    /// <see cref="FailureLog"/> compares it, to log an outage once and not for each record.
+    /// </summary>
+    internal string? SharedCause { get; init; }
 }

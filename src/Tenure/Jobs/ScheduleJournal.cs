@@ -74,7 +74,7 @@ internal sealed class ScheduleJournal(LeaderElection election, TimeProvider cloc
 
     public void Draining(Tick tick, TimeSpan limit) => _log.RunDraining(_job, Tick.Format(tick.Time), limit);
 
-    public void RequestFailed(Exception exception) => Failures.ScheduleUnreachable(_job, exception.Message);
+    public void RequestFailed(Exception exception) => Failures.For(exception).ScheduleUnreachable(_job, exception.Message);
 
     /// <summary>All reads and writes of a step have succeeded, so the next failure begins a new outage.</summary>
     public void Settled() => Failures.Recovered();

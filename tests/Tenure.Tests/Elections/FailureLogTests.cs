@@ -28,21 +28,30 @@ public sealed class FailureLogTests : IDisposable
     [InlineData("10.0.0.1: wrong password", 0, LogLevel.Warning)]
     public void Only_what_another_election_has_just_logged_is_a_detail(string reason, int seconds, LogLevel level)
     {
-        _first.RenewalFailed("a", "10.0.0.1: refused");
+        _first.For("10.0.0.1: refused").RenewalFailed("a", "10.0.0.1: refused");
         _time.Pause(TimeSpan.FromSeconds(seconds));
-        _second.RenewalFailed("b", reason);
+        _second.For(reason).RenewalFailed("b", reason);
 
         Levels.ShouldBe([LogLevel.Warning, level]);
     }
 
     [Fact]
+    public void A_failure_that_is_only_a_detail_hides_no_other()
+    {
+        new FailureLog("a.seat-1", new DetailLog(_log), _time).For("refused").RenewalFailed("a.seat-1", "refused");
+        _second.For("refused").RenewalFailed("b", "refused");
+
+        Levels.ShouldBe([LogLevel.Debug, LogLevel.Warning]);
+    }
+
+    [Fact]
     public void A_failure_is_new_again_after_its_own_requests_have_succeeded()
     {
-        _first.RenewalFailed("a", "refused");
-        _first.CampaignFailed("a", "refused");
+        _first.For("refused").RenewalFailed("a", "refused");
+        _first.For("refused").CampaignFailed("a", "refused");
         _first.Recovered(nameof(LogMessages.RenewalFailed));
-        _first.RenewalFailed("a", "refused");
-        _first.CampaignFailed("a", "refused");
+        _first.For("refused").RenewalFailed("a", "refused");
+        _first.For("refused").CampaignFailed("a", "refused");
 
         Levels.ShouldBe([LogLevel.Warning, LogLevel.Warning, LogLevel.Warning, LogLevel.Debug]);
     }

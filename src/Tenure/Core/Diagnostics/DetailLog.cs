@@ -11,20 +11,25 @@ namespace Tenure;
 /// <param name="keepsProblems">Whether only the routine events are details, as for a member's own seat.</param>
 internal sealed class DetailLog(ILogger logger, bool keepsProblems = false) : ILogger
 {
+    public ILogger Target => logger;
+
+    public bool KeepsLevel(EventId eventId) => keepsProblems ? !IsRoutine(eventId) : ConcernsUsers(eventId);
+
     public bool IsEnabled(LogLevel logLevel) => logger.IsEnabled(logLevel);
 
     public void Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-    {
-        bool isFailure = keepsProblems
-            ? eventId.Name is not (nameof(LogMessages.Standing) or nameof(LogMessages.Elected) or nameof(LogMessages.Resigning)
-                or nameof(TakeoverLogMessages.BeaconReached))
-            : eventId.Name is nameof(LogMessages.CampaignFailed) or nameof(LogMessages.CampaignGivenUp)
-                or nameof(TakeoverLogMessages.LeaderEvicted) or nameof(TakeoverLogMessages.BeaconUnreachable)
-                or nameof(DepositionNotice.DeposedLeaderAwaited);
-        logger.Log(isFailure ? logLevel : LogLevel.Debug, eventId, state, exception, formatter);
-    }
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        logger.Log(KeepsLevel(eventId) ? logLevel : LogLevel.Debug, eventId, state, exception, formatter);
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => logger.BeginScope(state);
+
+    private static bool IsRoutine(EventId eventId) => eventId.Name
+        is nameof(LogMessages.Standing) or nameof(LogMessages.Elected) or nameof(LogMessages.Resigning)
+        or nameof(TakeoverLogMessages.BeaconReached);
+
+    private static bool ConcernsUsers(EventId eventId) => eventId.Name
+        is nameof(LogMessages.CampaignFailed) or nameof(LogMessages.CampaignGivenUp)
+        or nameof(TakeoverLogMessages.LeaderEvicted) or nameof(TakeoverLogMessages.BeaconUnreachable)
+        or nameof(DepositionNotice.DeposedLeaderAwaited);
 }

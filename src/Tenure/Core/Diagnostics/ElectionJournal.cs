@@ -77,7 +77,7 @@ internal sealed class ElectionJournal(ElectionContext context)
     public void CampaignFailed(Exception exception, bool isFatal)
     {
         if (isFatal) _log.CampaignGivenUp(Name, exception.Message);
-        else context.Failures.CampaignFailed(Name, exception.Message);
+        else context.Failures.For(exception).CampaignFailed(Name, exception.Message);
         Instruments.CampaignFailures.Add(1, Tags);
         Health.RequestFailed(exception.Message, isFatal);
     }
@@ -116,7 +116,7 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void RenewalFailed(TimeSpan took, Exception exception)
     {
-        context.Failures.RenewalFailed(Name, exception.Message);
+        context.Failures.For(exception).RenewalFailed(Name, exception.Message);
         Starvation.Check();
         Instruments.RenewalDuration.Record(took.TotalSeconds, new KeyValuePair<string, object?>(TenureDiagnostics.OutcomeTag, "failed"));
         Health.RequestFailed(exception.Message, isFatal: false);
@@ -164,7 +164,7 @@ internal sealed class ElectionJournal(ElectionContext context)
 
     public void LostCallbackThrew(long token, Exception callback) => _log.LostCallbackThrew(Name, token, callback);
 
-    public void ReleaseFailed(Exception exception) => context.Failures.ReleaseFailed(Name, exception.Message);
+    public void ReleaseFailed(Exception exception) => context.Failures.For(exception).ReleaseFailed(Name, exception.Message);
 
     private static string TagOf(LossReason reason) => reason switch
     {

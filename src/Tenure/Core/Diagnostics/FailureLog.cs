@@ -9,8 +9,8 @@ namespace Tenure;
 /// written at Debug. Each reason counts as new again after <see cref="RepeatInterval"/>.
 /// </summary>
 /// <param name="source">The name of the election or the record.</param>
-/// <param name="logger">Sources with the same logger know of each other's failures.</param>
-internal sealed class FailureLog(string source, ILogger logger, TimeProvider time) : ILogger
+/// <param name="logger">Sources that write to the same logger of the user know of each other's failures.</param>
+internal sealed class FailureLog(string source, ILogger logger, TimeProvider time)
 {
     /// <summary>The limit for one event in one interval. Several servers can fail in turn, each for its own reason.</summary>
     private const int MaxReasons = 8;
@@ -36,24 +36,29 @@ internal sealed class FailureLog(string source, ILogger logger, TimeProvider tim
         lock (_known) _known.RemoveAll(known => eventName is null || known.Event == eventName);
     }
 
-    public bool IsEnabled(LogLevel logLevel) => logger.IsEnabled(logLevel);
+    /// <summary>Returns the logger for the line about this error.</summary>
+    public ILogger For(Exception error) => For((error as LeaderElectionException)?.SharedCause ?? error.Message);
 
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => logger.BeginScope(state);
+    /// <summary>Returns the logger for the line about a failure with this reason.</summary>
+    public ILogger For(string reason) => new ReasonLogger(logger, eventId => IsNew(eventId, reason));
 
-    /// <summary>The event has its reason in a field named <c>Trouble</c> or <c>Reason</c>.</summary>
-    public void Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    /// <summary>Returns null if the event is written at Debug anyway. Such a line must not hide another source's.</summary>
+    private static ILogger? FindUsersLogger(ILogger outer, EventId eventId) => outer switch
     {
-        Failure failure = new(source, eventId.Name, ReasonIn(state) ?? formatter(state, exception), time);
-        if (IsNewHere(failure) && IsNewInLog(failure)) HasReported = true;
-        else logLevel = LogLevel.Debug;
-        if (logger.IsEnabled(logLevel)) logger.Log(logLevel, eventId, state, exception, formatter);
-    }
+        BackgroundLogger background => FindUsersLogger(background.Target, eventId),
+        DetailLog details => details.KeepsLevel(eventId) ? FindUsersLogger(details.Target, eventId) : null,
+        _ => outer,
+    };
 
-    private static string? ReasonIn(object? state) => state is IEnumerable<KeyValuePair<string, object?>> fields
-        ? fields.FirstOrDefault(pair => pair.Key is "Trouble" or "Reason").Value as string
-        : null;
+    private bool IsNew(EventId eventId, string reason)
+    {
+        ILogger? target = FindUsersLogger(logger, eventId);
+        Failure failure = new(source, eventId.Name, reason, time);
+        if (target is null || !IsNewHere(failure) || !IsNewIn(target, failure)) return false;
+
+        HasReported = true;
+        return true;
+    }
 
     /// <summary>A message that differs only in a duration or a port gives no new reason.</summary>
     private bool IsNewHere(Failure failure)
@@ -68,10 +73,10 @@ internal sealed class FailureLog(string source, ILogger logger, TimeProvider tim
         }
     }
 
-    /// <summary>Here the whole message counts, because another address may be another service.</summary>
-    private bool IsNewInLog(Failure failure)
+    /// <summary>Here the whole reason counts, because another address may be another service.</summary>
+    private bool IsNewIn(ILogger target, Failure failure)
     {
-        List<Failure> recent = RecentByLogger.GetOrCreateValue((logger as BackgroundLogger)?.Target ?? logger);
+        List<Failure> recent = RecentByLogger.GetOrCreateValue(target);
         lock (recent)
         {
             recent.RemoveAll(known => known.Age >= SharingTime);
@@ -80,6 +85,21 @@ internal sealed class FailureLog(string source, ILogger logger, TimeProvider tim
             if (recent.Count == MaxShared) recent.RemoveAt(0);
             recent.Add(failure);
             return true;
+        }
+    }
+
+    private sealed class ReasonLogger(ILogger logger, Predicate<EventId> isNew) : ILogger
+    {
+        public bool IsEnabled(LogLevel logLevel) => logger.IsEnabled(logLevel);
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => logger.BeginScope(state);
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            LogLevel level = isNew(eventId) ? logLevel : LogLevel.Debug;
+            if (logger.IsEnabled(level)) logger.Log(level, eventId, state, exception, formatter);
         }
     }
 

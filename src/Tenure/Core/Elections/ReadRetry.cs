@@ -15,7 +15,7 @@ internal sealed class ReadRetry(ElectionContext context)
         void Log(LeaderElectionException exception)
         {
             failures ??= new FailureLog(context.Name, context.Log, context.Runtime.Time);
-            failures.ObservationFailed(context.Name, exception.Message);
+            failures.For(exception).ObservationFailed(context.Name, exception.Message);
         }
     }
 }

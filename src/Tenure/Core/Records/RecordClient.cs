@@ -37,7 +37,7 @@ internal sealed class RecordClient(
     public bool IsTransient(Exception exception) => exception is LeaderElectionException { IsTransient: true };
 
     public LeaderElectionException Failure(string problem, bool isTransient, Exception? inner = null) =>
-        new(OneLine.Of($"'{Name}': {problem}"), isTransient, inner);
+        new(OneLine.Of($"'{Name}': {problem}"), isTransient, inner) { SharedCause = isTransient ? problem : null };
 
     public UnfitStoreException Unfit(string problem, Exception? inner = null) =>
         new(OneLine.Of($"'{Name}': {problem}"), inner);

@@ -125,7 +125,7 @@ internal sealed class ServiceRecord(ElectionContext context, IVersionedObject st
                 }
                 catch (LeaderElectionException exception) when (exception.IsTransient)
                 {
-                    failures.RecordUnreadable(Name, exception.Message);
+                    failures.For(exception).RecordUnreadable(Name, exception.Message);
                 }
 
                 if (hasEnded) await backoff.PauseAsync(cancellationToken);

@@ -13,7 +13,6 @@ internal sealed class GroupJournal
     private readonly BackgroundLogger _partitionLog;
 
     private readonly GroupMonitor _monitor;
-    private volatile string? _lastFailure;
     private int _hasLoggedClaim;
     private int _hasLoggedReturn;
     private int _ignoredNames;
@@ -42,6 +41,8 @@ internal sealed class GroupJournal
     }
 
     private string Name => _election.Name;
+
+    private FailureLog Failures => _election.Context.Failures;
 
     private GroupInstruments Instruments { get; } = GroupInstruments.Default;
 
@@ -97,18 +98,16 @@ internal sealed class GroupJournal
     public void Full() => RequestFailed(new GroupRefusedException(
         Name, $"it has {GroupLayout.MaxMembers} members, which is the limit; this process waits for a free seat"));
 
-    /// <summary>The same failure is logged once, until a request succeeds.</summary>
     public void RequestFailed(Exception exception)
     {
         string reason = exception.Message.Replace($"Group '{Name}': ", "", StringComparison.Ordinal);
-        if (_lastFailure != reason) _log.GroupRequestFailed(Name, reason);
-        _lastFailure = reason;
+        Failures.For(exception).GroupRequestFailed(Name, reason);
         _monitor.RequestFailed(reason, isRefusal: exception is GroupRefusedException);
     }
 
     public void Reached()
     {
-        _lastFailure = null;
+        Failures.Recovered(nameof(GroupLogMessages.GroupRequestFailed));
         _monitor.RequestSucceeded();
     }
 
@@ -164,6 +163,7 @@ internal sealed class GroupJournal
 
     public void NamesRead(string?[] invalid)
     {
+        Failures.Recovered(nameof(GroupLogMessages.NamesFailed));
         int count = invalid.Length;
         if (count > 0 && count != _ignoredNames) _log.NamesIgnored(Name, count, Quote(invalid[0]));
         _ignoredNames = count;
@@ -186,7 +186,8 @@ internal sealed class GroupJournal
 
     public void NamesFailed(Exception exception)
     {
-        _log.NamesFailed(Name, exception);
+        // Each group has its own source, so the same message in another group is another failure.
+        Failures.For($"{Name}: {exception.Message}").NamesFailed(Name, exception);
         _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, $"reading the names failed with {exception.GetType().Name}"));
     }
 

@@ -98,7 +98,7 @@ internal sealed class GroupExclusion(LeaderElection election)
     private void Report(Exception exception)
     {
         if (_lastFailure != exception.Message)
-            election.Context.Failures.GroupUnseen(election.Name, OneLine.Of(exception.Message));
+            election.Context.Failures.For(exception).GroupUnseen(election.Name, OneLine.Of(exception.Message));
         _lastFailure = exception.Message;
     }
 
@@ -117,7 +117,7 @@ internal sealed class GroupExclusion(LeaderElection election)
             }
             catch (LeaderElectionException exception)
             {
-                election.Context.Failures.GroupRequestFailed(election.Name, exception.Message);
+                election.Context.Failures.For(exception).GroupRequestFailed(election.Name, exception.Message);
             }
         }
     }
