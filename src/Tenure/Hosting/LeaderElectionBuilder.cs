@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
@@ -157,6 +158,7 @@ public sealed partial class LeaderElectionBuilder
 
     private LeaderElectionBuilder AddService()
     {
+        Services.TryAddSingleton<StartupGate>();
         if (!_hasService)
             Services.AddSingleton<IHostedService>(provider => new WorkloadService(provider.GetRequiredKeyedService<HostedElection>(Name)));
         _hasService = true;

@@ -10,32 +10,37 @@ namespace Tenure;
 /// </summary>
 internal sealed class WorkloadService(HostedElection hosted) : BackgroundService, IHostedLifecycleService
 {
-    /// <summary>
-    /// Another service may wait in its <c>StartAsync</c> for the leader's work. The campaign then begins after this
-    /// time.
-    /// </summary>
-    private static readonly TimeSpan MaxStartupWait = TimeSpan.FromSeconds(10);
-
     private readonly LeaderElection _election = hosted.Election;
     private readonly IReadOnlyList<IFence> _fences = hosted.Fences;
     private readonly HostOptions _host = hosted.Services.GetRequiredService<IOptions<HostOptions>>().Value;
     private readonly IHostApplicationLifetime? _lifetime = hosted.Services.GetService<IHostApplicationLifetime>();
 
     /// <summary>Null if the caller knows only <see cref="IHostedService"/>, and so will never report the end of the startup.</summary>
-    private TaskCompletionSource? _started;
+    private StartupGate? _startup;
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         StartupChecks.CheckBackend(hosted);
         StartupChecks.CheckWorkload(hosted);
-        _started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _startup = hosted.Services.GetRequiredService<StartupGate>();
+        _startup.Expect();
         return Task.CompletedTask;
     }
 
     public async Task StartedAsync(CancellationToken cancellationToken)
     {
-        await Task.WhenAll(_fences.Select(fence => StartupChecks.CheckFenceAsync(hosted, fence, cancellationToken)));
-        _started?.TrySetResult();
+        try
+        {
+            await Task.WhenAll(_fences.Select(fence => StartupChecks.CheckFenceAsync(hosted, fence, cancellationToken)));
+            _startup?.Pass();
+        }
+        catch (Exception exception)
+        {
+            _startup?.Fail();
+            // If a stop during the startup threw here, the process would crash, and hide the reason for the stop.
+            bool isStopping = _lifetime?.ApplicationStopping.IsCancellationRequested == true;
+            if (exception is not OperationCanceledException || !isStopping) throw;
+        }
     }
 
     public Task StoppingAsync(CancellationToken cancellationToken)
@@ -58,8 +63,7 @@ internal sealed class WorkloadService(HostedElection hosted) : BackgroundService
             (_lifetime?.ApplicationStopping ?? default).Register(() => _ = stopping.CancelAsync());
         try
         {
-            if (_started is not null)
-                await _started.Task.WaitAsync(MaxStartupWait, stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_startup is not null && !await _startup.WaitAsync(stopping.Token)) return;
             // After a failed start, the host disposes of its services, and an error about them would hide the real one.
             stopping.Token.ThrowIfCancellationRequested();
             await workload.RunAsync(hosted, stopping.Token);

@@ -1,0 +1,37 @@
+namespace Tenure;
+
+/// <summary>
+/// Holds back all workloads of a host until each of its elections has passed its <see cref="StartupChecks"/>. Otherwise, a
+/// host that fails to start would first take leaderships, and use up the attempts of ticks.
+/// </summary>
+internal sealed class StartupGate
+{
+    /// <summary>Another service may wait in its <c>StartAsync</c> for the leader's work, which then begins after this time.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
+
+    private readonly TaskCompletionSource<bool> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _pending;
+
+    /// <summary>Announces an election's checks. The host announces all of them before it runs the first.</summary>
+    public void Expect() => Interlocked.Increment(ref _pending);
+
+    public void Pass()
+    {
+        if (Interlocked.Decrement(ref _pending) == 0) _result.TrySetResult(true);
+    }
+
+    public void Fail() => _result.TrySetResult(false);
+
+    /// <summary>Returns whether the workloads may run.</summary>
+    public async Task<bool> WaitAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _result.Task.WaitAsync(MaxWait, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Tenure.Tests.Hosting;
+
+public sealed class StartupGateTests
+{
+    private readonly HostApplicationBuilder _builder = Host.CreateEmptyApplicationBuilder(null);
+
+    [Fact]
+    public async Task No_work_runs_in_a_host_whose_later_election_fails_its_check()
+    {
+        TaskCompletionSource ran = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _builder.Services.AddLeaderElection("sound").UseInMemory().RunWhileLeader((_, _) => Task.FromResult(ran.TrySetResult()));
+        _builder.Services.AddLeaderElection("broken").UseInMemory().WithFence(_ => new MemoryFence("another"));
+        using IHost host = _builder.Build();
+        BackgroundService sound = host.Services.GetServices<IHostedService>().OfType<BackgroundService>().First();
+
+        await Should.ThrowAsync<FenceException>(() => host.StartAsync());
+
+        await Task.WhenAny(sound.ExecuteTask!, ran.Task).WaitAsync(Eventually.Deadline);
+        ran.Task.IsCompleted.ShouldBeFalse();
+    }
+
+    [Fact]
+    public async Task A_stop_during_the_check_of_a_fence_ends_the_host_without_an_exception()
+    {
+        _builder.Services.AddLeaderElection("stopped").UseInMemory()
+            .WithFence(services => new StoppingFence(services.GetRequiredService<IHostApplicationLifetime>()));
+
+        Exception? thrown = await Record.ExceptionAsync(() => _builder.Build().RunAsync().WaitAsync(Eventually.Deadline));
+
+        thrown.ShouldBeNull();
+    }
+
+    private sealed class StoppingFence(IHostApplicationLifetime lifetime) : IFence
+    {
+        public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Task.CompletedTask;
+
+        public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default)
+        {
+            lifetime.StopApplication();
+            return Task.FromCanceled<FenceStatus>(cancellationToken);
+        }
+    }
+}
