@@ -20,6 +20,9 @@ internal sealed class RequestGate(int server, Func<string, Task> before) : IDisp
     /// <summary>Whether <c>before</c> is also called for each transaction, with an empty path.</summary>
     public bool HoldsTransactions { get; init; }
 
+    /// <summary>Whether <c>before</c> is also called for the reads of a znode that set no watch.</summary>
+    public bool HoldsPlainReads { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Opens it, and says how it is reached.</summary>
     public string Open()
     {
@@ -68,6 +71,7 @@ internal sealed class RequestGate(int server, Func<string, Task> before) : IDisp
         request.Int();
         ZooKeeperOperation operation = (ZooKeeperOperation)request.Int();
         if (operation == ZooKeeperOperation.Multi && HoldsTransactions) return "";
-        return operation == ZooKeeperOperation.Exists && frame[^1] != 0 ? request.Text() : null;
+        bool setsWatch = frame[^1] != 0;
+        return operation == ZooKeeperOperation.Exists && (setsWatch || HoldsPlainReads) ? request.Text() : null;
     }
 }

@@ -36,10 +36,12 @@ public sealed class ZooKeeperWatchTests(ZooKeeperElectionTests.SharedServer shar
         Leadership leadership = await CampaignAsync(candidate);
         await UntilAsync("the leader watches its znode", () => Task.FromResult(gate.Passed == 1));
         QueuedCandidate own = (await coordinator.QueueAsync(Election)).Candidates[0];
+        gate.HoldsPlainReads = true;
 
         await coordinator.DeleteAsync(new ElectionPaths("", Election).Candidate(own.Name));
 
         await LostAsync(leadership);
+        gate.Passed.ShouldBeGreaterThan(1, "the other znode was never created");
         leadership.LossReason.ShouldBe(LossReason.Removed);
     }
 
