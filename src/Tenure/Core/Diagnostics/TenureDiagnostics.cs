@@ -7,7 +7,7 @@ namespace Tenure;
 /// The counters and gauges of a host's elections have the tag <see cref="ElectionTag"/>. Elections without a host do not,
 /// because their number is unlimited. Activities have the tags <c>tenure.election</c>, <c>tenure.candidate</c> and <c>tenure.token</c>.
 /// </remarks>
-public static class TenureDiagnostics
+public static partial class TenureDiagnostics
 {
     /// <summary>The name of the meter that all metrics belong to.</summary>
     public const string MeterName = "Tenure";
