@@ -110,6 +110,10 @@ public sealed partial class AdviceTests : IAsyncLifetime
         await ServeAsync(
             client,
             [.. added.Lines[^1].Split(' ')[2..], "--listen-client-urls", client, "--listen-peer-urls", peer, "--data-dir", _folder[name]]);
+        // A member can serve reads before it has published its name and its client URLs.
+        await Eventually.IsTrueAsync(
+            "the member is listed with its client URL",
+            async _ => (await SucceedAsync("member", "list", "--endpoints", endpoint)).Text.Contains(client, StringComparison.Ordinal));
         return client;
     }
 
