@@ -17,6 +17,25 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// <summary>A higher token that proved to be no successor, because this leadership has outlasted it.</summary>
     private long _outlasted;
 
+    /// <summary>The record of a job that has none. Writing it needs no leadership.</summary>
+    /// <param name="plan">This candidate's configuration.</param>
+    /// <param name="remembered">The record as this candidate last saw it, if the store has lost it.</param>
+    /// <param name="now">The wall clock.</param>
+    public static ScheduleState Initial(SchedulePlan plan, ScheduleState? remembered, long now) => new(
+        plan.Expression, plan.TimeZone, Token: 0, Cursor: now, plan.NextAfter(now), Skipped: 0, RetryAt: null,
+        IsPaused: remembered?.IsPaused == true, ResumedAt: null, IsRequested: false, Runs: [])
+    {
+        Set = plan.Set,
+        Name = plan.Name,
+    };
+
+    /// <summary>When a leader with the stored schedule next has something to do; null if only an operator can change that.</summary>
+    public static long? DueAt(SchedulePlan plan, ScheduleState state, long now)
+    {
+        if (state.IsRemoved || state.Last is { Status: RunStatus.Running }) return now;
+        return new JobScheduler(plan, state.Token, runner: "").Advance(state, now) is ScheduleStep.Wait wait ? wait.Until : now;
+    }
+
     /// <param name="stored">The record as it was last read or written; null if it does not exist.</param>
     /// <param name="now">The wall clock.</param>
     /// <param name="phase">The state of the leadership.</param>
@@ -50,9 +69,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// <summary>The write changes the record's version, so no write of a former leader can follow it.</summary>
     private ScheduleState Claim(ScheduleState? stored, long now)
     {
-        ScheduleState state = stored ?? new(
-            plan.Expression, plan.TimeZone, token, Cursor: now, Next: null, Skipped: 0, RetryAt: null, IsPaused: false,
-            ResumedAt: null, IsRequested: false, Runs: []);
+        ScheduleState state = stored ?? Initial(plan, remembered: null, now);
+        if (ScheduleConflict.Differs(plan, state)) state = state with { Rival = null };
         if (state.Last is { Status: RunStatus.Running } abandoned) state = Finish(state, abandoned with { Status = RunStatus.Interrupted });
         if (state.Expression != plan.Expression || state.TimeZone != plan.TimeZone)
         {
@@ -61,7 +79,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             state = state with { Expression = plan.Expression, TimeZone = plan.TimeZone, Cursor = Math.Max(state.Cursor, from) };
         }
 
-        return state with { Token = token };
+        return state with { Token = token, Set = plan.Set ?? state.Set, Name = plan.Name ?? state.Name, IsRemoved = false };
     }
 
     private ScheduleState Finish(ScheduleState state, RunState ended)
@@ -130,5 +148,6 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep Idle(ScheduleState state, long? until) =>
         state.Next == plan.NextAfter(state.Cursor) ? new ScheduleStep.Wait(until) : Write(state);
 
-    private ScheduleStep.Write Write(ScheduleState state) => new(state with { Next = plan.NextAfter(state.Cursor) });
+    private ScheduleStep.Write Write(ScheduleState state) =>
+        new(ScheduleConflict.Acknowledge(state) with { Next = plan.NextAfter(state.Cursor) });
 }

@@ -53,7 +53,13 @@ internal static class ScheduleFormat
         IsText(state.Expression) && IsText(state.TimeZone) && state.Skipped is >= 0 and < long.MaxValue / 2
         && IsInstant(state.Cursor) && IsInstant(state.Next) && IsInstant(state.RetryAt) && IsInstant(state.ResumedAt)
         && IsInstant(state.SucceededAt) && state.Runs.Count <= ScheduleState.MaxRuns && state.Runs.All(IsValid)
-        && (state.RetryAt is null || state.Last is { Status: RunStatus.Failed or RunStatus.Interrupted });
+        && (state.RetryAt is null || state.Last is { Status: RunStatus.Failed or RunStatus.Interrupted })
+        && IsName(state.Set) && IsName(state.Name) && IsName(state.AliasOf) && (state.Rival is null || IsValid(state.Rival));
+
+    private static bool IsValid(RivalState rival) =>
+        IsText(rival.Expression) && IsText(rival.TimeZone) && IsName(rival.Set) && IsName(rival.Runner) && IsInstant(rival.At);
+
+    private static bool IsName(string? name) => name is null || (!string.IsNullOrWhiteSpace(name) && IsText(name, MaxRunnerLength));
 
     private static bool IsValid(RunState? run) =>
         run is { Attempt: > 0 and < int.MaxValue } && Enum.IsDefined(run.Status) && IsText(run.Runner, MaxRunnerLength)

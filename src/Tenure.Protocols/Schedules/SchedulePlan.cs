@@ -16,6 +16,15 @@ internal sealed record SchedulePlan(
 
     private const long MaxRetryDelay = TimeSpan.MillisecondsPerHour;
 
+    /// <summary>The name of the job's election.</summary>
+    public string Election { get; init; } = "";
+
+    /// <inheritdoc cref="ScheduleState.Set"/>
+    public string? Set { get; init; }
+
+    /// <inheritdoc cref="ScheduleState.Name"/>
+    public string? Name { get; init; }
+
     public long DelayAfter(int attempt) =>
         Math.Max(RetryDelay, Math.Min(RetryDelay << Math.Min(attempt - 1, 22), MaxRetryDelay));
 

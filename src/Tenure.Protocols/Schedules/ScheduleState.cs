@@ -31,6 +31,28 @@ internal sealed record ScheduleState(
 {
     public const int MaxRuns = 20;
 
+    // Version 0.1.535 ignores the following fields, and drops them when it writes. So no guarantee depends on them.
+
+    /// <summary>The job set in whose catalog an operator announces a change.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Set { get; init; }
+
+    /// <summary>The name of a job that was renamed. Its election keeps the first name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Name { get; init; }
+
+    /// <summary>If this record is only the new name of a job: the election that has the job's record.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? AliasOf { get; init; }
+
+    /// <summary>Whether lists leave the job out. A replica that has the job adds it again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRemoved { get; init; }
+
+    /// <summary>The last replica that has reported another schedule for this name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public RivalState? Rival { get; init; }
+
     [JsonIgnore]
     public RunState? Last => Runs.Count > 0 ? Runs[0] : null;
 

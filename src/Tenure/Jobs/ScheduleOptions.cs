@@ -1,4 +1,5 @@
 using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
 
 namespace Tenure;
 
@@ -6,6 +7,7 @@ namespace Tenure;
 public sealed class ScheduleOptions : IOptionTable
 {
     internal const int MaxAttempts = 1000;
+    internal const int MaxHistory = 1000;
 
     /// <summary>
     /// The schedule: a cron expression with five fields, or six if seconds come first; a name such as <c>@daily</c>; or a
@@ -34,6 +36,30 @@ public sealed class ScheduleOptions : IOptionTable
     /// </summary>
     public TimeSpan RetryDelay { get; set; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Whether a failed tick gets no further attempt once the next tick is due; by default false.</summary>
+    public bool RetryUntilNextTick { get; set; }
+
+    /// <summary>How long a run may take; by default there is no limit. Then it is cancelled, and has failed.</summary>
+    public TimeSpan? Timeout { get; set; }
+
+    /// <summary>Whether a tick that comes during a run is skipped. By default it waits for the end of the run.</summary>
+    public bool SkipWhileRunning { get; set; }
+
+    /// <summary>The longest random delay of a tick's start; by default zero. The tick keeps its planned instant.</summary>
+    public TimeSpan Jitter { get; set; }
+
+    /// <summary>Whether this replica runs the job; by default true. Other replicas are not affected.</summary>
+    public bool Enabled { get; set; } = true;
+
+    /// <summary>The job's name in the last release. The job continues its ticks, also beside replicas of that release.</summary>
+    public string? FormerName { get; set; }
+
+    /// <summary>How many runs the history keeps; by default 20.</summary>
+    public int HistoryLength { get; set; } = ScheduleState.MaxRuns;
+
+    /// <summary>Whether the history keeps the message of a failed run's exception. By default it keeps only the type.</summary>
+    public bool KeepErrorMessages { get; set; }
+
     string IOptionTable.Title => "a schedule";
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
@@ -45,9 +71,36 @@ public sealed class ScheduleOptions : IOptionTable
         Setting.WholeNumber<long>(Attempts, value => Attempts = int.CreateSaturating(value))
             .Check(attempts => attempts is < 1 or > MaxAttempts ? $"it must be from 1 to {MaxAttempts}" : null),
         Setting.Duration(RetryDelay, value => RetryDelay = value).MustBeDelay(),
+        Setting.Switch(RetryUntilNextTick, value => RetryUntilNextTick = value),
+        Setting.Duration(Timeout, value => Timeout = value)
+            .MustBeBetween(TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(30), "a millisecond and 30 days"),
+        Setting.Switch(SkipWhileRunning, value => SkipWhileRunning = value),
+        Setting.Duration(Jitter, value => Jitter = value).MustBeDelay(),
+        Setting.Switch(Enabled, value => Enabled = value),
+        Setting.Text(FormerName, value => FormerName = value)
+            .Must(name => name is null || FencingToken.IsName(name), "be the name of a job"),
+        Setting.WholeNumber<int>(HistoryLength, value => HistoryLength = value)
+            .Must(length => length is >= ScheduleState.MaxRuns and <= MaxHistory, $"be from {ScheduleState.MaxRuns} to {MaxHistory}"),
+        Setting.Switch(KeepErrorMessages, value => KeepErrorMessages = value),
     ];
 
     string IOptionTable.Subject(string election) => $"Job '{election}'";
+
+    internal ScheduleOptions Copy() => (ScheduleOptions)MemberwiseClone();
+
+    /// <summary>The options must be valid. Jobs with equal options can share the result.</summary>
+    internal SchedulePlan ToPlan(LeaderElectionOptions candidate)
+    {
+        Timetable ticks = Timetable.Parse(Expression, Timetable.FindZone(TimeZone, out _)!, out _)!;
+        return new SchedulePlan(
+            ticks.Expression,
+            ticks.TimeZone,
+            ticks.NextAfter,
+            (MissedPolicy)Missed,
+            (long)ScheduleRunner.GraceOf(candidate).TotalMilliseconds,
+            Attempts,
+            (long)RetryDelay.TotalMilliseconds);
+    }
 
     private string? ExpressionProblem()
     {

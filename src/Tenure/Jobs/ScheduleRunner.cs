@@ -29,31 +29,34 @@ internal sealed class ScheduleRunner
     private readonly ScheduleDocument _record;
     private readonly ScheduleJournal _journal;
 
-    /// <summary>The last run that has ended. It outlasts its leadership, because its result may not be stored yet.</summary>
-    private RunState? _ended;
-
     /// <param name="election">The job's candidate.</param>
     /// <param name="options">Valid options.</param>
     /// <param name="clock">The clock of the ticks. Leases and timeouts follow the election's clock.</param>
     /// <param name="logger">Receives the job's events; by default the candidate's logger does.</param>
+    /// <param name="plan">The plan of these options, if the caller has one.</param>
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
-    public ScheduleRunner(LeaderElection election, ScheduleOptions options, TimeProvider clock, ILogger? logger = null)
+    public ScheduleRunner(
+        LeaderElection election, ScheduleOptions options, TimeProvider clock, ILogger? logger = null, SchedulePlan? plan = null)
     {
         _election = election;
         _clock = clock;
         _journal = new ScheduleJournal(election, clock, logger ?? election.Logger);
         election.Health.SetMonitor(_journal.Monitor);
         _record = new ScheduleDocument(election);
-        Timetable ticks = Timetable.Parse(options.Expression, Timetable.FindZone(options.TimeZone, out _)!, out _)!;
-        _plan = new SchedulePlan(
-            ticks.Expression,
-            ticks.TimeZone,
-            ticks.NextAfter,
-            (MissedPolicy)options.Missed,
-            (long)GraceOf(election.Options).TotalMilliseconds,
-            options.Attempts,
-            (long)options.RetryDelay.TotalMilliseconds);
+        _plan = plan ?? options.ToPlan(election.Options) with { Election = election.Name };
     }
+
+    /// <summary>Called with each state that the leader has read or written, before its next step. It must not block.</summary>
+    public Action<ScheduleState?>? Observed { get; init; }
+
+    /// <summary>Makes the runner return before its next start. Unlike a stop, it never limits a run.</summary>
+    public CancellationToken Yielding { get; init; }
+
+    /// <inheritdoc cref="Tick.ScheduleName"/>
+    public string? ScheduleName { get; init; }
+
+    /// <summary>The last run that has ended. It outlasts its leadership, because its result may not be stored yet.</summary>
+    public RunState? LastEnded { get; set; }
 
     private long Now => Timetable.Now(_clock);
 
@@ -68,7 +71,7 @@ internal sealed class ScheduleRunner
     public async Task RunAsync(Leadership leadership, TickWork work, CancellationToken stopping)
     {
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(stopping, leadership.Lost);
-        JobScheduler scheduler = new(_plan, leadership.Token.Number, leadership.Token.Holder, _ended);
+        JobScheduler scheduler = new(_plan, leadership.Token.Number, leadership.Token.Holder, LastEnded);
         Versioned<ScheduleState?>? seen = null;
         Exception? refusal = null;
         while (true)
@@ -110,6 +113,7 @@ internal sealed class ScheduleRunner
                 {
                     seen ??= await _record.ReadAsync(givenUp.Token);
                     _journal.Observed(seen.State, leadership.Token.Number);
+                    Observed?.Invoke(seen.State);
                     ScheduleStep step = scheduler.Decide(seen.State, Now, PhaseOf(leadership, stop));
                     if (step is not ScheduleStep.Write(ScheduleState state))
                     {
@@ -139,7 +143,11 @@ internal sealed class ScheduleRunner
     private async Task<Exception?> RunTickAsync(
         JobScheduler scheduler, RunState run, Leadership leadership, TickWork work, CancellationToken stop)
     {
-        Tick tick = new(_election.Name, DateTimeOffset.FromUnixTimeMilliseconds(run.Tick), run.Attempt);
+        Tick tick = new(_election.Name, DateTimeOffset.FromUnixTimeMilliseconds(run.Tick), run.Attempt)
+        {
+            IsManual = run.IsManual,
+            ScheduleName = ScheduleName,
+        };
         TimeSpan drainTimeout = _election.Options.DrainTimeout;
 
         // A run may finish before a resignation, because by default nobody would repeat it.
@@ -158,8 +166,8 @@ internal sealed class ScheduleRunner
             _ => RunStatus.Interrupted,
         };
         string? error = status == RunStatus.Failed ? RunFailedException.Describe(outcome.Thrown!) : null;
-        _ended = scheduler.Ended(run, status, error, Now);
-        _journal.Ended(scope, _ended, outcome.Thrown, isRepeated: run.Attempt < _plan.Attempts);
+        LastEnded = scheduler.Ended(run, status, error, Now);
+        _journal.Ended(scope, LastEnded, outcome.Thrown, isRepeated: run.Attempt < _plan.Attempts);
         return outcome is WorkOutcome.Refused ? outcome.Thrown : null;
     }
 
@@ -167,20 +175,20 @@ internal sealed class ScheduleRunner
     private static bool IsInterruption(Exception failure, WorkRun run) =>
         failure is RunFailedException { IsInterruption: true } || run.IsCancelled || run.Leadership.Remaining == TimeSpan.Zero;
 
-    private static LeadershipPhase PhaseOf(Leadership leadership, CancellationToken stop)
+    private LeadershipPhase PhaseOf(Leadership leadership, CancellationToken stop)
     {
         if (leadership.Remaining == TimeSpan.Zero) return LeadershipPhase.Lost;
-        return stop.IsCancellationRequested ? LeadershipPhase.Stopping : LeadershipPhase.Leading;
+        return stop.IsCancellationRequested || Yielding.IsCancellationRequested ? LeadershipPhase.Stopping : LeadershipPhase.Leading;
     }
 
     /// <summary>Waits until the instant, the stop or a change of the record. Returns whether the record has changed.</summary>
     private async Task<bool> WaitForChangeAsync(Versioned<ScheduleState?> seen, long? until, CancellationToken stop)
     {
-        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(stop, Yielding);
         Task changed = _record.WaitForChangeAsync(seen.Version, over.Token);
         long end = until ?? long.MaxValue;
         int restarts = 0;
-        for (long now = Now; !changed.IsCompleted && !stop.IsCancellationRequested && now < end; now = Now)
+        for (long now = Now; !changed.IsCompleted && !over.IsCancellationRequested && now < end; now = Now)
         {
             TaskCompletionSource due = new();
             TimeSpan delay = TimeSpan.FromMilliseconds(Math.Min(end, now + MaxWait) - now);

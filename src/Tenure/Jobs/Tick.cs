@@ -28,6 +28,15 @@ public sealed record Tick
     /// <summary>The number of this attempt, from 1: see <see cref="ScheduleOptions.Attempts"/>.</summary>
     public int Attempt { get; }
 
+    /// <summary>Whether an operator has requested this run. It is false for a planned one.</summary>
+    public bool IsManual { get; init; }
+
+    /// <summary>Whether this is a past tick that an operator runs again. Later ticks may have run already.</summary>
+    public bool IsRerun { get; init; }
+
+    /// <summary>In a job of <c>AddForEach</c>, the name that its source has returned, such as the tenant. Otherwise null.</summary>
+    public string? ScheduleName { get; init; }
+
     /// <summary>
     /// The job and the planned instant, such as <c>report/2027-01-31T02:30:00Z</c>. It is the same in every attempt and
     /// on every replica, so it can serve as an idempotency key.

@@ -1,0 +1,14 @@
+namespace Tenure.Jobs;
+
+/// <summary>Creates the candidates of jobs that have no registration of their own.</summary>
+internal static class JobCandidates
+{
+    /// <summary>Creates a candidate at the same service. Its leaderships are routine, so they are logged only as details.</summary>
+    /// <param name="owner">Dispose of it after the result.</param>
+    /// <param name="election">The name of the job's election.</param>
+    public static LeaderElection OpenJob(this LeaderElection owner, string election) =>
+        owner.OpenSibling(new ElectionContext(election, owner.Options, owner.Runtime, new DetailLog(owner.Logger, keepsProblems: true))
+        {
+            Instruments = owner.Context.Instruments,
+        });
+}
