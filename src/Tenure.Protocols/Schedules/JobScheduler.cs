@@ -41,6 +41,9 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// <param name="phase">The state of the leadership.</param>
     public ScheduleStep Decide(ScheduleState? stored, long now, LeadershipPhase phase)
     {
+        // The job is in another election, which this leadership does not cover.
+        if (stored?.AliasOf is not null) return new ScheduleStep.Stop();
+
         // The result is also stored after a loss. If a successor has claimed the job, the run is no longer running.
         if (stored?.Last is { Status: RunStatus.Running } last && _ended?.IsSameRun(last) == true) return Write(Finish(stored, _ended));
         if (phase == LeadershipPhase.Lost) return new ScheduleStep.Stop();

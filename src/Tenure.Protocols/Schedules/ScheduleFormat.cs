@@ -1,5 +1,7 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Unicode;
 
 namespace Tenure.Protocols.Schedules;
 
@@ -24,12 +26,23 @@ internal static class ScheduleFormat
 
     private static ReadOnlySpan<byte> ThisFormat => "schedule 1\n"u8;
 
-    public static byte[] Write(ScheduleState state) =>
-        [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(state, ScheduleJson.Default.ScheduleState)];
+    /// <summary>The name of the job's election follows. Version 0.1.535 refuses this line as a later format.</summary>
+    private static ReadOnlySpan<byte> AliasFormat => "schedule alias 1\n"u8;
+
+    public static byte[] Write(ScheduleState state) => state.AliasOf is { } election
+        ? [.. AliasFormat, .. Encoding.UTF8.GetBytes(election)]
+        : [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(state, ScheduleJson.Default.ScheduleState)];
 
     /// <summary>Returns null if the content cannot be used. The problem then continues a sentence about the record.</summary>
     public static ScheduleState? Read(ReadOnlySpan<byte> content, out string problem)
     {
+        if (content.StartsWith(AliasFormat))
+        {
+            problem = "is a damaged alias, and was not changed; delete it, and rename the job again";
+            string election = Encoding.UTF8.GetString(content[AliasFormat.Length..]);
+            return Utf8.IsValid(content) && IsName(election) ? ScheduleState.PointerTo(election) : null;
+        }
+
         problem = !content.StartsWith(AnyFormat) ? "is not the record of a schedule, and was not changed; use another name for the job"
             : !content.StartsWith(ThisFormat) ? "has a format that this version does not know, and was not changed; upgrade Tenure"
             : "is damaged, and was not changed; restore it, or delete it to count the ticks from now";
@@ -54,20 +67,20 @@ internal static class ScheduleFormat
         && IsInstant(state.Cursor) && IsInstant(state.Next) && IsInstant(state.RetryAt) && IsInstant(state.ResumedAt)
         && IsInstant(state.SucceededAt) && state.Runs.Count <= ScheduleState.MaxRuns && state.Runs.All(IsValid)
         && (state.RetryAt is null || state.Last is { Status: RunStatus.Failed or RunStatus.Interrupted })
-        && IsName(state.Set) && IsName(state.Name) && IsName(state.AliasOf) && (state.Rival is null || IsValid(state.Rival));
+        && IsName(state.Set) && IsName(state.Name) && (state.Rival is null || IsValid(state.Rival));
 
     private static bool IsValid(RivalState rival) =>
         IsText(rival.Expression) && IsText(rival.TimeZone) && IsName(rival.Set) && IsName(rival.Runner) && IsInstant(rival.At);
 
     private static bool IsName(string? name) => name is null || (!string.IsNullOrWhiteSpace(name) && IsText(name, MaxRunnerLength));
 
-    private static bool IsValid(RunState? run) =>
+    public static bool IsValid(RunState? run) =>
         run is { Attempt: > 0 and < int.MaxValue } && Enum.IsDefined(run.Status) && IsText(run.Runner, MaxRunnerLength)
         && IsText(run.Error ?? "") && IsInstant(run.Tick) && IsInstant(run.Started) && IsInstant(run.Ended);
 
     private static bool IsInstant(long? instant) => instant is null or >= 0 and <= MaxInstant + (2 * TimeSpan.MillisecondsPerDay);
 
-    private static bool IsText(string text, int maxLength = MaxTextLength) => text.Length <= maxLength && !text.Any(char.IsControl);
+    public static bool IsText(string text, int maxLength = MaxTextLength) => text.Length <= maxLength && !text.Any(char.IsControl);
 }
 
 [JsonSourceGenerationOptions(
@@ -77,4 +90,5 @@ internal static class ScheduleFormat
     AllowDuplicateProperties = false,
     UseStringEnumConverter = true)]
 [JsonSerializable(typeof(ScheduleState))]
+[JsonSerializable(typeof(HistoryPage))]
 internal sealed partial class ScheduleJson : JsonSerializerContext;

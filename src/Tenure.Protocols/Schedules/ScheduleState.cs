@@ -42,7 +42,7 @@ internal sealed record ScheduleState(
     public string? Name { get; init; }
 
     /// <summary>If this record is only the new name of a job: the election that has the job's record.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonIgnore]
     public string? AliasOf { get; init; }
 
     /// <summary>Whether lists leave the job out. A replica that has the job adds it again.</summary>
@@ -59,6 +59,18 @@ internal sealed record ScheduleState(
     /// <summary>When the next attempt or tick is due; null if a pause holds it back.</summary>
     [JsonIgnore]
     public long? NextStart => IsPaused && !(RetryAt is not null && Last is { IsManual: true }) ? null : RetryAt ?? Next;
+
+    /// <summary>The record of an alias. Only <see cref="AliasOf"/> is stored.</summary>
+    public static ScheduleState PointerTo(string election) => new(
+        Expression: "", TimeZone: "", Token: 0, Cursor: 0, Next: null, Skipped: 0, RetryAt: null,
+        IsPaused: true, ResumedAt: null, IsRequested: false, Runs: [])
+    {
+        AliasOf = election,
+    };
+
+    public ScheduleState Rename(string name) => Name == name ? this : this with { Name = name };
+
+    public ScheduleState Remove() => IsRemoved ? this : this with { IsRemoved = true, IsRequested = false };
 
     public ScheduleState Pause() => IsPaused ? this : this with { IsPaused = true };
 

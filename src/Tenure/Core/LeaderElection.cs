@@ -51,6 +51,9 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
 
     internal ElectionJournal Journal { get; }
 
+    /// <summary>Whether <see cref="OpenSibling"/> works.</summary>
+    internal bool HasSiblings => _connect is not null;
+
     /// <summary>The warm-up for a fast takeover on a backend that has none of its own.</summary>
     internal Func<Task>? DefaultWarmUp { get; init; }
 
@@ -101,7 +104,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     public IVersionedObject OpenRecord(string key)
     {
         ServiceRecord.ThrowIfNotKey(key);
-        return new ServiceRecord(Context, Backend.OpenRecord(key), _disposed.Token);
+        return new ServiceRecord(Context, Backend.OpenRecord(key), _disposed.Token) { Owner = this };
     }
 
     /// <inheritdoc cref="IElectionBackend.GetLivingLeaderAsync"/>

@@ -10,8 +10,12 @@ public sealed class JobStatus
     internal JobStatus(string job, ScheduleState state)
     {
         State = state;
+        Election = job;
         Runs = [.. state.Runs.Select(run => new JobRun(job, run))];
     }
+
+    /// <summary>The job's newest name.</summary>
+    public string Name => State.Name ?? Election;
 
     /// <summary>The schedule of the present or last leader.</summary>
     public string Expression => State.Expression;
@@ -38,6 +42,9 @@ public sealed class JobStatus
     public IReadOnlyList<JobRun> Runs { get; }
 
     internal ScheduleState State { get; }
+
+    /// <summary>The name of the job's election, which a rename does not change.</summary>
+    internal string Election { get; }
 
     /// <summary>Until a leader has seen the end of a pause, the record still has the first tick of the pause.</summary>
     private long? First => IsPaused ? null : State.Next <= State.ResumedAt ? Parse()?.NextAfter(State.ResumedAt.Value) : State.Next;
@@ -87,6 +94,12 @@ public sealed class JobRun
 
     /// <summary>The type of a failed run's exception, or a command's exit code. The runner's log has the details.</summary>
     public string? Error => _run.Error;
+
+    /// <summary>
+    /// The messages of a failed run's exception and of its inner exceptions, in one line. Only
+    /// <see cref="ScheduledJob.GetHistoryAsync"/> returns them, and only with <see cref="ScheduleOptions.KeepErrorMessages"/>.
+    /// </summary>
+    public string? ErrorMessage { get; internal init; }
 }
 
 /// <summary>How a run of a job ended.</summary>

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
@@ -54,7 +55,12 @@ internal sealed record JobWork : LeaderWork
 
     private static void AddServices(IServiceCollection services, string name)
     {
-        services.AddKeyedSingleton(name, (provider, _) => new ScheduledJob(provider.Election(name), ClockOf(provider, name)));
+        services.AddKeyedSingleton(name, (provider, _) =>
+        {
+            LeaderElection election = provider.Election(name);
+            SchedulePlan plan = provider.OptionsOf<ScheduleOptions>(name).ToPlan(election.Options) with { Election = name };
+            return new ScheduledJob(election, name, ClockOf(provider, name), () => plan);
+        });
         services.TryAddSingleton(provider => AmbiguousService.Single<ScheduledJob>(provider, "jobs", job => job.Name));
         services.AddKeyedSingleton(name, (provider, _) =>
         {

@@ -9,9 +9,13 @@ internal sealed class ScheduleDocument(ILeaderElection election)
 {
     protected override ScheduleState? Missing => null;
 
-    protected override ScheduleState Parse(ReadOnlySpan<byte> content) =>
-        ScheduleFormat.Read(content, out string problem)
-        ?? throw new LeaderElectionException($"Job '{election.Name}': {Name} {problem}", isTransient: false);
+    protected override ScheduleState? Parse(ReadOnlySpan<byte> content)
+    {
+        ScheduleState state = ScheduleFormat.Read(content, out string problem)
+            ?? throw new LeaderElectionException($"Job '{election.Name}': {Name} {problem}", isTransient: false);
+        // A record cannot be deleted, so a pointer to itself stands for a free name.
+        return state.AliasOf == election.Name ? null : state;
+    }
 
     protected override byte[] Serialize(ScheduleState? state) => ScheduleFormat.Write(state!);
 }

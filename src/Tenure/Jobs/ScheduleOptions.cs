@@ -7,7 +7,7 @@ namespace Tenure;
 public sealed class ScheduleOptions : IOptionTable
 {
     internal const int MaxAttempts = 1000;
-    internal const int MaxHistory = 1000;
+    internal const int MaxHistory = HistoryPage.MaxLength;
 
     /// <summary>
     /// The schedule: a cron expression with five fields, or six if seconds come first; a name such as <c>@daily</c>; or a

@@ -4,20 +4,18 @@ using Tenure.Jobs;
 namespace Tenure;
 
 /// <summary>
-/// Shows and controls a job of <c>RunOnSchedule</c>, from any process that can reach its election. The container offers
-/// it with the election's name as its key, and also without a key if there is only one job.
+/// Shows and controls a job, from any process that can reach its election. The container offers a job of
+/// <c>RunOnSchedule</c> with the election's name as its key, and also without a key if there is only one.
 /// </summary>
 /// <remarks>
 /// The methods throw <see cref="LeaderElectionException"/> if the service cannot be reached. Those that change the job
-/// also throw it if no replica has led the job yet.
+/// also throw it if no replica has stored the job yet, unless this host has registered it.
 /// </remarks>
 public sealed class ScheduledJob
 {
-    /// <summary>A job that runs without a break writes twice for each tick, so a few conflicts are normal.</summary>
-    private const int MaxAttempts = 50;
-
-    private readonly ScheduleDocument _record;
+    private readonly ILeaderElection _owner;
     private readonly TimeProvider _clock;
+    private readonly Func<SchedulePlan?>? _registered;
 
     /// <summary>Opens the job of an election. It sends nothing yet, and needs no campaign.</summary>
     /// <param name="election">The job's election.</param>
@@ -26,19 +24,49 @@ public sealed class ScheduledJob
     public ScheduledJob(ILeaderElection election, TimeProvider? timeProvider = null)
     {
         ArgumentNullException.ThrowIfNull(election);
-        (Name, _record, _clock) = (election.Name, new ScheduleDocument(election), timeProvider ?? TimeProvider.System);
+        _ = election.OpenRecord(ScheduleFormat.Key);
+        Name = election.Name;
+        _owner = election;
+        _clock = timeProvider ?? TimeProvider.System;
     }
 
-    /// <summary>The name of the job and its election.</summary>
+    /// <param name="owner">Any election at the job's service.</param>
+    /// <param name="name">Any name of the job.</param>
+    /// <param name="clock">The clock of the job's ticks.</param>
+    /// <param name="registered">Returns this host's plan, if it has the job. Until a renamed job's election is known,
+    /// the plan's election must be the former name.</param>
+    internal ScheduledJob(LeaderElection owner, string name, TimeProvider clock, Func<SchedulePlan?>? registered = null)
+    {
+        Name = name;
+        _owner = owner;
+        _clock = clock;
+        _registered = registered;
+    }
+
+    /// <summary>The name with which the job was opened. It is that of its election, unless the job was renamed.</summary>
     public string Name { get; }
 
     private long Now => Timetable.Now(_clock);
 
-    /// <summary>Returns the next tick and the last runs, or null if no replica has led the job yet.</summary>
+    /// <summary>Returns the next tick and the last runs, or null if the job is not stored yet, or was removed.</summary>
     public async Task<JobStatus?> GetStatusAsync(CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        return (await _record.ReadAsync(cancellationToken)).State is { } state ? new JobStatus(Name, state) : null;
+        using JobHandle job = await ReadAsync(cancellationToken);
+        return job.State is { IsRemoved: false } state ? new JobStatus(job.Name, state) : null;
+    }
+
+    /// <summary>
+    /// Returns up to <see cref="ScheduleOptions.HistoryLength"/> runs, the newest first, with their error messages if
+    /// the job keeps them. The list is empty if the job is not stored yet, or was removed.
+    /// </summary>
+    public async Task<IReadOnlyList<JobRun>> GetHistoryAsync(CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        using JobHandle job = await ReadAsync(cancellationToken);
+        if (job.State is not { IsRemoved: false } state) return [];
+        IEnumerable<HistoryEntry> entries = await new JobHistory(job.Election).ReadAsync(state, cancellationToken);
+        return [.. entries.Select(entry => new JobRun(job.Name, entry.Run) { ErrorMessage = entry.Message })];
     }
 
     /// <summary>
@@ -59,23 +87,66 @@ public sealed class ScheduledJob
     /// </summary>
     public Task ResetAsync(CancellationToken cancellationToken = default) => ChangeAsync(state => state.Reset(Now), cancellationToken);
 
+    /// <summary>
+    /// Gives the job a new name. The old one keeps working, so replicas with either name share the job's ticks. The job
+    /// keeps its election, its fence and the <see cref="Tick.Id"/> of its ticks.
+    /// </summary>
+    /// <exception cref="ArgumentException">The text cannot be a name.</exception>
+    /// <exception cref="LeaderElectionException">Another job has or had that name.</exception>
+    public async Task RenameAsync(string newName, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        FencingToken.ThrowIfNotName(newName, nameof(newName));
+        // An alias cannot be taken back, so none is written for a job that does not exist.
+        await ChangeAsync(state => state, cancellationToken);
+        using JobHandle job = await JobAlias.OpenAsync(_owner, newName, formerName: Name, cancellationToken);
+        await job.ChangeAsync(state => state?.Rename(newName), cancellationToken);
+    }
+
+    /// <summary>
+    /// Removes a job whose code is gone from all lists, and clears its history. A replica that still has the job adds
+    /// it again, and no tick starts twice.
+    /// </summary>
+    /// <exception cref="LeaderElectionException">This host has the job, or a replica leads it.</exception>
+    public async Task RemoveAsync(CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        if (_registered?.Invoke() is not null) throw InUse("this application has registered it");
+        using JobHandle job = await ReadAsync(cancellationToken);
+        if (job.State is null) throw NotFound();
+        if (await job.GetLivingLeaderAsync(cancellationToken) is { } leader) throw InUse($"'{leader.CandidateId}' leads it");
+
+        // In this order, a replica that sees the mark and adds the job again has the last word in the catalog.
+        await job.UseCatalogAsync(catalog => catalog.RemoveAsync([job.Name], cancellationToken));
+        await job.ChangeAsync(state => state?.Remove(), cancellationToken);
+        await new JobHistory(job.Election).ClearAsync(cancellationToken);
+    }
+
+    private Task<JobHandle> ReadAsync(CancellationToken cancellationToken) =>
+        JobAlias.OpenAsync(_owner, Name, formerName: null, cancellationToken);
+
     private async Task ChangeAsync(Func<ScheduleState, ScheduleState> change, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        int attempts = 0;
-        await _record.UpdateAsync(Next, cancellationToken);
+        SchedulePlan? plan = _registered?.Invoke();
+        string? formerName = plan?.Election == Name ? null : plan?.Election;
+        using JobHandle job = await JobAlias.OpenAsync(_owner, Name, formerName, cancellationToken);
+        await job.ChangeAsync(stored => change(Existing(stored)), cancellationToken);
 
-        ScheduleState? Next(Versioned<ScheduleState?> seen)
+        ScheduleState Existing(ScheduleState? stored)
         {
-            if (++attempts > MaxAttempts) throw KeepsChanging();
-            ScheduleState changed = change(seen.State ?? throw NotFound());
-            return ReferenceEquals(changed, seen.State) ? null : changed;
+            if (plan is null) return stored is { IsRemoved: false } ? stored : throw NotFound();
+            if (stored is null) return JobScheduler.Initial(plan, remembered: null, Now);
+            // Version 0.1.535 drops the set when it writes.
+            return stored.Set is null && plan.Set is not null ? stored with { Set = plan.Set } : stored;
         }
     }
 
-    private LeaderElectionException NotFound() =>
-        new($"Job '{Name}' does not exist: no replica has led it yet. Check the name, and start a replica", isTransient: false);
+    private LeaderElectionException NotFound() => new(
+        $"Job '{Name}' does not exist: no replica has led it yet, or it was removed. Check the name, and start a replica",
+        isTransient: false);
 
-    private LeaderElectionException KeepsChanging() =>
-        new($"Job '{Name}': its record changed during each of {MaxAttempts} attempts", isTransient: true);
+    private LeaderElectionException InUse(string reason) => new(
+        $"Job '{Name}' cannot be removed, because {reason}. Deploy all replicas without the job first, or pause it",
+        isTransient: false);
 }

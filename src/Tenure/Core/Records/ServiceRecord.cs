@@ -21,6 +21,9 @@ internal sealed class ServiceRecord(ElectionContext context, IVersionedObject st
 
     public ElectionRuntime Runtime => context.Runtime;
 
+    /// <summary>The candidate that has opened the record, also through a decorator.</summary>
+    public LeaderElection? Owner { get; init; }
+
     /// <summary>How often a wait reads the record, in case a notification is lost.</summary>
     private TimeSpan ReadInterval => context.Options.LeaseDuration;
 

@@ -1,0 +1,75 @@
+using Tenure.Protocols.Schedules;
+using Tenure.Records;
+
+namespace Tenure.Jobs;
+
+/// <summary>The records with a job's older runs and error messages. No guarantee depends on them.</summary>
+/// <remarks>The methods throw <see cref="LeaderElectionException"/> if a request fails.</remarks>
+internal sealed class JobHistory(ILeaderElection election)
+{
+    private const int MaxConcurrentReads = 8;
+
+    private readonly PageDocument _head = new(election, HistoryFormat.HeadKey);
+
+    /// <summary>Returns the runs of the job's record and of the history, the newest first.</summary>
+    public async Task<IEnumerable<HistoryEntry>> ReadAsync(ScheduleState job, CancellationToken cancellationToken)
+    {
+        HistoryPage head = (await _head.ReadAsync(cancellationToken)).State;
+        List<HistoryEntry> stored = [.. head.Entries];
+        foreach (int[] numbers in head.Pages.Chunk(MaxConcurrentReads))
+        {
+            var pages = await Task.WhenAll(numbers.Select(number => Page(number).ReadAsync(cancellationToken)));
+            stored.AddRange(pages.SelectMany(page => page.State.Entries));
+        }
+
+        // Runs that have ended since the job's record was read would appear among the old ones.
+        int newer = stored.FindIndex(entry => job.Runs.Any(entry.Run.IsSameRun));
+        return HistoryPage.Merge(job.Runs, stored[Math.Max(newer, 0)..]).Take(head.Length);
+    }
+
+    /// <summary>Adds a run, and those before it that the history lacks: see <see cref="HistoryPage.Add"/>.</summary>
+    public Task AddAsync(
+        HistoryEntry ended, IReadOnlyList<RunState> earlier, int length, CancellationToken cancellationToken)
+    {
+        return _head.UpdateAsync(seen => NextHeadAsync(seen.State), cancellationToken);
+
+        async Task<HistoryPage?> NextHeadAsync(HistoryPage head)
+        {
+            HistoryEntry[] entries = head.Add(ended, earlier);
+            if (entries.Length <= HistoryPage.MaxEntries) return new HistoryPage(entries, length, head.Pages);
+
+            int[] pages = head.AddPage(length);
+            HistoryPage full = HistoryPage.Empty with { Entries = entries[^HistoryPage.MaxEntries..] };
+            await Page(pages[0]).UpdateAsync(_ => full, cancellationToken);
+            foreach (int dropped in head.Pages.Except(pages)) await Page(dropped).ClearAsync(cancellationToken);
+            return new HistoryPage(entries[..^HistoryPage.MaxEntries], length, pages);
+        }
+    }
+
+    public async Task ClearAsync(CancellationToken cancellationToken)
+    {
+        HistoryPage head = (await _head.ReadAsync(cancellationToken)).State;
+        foreach (int number in head.Pages) await Page(number).ClearAsync(cancellationToken);
+        await _head.ClearAsync(cancellationToken);
+    }
+
+    private PageDocument Page(int number) => new(election, HistoryFormat.PageKey(number));
+
+    private sealed class PageDocument(ILeaderElection election, string key)
+        : Document<HistoryPage>(election.OpenRecord(key))
+    {
+        protected override HistoryPage Missing => HistoryPage.Empty;
+
+        /// <summary>A record cannot be deleted.</summary>
+        public Task ClearAsync(CancellationToken cancellationToken) =>
+            UpdateAsync(seen => seen.State.Entries.Count > 0 ? HistoryPage.Empty : null, cancellationToken);
+
+        protected override HistoryPage Parse(ReadOnlySpan<byte> content) =>
+            HistoryFormat.Read(content) ?? throw new LeaderElectionException(
+                $"Job '{election.Name}': {Name} is not a history that this version can read, and was not changed; "
+                + "upgrade Tenure, or delete the record",
+                isTransient: false);
+
+        protected override byte[] Serialize(HistoryPage state) => HistoryFormat.Write(state);
+    }
+}

@@ -1,0 +1,113 @@
+using Tenure.Protocols.Schedules;
+using Tenure.Records;
+
+namespace Tenure.Jobs;
+
+/// <summary>A job's record as it was read by somebody who does not lead the job. It lasts for one operation.</summary>
+internal sealed class JobHandle : IDisposable
+{
+    /// <summary>A job that runs without a break writes twice for each tick, so a few conflicts are normal.</summary>
+    private const int MaxAttempts = 50;
+
+    private readonly ILeaderElection _owner;
+    private readonly LeaderElection? _sibling;
+    private Versioned<ScheduleState?> _seen = new(State: null, Version: null);
+
+    private JobHandle(ILeaderElection owner, string election)
+    {
+        _owner = owner;
+        _sibling = election == owner.Name ? null : OpenSibling(election);
+    }
+
+    public ILeaderElection Election => _sibling ?? _owner;
+
+    public string Name => Election.Name;
+
+    /// <summary>The record as it was last read or written; null if it does not exist.</summary>
+    public ScheduleState? State => _seen.State;
+
+    private ScheduleDocument Record => field ??= new(Election);
+
+    /// <summary>Reads the record of exactly this election, which may be an alias.</summary>
+    /// <param name="owner">Any election at the job's service.</param>
+    /// <param name="election">The name of the election.</param>
+    /// <param name="cancellationToken">Ends the request.</param>
+    public static async Task<JobHandle> OpenAsync(
+        ILeaderElection owner, string election, CancellationToken cancellationToken)
+    {
+        JobHandle job = new(owner, election);
+        try
+        {
+            job._seen = await job.Record.ReadAsync(cancellationToken);
+            return job;
+        }
+        catch
+        {
+            job.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Returns false if the record has changed since it was read.</summary>
+    public async Task<bool> TryWriteAsync(ScheduleState state, CancellationToken cancellationToken)
+    {
+        if (await Record.TryWriteAsync(state, _seen.Version, cancellationToken) is not { } written) return false;
+        _seen = written;
+        return true;
+    }
+
+    /// <summary>Changes the record, and announces the change to the job's set.</summary>
+    /// <param name="change">Returns the next state, or its argument to write nothing.</param>
+    /// <param name="cancellationToken">Ends the requests.</param>
+    public async Task ChangeAsync(Func<ScheduleState?, ScheduleState?> change, CancellationToken cancellationToken)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            ScheduleState? next = change(State);
+            if (ReferenceEquals(next, State) || await TryWriteAsync(next!, cancellationToken)) break;
+            if (attempt == MaxAttempts) throw Retry($"its record changed during each of {MaxAttempts} attempts");
+            _seen = await Record.ReadAsync(cancellationToken);
+            if (State?.AliasOf is not null) throw Retry("it was renamed during the change; try again");
+        }
+
+        try
+        {
+            // This is also done without a write, because the caller may repeat a change whose announcement has failed.
+            await UseCatalogAsync(catalog => catalog.AnnounceAsync([Name], cancellationToken));
+        }
+        catch (LeaderElectionException exception)
+        {
+            throw new LeaderElectionException(
+                $"Job '{Name}': the change is stored, but its replicas may notice it late: {exception.Message}",
+                exception.IsTransient,
+                exception);
+        }
+    }
+
+    /// <summary>Does nothing if the job is in no set.</summary>
+    public async Task UseCatalogAsync(Func<JobCatalog, Task> use)
+    {
+        if (State?.Set is not { } set) return;
+        using LeaderElection election = OpenSibling(set);
+        await use(new JobCatalog(election));
+    }
+
+    /// <summary>Leaves out a leader that has died, which some stores show until the next campaign.</summary>
+    public Task<LeaderInfo?> GetLivingLeaderAsync(CancellationToken cancellationToken) =>
+        CandidateOf(Election)?.GetLivingLeaderAsync(cancellationToken)
+        ?? Election.GetLeaderAsync(cancellationToken).AsTask();
+
+    public void Dispose() => _sibling?.Dispose();
+
+    /// <summary>The election may be a decorator, the container's or the application's.</summary>
+    private static LeaderElection? CandidateOf(ILeaderElection election) =>
+        election as LeaderElection ?? (election.OpenRecord(ScheduleFormat.Key) as ServiceRecord)?.Owner;
+
+    private LeaderElection OpenSibling(string election) => CandidateOf(_owner) is { HasSiblings: true } candidate
+        ? candidate.OpenJob(election)
+        : throw new LeaderElectionException(
+            $"Job '{_owner.Name}' needs the election '{election}', but its backend can open no other election",
+            isTransient: false);
+
+    private LeaderElectionException Retry(string reason) => new($"Job '{Name}': {reason}", isTransient: true);
+}
