@@ -103,7 +103,8 @@ internal sealed record JobView(string Job, JobStatus Status, LeaderInfo? Leader,
     private static string NameOf(RunResult result) => result.ToString().ToLowerInvariant();
 
     private static string Local(DateTimeOffset tick, TimeZoneInfo zone) =>
-        TimeZoneInfo.ConvertTime(tick, zone).ToString("ddd yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
+        tick.ToOffset(TimeSpan.FromMinutes(ZoneFile.OffsetsOf(zone)(tick.ToUnixTimeMilliseconds()) / TimeSpan.MillisecondsPerMinute))
+            .ToString("ddd yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
 
     private static string Length(TimeSpan length) => length switch
     {

@@ -10,8 +10,9 @@ public sealed class ScheduleOptions : IOptionTable
     internal const int MaxHistory = HistoryPage.MaxLength;
 
     /// <summary>
-    /// The schedule: a cron expression with five fields, or six if seconds come first; a name such as <c>@daily</c>; or a
-    /// fixed interval such as <c>@every 90s</c>.
+    /// The schedule: a cron expression with five fields, or six if seconds come first; a name such as <c>@daily</c>; an
+    /// interval such as <c>@every 90s</c> or <c>@every 14d from 2027-01-08T09:00</c>; or <c>@never</c>. Semicolons
+    /// separate several.
     /// </summary>
     public string Expression { get; set; } = "";
 

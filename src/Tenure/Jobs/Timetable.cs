@@ -14,8 +14,10 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
 {
     public const string Utc = "UTC";
 
-    private const string Every = "@every";
-    private const int MaxIntervalDays = 366;
+    private const string Every = Intervals.Every;
+
+    /// <summary>What Hangfire's <c>Cron.Never()</c> returns.</summary>
+    private const string NeverOfHangfire = "0 0 31 2 *";
 
     /// <summary>The calendar has every combination of date and weekday in the centuries after this day.</summary>
     private static readonly DateTimeOffset AnyStart = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -61,11 +63,8 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
         try
         {
             problem = "";
-            if (text.Length > ScheduleFormat.MaxTextLength)
-                throw new FormatException($"must have at most {ScheduleFormat.MaxTextLength} characters");
-            return text.Split(' ')[0].Equals(Every, StringComparison.OrdinalIgnoreCase)
-                ? ParseInterval(text[Every.Length..].Trim())
-                : ParseCron(text.StartsWith('@') ? text.ToLowerInvariant() : text, zone);
+            CheckLength(text);
+            return Union([.. text.Split(';', StringSplitOptions.TrimEntries).Select(part => ParseOne(part, zone))]);
         }
         catch (FormatException exception)
         {
@@ -74,18 +73,28 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
         }
     }
 
-    /// <summary>The ticks are multiples of the interval in Unix time, so they are the same on every replica.</summary>
-    private static Timetable ParseInterval(string text)
+    /// <summary>An instant that several expressions have is one tick.</summary>
+    private static Timetable Union(Timetable[] parts)
     {
-        TimeSpan interval = TimeSpan.FromDays((int)Number("d"), (int)Number("h"), Number("m"), Number("s"));
-        if (interval < TimeSpan.FromSeconds(1) || interval.TotalDays > MaxIntervalDays || interval.Ticks % TimeSpan.TicksPerSecond != 0)
-            throw new FormatException($"needs an interval of whole seconds from 1s to {MaxIntervalDays}d, such as 90s, 5m or 1h30m");
-        long length = (long)interval.TotalMilliseconds;
-        return new(ExpressionOf(interval), Utc, after => after < End ? ((after / length) + 1) * length : null);
+        Func<long, long?> next = parts is [var only] ? only.NextAfter : after => parts.Min(part => part.NextAfter(after));
+        string text = string.Join("; ", parts.Select(part => part.Expression));
+        CheckLength(text);
+        string zone = parts.Select(part => part.TimeZone).FirstOrDefault(id => id != Utc, Utc);
+        return new(text, zone, after => after < End ? next(after) : null);
+    }
 
-        long Number(string group) => Units().Match(text).Groups[group] is { Success: true } digits
-            ? long.Parse(digits.ValueSpan, CultureInfo.InvariantCulture)
-            : 0;
+    private static void CheckLength(string text)
+    {
+        if (text.Length > ScheduleFormat.MaxTextLength)
+            throw new FormatException($"must have at most {ScheduleFormat.MaxTextLength} characters");
+    }
+
+    private static Timetable ParseOne(string text, TimeZoneInfo zone)
+    {
+        string[] words = text.Split(' ');
+        if (words[0].Equals(Every, StringComparison.OrdinalIgnoreCase)) return Intervals.Parse(words[1..], zone);
+        if (text.StartsWith('@')) text = text.ToLowerInvariant();
+        return text is Schedule.Never or NeverOfHangfire ? new(Schedule.Never, Utc, _ => null) : ParseCron(text, zone);
     }
 
     private static Timetable ParseCron(string text, TimeZoneInfo zone)
@@ -96,7 +105,8 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
         try
         {
             CronFormat format = fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
-            cron = CronExpression.Parse(LongName().Replace(string.Join(' ', WithoutFullSteps(fields)), Abbreviate), format);
+            string plain = LongName().Replace(string.Join(' ', WithoutFullSteps(fields)), Abbreviate);
+            cron = CronExpression.Parse(RangeFromSunday().Replace(plain, "0"), format);
         }
         catch (MissingSeedException)
         {
@@ -107,10 +117,11 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
             throw new FormatException($"is not a valid cron expression: {exception.Message.Split(". ", 2)[^1]}");
         }
 
-        if (NextMatch(AnyStart.ToUnixTimeMilliseconds()) is null) throw new FormatException("never comes: no month has such a day");
+        if (NextMatch(AnyStart.ToUnixTimeMilliseconds()) is null)
+            throw new FormatException($"never comes: no month has such a day; for a job that runs only by hand, write {Schedule.Never}");
         string[] times = (text.StartsWith('@') ? cron.ToString().Split(' ') : fields)[..^3];
-        ZonedTicks ticks = new(NextMatch, zone, repeats: times.Any(field => field.AsSpan().ContainsAny("*-/")));
-        return new(text, zone.Id, after => after < End ? ticks.NextAfter(after) : null);
+        ZonedTicks ticks = new(NextMatch, ZoneFile.OffsetsOf(zone), repeats: times.Any(field => field.AsSpan().ContainsAny("*-/")));
+        return new(text, zone.Id, ticks.NextAfter);
 
         long? NextMatch(long time) =>
             cron.GetNextOccurrence(DateTimeOffset.FromUnixTimeMilliseconds(time), TimeZoneInfo.Utc)?.ToUnixTimeMilliseconds();
@@ -143,8 +154,9 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
             + "month and day of the week, without a year",
         [.., not ("*" or "?"), _, not ("*" or "?")] =>
             "has both a day of the month and a day of the week, which schedulers combine differently; set one of them to *",
-        [_, _, _, "?", _, var days] when NumberedDay().IsMatch(days) =>
-            "looks like an expression of Quartz, where Sunday is 1, but in cron Monday is 1; write the day's name, such as MON",
+        [.., "?", _, var days] when NumberedDay().IsMatch(days) =>
+            "looks like an expression of Quartz or EventBridge, where Sunday is 1, but in cron Monday is 1; "
+            + "write the day's name, such as MON",
         _ => null,
     };
 
@@ -152,10 +164,9 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
 
     private static string Quote(string? text) => $"'{OneLine.Of(text is { Length: > 80 } ? $"{text[..80]}…" : text ?? "")}'";
 
-    /// <summary>The second form is that of a <see cref="TimeSpan"/>, whose own parser reads 24:00:00 as 24 days.</summary>
-    [GeneratedRegex(@"^(?:(?<d>[0-9]{1,6})d)?(?:(?<h>[0-9]{1,6})h)?(?:(?<m>[0-9]{1,8})m)?(?:(?<s>[0-9]{1,9})s)?\z"
-        + @"|^(?:(?<d>[0-9]{1,6})\.)?(?<h>[0-9]{1,6}):(?<m>[0-5][0-9]):(?<s>[0-5][0-9])\z")]
-    private static partial Regex Units();
+    /// <summary>The 7 of <c>7-3/2</c> in the last field. Cronos leaves out the Sunday, unless it is written as 0.</summary>
+    [GeneratedRegex(@"(?<=[ ,])0?7(?=-(?!0?7)[^ ]*\z)")]
+    private static partial Regex RangeFromSunday();
 
     /// <summary>A number that is neither a step nor the week of the month.</summary>
     [GeneratedRegex("(^|[,-])[0-9]")]

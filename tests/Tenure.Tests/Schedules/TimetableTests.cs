@@ -22,6 +22,10 @@ public sealed class TimetableTests
     [InlineData("0 0 * * 7", "01-03 00:00:00")]
     [InlineData("0 0 * * 0", "01-03 00:00:00")]
     [InlineData("0 0 * * 6-7", "01-02 00:00:00")]
+    [InlineData("0 0 * * 7-1/2", "01-03 00:00:00")]
+    [InlineData("0 0 * * 4,7-3/2", "01-03 00:00:00")]
+    [InlineData("0 7-9 * * 7-7", "01-03 07:00:00")]
+    [InlineData("0 12 ? * MON", "01-04 12:00:00")]
     [InlineData("0 0 * * sun", "01-03 00:00:00")]
     [InlineData("0 0 * Feb mOn-Fri", "02-01 00:00:00")]
     [InlineData("0 0 * February Tues-THURSDAY", "02-02 00:00:00")]
@@ -51,6 +55,14 @@ public sealed class TimetableTests
     [InlineData("*/0 * * * *", "is not a valid cron expression")]
     [InlineData("0 0 30 2 *", "never comes")]
     [InlineData("0 0 31 4,6 *", "never comes")]
+    [InlineData("0 1 31 2 *", "write @never")]
+    [InlineData("0 12 ? * 2", "Sunday is 1")]
+    [InlineData("@daily; 0 12 ? * 6L", "Sunday is 1")]
+    [InlineData("@daily;", "must have 5 fields")]
+    [InlineData("@every 1d from", "needs a fixed start")]
+    [InlineData("@every 1d from 01/02/2027", "needs a fixed start")]
+    [InlineData("@every 1d from 2027-01-08T09:00:00.5Z", "needs a fixed start")]
+    [InlineData("@every 1d from 9999-12-31", "needs a fixed start")]
     [InlineData("0 0 13 * FRI", "both a day of the month and a day of the week")]
     [InlineData("0 0 12 ? * 2-6", "Sunday is 1")]
     [InlineData("0 0 12 * * ? 2027", "the year")]
@@ -154,6 +166,55 @@ public sealed class TimetableTests
         }
     }
 
+    [Theory]
+    [InlineData("@every 14d from 2027-03-05T09:00", "03-05 08:00, 03-19 08:00, 04-02 07:00")]
+    [InlineData("@every 14d from 2027-03-05T09:00+01:00", "03-05 08:00, 03-19 08:00, 04-02 07:00")]
+    [InlineData("@every 14d from 2026-07-10 09:00", "01-08 08:00, 01-22 08:00, 02-05 08:00")]
+    [InlineData("@every 1d from 2027-03-27T02:30", "03-27 01:30, 03-28 01:00, 03-29 00:30")]
+    [InlineData("@every 1d from 2027-10-30T02:30", "10-30 00:30, 10-31 00:30, 11-01 01:30")]
+    [InlineData("@every 1d from 2027-10-31T01:30Z", "10-31 01:30, 11-01 01:30, 11-02 01:30")]
+    [InlineData("@every 5h from 2027-03-28", "03-27 23:00, 03-28 04:00, 03-28 09:00")]
+    [InlineData("0 9 * * mon-fri;30 12 * * sat; 0 9 1 * *", "01-01 08:00, 01-02 11:30, 01-04 08:00")]
+    [InlineData("@every 1d; @never; @daily", "01-01 23:00, 01-02 00:00, 01-02 23:00")]
+    [InlineData("@Never", "")]
+    [InlineData("0 0 31 2 *", "")]
+    public void A_schedule_in_Berlin_and_its_stored_form_have_these_ticks(string expression, string inUtc)
+    {
+        Timetable given = Timetable.Parse(expression, Timetable.FindZone("Europe/Berlin", out _)!, out _)!;
+        Timetable stored = Timetable.Parse(given.Expression, Timetable.FindZone(given.TimeZone, out _)!, out _)!;
+
+        ThreeTicks(given, NewYear).ShouldBe(inUtc);
+        ThreeTicks(stored, NewYear).ShouldBe(inUtc);
+        stored.Expression.ShouldBe(given.Expression);
+    }
+
+    /// <summary>From 2038, even a fat file has only the rule, which says "Thursday at 26:00".</summary>
+    [Fact]
+    public void Jerusalem_changes_its_clocks_on_a_Friday()
+    {
+        Timetable noon = Timetable.Parse("0 12 * * *", Timetable.FindZone("Asia/Jerusalem", out _)!, out _)!;
+
+        ThreeTicks(noon, DateTimeOffset.Parse("2038-03-24T00:00Z").ToUnixTimeMilliseconds())
+            .ShouldBe("03-24 10:00, 03-25 10:00, 03-26 09:00");
+    }
+
+    [Fact]
+    public void A_start_in_code_does_not_depend_on_the_zone_of_the_machine()
+    {
+        TimeSpan fortnight = TimeSpan.FromDays(14);
+
+        Schedule.Every(fortnight, new DateTime(2027, 1, 8, 9, 0, 0, DateTimeKind.Local)).ShouldBe("@every 14d from 2027-01-08T09:00");
+        Schedule.Every(fortnight, DateTimeOffset.Parse("2027-01-08T09:00:05+01:00")).ShouldBe("@every 14d from 2027-01-08T08:00:05Z");
+    }
+
+    [Fact]
+    public void An_expression_is_refused_if_its_stored_form_is_too_long()
+    {
+        Timetable.Parse(string.Join(';', Enumerable.Repeat("@daily", 36)), TimeZoneInfo.Utc, out string problem).ShouldBeNull();
+
+        problem.ShouldEndWith("at most 256 characters");
+    }
+
     [Fact]
     public void Equal_intervals_have_one_expression()
     {
@@ -179,5 +240,13 @@ public sealed class TimetableTests
         }
 
         accepted.ShouldBeGreaterThan(100);
+    }
+
+    private static string ThreeTicks(Timetable ticks, long after)
+    {
+        List<string> found = [];
+        for (long? next = ticks.NextAfter(after); next is { } tick && found.Count < 3; next = ticks.NextAfter(tick))
+            found.Add(DateTimeOffset.FromUnixTimeMilliseconds(tick).ToString("MM-dd HH:mm"));
+        return string.Join(", ", found);
     }
 }
