@@ -25,13 +25,15 @@ internal readonly record struct JobCondition(long? Due, long Cursor, bool IsFail
 
     private static long? DueOf(ScheduleState state)
     {
+        long? start = state.Next + state.NextDelay;
         long? due = state switch
         {
             // An interrupted run is due again from its start, which may be hours ago.
             { RetryAt: { } retryAt, Last.Ended: { } ended } => Math.Max(retryAt, ended),
+            { Last: { Status: RunStatus.Running, SkipsUntil: { } timeout } } when start < timeout => timeout,
             // Later ticks had to wait for this attempt.
-            { Next: { } next, Last: { Status: RunStatus.Running, Attempt: > 1 } retry } => Math.Max(next, retry.Started),
-            _ => state.Next,
+            { Last: { Status: RunStatus.Running, Attempt: > 1 } retry } when start < retry.Started => retry.Started,
+            _ => start,
         };
 
         // Until the leader has seen the end of a pause, the next tick is still the first one of the pause.
@@ -40,13 +42,17 @@ internal readonly record struct JobCondition(long? Due, long Cursor, bool IsFail
 
     private static bool HasFailed(ScheduleState state, long grace)
     {
-        RunState? running = state.Last is { Status: RunStatus.Running } last ? last : null;
-        RunState[] failures = [.. state.Runs.Skip(running is null ? 0 : 1).TakeWhile(run => run.Status != RunStatus.Succeeded)];
+        RunState? running = state.Last is { Status: RunStatus.Running, IsRerun: false } last ? last : null;
+        RunState[] failures = [.. state.Runs.Where(Counts).TakeWhile(run => run.Status != RunStatus.Succeeded)];
         if (failures is not [var failed, ..]) return false;
 
         // For a frequent job, the next tick is as good as another attempt.
         bool isRepeated = state.RetryAt is not null || running?.Attempt > 1
             || (running?.Tick ?? state.Next) - (failed.Ended ?? failed.Started) <= grace;
         return failures.Length >= MaxFailures || !isRepeated;
+
+        // A planned stop is no failure, as long as its tick starts again.
+        bool Counts(RunState run) =>
+            run.Status != RunStatus.Running && !state.IsBackfill(run) && (!run.IsStopped || run.IsCancelled);
     }
 }

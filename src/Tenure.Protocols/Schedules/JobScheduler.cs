@@ -17,17 +17,30 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// <summary>A higher token that proved to be no successor, because this leadership has outlasted it.</summary>
     private long _outlasted;
 
+    /// <summary>The record as this candidate last saw it, also in an earlier leadership.</summary>
+    public ScheduleState? Remembered { get; set; }
+
     /// <summary>The record of a job that has none. Writing it needs no leadership.</summary>
     /// <param name="plan">This candidate's configuration.</param>
     /// <param name="remembered">The record as this candidate last saw it, if the store has lost it.</param>
     /// <param name="now">The wall clock.</param>
-    public static ScheduleState Initial(SchedulePlan plan, ScheduleState? remembered, long now) => new(
-        plan.Expression, plan.TimeZone, Token: 0, Cursor: now, plan.NextAfter(now), Skipped: 0, RetryAt: null,
-        IsPaused: remembered?.IsPaused == true, ResumedAt: null, IsRequested: false, Runs: [])
+    public static ScheduleState Initial(SchedulePlan plan, ScheduleState? remembered, long now)
     {
-        Set = plan.Set,
-        Name = plan.Name,
-    };
+        long? next = plan.NextAfter(now);
+        ScheduleState state = new(
+            plan.Expression, plan.TimeZone, Token: 0, Cursor: now, next, Skipped: 0, RetryAt: null,
+            IsPaused: remembered?.IsPaused == true, ResumedAt: null, IsRequested: false, Runs: [], remembered?.SucceededAt)
+        {
+            Set = plan.Set,
+            Name = plan.Name ?? remembered?.Name,
+            NextDelay = next is null ? 0 : plan.JitterOf(next.Value),
+        };
+        if (remembered is null) return state;
+
+        // Another replica may have started the remembered ticks, retries and requests, so none of them starts here.
+        SkipReason reason = remembered.IsPaused ? SkipReason.Paused : SkipReason.RecordLost;
+        return Skips.RangeOf(plan, remembered, now, reason) is { } range ? Skips.Add(state, range) : state;
+    }
 
     /// <summary>When a leader with the stored schedule next has something to do; null if only an operator can change that.</summary>
     public static long? DueAt(SchedulePlan plan, ScheduleState state, long now)
@@ -44,8 +57,11 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         // The job is in another election, which this leadership does not cover.
         if (stored?.AliasOf is not null) return new ScheduleStep.Stop();
 
+        Remembered = stored ?? Remembered;
+
         // The result is also stored after a loss. If a successor has claimed the job, the run is no longer running.
-        if (stored?.Last is { Status: RunStatus.Running } last && _ended?.IsSameRun(last) == true) return Write(Finish(stored, _ended));
+        if (stored?.Last is { Status: RunStatus.Running } last && _ended?.IsSameRun(last) == true)
+            return Write(Finish(stored, _ended), now);
         if (phase == LeadershipPhase.Lost) return new ScheduleStep.Stop();
 
         // This also finds a start whose response was lost. It runs during a stop too, because nobody else could run it.
@@ -53,14 +69,21 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (phase == LeadershipPhase.Stopping) return new ScheduleStep.Stop();
 
         if (stored?.Token > token && stored.Token != _outlasted) return new ScheduleStep.Yield(stored.Token);
-        return stored?.Token == token ? Advance(stored, now) : Write(Claim(stored, now));
+        if (stored?.Token == token && !stored.IsRemoved) return Advance(stored, now);
+
+        // A set claims a job for each tick, so a routine claim shares its write with a start that is due.
+        ScheduleStep.Write claim = Write(Claim(stored, now), now);
+        bool isRoutine = plan.Set is not null && stored is { IsRemoved: false, Last: not { Status: RunStatus.Running } }
+            && !ScheduleChange.IsNeeded(plan, stored);
+        return isRoutine && Advance(claim.State, now) is ScheduleStep.Write merged ? merged : claim;
     }
 
     /// <summary>Reports the end of the run of a <see cref="ScheduleStep.Run"/>.</summary>
+    /// <remarks>The caller sets <see cref="RunState.IsStopped"/> if a planned stop has begun.</remarks>
     public RunState Ended(RunState started, RunStatus status, string? error, long now)
     {
         Invariant.Holds(status != RunStatus.Running);
-        return _ended = started with { Ended = now, Status = status, Error = error };
+        return _ended = WithStatus(started, status) with { Ended = now, Error = error };
     }
 
     /// <summary>
@@ -69,88 +92,185 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// </summary>
     public void Outlasted(long higher) => _outlasted = higher;
 
+    /// <summary>Whether a planned stop of this run would use no attempt.</summary>
+    public bool HasFreeStop(RunState run) => plan.Attempts > 1 && run.Stops < RunState.MaxStops;
+
+    /// <summary>When the tick of a run that has ended starts again; null if it does not.</summary>
+    public long? RetryAt(ScheduleState state, RunState ended)
+    {
+        bool isRepeated = ended.Status != RunStatus.Succeeded && ended.UsedAttempts < plan.Attempts;
+        bool wasReset = ended.Tick > state.Cursor;
+        if (!isRepeated || wasReset || ended.IsCancelled) return null;
+        if (ended.Status != RunStatus.Failed) return ended.Started;
+
+        long retryAt = ended.Ended!.Value + plan.DelayAfter(ended.UsedAttempts);
+        return GivesWay(state, ended, retryAt) ? null : retryAt;
+    }
+
     /// <summary>The write changes the record's version, so no write of a former leader can follow it.</summary>
     private ScheduleState Claim(ScheduleState? stored, long now)
     {
-        ScheduleState state = stored ?? Initial(plan, remembered: null, now);
+        ScheduleState state = stored ?? Initial(plan, Remembered, now);
         if (ScheduleConflict.Differs(plan, state)) state = state with { Rival = null };
-        if (state.Last is { Status: RunStatus.Running } abandoned) state = Finish(state, abandoned with { Status = RunStatus.Interrupted });
-        if (state.Expression != plan.Expression || state.TimeZone != plan.TimeZone)
-        {
-            // A changed schedule counts from now, or from a tick that fell into the takeover: both schedules may have it.
-            long from = state.Next is { } due && due <= now && now - due < plan.Grace ? due - 1 : now;
-            state = state with { Expression = plan.Expression, TimeZone = plan.TimeZone, Cursor = Math.Max(state.Cursor, from) };
-        }
-
+        if (state.Last is { Status: RunStatus.Running } abandoned)
+            state = Finish(state, WithStatus(abandoned, RunStatus.Interrupted));
+        if (state.IsRemoved) state = Skips.UpTo(plan, state, DueUpTo(state, now - plan.Grace), SkipReason.Removed);
+        if (ScheduleChange.IsNeeded(plan, state)) state = ScheduleChange.Apply(plan, state, now);
         return state with { Token = token, Set = plan.Set ?? state.Set, Name = plan.Name ?? state.Name, IsRemoved = false };
     }
 
+    private RunState WithStatus(RunState run, RunStatus status) =>
+        run with { Status = status, IsStopped = run.IsStopped && status == RunStatus.Interrupted && HasFreeStop(run) };
+
     private ScheduleState Finish(ScheduleState state, RunState ended)
     {
-        bool isRepeated = ended.Status != RunStatus.Succeeded && ended.Attempt < plan.Attempts && ended.Tick <= state.Cursor;
-        long retryAt = ended.Status == RunStatus.Failed ? ended.Ended!.Value + plan.DelayAfter(ended.Attempt) : ended.Started;
-        if (ended.Status == RunStatus.Succeeded) state = state with { SucceededAt = ended.Ended };
-        return state with { Runs = [ended, .. state.Runs.Skip(1)], RetryAt = isRepeated ? retryAt : null };
+        // The runner may not have seen the operator's request.
+        if (state.Last!.IsCancelled) ended = ended with { IsCancelled = true };
+        if (ended.Status == RunStatus.Succeeded && !state.IsBackfill(ended)) state = state with { SucceededAt = ended.Ended };
+        state = state.WithLast(ended);
+        if (RetryAt(state, ended) is not { } retryAt) return state;
+        if (!ended.IsRerun) return state with { RetryAt = retryAt };
+
+        RerunState retry = new(ended.Tick, ended.Attempt + 1, ended.StopsAfter, ended.Ended ?? ended.Started, retryAt);
+        return state with { Reruns = [retry, .. (state.Reruns ?? []).Take(RunRequests.MaxReruns)] };
+    }
+
+    /// <summary>Whether a later tick is due at this instant, and replaces the retry of a failed run.</summary>
+    private bool GivesWay(ScheduleState state, RunState ended, long instant)
+    {
+        if (!plan.RetryUntilNextTick || state.IsPaused || ended is not { Status: RunStatus.Failed, IsRerun: false })
+            return false;
+
+        // A tick that will be skipped replaces nothing.
+        long after = plan.SkipWhileRunning ? Math.Max(state.Cursor, (ended.Ended ?? 0) - 1) : state.Cursor;
+        return plan.TicksOf(state).NextAfter(after) <= instant;
     }
 
     private ScheduleStep Advance(ScheduleState state, long now)
     {
-        // The operator's clock may be ahead, and must not move the cursor into the future.
-        if (state.ResumedAt is { } resumed)
-            return Write(state with { Cursor = Math.Max(state.Cursor, Math.Min(resumed, now)), ResumedAt = null });
+        if (state.ResumedAt is not null) return Write(Skips.EndPause(plan, state, now), now);
+        if (state is { RetryAt: { } retryAt, Last: { } last }) return Retry(state, last, retryAt, now);
 
-        if (state is { RetryAt: { } retryAt, Last: { } last })
-        {
-            if (state.IsPaused && !state.IsRequested && !last.IsManual) return Idle(state, until: null);
-            // A clock that is behind the one of the last attempt must not lengthen the delay.
-            bool isClockBehind = now < (last.Ended ?? last.Started);
-            bool isDue = state.IsRequested || now >= retryAt || isClockBehind || last.Status != RunStatus.Failed;
-            return isDue ? Start(state, last.Tick, last.Attempt + 1, last.IsManual, now) : Idle(state, retryAt);
-        }
+        long? due = DueTick(state, now);
+        if (due is not null && RunDuring(state, StartOf(state, due.Value), now) is { Ended: { } ended })
+            return Write(Skips.UpTo(plan, state, DueUpTo(state, ended - 1), SkipReason.StillRunning), now);
 
-        long? next = state.IsPaused ? null : plan.NextAfter(state.Cursor);
-        if (next is not null && next.Value <= now) return StartOrSkip(state, next.Value, now);
-        return state.IsRequested ? Start(state, Math.Max(now, state.Cursor + 1), attempt: 1, isManual: true, now) : Idle(state, next);
+        // Reruns and planned ticks take turns, so that neither can starve the other.
+        bool isTicksTurn = due is not null && state.Last is { IsRerun: true };
+        if (!isTicksTurn && state.Reruns?.FirstOrDefault(waiting => waiting.IsDue(now)) is { } rerun)
+            return StartRerun(state, rerun, now);
+        if (due is not null) return StartOrSkip(state, due.Value, now);
+        if (!state.IsRequested) return Idle(state, now);
+
+        // Only in a pause can ticks lie between the cursor and a requested run.
+        long tick = Math.Max(now, state.Cursor + 1);
+        return Start(Skips.UpTo(plan, state, tick - 1, SkipReason.Paused), NewRun(tick, now) with { IsManual = true });
     }
+
+    private ScheduleStep Retry(ScheduleState state, RunState last, long retryAt, long now)
+    {
+        if (state.IsRetryPaused) return Idle(state, now);
+        if (!state.IsRequested && GivesWay(state, last, now)) return Write(state with { RetryAt = null }, now);
+
+        // A clock that is behind the one of the last attempt must not lengthen the delay.
+        bool isClockBehind = now < (last.Ended ?? last.Started);
+        bool isDue = state.IsRequested || now >= retryAt || isClockBehind || last.Status != RunStatus.Failed;
+        if (!isDue) return Idle(state, now);
+        RunState run = NewRun(last.Tick, now);
+        return Start(state, run with { Attempt = last.Attempt + 1, IsManual = last.IsManual, Stops = last.StopsAfter });
+    }
+
+    /// <summary>A request ends a tick's jitter, because a run of its own would move the cursor past that tick.</summary>
+    private long? DueTick(ScheduleState state, long now)
+    {
+        if (state.IsPaused || plan.TicksOf(state).NextAfter(state.Cursor) is not { } next || next > now) return null;
+        return state.IsRequested || StartOf(state, next) <= now ? next : null;
+    }
+
+    /// <summary>The run for which a start at this instant is skipped, if any.</summary>
+    private RunState? RunDuring(ScheduleState state, long instant, long now) => plan.SkipWhileRunning
+        ? state.Runs.FirstOrDefault(run => run.Started < instant && instant < run.Ended && run.Ended <= now)
+        : null;
 
     private ScheduleStep.Write StartOrSkip(ScheduleState state, long due, long now)
     {
-        long missedUpTo = now - plan.Grace;
-        if (due > missedUpTo || plan.Missed == MissedPolicy.All) return Start(state, due, attempt: 1, isManual: false, now);
+        long missedUpTo = DueUpTo(state, now - plan.Grace);
+        if (due > missedUpTo || plan.Missed == MissedPolicy.All) return Start(state, NewRun(due, now));
 
-        long? chosen = TickAfterMissed(state.Cursor, missedUpTo, now);
+        long? chosen = TickAfterMissed(state, missedUpTo, now);
         long skippedUpTo = chosen is null ? missedUpTo : chosen.Value - 1;
-        state = state with { Cursor = skippedUpTo, Skipped = state.Skipped + plan.Count(state.Cursor, skippedUpTo) };
-        return chosen is { } tick ? Start(state, tick, attempt: 1, isManual: false, now) : Write(state);
+        state = Skips.UpTo(plan, state, skippedUpTo, SkipReason.Missed);
+        return chosen is { } tick ? Start(state, NewRun(tick, now)) : Write(state, now);
     }
 
     /// <summary>The tick to run when ticks were missed; null if all of them are skipped.</summary>
-    private long? TickAfterMissed(long cursor, long missedUpTo, long now)
+    private long? TickAfterMissed(ScheduleState state, long missedUpTo, long now)
     {
         // A tick that is still in time replaces the missed ones.
-        long? inTime = plan.NextAfter(missedUpTo);
+        TickSequence ticks = plan.TicksOf(state);
+        long? inTime = ticks.NextAfter(missedUpTo);
         if (inTime is not null && inTime.Value <= now) return inTime;
-        return plan.Missed == MissedPolicy.Latest ? plan.Latest(cursor, missedUpTo) : null;
+        return plan.Missed == MissedPolicy.Latest ? ticks.Latest(state.Cursor, missedUpTo) : null;
     }
 
-    /// <summary>Any start satisfies an operator's request.</summary>
-    private ScheduleStep.Write Start(ScheduleState state, long tick, int attempt, bool isManual, long now)
+    /// <summary>The instant up to which all ticks should have started at the given one, in spite of their jitter.</summary>
+    private long DueUpTo(ScheduleState state, long instant)
     {
-        Invariant.Holds(attempt > 1 || tick > state.Cursor);
-        RunState run = new(tick, attempt, isManual, runner, now, Ended: null, RunStatus.Running, Error: null);
-        return Write(state with
-        {
-            Cursor = Math.Max(state.Cursor, tick),
-            RetryAt = null,
-            IsRequested = false,
-            Runs = [run, .. state.Runs.Take(ScheduleState.MaxRuns - 1)],
-        });
+        TickSequence ticks = plan.TicksOf(state);
+        if (ticks.NextAfter(state.Cursor) is not { } first || first > instant) return instant;
+        if (StartOf(state, first) > instant) return first - 1;
+        long latest = ticks.Latest(state.Cursor, instant);
+        return StartOf(state, latest) > instant ? latest - 1 : instant;
     }
 
-    /// <summary>After a reset, or an update of the time zone's rules, the stored next tick is corrected first.</summary>
-    private ScheduleStep Idle(ScheduleState state, long? until) =>
-        state.Next == plan.NextAfter(state.Cursor) ? new ScheduleStep.Wait(until) : Write(state);
+    /// <summary>A stored delay never shrinks, so that replicas with different jitters agree on the next start.</summary>
+    private long StartOf(ScheduleState state, long tick) =>
+        tick + Math.Max(plan.JitterOf(tick), tick == state.Next ? state.NextDelay : 0);
 
-    private ScheduleStep.Write Write(ScheduleState state) =>
-        new(ScheduleConflict.Acknowledge(state) with { Next = plan.NextAfter(state.Cursor) });
+    private RunState NewRun(long tick, long now)
+    {
+        RunState run = new(tick, Attempt: 1, IsManual: false, runner, now, Ended: null, RunStatus.Running, Error: null);
+        return plan is { SkipWhileRunning: true, Timeout: { } timeout }
+            ? run with { SkipsUntil = Math.Min(now + timeout, ScheduleFormat.MaxInstant) }
+            : run;
+    }
+
+    /// <summary>Any start but that of a rerun satisfies an operator's request for a run.</summary>
+    private ScheduleStep.Write Start(ScheduleState state, RunState run)
+    {
+        Invariant.Holds(run.Attempt > 1 || run.Tick > state.Cursor);
+        state = state with { Cursor = Math.Max(state.Cursor, run.Tick), RetryAt = null, IsRequested = false };
+        return Write(WithRun(state, run), run.Started);
+    }
+
+    private ScheduleStep.Write StartRerun(ScheduleState state, RerunState rerun, long now)
+    {
+        RunState run = NewRun(rerun.Tick, now) with
+        {
+            Attempt = rerun.Attempt,
+            Stops = rerun.Stops,
+            IsManual = true,
+            IsRerun = true,
+        };
+
+        // Only its start distinguishes it from earlier runs of its tick, and a test's clock may not have moved.
+        while (state.Runs.Any(run.IsSameRun)) run = run with { Started = run.Started + 1 };
+        return Write(WithRun(RunRequests.WithoutRerun(state, rerun.Tick), run), now);
+    }
+
+    private static ScheduleState WithRun(ScheduleState state, RunState run) =>
+        state with { Runs = [run, .. state.Runs.Take(ScheduleState.MaxRuns - 1)] };
+
+    /// <summary>After a reset, or a change of the jitter or the zone's rules, the next start is corrected first.</summary>
+    private ScheduleStep Idle(ScheduleState state, long now) =>
+        WithNext(state) == state ? new ScheduleStep.Wait(state.NextStart) : Write(state, now);
+
+    private ScheduleStep.Write Write(ScheduleState state, long now) =>
+        new(WithNext(ScheduleConflict.Acknowledge(ScheduleChange.Complete(state, now))));
+
+    private ScheduleState WithNext(ScheduleState state)
+    {
+        long? next = plan.TicksOf(state).NextAfter(state.Cursor);
+        return state with { Next = next, NextDelay = next is { } tick ? StartOf(state, tick) - tick : 0 };
+    }
 }

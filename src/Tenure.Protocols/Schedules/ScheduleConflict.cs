@@ -17,7 +17,7 @@ internal static class ScheduleConflict
     public static bool Differs(SchedulePlan plan, ScheduleState state)
     {
         bool isOtherSet = plan.Set is not null && state.Set is not null && plan.Set != state.Set;
-        return isOtherSet || state.Expression != plan.Expression || state.TimeZone != plan.TimeZone;
+        return isOtherSet || ScheduleChange.IsNeeded(plan, state);
     }
 
     /// <summary>For a replica whose schedule differs. Returns null if the record has a recent report.</summary>

@@ -22,6 +22,12 @@ internal static class ScheduleFormat
     /// <summary>The limit of a record's content.</summary>
     private const int MaxLength = 128 * 1024;
 
+    /// <summary>
+    /// Added to the stored attempt of a rerun. Version 0.1.535 then finds no attempt left. Otherwise it would repeat an
+    /// interrupted rerun as an ordinary tick, whose transaction is skipped, and report a success.
+    /// </summary>
+    private const int RerunMark = 10_000;
+
     private static ReadOnlySpan<byte> AnyFormat => "schedule "u8;
 
     private static ReadOnlySpan<byte> ThisFormat => "schedule 1\n"u8;
@@ -31,7 +37,7 @@ internal static class ScheduleFormat
 
     public static byte[] Write(ScheduleState state) => state.AliasOf is { } election
         ? [.. AliasFormat, .. Encoding.UTF8.GetBytes(election)]
-        : [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(state, ScheduleJson.Default.ScheduleState)];
+        : [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(MarkReruns(state), ScheduleJson.Default.ScheduleState)];
 
     /// <summary>Returns null if the content cannot be used. The problem then continues a sentence about the record.</summary>
     public static ScheduleState? Read(ReadOnlySpan<byte> content, out string problem)
@@ -50,6 +56,7 @@ internal static class ScheduleFormat
         try
         {
             ScheduleState? state = JsonSerializer.Deserialize(content[ThisFormat.Length..], ScheduleJson.Default.ScheduleState);
+            if (state is not null) state = state with { Runs = [.. state.Runs.Select(Unmark)] };
             return state is not null && IsValid(state) ? state : null;
         }
         catch (JsonException)
@@ -62,12 +69,39 @@ internal static class ScheduleFormat
     public static ScheduleState? ReadStored(ReadOnlySpan<byte> stored) =>
         RecordHeader.Length(stored) is { } header && stored.Length - header <= MaxLength ? Read(stored[header..], out _) : null;
 
+    private static ScheduleState MarkReruns(ScheduleState state) => state with
+    {
+        Runs = [.. state.Runs.Select(run => run.IsRerun ? run with { Attempt = run.Attempt + RerunMark } : run)],
+    };
+
+    private static RunState Unmark(RunState run) =>
+        run is { Attempt: > RerunMark } ? run with { Attempt = run.Attempt - RerunMark, IsRerun = true } : run;
+
     private static bool IsValid(ScheduleState state) =>
-        IsText(state.Expression) && IsText(state.TimeZone) && state.Skipped is >= 0 and < long.MaxValue / 2
+        IsText(state.Expression) && IsText(state.TimeZone) && state.Skipped is >= 0 and <= Skips.MaxCount
         && IsInstant(state.Cursor) && IsInstant(state.Next) && IsInstant(state.RetryAt) && IsInstant(state.ResumedAt)
         && IsInstant(state.SucceededAt) && state.Runs.Count <= ScheduleState.MaxRuns && state.Runs.All(IsValid)
-        && (state.RetryAt is null || state.Last is { Status: RunStatus.Failed or RunStatus.Interrupted })
+        && (state.RetryAt is null || state.Last is { Status: RunStatus.Failed or RunStatus.Interrupted, IsRerun: false })
+        && state.NextDelay is >= 0 and <= TimeSpan.MillisecondsPerDay && HasValidSkips(state)
+        && IsList(state.Reruns, RunRequests.MaxReruns + 1, IsValid) && (state.Backlog is null || IsValid(state.Backlog))
         && IsName(state.Set) && IsName(state.Name) && (state.Rival is null || IsValid(state.Rival));
+
+    private static bool HasValidSkips(ScheduleState state) =>
+        IsList(state.SkippedRanges, Skips.MaxRanges, IsValid)
+        && state.SkipCounts?.All(count => Enum.IsDefined(count.Key) && count.Value is >= 0 and <= Skips.MaxCount) != false;
+
+    private static bool IsValid(SkippedRange? range) =>
+        range is { Count: > 0 } && Enum.IsDefined(range.Reason) && IsInstant(range.First) && IsInstant(range.Last);
+
+    private static bool IsValid(Backlog backlog) =>
+        IsInstant(backlog.Until) && IsList(backlog.Ticks, Backlog.MaxTicks, tick => tick >= 0 && tick <= backlog.Until);
+
+    private static bool IsValid(RerunState? rerun) =>
+        rerun is { Attempt: > 0 and < RerunMark, Stops: >= 0 and <= RunState.MaxStops } && rerun.Stops < rerun.Attempt
+        && IsInstant(rerun.Tick) && IsInstant(rerun.Since) && IsInstant(rerun.DueAt);
+
+    private static bool IsList<T>(IReadOnlyList<T>? list, int maxCount, Func<T, bool> isValid) =>
+        list is null || (list.Count <= maxCount && list.All(isValid));
 
     private static bool IsValid(RivalState rival) =>
         IsText(rival.Expression) && IsText(rival.TimeZone) && IsName(rival.Set) && IsName(rival.Runner) && IsInstant(rival.At);
@@ -75,7 +109,8 @@ internal static class ScheduleFormat
     private static bool IsName(string? name) => name is null || (!string.IsNullOrWhiteSpace(name) && IsText(name, MaxRunnerLength));
 
     public static bool IsValid(RunState? run) =>
-        run is { Attempt: > 0 and < int.MaxValue } && Enum.IsDefined(run.Status) && IsText(run.Runner, MaxRunnerLength)
+        run is { Attempt: > 0 and < RerunMark, Stops: >= 0, StopsAfter: <= RunState.MaxStops } && run.Stops < run.Attempt
+        && IsInstant(run.SkipsUntil) && Enum.IsDefined(run.Status) && IsText(run.Runner, MaxRunnerLength)
         && IsText(run.Error ?? "") && IsInstant(run.Tick) && IsInstant(run.Started) && IsInstant(run.Ended);
 
     private static bool IsInstant(long? instant) => instant is null or >= 0 and <= MaxInstant + (2 * TimeSpan.MillisecondsPerDay);

@@ -1,3 +1,7 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Tenure.Protocols.Schedules;
 
 /// <summary>What one candidate is configured to do. Instants and durations are in milliseconds.</summary>
@@ -25,28 +29,38 @@ internal sealed record SchedulePlan(
     /// <inheritdoc cref="ScheduleState.Name"/>
     public string? Name { get; init; }
 
+    /// <summary>Whether a failed tick gets no further attempt once the next one is due.</summary>
+    public bool RetryUntilNextTick { get; init; }
+
+    /// <summary>Whether ticks that come during a run are skipped.</summary>
+    public bool SkipWhileRunning { get; init; }
+
+    /// <summary>How long a run may take.</summary>
+    public long? Timeout { get; init; }
+
+    /// <summary>The limit of the delay that is added to a tick's start.</summary>
+    public long Jitter { get; init; }
+
+    /// <summary>Evaluates another expression and time zone. It returns null if this machine cannot.</summary>
+    public Func<string, string, Func<long, long?>?>? Parse { get; init; }
+
     public long DelayAfter(int attempt) =>
         Math.Max(RetryDelay, Math.Min(RetryDelay << Math.Min(attempt - 1, 22), MaxRetryDelay));
 
-    /// <summary>Counts the ticks in the interval (after, upTo].</summary>
-    public int Count(long after, long upTo)
+    /// <summary>The same on every replica. It ends before the following tick, so that ticks stay in order.</summary>
+    public long JitterOf(long tick)
     {
-        int count = 0;
-        for (long? tick = NextAfter(after); tick <= upTo && count < MaxCounted; tick = NextAfter(tick.Value)) count++;
-        return count;
+        if (Jitter == 0) return 0;
+        long limit = Math.Min(Jitter, (NextAfter(tick) - tick) ?? Jitter);
+        byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{Election}/{tick}")));
+        return (long)(BinaryPrimitives.ReadUInt64BigEndian(hash) % (ulong)limit);
     }
 
-    /// <summary>Finds the last tick in the interval (after, upTo] by bisection. The interval must contain one.</summary>
-    public long Latest(long after, long upTo)
+    /// <summary>The ticks of the stored schedule. If that cannot be evaluated, only its next tick is known.</summary>
+    public TickSequence TicksOf(ScheduleState state)
     {
-        (long low, long high) = (after, upTo);
-        while (high - low > 1)
-        {
-            long middle = low + ((high - low) / 2);
-            (low, high) = NextAfter(middle) <= upTo ? (middle, high) : (low, middle);
-        }
-
-        return high;
+        var nextAfter = ScheduleChange.IsNeeded(this, state) ? Parse?.Invoke(state.Expression, state.TimeZone) : NextAfter;
+        return new TickSequence(nextAfter ?? (after => state.Next > after ? state.Next : null)).With(state.Backlog);
     }
 }
 

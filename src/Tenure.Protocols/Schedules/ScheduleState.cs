@@ -53,12 +53,44 @@ internal sealed record ScheduleState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public RivalState? Rival { get; init; }
 
+    /// <summary>The jitter of the next tick.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long NextDelay { get; init; }
+
+    /// <summary>What is left of the former schedule.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Backlog? Backlog { get; init; }
+
+    /// <summary>The counts of skipped ticks, except the missed ones.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyDictionary<SkipReason, long>? SkipCounts { get; init; }
+
+    /// <summary>The last skips, the newest first.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<SkippedRange>? SkippedRanges { get; init; }
+
+    /// <summary>The reruns that wait. Their retries wait here too, where no older version can start them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<RerunState>? Reruns { get; init; }
+
     [JsonIgnore]
     public RunState? Last => Runs.Count > 0 ? Runs[0] : null;
 
-    /// <summary>When the next attempt or tick is due; null if a pause holds it back.</summary>
+    /// <summary>Whether a pause holds back a retry, and with it all reruns.</summary>
     [JsonIgnore]
-    public long? NextStart => IsPaused && !(RetryAt is not null && Last is { IsManual: true }) ? null : RetryAt ?? Next;
+    public bool IsRetryPaused => RetryAt is not null && IsPaused && !IsRequested && Last is { IsManual: false };
+
+    /// <summary>When the next attempt, rerun or tick is due; null if none comes, or a pause holds it back.</summary>
+    [JsonIgnore]
+    public long? NextStart
+    {
+        get
+        {
+            if (RetryAt is not null) return IsRetryPaused ? null : RetryAt;
+            long? tick = IsPaused ? null : Next + NextDelay;
+            return Reruns is null ? tick : Reruns.Select(rerun => (long?)rerun.DueAt).Append(tick).Min();
+        }
+    }
 
     /// <summary>The record of an alias. Only <see cref="AliasOf"/> is stored.</summary>
     public static ScheduleState PointerTo(string election) => new(
@@ -72,6 +104,15 @@ internal sealed record ScheduleState(
 
     public ScheduleState Remove() => IsRemoved ? this : this with { IsRemoved = true, IsRequested = false };
 
+    public long CountSkipped(SkipReason reason) =>
+        reason == SkipReason.Missed ? Skipped : SkipCounts?.GetValueOrDefault(reason) ?? 0;
+
+    /// <summary>Whether this is the rerun of an older tick, whose result says nothing about the job's last one.</summary>
+    public bool IsBackfill(RunState run) =>
+        run.IsRerun && run.Tick < Runs.FirstOrDefault(other => !other.IsRerun && other.Status != RunStatus.Running)?.Tick;
+
+    public ScheduleState WithLast(RunState run) => this with { Runs = [run, .. Runs.Skip(1)] };
+
     public ScheduleState Pause() => IsPaused ? this : this with { IsPaused = true };
 
     public ScheduleState Resume(long now) => IsPaused ? this with { IsPaused = false, ResumedAt = now } : this;
@@ -79,7 +120,8 @@ internal sealed record ScheduleState(
     public ScheduleState Request() => IsRequested ? this : this with { IsRequested = true };
 
     /// <summary>Brings back a cursor that a wrong clock has moved into the future. Those ticks can start again.</summary>
-    public ScheduleState Reset(long now) => NeedsReset(now) ? this with { Cursor = now, RetryAt = null } : this;
+    public ScheduleState Reset(long now) =>
+        NeedsReset(now) ? this with { Cursor = now, RetryAt = null, Backlog = null, Reruns = null } : this;
 
     /// <summary>An operator's clock that is a few seconds behind must not make the last ticks of a sound job start again.</summary>
     public bool NeedsReset(long now) => Cursor - now > JobCondition.MinGrace;
@@ -97,6 +139,36 @@ internal sealed record ScheduleState(
 internal sealed record RunState(
     long Tick, int Attempt, bool IsManual, string Runner, long Started, long? Ended, RunStatus Status, string? Error)
 {
+    /// <summary>So many planned stops of one tick use no attempt.</summary>
+    public const int MaxStops = 10;
+
+    /// <summary>Whether this is a past tick that an operator runs again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRerun { get; init; }
+
+    /// <summary>Whether an operator has cancelled the run or its retry. No further attempt follows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsCancelled { get; init; }
+
+    /// <summary>Whether a planned stop interrupts this run, so that it uses no attempt.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStopped { get; init; }
+
+    /// <summary>How many earlier starts of this tick have used no attempt.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Stops { get; init; }
+
+    /// <summary>The timeout of a run during which ticks are skipped. Until then, they are not overdue.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long? SkipsUntil { get; init; }
+
+    /// <summary>The <see cref="Stops"/> of the next attempt.</summary>
+    [JsonIgnore]
+    public int StopsAfter => IsStopped ? Stops + 1 : Stops;
+
+    [JsonIgnore]
+    public int UsedAttempts => Attempt - StopsAfter;
+
     public bool IsSameRun(RunState other) => (Tick, Attempt, Started) == (other.Tick, other.Attempt, other.Started);
 }
 

@@ -32,11 +32,24 @@ public sealed class JobStatus
     /// <summary>The first planned tick that has not started; null while the job is paused. If it is past, the job is late.</summary>
     public DateTimeOffset? NextTick => InstantOf(First);
 
-    /// <summary>When the last run's tick is due for its next attempt; null if it gets none.</summary>
-    public DateTimeOffset? NextAttempt => InstantOf(State.RetryAt);
+    /// <summary>When a tick is due for its next attempt; null if none waits for one.</summary>
+    public DateTimeOffset? NextAttempt =>
+        InstantOf(State.RetryAt ?? State.Reruns?.FirstOrDefault(rerun => rerun.Attempt > 1)?.DueAt);
 
     /// <summary>How many ticks were missed and not run. More than 100,000 in a row count as 100,000.</summary>
     public long SkippedTicks => State.Skipped;
+
+    /// <summary>How many ticks were skipped, for each reason that has occurred. A pause is counted when it ends.</summary>
+    public IReadOnlyDictionary<TickSkipReason, long> SkippedByReason => Enum.GetValues<SkipReason>()
+        .Where(reason => State.CountSkipped(reason) > 0)
+        .ToDictionary(reason => (TickSkipReason)reason, State.CountSkipped);
+
+    /// <summary>The last ten ranges of skipped ticks, the newest first.</summary>
+    public IReadOnlyList<JobSkip> Skips => [.. (State.SkippedRanges ?? []).Select(range => new JobSkip(range))];
+
+    /// <summary>The past ticks that wait to be run again.</summary>
+    public IReadOnlyList<DateTimeOffset> PendingReruns =>
+        [.. (State.Reruns ?? []).Select(rerun => DateTimeOffset.FromUnixTimeMilliseconds(rerun.Tick))];
 
     /// <summary>The last 20 runs, the newest first. Each attempt is a run.</summary>
     public IReadOnlyList<JobRun> Runs { get; }
@@ -55,7 +68,7 @@ public sealed class JobStatus
     /// </summary>
     public IEnumerable<DateTimeOffset> GetNextTicks()
     {
-        Timetable? ticks = Parse();
+        TickSequence? ticks = Parse();
         for (long? next = First; next is { } tick; next = ticks?.NextAfter(tick))
             yield return DateTimeOffset.FromUnixTimeMilliseconds(tick);
     }
@@ -63,7 +76,8 @@ public sealed class JobStatus
     internal static DateTimeOffset? InstantOf(long? instant) =>
         instant is { } known ? DateTimeOffset.FromUnixTimeMilliseconds(known) : null;
 
-    private Timetable? Parse() => Timetable.FindZone(TimeZone, out _) is { } zone ? Timetable.Parse(Expression, zone, out _) : null;
+    private TickSequence? Parse() =>
+        Timetable.OfStored(Expression, TimeZone) is { } ticks ? new TickSequence(ticks.NextAfter).With(State.Backlog) : null;
 }
 
 /// <summary>One attempt of one tick.</summary>
@@ -71,14 +85,20 @@ public sealed class JobRun
 {
     private readonly RunState _run;
 
-    internal JobRun(string job, RunState run) =>
-        (Tick, _run) = (new(job, DateTimeOffset.FromUnixTimeMilliseconds(run.Tick), run.Attempt), run);
+    internal JobRun(string job, RunState run)
+    {
+        Tick = Tick.Of(job, run);
+        _run = run;
+    }
 
     /// <summary>The planned instant, and the number of the attempt.</summary>
     public Tick Tick { get; }
 
     /// <summary>Whether the tick was requested, and not planned: see <see cref="ScheduledJob.RunNowAsync"/>.</summary>
     public bool IsManual => _run.IsManual;
+
+    /// <summary>Whether an operator has cancelled the run or its retry. The run may not have ended yet.</summary>
+    public bool IsCancellationRequested => _run.IsCancelled;
 
     /// <summary>The candidate that started the run.</summary>
     public string CandidateId => _run.Runner;
@@ -109,10 +129,10 @@ public enum RunResult
     /// <summary>The run has not ended. If its process has died, the next leader changes this to <see cref="Interrupted"/>.</summary>
     Running,
 
-    /// <summary>The work has returned.</summary>
+    /// <summary>The work has returned before any cancellation.</summary>
     Succeeded,
 
-    /// <summary>The work has thrown an exception.</summary>
+    /// <summary>The work has thrown an exception or timed out, or an operator has cancelled it.</summary>
     Failed,
 
     /// <summary>The leadership or its process ended during the run. The work may have done all, some or nothing.</summary>

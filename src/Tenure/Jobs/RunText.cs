@@ -11,6 +11,17 @@ internal static class RunText
     public static TimeSpan? Duration(RunState run) =>
         run.Ended is { } ended ? TimeSpan.FromMilliseconds(Math.Max(0, ended - run.Started)) : null;
 
+    public static string Reason(SkipReason reason) => reason switch
+    {
+        SkipReason.Missed => "missed",
+        SkipReason.Paused => "paused",
+        SkipReason.StillRunning => "still running",
+        SkipReason.ScheduleChanged => "schedule changed",
+        SkipReason.Removed => "removed",
+        SkipReason.RecordLost => "record lost",
+        _ => throw new UnreachableException(),
+    };
+
     public static string Result(RunState run) => run.Status switch
     {
         RunStatus.Running => "running",

@@ -28,6 +28,7 @@ public sealed class ScheduleOptions : IOptionTable
     /// <summary>
     /// How often a tick may start; by default 1, which means at most once. With more, a tick that has failed or was
     /// interrupted starts again, on whichever replica leads, before any later tick. Make the job idempotent then.
+    /// Up to ten interruptions by a planned stop then use no attempt.
     /// </summary>
     public int Attempts { get; set; } = 1;
 
@@ -100,7 +101,14 @@ public sealed class ScheduleOptions : IOptionTable
             (MissedPolicy)Missed,
             (long)ScheduleRunner.GraceOf(candidate).TotalMilliseconds,
             Attempts,
-            (long)RetryDelay.TotalMilliseconds);
+            (long)RetryDelay.TotalMilliseconds)
+        {
+            RetryUntilNextTick = RetryUntilNextTick,
+            SkipWhileRunning = SkipWhileRunning,
+            Timeout = (long?)Timeout?.TotalMilliseconds,
+            Jitter = (long)Jitter.TotalMilliseconds,
+            Parse = (expression, zone) => Timetable.OfStored(expression, zone)?.NextAfter,
+        };
     }
 
     private string? ExpressionProblem()

@@ -143,11 +143,7 @@ internal sealed class ScheduleRunner
     private async Task<Exception?> RunTickAsync(
         JobScheduler scheduler, RunState run, Leadership leadership, TickWork work, CancellationToken stop)
     {
-        Tick tick = new(_election.Name, DateTimeOffset.FromUnixTimeMilliseconds(run.Tick), run.Attempt)
-        {
-            IsManual = run.IsManual,
-            ScheduleName = ScheduleName,
-        };
+        Tick tick = Tick.Of(_election.Name, run) with { ScheduleName = ScheduleName };
         TimeSpan drainTimeout = _election.Options.DrainTimeout;
 
         // A run may finish before a resignation, because by default nobody would repeat it.

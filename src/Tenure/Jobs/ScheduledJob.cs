@@ -75,6 +75,58 @@ public sealed class ScheduledJob
     /// </summary>
     public Task RunNowAsync(CancellationToken cancellationToken = default) => ChangeAsync(state => state.Request(), cancellationToken);
 
+    /// <inheritdoc cref="RunAgainAsync(DateTimeOffset, CancellationToken)"/>
+    public Task RunAgainAsync(Tick tick, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(tick);
+        return RunAgainAsync(tick.Time, cancellationToken);
+    }
+
+    /// <summary>
+    /// Requests another run of a past tick, with its own time and new attempts, also if the job is paused. It does not
+    /// wait for the run. If the tick still waits for a retry, that starts instead.
+    /// </summary>
+    /// <exception cref="LeaderElectionException">It is not a past tick of this job, or ten others already wait.</exception>
+    public Task RunAgainAsync(DateTimeOffset tick, CancellationToken cancellationToken = default)
+    {
+        long instant = tick.ToUnixTimeMilliseconds();
+        return ChangeAsync(Request, cancellationToken);
+
+        ScheduleState Request(ScheduleState state)
+        {
+            bool isKnown = Timetable.OfStored(state.Expression, state.TimeZone) is { } ticks
+                && new TickSequence(ticks.NextAfter).Has(instant);
+            if (RunRequests.RerunProblem(state, instant, isKnown) is not { } problem)
+                return RunRequests.RunAgain(state, instant, Now);
+            throw new LeaderElectionException(
+                $"Job '{Name}': cannot run {Tick.Format(tick)} again: {problem}", isTransient: false);
+        }
+    }
+
+    /// <summary>
+    /// Cancels the present run, or else the retry or rerun that waits. Its tick gets no further attempt, and later ticks
+    /// are not affected. It does not wait for the end of the run.
+    /// </summary>
+    /// <returns>False if there was nothing to cancel.</returns>
+    public async Task<bool> CancelRunAsync(CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        long? tick = null;
+        bool isCancelled = false;
+        await ChangeAsync(Cancel, cancellationToken);
+        return isCancelled;
+
+        ScheduleState Cancel(ScheduleState state)
+        {
+            // After a conflict, a later tick may be running.
+            tick ??= RunRequests.PresentTick(state);
+            if (tick is null) return state;
+            ScheduleState changed = RunRequests.Cancel(state, tick.Value);
+            isCancelled = changed != state || state.Runs.FirstOrDefault(run => run.Tick == tick) is { IsCancelled: true };
+            return changed;
+        }
+    }
+
     /// <summary>Suspends the planned ticks on all replicas, also over restarts. A run in progress goes on.</summary>
     public Task PauseAsync(CancellationToken cancellationToken = default) => ChangeAsync(state => state.Pause(), cancellationToken);
 

@@ -33,6 +33,10 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
             ? $"{Every} {interval:c}"
             : $"{Every} {Part(interval.Days, 'd')}{Part(interval.Hours, 'h')}{Part(interval.Minutes, 'm')}{Part(interval.Seconds, 's')}";
 
+    /// <summary>Returns null if this machine cannot evaluate the schedule of a record.</summary>
+    public static Timetable? OfStored(string expression, string timeZone) =>
+        FindZone(timeZone, out _) is { } zone ? Parse(expression, zone, out _) : null;
+
     /// <summary>Returns null if the zone is unknown. The problem is then a sentence without its full stop.</summary>
     public static TimeZoneInfo? FindZone(string? id, out string problem)
     {

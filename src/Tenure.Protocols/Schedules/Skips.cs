@@ -1,0 +1,55 @@
+namespace Tenure.Protocols.Schedules;
+
+/// <summary>Accounts for the ticks that the cursor passes without a run.</summary>
+internal static class Skips
+{
+    public const int MaxRanges = 10;
+
+    public const long MaxCount = (long.MaxValue / 2) - 1;
+
+    /// <summary>Moves the cursor forward to the instant, and records the ticks on its way as skipped.</summary>
+    public static ScheduleState UpTo(SchedulePlan plan, ScheduleState state, long upTo, SkipReason reason)
+    {
+        if (RangeOf(plan, state, upTo, reason) is { } range) state = Add(state, range);
+        return state with { Cursor = Math.Max(state.Cursor, upTo) };
+    }
+
+    /// <summary>Returns null if there is no tick between the cursor and the instant.</summary>
+    public static SkippedRange? RangeOf(SchedulePlan plan, ScheduleState state, long upTo, SkipReason reason)
+    {
+        TickSequence ticks = plan.TicksOf(state);
+        if (ticks.NextAfter(state.Cursor) is not { } first || first > upTo) return null;
+        return new(reason, first, ticks.Latest(state.Cursor, upTo), ticks.Between(state.Cursor, upTo).Count());
+    }
+
+    public static ScheduleState Add(ScheduleState state, SkippedRange range)
+    {
+        long count = Math.Min(state.CountSkipped(range.Reason) + range.Count, MaxCount);
+        state = state with { SkippedRanges = [range, .. (state.SkippedRanges ?? []).Take(MaxRanges - 1)] };
+        if (range.Reason == SkipReason.Missed) return state with { Skipped = count };
+
+        Dictionary<SkipReason, long> counts = state.SkipCounts?.ToDictionary() ?? [];
+        counts[range.Reason] = count;
+        return state with { SkipCounts = counts };
+    }
+
+    /// <summary>The operator's clock may be ahead, and must not move the cursor into the future.</summary>
+    public static ScheduleState EndPause(SchedulePlan plan, ScheduleState state, long now) =>
+        state.ResumedAt is { } resumed
+            ? UpTo(plan, state, Math.Min(resumed, now), SkipReason.Paused) with { ResumedAt = null }
+            : state;
+}
+
+/// <summary>Ticks that one write has skipped for one reason. The first and the last are among them.</summary>
+internal sealed record SkippedRange(SkipReason Reason, long First, long Last, int Count);
+
+/// <summary>The names are stored. The numbers are those of the library's public <c>TickSkipReason</c>.</summary>
+internal enum SkipReason
+{
+    Missed,
+    Paused,
+    StillRunning,
+    ScheduleChanged,
+    Removed,
+    RecordLost,
+}

@@ -1,0 +1,48 @@
+namespace Tenure.Protocols.Schedules;
+
+/// <summary>The ticks of a schedule. Each interval excludes its start and includes its end.</summary>
+/// <param name="NextAfter">Returns the first tick after an instant, or null if none comes.</param>
+internal sealed record TickSequence(Func<long, long?> NextAfter)
+{
+    public bool Has(long instant) => instant > 0 && NextAfter(instant - 1) == instant;
+
+    /// <summary>Returns at most <see cref="SchedulePlan.MaxCounted"/> ticks.</summary>
+    public IEnumerable<long> Between(long after, long upTo)
+    {
+        long? tick = NextAfter(after);
+        for (int count = 0; tick <= upTo && count < SchedulePlan.MaxCounted; count++)
+        {
+            yield return tick.Value;
+            tick = NextAfter(tick.Value);
+        }
+    }
+
+    /// <summary>Each side jumps to the other's next tick, so the rarer schedule decides the cost.</summary>
+    public IEnumerable<long> SharedWith(TickSequence other, long after, long upTo)
+    {
+        for (int step = 0; step < SchedulePlan.MaxCounted; step++)
+        {
+            if (NextAfter(after) is not { } own || own > upTo || other.NextAfter(own - 1) is not { } theirs) break;
+            if (theirs == own) yield return own;
+            after = Math.Max(own, theirs - 1);
+        }
+    }
+
+    /// <summary>Finds the last tick by bisection. The interval must contain one.</summary>
+    public long Latest(long after, long upTo)
+    {
+        while (upTo - after > 1)
+        {
+            long middle = after + ((upTo - after) / 2);
+            if (NextAfter(middle) <= upTo) after = middle;
+            else upTo = middle;
+        }
+
+        return upTo;
+    }
+
+    /// <summary>Replaces the ticks up to the end of the backlog with those of the backlog.</summary>
+    public TickSequence With(Backlog? backlog) => backlog is null
+        ? this
+        : new(after => backlog.NextAfter(after) ?? NextAfter(Math.Max(after, backlog.Until)));
+}
