@@ -26,7 +26,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         string method = MethodFor(tick is not null);
         LeaderContext leader = ContextFences.Of(context)?.Find(context) ?? throw new InvalidOperationException(
             $"{name} is not fenced here. Call {method} in the leader work of an election with FenceDbContext<{name}>().");
-        if (tick is not null) leader.Fence.ThrowIfForeign(tick);
+        if (tick is not null) leader.Fence.ThrowIfForeign(tick, leader.Token);
 
         // A refusal passes the strategy as a value, because a custom strategy may retry every IOException.
         FenceRefusedException? refusal = null;
@@ -108,6 +108,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
 
     private async Task<IDbContextTransaction> BeginInContextAsync(CancellationToken cancellationToken)
     {
+        leader.State.MarkedBy = leader;
         leader.State.StartingTransaction = this;
         try
         {

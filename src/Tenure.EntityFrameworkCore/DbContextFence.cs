@@ -12,7 +12,7 @@ namespace Tenure.EntityFrameworkCore;
 /// The fence in a context's default database, which the host checks and raises. Each call uses a context of its own. A context
 /// that needs a tenant has no such database, and its fences are raised only by <see cref="ConnectionFence"/>.
 /// </summary>
-internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fence) : IFence
+internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fence) : IJobSetFence
     where TContext : DbContext
 {
     private bool _hasLoggedDeferral;
@@ -49,6 +49,9 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         new FenceStatus(fence.Scope, null),
         cancellationToken,
         checksGuards: true);
+
+    public Task<List<FencingToken>> ListTokensAsync(CancellationToken cancellationToken) => UseConnectionAsync(
+        connection => fence.ListTokensAsync(connection, cancellationToken), withoutDatabase: [], cancellationToken);
 
     protected async Task<T> UseConnectionAsync<T>(
         Func<DbConnection, Task<T>> action, T withoutDatabase, CancellationToken cancellationToken, bool checksGuards = false)

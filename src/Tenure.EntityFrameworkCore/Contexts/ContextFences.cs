@@ -11,6 +11,9 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
     private readonly Dictionary<string, SqlFence> _byElection = fences.ToDictionary(fence => fence.Scope);
     private readonly ConditionalWeakTable<Leadership, VisitedDatabases> _visited = [];
 
+    /// <summary>Where a job has checked the guards. Each tick is a leadership, and need not repeat that.</summary>
+    public VisitedDatabases CheckedByJobs { get; } = new();
+
     public IInterceptor[] Interceptors =>
         field ??= [new ConnectionFence(this), new SaveChangesFence(this), new TransactionFence(this), new CommandFence(this)];
 
@@ -37,5 +40,5 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
 
     private Leadership? IfFencing(Leadership? leadership) => leadership is not null && FenceOf(leadership) is not null ? leadership : null;
 
-    private SqlFence? FenceOf(Leadership leadership) => SqlFence.FindForScope(leadership.Token.Scope, _byElection.GetValueOrDefault);
+    private SqlFence? FenceOf(Leadership leadership) => SqlFence.FindFor(leadership.Token, _byElection.GetValueOrDefault);
 }

@@ -41,6 +41,9 @@ internal sealed class ContextState
     /// <summary>The transaction of <c>ExecuteFencedAsync</c> or <c>ExecuteOnceAsync</c>, while it begins.</summary>
     public ContextTransaction? StartingTransaction { get; set; }
 
+    /// <summary>Who has last shown a token on the open connection.</summary>
+    public LeaderContext? MarkedBy { get; set; }
+
     /// <summary>Whether EF Core itself is opening the connection.</summary>
     public bool IsOpening { get; set; }
 

@@ -45,7 +45,13 @@ internal sealed partial class LeaderContext
         async Task VisitAsync(DbConnection through)
         {
             bool hasFence = await fence.TryRaiseAsync(through, Token, cancellationToken);
-            if (hasFence && !Visited.Contains(connection)) await DatabaseGuards.WarnAsync(context, through, fence, cancellationToken);
+            VisitedDatabases guardsChecked = Token.RegisteredAs is null ? Visited : fences.CheckedByJobs;
+            if (hasFence && !guardsChecked.Contains(connection))
+            {
+                await DatabaseGuards.WarnAsync(context, through, fence, cancellationToken);
+                guardsChecked.Add(connection, hasFence);
+            }
+
             Visited.Add(connection, hasFence);
         }
     }

@@ -64,6 +64,7 @@ internal sealed partial class LeaderContext(
         DbConnection connection, IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken)
     {
         using IDisposable entry = leadership.Enter();
+        state.MarkedBy = this;
         try
         {
             return await fence.BeginAndWatchAsync(connection, Token, level, kind, IsHeld, cancellationToken);
@@ -77,7 +78,17 @@ internal sealed partial class LeaderContext(
     public async Task CheckAsync(IDbContextTransaction transaction, CancellationToken cancellationToken)
     {
         using IDisposable entry = leadership.Enter();
+        state.MarkedBy = this;
         await fence.CheckAndWatchAsync(transaction.GetDbTransaction(), Token, IsHeld, cancellationToken);
+    }
+
+    /// <inheritdoc cref="FenceRow.UnmarkAsync"/>
+    public Task UnmarkAsync(DbConnection connection)
+    {
+        state.MarkedBy = null;
+        // The next leader must be able to end a session that still locks the fence's row.
+        bool isInTransaction = state.CommandTransaction is not null || FencedTransaction.On(connection) is not null;
+        return isInTransaction ? Task.CompletedTask : fence.Row(connection, Token).UnmarkAsync(Token);
     }
 
     public void ThrowIfCannotCommit(Guid transactionId)

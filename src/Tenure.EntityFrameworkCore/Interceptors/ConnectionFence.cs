@@ -55,6 +55,21 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         leader.State.MayHaveChangedSchema = HasSessionSetup(eventData.Context!);
     }
 
+    public override InterceptionResult ConnectionClosing(
+        DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
+    {
+        if (FindMarkingJob(eventData) is { } job) Synchronously.Run(() => job.UnmarkAsync(connection));
+        return result;
+    }
+
+    public override async ValueTask<InterceptionResult> ConnectionClosingAsync(
+        DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
+    {
+        CallerContext.Leave();
+        if (FindMarkingJob(eventData) is { } job) await job.UnmarkAsync(connection);
+        return result;
+    }
+
     public override void ConnectionFailed(DbConnection connection, ConnectionErrorEventData eventData) =>
         ContextState.Find(eventData.Context)?.IsOpening = false;
 
@@ -64,6 +79,9 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         ConnectionFailed(connection, eventData);
         return Task.CompletedTask;
     }
+
+    private static LeaderContext? FindMarkingJob(ConnectionEventData eventData) =>
+        ContextState.Find(eventData.Context)?.MarkedBy is { Token.RegisteredAs: not null } job ? job : null;
 
     /// <summary>EF Core would neither close the connection, nor open it again.</summary>
     private static async Task RaiseOrCloseAsync(LeaderContext leader, DbConnection connection, CancellationToken cancellationToken)

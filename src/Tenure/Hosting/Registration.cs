@@ -26,6 +26,8 @@ internal sealed record Registration(string Name)
 
     public bool HasPartitions => Workload?.HasPartitions == true;
 
+    public bool LeadsOtherElections => Workload?.LeadsOtherElections == true;
+
     /// <summary>Copies the collections that all versions of one builder share.</summary>
     public Registration ForNewBuilder() => this with { Bindings = [.. Bindings], PerLeadership = [.. PerLeadership] };
 }

@@ -42,6 +42,15 @@ internal static class StartupChecks
                 + "Give WithFence a fence that is not from ForGroup.");
         }
 
+        if (hosted.Registration.LeadsOtherElections && fence is not IJobSetFence)
+        {
+            throw new UnfitFenceException(
+                FenceProblem.WrongScope,
+                $"Election '{election}': {fence.GetType().Name} keeps one token, but each job has its own. Use "
+                + "FenceDbContext or WithSqlFence, or register the job that needs this fence by itself, with "
+                + "AddLeaderElection and RunOnSchedule under its first name.");
+        }
+
         if (await TryGetStatusAsync(election, fence, cancellationToken) is not { } status) return;
         if (status.Scope != election)
         {
@@ -53,6 +62,11 @@ internal static class StartupChecks
 
         // A test's database may outlive the tokens in memory.
         if (status.Highest is { } highest) hosted.Services.GetService<BackendOverride>()?.LiftTokens(election, highest.Number);
+        if (hosted.Registration.LeadsOtherElections && hosted.Services.GetService<BackendOverride>() is { } backend)
+        {
+            foreach (FencingToken token in await ((IJobSetFence)fence).ListTokensAsync(cancellationToken))
+                backend.LiftTokens(token.Scope, token.Number);
+        }
     }
 
     private static async Task<FenceStatus?> TryGetStatusAsync(string election, IFence fence, CancellationToken cancellationToken)

@@ -26,7 +26,7 @@ internal abstract partial class SqlProvider
     public abstract SqlGuards Guards { get; }
 
     /// <param name="name">The table of fences.</param>
-    /// <param name="isForGroup">Whether the owners of partitions use it.</param>
+    /// <param name="isForGroup">Whether the owners of partitions, or the jobs of a set, use it.</param>
     /// <param name="poolKeepsMarks">The result of <see cref="PoolKeepsMarks"/> for the connections.</param>
     public abstract FenceTable Fences(string name, bool isForGroup = false, bool poolKeepsMarks = false);
 

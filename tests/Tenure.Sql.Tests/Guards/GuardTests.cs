@@ -34,6 +34,32 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
         (await CountAsync(connection)).ShouldBe(0);
     }
 
+    [SkippableFact]
+    public async Task The_guard_of_a_set_accepts_its_jobs_and_no_others()
+    {
+        await using DbConnection admin = await GuardAsync();
+        SqlFence otherSet = new($"{Scope}2", Options);
+        await otherSet.ProvisionAsync(admin);
+        FencingToken own = FencingToken.Create($"{Table}:{Tenant}", 1, "a") with { RegisteredAs = Scope };
+        FencingToken foreign = FencingToken.Create(Table, 1, "a") with { RegisteredAs = otherSet.Scope };
+        await Fence.RaiseAsync(admin, own);
+        await otherSet.RaiseAsync(admin, foreign);
+        DbDataSource pool = await database.PoolAsync();
+
+        foreach (Func<DbConnection, Task> write in WaysToWrite(Fence, own)) await UsePoolAsync(write);
+        await ShouldRefuseAsync(UsePoolAsync(request => request.ExecuteAsync(Update)));
+        foreach (Func<DbConnection, Task> write in WaysToWrite(otherSet, foreign))
+            await ShouldRefuseAsync(UsePoolAsync(write));
+
+        (await CountAsync(admin)).ShouldBe(5);
+
+        async Task UsePoolAsync(Func<DbConnection, Task> write)
+        {
+            await using DbConnection connection = pool.CreateConnection();
+            await write(connection);
+        }
+    }
+
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]

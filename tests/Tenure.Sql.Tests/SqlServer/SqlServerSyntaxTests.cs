@@ -20,7 +20,7 @@ public sealed class SqlServerSyntaxTests
         string scope = Uri.EscapeDataString(Token.Scope);
 
         foreach (string statement in Statements(table).Append(table.End(53)))
-            ShouldParse(statement, "@scope", "@number", "@token");
+            ShouldParse(statement, "@scope", "@membership", "@number", "@token");
         ShouldParse(table.Read, "@scope");
         foreach (string statement in Statements(table.Partitions)) ShouldParse(statement, "@scope", "@batch");
         foreach (string statement in Statements(table.Positions).Append(table.Positions.Grant("[app]")))

@@ -1,3 +1,6 @@
+-- MySqlFenceTable AddJob
+INSERT IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0); COMMIT AND NO CHAIN NO RELEASE
+
 -- MySqlFenceTable CannotRaise
 (SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))
 
@@ -25,6 +28,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
 
 -- MySqlFenceTable KeepSession
 DO 0; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')
+
+-- MySqlFenceTable ListTokens
+SELECT token FROM the_name WHERE token IS NOT NULL
 
 -- MySqlFenceTable Lock
 SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
@@ -59,6 +65,10 @@ COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlFenceTable Read
 (SELECT format, number, token FROM the_name WHERE scope = @scope)
+
+-- MySqlFenceTable ReadJob
+(SELECT format, number, token, (SELECT number FROM the_name WHERE scope = @membership)
+FROM the_name WHERE scope = @scope)
 
 -- MySqlFenceTable Refresh
 COMMIT AND NO CHAIN NO RELEASE
@@ -128,6 +138,28 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL THEN
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+IF IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(job.scope), '#') INTO wanted FROM the_name AS membership
+    STRAIGHT_JOIN the_name AS job ON job.scope = SUBSTRING(membership.scope, 14)
+    WHERE membership.scope BETWEEN 'the_election#' AND CONCAT(_ascii 'the_election#', _ascii x'7F')
+        AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(job.token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
 END;
 DROP TRIGGER IF EXISTS tenure_the_table_update;
@@ -173,6 +205,28 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+IF /*! @tenure_token */ IS NOT NULL THEN
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+IF IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(job.scope), '#') INTO wanted FROM the_name AS membership
+    STRAIGHT_JOIN the_name AS job ON job.scope = SUBSTRING(membership.scope, 14)
+    WHERE membership.scope BETWEEN 'the_election#' AND CONCAT(_ascii 'the_election#', _ascii x'7F')
+        AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(job.token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
 END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
 END;
@@ -220,6 +274,28 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL THEN
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+IF IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(job.scope), '#') INTO wanted FROM the_name AS membership
+    STRAIGHT_JOIN the_name AS job ON job.scope = SUBSTRING(membership.scope, 14)
+    WHERE membership.scope BETWEEN 'the_election#' AND CONCAT(_ascii 'the_election#', _ascii x'7F')
+        AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(job.token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
 END;
 
@@ -233,6 +309,9 @@ SET /*! @tenure_bypass */ = NULL;
 
 -- MySqlGuards Find
 SHOW CREATE TRIGGER tenure_the_table_the_change
+
+-- MySqlPartitionFenceTable AddJob
+INSERT IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0); COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlPartitionFenceTable CannotRaise
 (SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))
@@ -265,6 +344,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
 
 -- MySqlPartitionFenceTable KeepSession
 DO 0; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN')
+
+-- MySqlPartitionFenceTable ListTokens
+SELECT token FROM the_name WHERE token IS NOT NULL
 
 -- MySqlPartitionFenceTable Lock
 SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
@@ -306,6 +388,10 @@ COMMIT AND NO CHAIN NO RELEASE
 -- MySqlPartitionFenceTable Read
 (SELECT format, number, token FROM the_name WHERE scope = @scope)
 
+-- MySqlPartitionFenceTable ReadJob
+(SELECT format, number, token, (SELECT number FROM the_name WHERE scope = @membership)
+FROM the_name WHERE scope = @scope)
+
 -- MySqlPartitionFenceTable Refresh
 COMMIT AND NO CHAIN NO RELEASE
 
@@ -322,6 +408,9 @@ PROCESS, and CONNECTION_ADMIN on MySQL or CONNECTION ADMIN on MariaDB
 (SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
     AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)
+
+-- MySqlPartitionFenceTable Unmark
+DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure')); SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL
 
 -- MySqlPartitionStatements Create
 INSERT IGNORE INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM JSON_TABLE(REPLACE(@batch, '!', '"'), '$[*]' COLUMNS (

@@ -132,6 +132,12 @@ UNLISTEN *
 -- OwnSession (literal)
 SELECT pg_backend_pid()
 
+-- PostgresFenceTable AddJob
+SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
+    CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true);
+INSERT INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0) ON CONFLICT DO NOTHING;
+COMMIT
+
 -- PostgresFenceTable CannotRaise
 SELECT current_setting('transaction_read_only') = 'on' OR to_regclass('the_name') IS NULL
     OR EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = to_regclass('the_name'))
@@ -191,6 +197,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND holder.pid <> pg_back
         AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))))
 GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::integer::oid)
 
+-- PostgresFenceTable ListTokens
+SELECT token FROM the_name WHERE token IS NOT NULL
+
 -- PostgresFenceTable Lock
 SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(@token,CAST(tableoid AS int8))>>40)),set_config('tenure.checked',concat(quote_ident(current_schema),'.the_name ',CASE token WHEN @token THEN token END),true))FROM the_name WHERE scope=@scope FOR SHARE
 
@@ -218,6 +227,10 @@ COMMIT
 
 -- PostgresFenceTable Read
 SELECT format, number, token FROM the_name WHERE scope = @scope
+
+-- PostgresFenceTable ReadJob
+SELECT format, number, token, (SELECT number FROM the_name WHERE scope = @membership)
+FROM the_name WHERE scope = @scope
 
 -- PostgresFenceTable RightToEnd
 the role pg_signal_backend
@@ -262,7 +275,8 @@ BEGIN
         RETURN NULL;
     END IF;
     PERFORM pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(shown,CAST(tableoid AS int8))>>40)) FROM <tenure fences>
-    WHERE scope = split_part(shown, '#', 1) AND token = shown AND shown ^@ ANY (TG_ARGV[1:])
+    WHERE scope = split_part(shown, '#', 1) AND token = shown AND (shown ^@ ANY (TG_ARGV[1:]) OR EXISTS (SELECT FROM <tenure fences> AS membership WHERE membership.scope = ANY (ARRAY(
+    SELECT writer || split_part(shown, '#', 1) FROM unnest(TG_ARGV[1:]) AS writer WHERE writer LIKE '%#'))))
         AND format = 1 AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
     IF FOUND OR current_setting('tenure.bypass', true) = 'on' THEN RETURN NULL; END IF;
     IF EXISTS (SELECT FROM pg_stat_subscription WHERE pid = pg_backend_pid()) THEN RETURN NULL; END IF;

@@ -1,3 +1,10 @@
+-- SqlServerFenceTable AddJob
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCK_TIMEOUT 250;
+INSERT INTO dbo.the_name (id, scope, format, number)
+SELECT HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))), wanted.scope, 1, 0
+FROM (VALUES (@scope), (@membership)) AS wanted (scope)
+WHERE NOT EXISTS (SELECT 1 FROM dbo.the_name WITH (UPDLOCK, HOLDLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(wanted.scope AS varchar(2048))))
+
 -- SqlServerFenceTable Condition
 EXISTS (SELECT 1 FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id=HASHBYTES('SHA2_256', CAST(CONVERT(varchar(max),0x7468655F73636F7065) AS varchar(2048))) AND scope=CONVERT(varchar(max),0x7468655F73636F7065) AND token=CONVERT(varchar(max),0x7468655F73636F7065233740746865253230686F6C646572) AND number=7 AND format=1)
 
@@ -31,6 +38,9 @@ IF @@TRANCOUNT = 0 BEGIN TRY SELECT session_id FROM sys.dm_exec_sessions WHERE s
 WHERE CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) > 0 GROUP BY request_session_id
 HAVING MAX(SUBSTRING(mark, CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) + 15, 16)) < CONVERT(char(16), CAST(@number AS binary(8)), 2)) END TRY
 BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
+
+-- SqlServerFenceTable ListTokens
+SELECT token FROM dbo.the_name WHERE token IS NOT NULL
 
 -- SqlServerFenceTable Lock
 DECLARE @mark nvarchar(255) = CONCAT(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), CONVERT(char(16), CAST(@number AS binary(8)), 2));
@@ -73,6 +83,12 @@ UPDATE dbo.the_name WITH (ROWLOCK) SET number = @number, token = @token WHERE id
 SET IMPLICIT_TRANSACTIONS OFF;
 SELECT format, number, token FROM dbo.the_name WITH (READCOMMITTEDLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
 
+-- SqlServerFenceTable ReadJob
+SET IMPLICIT_TRANSACTIONS OFF;
+SELECT format, number, token,
+    (SELECT number FROM dbo.the_name WITH (READCOMMITTEDLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@membership AS varchar(2048))))
+FROM dbo.the_name WITH (READCOMMITTEDLOCK) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
+
 -- SqlServerFenceTable RightToEnd
 VIEW SERVER STATE and ALTER ANY CONNECTION, or on Azure SQL VIEW DATABASE STATE and KILL DATABASE CONNECTION
 
@@ -86,6 +102,10 @@ IF @@TRANCOUNT = 0 BEGIN TRY SELECT request_session_id FROM (
 WHERE CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) > 0 GROUP BY request_session_id
 HAVING MAX(SUBSTRING(mark, CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) + 15, 16)) < CONVERT(char(16), CAST(@number AS binary(8)), 2) END TRY
 BEGIN CATCH IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW; END CATCH
+
+-- SqlServerFenceTable Unmark
+DECLARE @mark nvarchar(255) = CONCAT(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), CONVERT(char(16), CAST(@number AS binary(8)), 2));
+IF APPLOCK_MODE('public', @mark, 'Session') <> 'NoLock' EXEC sys.sp_releaseapplock @mark, 'Session'
 
 -- SqlServerGuards (literal)
 ) AND CHARINDEX(CONVERT(varchar(3999), CAST(token AS varbinary(max)), 1) + ')', event_info) > 0;
@@ -115,10 +135,10 @@ IF NOT EXISTS (SELECT 1 FROM inserted) AND NOT EXISTS (SELECT 1 FROM deleted) RE
 IF CAST(SESSION_CONTEXT(N''tenure.bypass'') AS int) = 1 RETURN;
 DECLARE @id binary(32), @shown varchar(max);
 SELECT @id = id, @shown = token FROM dbo.the_name WITH (NOLOCK)
-WHERE (scope = ''the_election'' OR LEFT(scope, 12) = ''the_group%2F'' OR LEFT(scope, 14) = ''the_tenants%2F'') AND APPLOCK_MODE(''public'', CONCAT(LEFT(CONVERT(char(64), HASHBYTES(''SHA2_256'', CONCAT(OBJECT_ID(''dbo.the_name''), ''.'', CAST(scope AS nvarchar(max)))), 2), 15), CONVERT(char(16), CAST(number AS binary(8)), 2)), ''Session'') <> ''NoLock'';
+WHERE (scope = ''the_election'' OR LEFT(scope, 12) = ''the_group%2F'' OR LEFT(scope, 14) = ''the_tenants%2F'' OR HASHBYTES(''SHA2_256'', CAST(''the_election#'' + scope AS varchar(2048))) IN (SELECT id FROM dbo.the_name WITH (NOLOCK))) AND APPLOCK_MODE(''public'', CONCAT(LEFT(CONVERT(char(64), HASHBYTES(''SHA2_256'', CONCAT(OBJECT_ID(''dbo.the_name''), ''.'', CAST(scope AS nvarchar(max)))), 2), 15), CONVERT(char(16), CAST(number AS binary(8)), 2)), ''Session'') <> ''NoLock'';
 IF @id IS NULL BEGIN TRY
 SELECT @id = id, @shown = token FROM dbo.the_name WITH (NOLOCK), sys.dm_exec_input_buffer(@@SPID, CURRENT_REQUEST_ID())
-WHERE (scope = ''the_election'' OR LEFT(scope, 12) = ''the_group%2F'' OR LEFT(scope, 14) = ''the_tenants%2F'') AND CHARINDEX(CONVERT(varchar(3999), CAST(token AS varbinary(max)), 1) + '')'', event_info) > 0;
+WHERE (scope = ''the_election'' OR LEFT(scope, 12) = ''the_group%2F'' OR LEFT(scope, 14) = ''the_tenants%2F'' OR HASHBYTES(''SHA2_256'', CAST(''the_election#'' + scope AS varchar(2048))) IN (SELECT id FROM dbo.the_name WITH (NOLOCK))) AND CHARINDEX(CONVERT(varchar(3999), CAST(token AS varbinary(max)), 1) + '')'', event_info) > 0;
 END TRY BEGIN CATCH
 IF ERROR_NUMBER() NOT IN (262, 297, 300, 371) THROW;
 THROW 50000, N''Only the leader of ''''the_election'''' or an owner in ''''the_group'''' or an owner in ''''the_tenants'''' may change the_table. Write in its work, with FenceDbContext or SqlFence. A Condition needs VIEW SERVER STATE, or db_owner on Azure SQL.'', 1;

@@ -1,5 +1,11 @@
+-- SqliteFenceTable AddJob
+INSERT OR IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0)
+
 -- SqliteFenceTable Condition
 EXISTS (SELECT 1 FROM the_name WHERE scope='the_scope' AND token='the_scope#7'||char(64)||'the'||char(37)||'20holder' AND number=7 AND format=1)
+
+-- SqliteFenceTable ListTokens
+SELECT token FROM the_name WHERE token IS NOT NULL
 
 -- SqliteFenceTable Lock
 UPDATE the_name SET number = number WHERE 0; SELECT format, number, token, 0 FROM the_name WHERE scope = @scope
@@ -20,6 +26,10 @@ UPDATE the_name SET number = @number, token = @token WHERE scope = @scope AND nu
 -- SqliteFenceTable Read
 SELECT format, number, token FROM the_name WHERE scope = @scope
 
+-- SqliteFenceTable ReadJob
+SELECT format, number, token, (SELECT number FROM the_name WHERE scope = @membership)
+FROM the_name WHERE scope = @scope
+
 -- SqliteGuards BeginBypass
 CREATE TABLE IF NOT EXISTS tenure_bypass (since TEXT NOT NULL DEFAULT CURRENT_TIMESTAMP);
 INSERT INTO tenure_bypass DEFAULT VALUES;
@@ -31,30 +41,33 @@ DROP TRIGGER IF EXISTS tenure_the_table_update;
 DROP TRIGGER IF EXISTS tenure_the_table_delete;
 CREATE TRIGGER tenure_the_table_insert BEFORE INSERT ON the_table
 WHEN NOT EXISTS (
-    SELECT 1 FROM the_name
+    SELECT 1 FROM the_name AS fence
     WHERE scope = substr(char(), 1, instr(char(), '#') - 1) AND format = 1
         AND instr(token, scope || '#' || number || char(64)) = 1
-        AND (char() = token || ' the_election' OR instr(char(), token || ' the_group/') = 1 OR char() = token || ' the_tenants/' || NEW.the_column))
+        AND (char() = token || ' the_election' OR instr(char(), token || ' the_group/') = 1 OR char() = token || ' the_tenants/' || NEW.the_column OR (instr(char(), token || ' ') = 1
+    AND EXISTS (SELECT 1 FROM the_name WHERE scope = 'the_election#' || fence.scope))))
 BEGIN
     SELECT RAISE(ABORT, 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in its work, with FenceDbContext or SqlFence.')
     WHERE NOT EXISTS (SELECT 1 FROM tenure_bypass WHERE since > datetime('now', '-10 minutes'));
 END;
 CREATE TRIGGER tenure_the_table_update BEFORE UPDATE ON the_table
 WHEN NOT EXISTS (
-    SELECT 1 FROM the_name
+    SELECT 1 FROM the_name AS fence
     WHERE scope = substr(char(), 1, instr(char(), '#') - 1) AND format = 1
         AND instr(token, scope || '#' || number || char(64)) = 1
-        AND (char() = token || ' the_election' OR instr(char(), token || ' the_group/') = 1 OR char() = token || ' the_tenants/' || OLD.the_column AND char() = token || ' the_tenants/' || NEW.the_column))
+        AND (char() = token || ' the_election' OR instr(char(), token || ' the_group/') = 1 OR char() = token || ' the_tenants/' || OLD.the_column AND char() = token || ' the_tenants/' || NEW.the_column OR (instr(char(), token || ' ') = 1
+    AND EXISTS (SELECT 1 FROM the_name WHERE scope = 'the_election#' || fence.scope))))
 BEGIN
     SELECT RAISE(ABORT, 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in its work, with FenceDbContext or SqlFence.')
     WHERE NOT EXISTS (SELECT 1 FROM tenure_bypass WHERE since > datetime('now', '-10 minutes'));
 END;
 CREATE TRIGGER tenure_the_table_delete BEFORE DELETE ON the_table
 WHEN NOT EXISTS (
-    SELECT 1 FROM the_name
+    SELECT 1 FROM the_name AS fence
     WHERE scope = substr(char(), 1, instr(char(), '#') - 1) AND format = 1
         AND instr(token, scope || '#' || number || char(64)) = 1
-        AND (char() = token || ' the_election' OR instr(char(), token || ' the_group/') = 1 OR char() = token || ' the_tenants/' || OLD.the_column))
+        AND (char() = token || ' the_election' OR instr(char(), token || ' the_group/') = 1 OR char() = token || ' the_tenants/' || OLD.the_column OR (instr(char(), token || ' ') = 1
+    AND EXISTS (SELECT 1 FROM the_name WHERE scope = 'the_election#' || fence.scope))))
 BEGIN
     SELECT RAISE(ABORT, 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in its work, with FenceDbContext or SqlFence.')
     WHERE NOT EXISTS (SELECT 1 FROM tenure_bypass WHERE since > datetime('now', '-10 minutes'));

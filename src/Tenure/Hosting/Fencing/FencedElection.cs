@@ -37,8 +37,12 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
         election.ObserveAsync(cancellationToken);
 
     /// <summary>Returns null in the work of another election or a group with fences, whose writes must keep their token.</summary>
-    private StrongBox<Leadership?>? ReserveCurrent() =>
-        Leadership.Current?.Token.Scope is { } outer && outer != Name && HasFences(outer) ? null : Leadership.ReserveCurrent();
+    private StrongBox<Leadership?>? ReserveCurrent()
+    {
+        FencingToken? outer = Leadership.Current?.Token;
+        bool isInFencedWork = outer is not null && outer.Scope != Name && HasFences(outer.RegisteredAs ?? outer.Scope);
+        return isInFencedWork ? null : Leadership.ReserveCurrent();
+    }
 
     private bool HasFences(string scope) =>
         FencesOf(scope).Count > 0 || GroupScope.GroupsOf(scope).SelectMany(FencesOf).Any(fence => fence is IGroupFence);

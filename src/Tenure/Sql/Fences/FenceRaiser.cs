@@ -78,7 +78,9 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
                 if (wasRaised) Conditions.OnTokenLost();
                 Forget(row.Place, token);
                 if (group is not null) await row.RowsOf(group).EnsureRowAsync(token, cancellationToken);
-                await row.RaiseAsync(token, cancellationToken);
+                bool hasChanged = await row.RaiseAsync(token, cancellationToken);
+                // A job has a raise for each tick, so it saves the second read. Its own commit was durable.
+                if (hasChanged && row.Kind == FenceRowKind.Job) break;
                 isStored = true;
             }
             catch (DbException exception) when (row.Classify(exception) is SqlErrorKind.Locked or SqlErrorKind.Conflict)

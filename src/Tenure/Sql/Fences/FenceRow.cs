@@ -31,6 +31,8 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     /// <summary>Distinguishes this row from those of the same election in other databases.</summary>
     public (string Server, string Database) Place => (connection.ConnectionString, connection.Database);
 
+    private bool IsCreatedByRaise => Kind is FenceRowKind.Partition or FenceRowKind.Job;
+
     /// <summary>Returns the value of the column <c>scope</c>.</summary>
     public static string KeyOf(string scope, bool isGroup) => Uri.EscapeDataString(scope) + (isGroup ? "/" : "");
 
@@ -78,10 +80,10 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         return (await ReadAsync(command, cancellationToken)).Status;
     }
 
-    /// <summary>Returns whether the row has this token already.</summary>
+    /// <summary>Returns whether the row has this token already. Creates the rows that a job lacks.</summary>
     /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
     public async Task<bool> HasAsync(FencingToken token, CancellationToken cancellationToken) =>
-        Has(token, await ReadAsync(cancellationToken));
+        Has(token, await (JobSet is null ? ReadAsync(cancellationToken) : ReadOrAddJobAsync(cancellationToken)));
 
     /// <summary>
     /// Keeps the row as it is until the transaction ends. Returns whether the row has this token, and the transaction
@@ -99,22 +101,26 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     }
 
     /// <summary>Stores a higher token, in a transaction of its own.</summary>
-    public async Task RaiseAsync(FencingToken token, CancellationToken cancellationToken)
+    /// <returns>Whether the driver reports that the row has changed.</returns>
+    public async Task<bool> RaiseAsync(FencingToken token, CancellationToken cancellationToken)
     {
         await using DbCommand command = Command(table.Raise, transaction: null, token);
-        await CommitAsync(command, cancellationToken);
+        return await CommitAsync(command, cancellationToken) > 0;
     }
 
     /// <summary>Runs a command that ends like <see cref="FenceTable.Raise"/>, in a transaction of its own.</summary>
-    public async Task CommitAsync(DbCommand command, CancellationToken cancellationToken)
+    /// <returns>The number of changed rows, if the driver knows it.</returns>
+    public async Task<int> CommitAsync(DbCommand command, CancellationToken cancellationToken)
     {
         await using DbTransaction? transaction =
             table.RaisesInTransaction ? await connection.BeginTransactionAsync(cancellationToken) : null;
         command.Transaction = transaction ?? open;
         await KeepSessionAsync(transaction, cancellationToken);
-        if (table.ConfirmDurable is null) await command.ExecuteNonQueryAsync(cancellationToken);
-        else await WaitForStandbysAsync(command, cancellationToken);
+        int changed = table.ConfirmDurable is null
+            ? await command.ExecuteNonQueryAsync(cancellationToken)
+            : await WaitForStandbysAsync(command, cancellationToken);
         if (!table.RaiseCommits) await transaction!.CommitAsync(cancellationToken);
+        return changed;
     }
 
     /// <summary>Returns when the synchronous standbys have the row.</summary>
@@ -181,7 +187,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     /// Runs a command that commits. If its wait for a standby is cancelled, PostgreSQL reports success with a warning, and
     /// the driver hides its own timeout. So this method keeps the time itself.
     /// </summary>
-    private async Task WaitForStandbysAsync(DbCommand command, CancellationToken cancellationToken)
+    private async Task<int> WaitForStandbysAsync(DbCommand command, CancellationToken cancellationToken)
     {
         int seconds = command.CommandTimeout;
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -189,8 +195,9 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         command.CommandTimeout = 0;
         try
         {
-            await command.ExecuteNonQueryAsync(timeout.Token);
+            int changed = await command.ExecuteNonQueryAsync(timeout.Token);
             timeout.Token.ThrowIfCancellationRequested();
+            return changed;
         }
         catch (OperationCanceledException exception)
         {
@@ -239,7 +246,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         {
             await using DbDataReader row = await command.ExecuteReaderAsync(cancellationToken);
             if (!await row.ReadAsync(cancellationToken))
-                return Kind == FenceRowKind.Partition ? (new FenceStatus(scope, Highest: null), false) : throw NotProvisioned();
+                return IsCreatedByRaise ? (new FenceStatus(scope, Highest: null), false) : throw NotProvisioned();
             bool isSeen = row.FieldCount > 3 && !row.IsDBNull(3) && row.GetInt64(3) == 0;
             return (Status(StoredFence.Of(row), expected), isSeen);
         }
@@ -277,6 +284,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
 
     private FenceException NotProvisioned(Exception? missingTable = null)
     {
+        if (JobSet is not null) return new FenceRow(JobSet, table, connection).NotProvisioned(missingTable);
         string method = Kind == FenceRowKind.Election
             ? $"{nameof(SqlFence)}.{nameof(SqlFence.ProvisionAsync)}"
             : $"{nameof(SqlFence)}.{nameof(SqlFence.ForGroup)}(name).{nameof(SqlFence.ProvisionAsync)}, or tenure fence sql --group";

@@ -10,4 +10,7 @@ internal enum FenceRowKind
 
     /// <summary>A partition. Its row is missing until its first raise.</summary>
     Partition,
+
+    /// <summary>A job of a set. Its row may be missing until its first raise.</summary>
+    Job,
 }

@@ -48,6 +48,17 @@ internal abstract class FenceTable(SqlProvider provider, string name)
 
     public virtual string Read => $"SELECT format, number, token FROM {name} WHERE scope = @scope";
 
+    /// <summary><see cref="Read"/>, with a fourth column that is 0 if the row <c>@membership</c> exists.</summary>
+    public virtual string ReadJob => $"""
+        SELECT format, number, token, (SELECT number FROM {name} WHERE scope = @membership)
+        FROM {name} WHERE scope = @scope
+        """;
+
+    /// <summary>Creates the missing rows <c>@scope</c> and <c>@membership</c>. Ends like <see cref="Raise"/>.</summary>
+    public abstract string AddJob { get; }
+
+    public string ListTokens => $"SELECT token FROM {name} WHERE token IS NOT NULL";
+
     /// <summary>
     /// Reads a row, and keeps it as it is until the transaction ends. A fourth column is 0 if the transaction's other
     /// reads see the same row, and not an older one.
@@ -108,6 +119,12 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// </summary>
     public virtual string? MarkSession => null;
 
+    /// <summary>
+    /// Removes the marks that outlast a transaction; null if there are none, or they stay until the session is reset.
+    /// <see cref="CommitIfIntact"/> includes it.
+    /// </summary>
+    public virtual string? Unmark => null;
+
     /// <summary>Lists the sessions of other leaders whose mark outlasts their transactions, so that they can still write.</summary>
     public virtual string? Stragglers => null;
 
@@ -116,6 +133,10 @@ internal abstract class FenceTable(SqlProvider provider, string name)
 
     /// <summary>What a user needs to end the sessions of other users.</summary>
     public virtual string? RightToEnd => null;
+
+    /// <summary>The columns and the values of <see cref="AddJob"/>.</summary>
+    protected static string JobRows => "(scope, format, number) "
+        + $"VALUES (@scope, {FenceRow.CurrentFormat}, 0), (@membership, {FenceRow.CurrentFormat}, 0)";
 
     /// <summary>
     /// Ends one of these sessions if it would still be listed. The request may arrive late, when a pool has given the

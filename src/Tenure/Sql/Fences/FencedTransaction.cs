@@ -15,6 +15,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     private DbTransaction? _transaction;
     private TickClaim? _claim;
     private bool _wasClosed;
+    private bool _isMarked;
 
     /// <summary>The public method that runs this transaction, for messages.</summary>
     public virtual string Method => HasTick ? nameof(SqlFence.ExecuteOnceAsync) : nameof(SqlFence.ExecuteAsync);
@@ -80,12 +81,14 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     {
         await CompleteAsync(transaction, Row.Table.CommitIfIntact);
         if (Row.Table.CommitIfIntact is null) await transaction.CommitAsync();
+        else _isMarked = false;
     });
 
     /// <summary>Rolls back what is not committed, and leaves the connection as it was found.</summary>
     protected virtual async Task EndAsync()
     {
         await Rollback.OrCloseAsync(_transaction, connection);
+        if (_isMarked) await Row.UnmarkAsync(token);
         if (_wasClosed) await connection.CloseAsync();
     }
 
@@ -95,6 +98,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         _transaction = _claim is null
             ? await fence.BeginAsync(Row, token, level, cancellationToken)
             : await _claim.BeginAsync(level, cancellationToken);
+        _isMarked = true;
         ReopenCheck.Stop(connection);
         return _transaction;
     }
@@ -115,7 +119,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         {
             throw new FenceException(
                 FenceProblem.TransactionAborted,
-                $"The fenced transaction of the election '{fence.Scope}' ended before its work did, so {Method} could not commit it. "
+                $"The fenced transaction of {Row.Subject} ended before its work did, so {Method} could not commit it. "
                 + "The work must not catch an error that aborts the transaction, and must not commit or roll back itself.",
                 exception);
         }
@@ -123,6 +127,6 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
     private FenceException ConnectionLost() => new(
         FenceProblem.TransactionAborted,
-        $"The fenced transaction of the election '{fence.Scope}' lost its connection and was rolled back, possibly because "
+        $"The fenced transaction of {Row.Subject} lost its connection and was rolled back, possibly because "
         + $"another leader took over. Retry the whole call of {Method}, not a statement inside it.");
 }

@@ -10,10 +10,10 @@ public sealed partial class SqlFence
     internal const int MaxGroupLength = FenceTable.MaxScopeLength - 3 - (128 * 9);
 
     /// <summary>
-    /// For a group, what is known about each token. An entry lives as long as its token object, so nothing is left of a
-    /// partition that has moved away.
+    /// What is known about each token of a partition or a job. An entry lives as long as its token object, so nothing
+    /// is left of a partition that has moved away, or of a tick that has ended.
     /// </summary>
-    private readonly ConditionalWeakTable<FencingToken, FenceRaiser> _partitions = [];
+    private readonly ConditionalWeakTable<FencingToken, FenceRaiser> _raisers = [];
 
     /// <summary>Whether this is the fence of a group, which accepts the tokens of the group's partitions.</summary>
     public bool IsGroup { get; private init; }
@@ -73,14 +73,15 @@ public sealed partial class SqlFence
         return await rows.RowOf(scope).ReadAsync(cancellationToken);
     }
 
-    /// <summary>Finds the fence of a scope: that of its election, or else that of the group with the longest name.</summary>
-    /// <param name="scope">The scope of a token.</param>
+    /// <summary>Finds the fence of a token's registration, or else that of the group with the longest name.</summary>
+    /// <param name="token">The token of a leader, a job or a partition.</param>
     /// <param name="findByName">Returns the fence of an election or a group, or null.</param>
-    internal static SqlFence? FindForScope(string scope, Func<string, SqlFence?> findByName)
+    internal static SqlFence? FindFor(FencingToken token, Func<string, SqlFence?> findByName)
     {
-        SqlFence? own = findByName(scope);
+        if (token.RegisteredAs is { } registration) return findByName(registration);
+        SqlFence? own = findByName(token.Scope);
         if (own is not null && !own.IsGroup) return own;
-        return GroupScope.GroupsOf(scope).Select(findByName).FirstOrDefault(fence => fence?.IsGroup == true);
+        return GroupScope.GroupsOf(token.Scope).Select(findByName).FirstOrDefault(fence => fence?.IsGroup == true);
     }
 
     /// <summary>Returns a query for the highest token of the election, or of any partition of the group.</summary>
@@ -101,10 +102,11 @@ public sealed partial class SqlFence
     /// <exception cref="FenceRefusedException">The token is not that of a partition of this group.</exception>
     private FenceRaiser Raiser(FencingToken token)
     {
-        if (!IsGroup) return _raiser;
-        if (_partitions.TryGetValue(token, out FenceRaiser? known)) return known;
+        if (!IsGroup && !IsOfJob(token)) return _raiser;
+        if (_raisers.TryGetValue(token, out FenceRaiser? known)) return known;
+        if (IsOfJob(token)) return _raisers.GetOrAdd(token, new FenceRaiser(token.Scope, _options));
         return IsPartition(token.Scope)
-            ? _partitions.GetOrAdd(token, new FenceRaiser(token.Scope, _options, group: Scope))
+            ? _raisers.GetOrAdd(token, new FenceRaiser(token.Scope, _options, group: Scope))
             : throw GroupScope.RefuseForeign("sql", Scope, token);
     }
 

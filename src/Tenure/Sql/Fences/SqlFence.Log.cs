@@ -98,6 +98,8 @@ public sealed partial class SqlFence
         CallerContext.Leave();
         if (IsGroup && partition is null)
             throw new InvalidOperationException($"Each partition of '{Scope}' has its own log: call {nameof(ReadPartitionLogAsync)}.");
+        if (ServesJobs)
+            throw new InvalidOperationException($"Each job of '{Scope}' has its own log: use new SqlFence(tick.Job).");
         string scope = partition is null ? Scope : ScopeOf(partition);
         ArgumentOutOfRangeException.ThrowIfNegative(after ?? 0, nameof(after));
         ArgumentOutOfRangeException.ThrowIfLessThan(maxCount, 1);

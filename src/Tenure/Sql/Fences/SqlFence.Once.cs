@@ -50,7 +50,7 @@ public sealed partial class SqlFence
         DbConnection connection, FencingToken token, Tick tick, IsolationLevel isolationLevel,
         Func<DbConnection, DbTransaction, CancellationToken, Task> work, CancellationToken cancellationToken = default)
     {
-        ThrowIfForeign(tick);
+        ThrowIfForeign(tick, token);
         return ExecuteAsync(connection, token, tick, isolationLevel, WithResult(work), cancellationToken);
     }
 
@@ -76,7 +76,7 @@ public sealed partial class SqlFence
         DbConnection connection, FencingToken token, Tick tick, IsolationLevel isolationLevel,
         CancellationToken cancellationToken = default)
     {
-        ThrowIfForeign(tick);
+        ThrowIfForeign(tick, token);
         ReopenCheck.MarkFlow();
         return BeginOnceAndWatchAsync(connection, token, tick, isolationLevel, cancellationToken);
     }
@@ -85,21 +85,22 @@ public sealed partial class SqlFence
         DbConnection connection, FencingToken token, Tick tick, IsolationLevel isolationLevel, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        ArgumentNullException.ThrowIfNull(token);
         FenceRow row = Row(connection, token);
         DbTransaction? transaction = await new TickClaim(this, row, token, tick).BeginAsync(isolationLevel, cancellationToken);
         if (transaction is not null) ReopenCheck.Watch(transaction, row, token, TransactionKind.Explicit, isHeld: null);
         return transaction;
     }
 
-    internal void ThrowIfForeign(Tick tick)
+    internal void ThrowIfForeign(Tick tick, FencingToken token)
     {
+        ArgumentNullException.ThrowIfNull(token);
         ArgumentNullException.ThrowIfNull(tick);
         if (IsGroup) throw new ArgumentException($"The group '{Scope}' is not a job, so its fence cannot store a tick.", nameof(tick));
-        if (tick.Job != Scope)
+        string job = Raiser(token).Scope;
+        if (tick.Job != job)
         {
             throw new ArgumentException(
-                $"The tick {tick} belongs to the job '{tick.Job}', but this fence is for '{Scope}'. "
+                $"The tick {tick} belongs to the job '{tick.Job}', but this fence is for '{job}'. "
                 + "Use the fence of the job's own election.",
                 nameof(tick));
         }

@@ -6,7 +6,7 @@ namespace Tenure;
 public sealed partial class SqlFence
 {
     /// <summary>Returns what a host raises if it has no database for this fence.</summary>
-    internal IFence WithoutDatabase() => IsGroup ? MemoryFence.ForGroup(Scope) : new MemoryFence(Scope);
+    internal IFence WithoutDatabase() => IsGroup ? MemoryFence.ForGroup(Scope) : new DeferredFence(Scope);
 
     internal bool HasRaised(DbConnection connection, FencingToken token) => Raiser(token).HasRaised(Row(connection, token), token);
 

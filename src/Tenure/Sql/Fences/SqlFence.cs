@@ -17,6 +17,7 @@ namespace Tenure;
 /// <c>RaiseAsync</c> returns, all transactions with older tokens have ended, and all reads that begin afterwards
 /// see what they wrote. This holds at every isolation level.
 /// </para>
+/// <para>The fence with the name of a job set serves all jobs of that set, and keeps a token for each.</para>
 /// <para>For the partitions of a group, see <see cref="ForGroup"/>.</para>
 /// <para>One object can serve all threads and connections of a process.</para>
 /// </remarks>
@@ -27,6 +28,9 @@ public sealed partial class SqlFence
 
     /// <summary>The table that was used last.</summary>
     private FenceTable? _table;
+
+    /// <summary>The same for the tokens of jobs, which share their sessions as partitions do.</summary>
+    private FenceTable? _jobTable;
 
     /// <summary>The condition that was requested last. Its text is part of every fenced statement.</summary>
     private CachedCondition? _condition;
@@ -52,6 +56,8 @@ public sealed partial class SqlFence
 
     /// <summary>The election whose tokens the fence accepts, or the group.</summary>
     public string Scope { get; }
+
+    private FenceRowKind RowKind => IsGroup ? FenceRowKind.Partition : FenceRowKind.Election;
 
     /// <summary>
     /// Creates the tables that do not exist, and the fence's row. An existing fence stays unchanged. Do this
@@ -144,7 +150,7 @@ public sealed partial class SqlFence
         FenceRaiser raiser = Raiser(token);
         if (!raiser.HasSeen(token)) throw NotRaised(token);
         raiser.Conditions.Track(connection, token);
-        FenceTable table = Table(connection);
+        FenceTable table = Table(connection, token);
         table.Show(connection, transaction: null, token);
         CachedCondition? last = _condition;
         if (last is not null && last.Table == table && last.Token == token) return last.Text;
@@ -169,28 +175,31 @@ public sealed partial class SqlFence
     }
 
     /// <summary>Returns the row that checks a token.</summary>
-    internal FenceRow Row(DbConnection connection, FencingToken token, DbTransaction? open = null, bool ownsTransaction = false) =>
-        Row(connection, Raiser(token).Scope, open, ownsTransaction);
-
-    private FenceRow Row(DbConnection connection, string scope, DbTransaction? open = null, bool ownsTransaction = false)
+    internal FenceRow Row(DbConnection connection, FencingToken token, DbTransaction? open = null, bool ownsTransaction = false)
     {
-        ArgumentNullException.ThrowIfNull(connection);
-        return new FenceRow(scope, Table(connection), connection, open)
+        return new FenceRow(Raiser(token).Scope, Table(connection, token), connection, open)
         {
-            Kind = IsGroup ? FenceRowKind.Partition : FenceRowKind.Election,
+            Kind = IsOfJob(token) ? FenceRowKind.Job : RowKind,
+            JobSet = IsOfJob(token) ? Scope : null,
             OwnsTransaction = ownsTransaction,
         };
     }
 
-    private FenceTable Table(DbConnection connection)
+    private FenceRow Row(DbConnection connection, string scope) =>
+        new(scope, Table(connection), connection) { Kind = RowKind };
+
+    private FenceTable Table(DbConnection connection, FencingToken? token = null)
     {
+        ArgumentNullException.ThrowIfNull(connection);
         SqlProvider provider = _options.Dialect is SqlDialect dialect
             ? SqlProviders.Of(dialect)
             : SqlProviders.Detect(connection, nameof(SqlFenceOptions));
         bool poolKeepsMarks = provider.PoolKeepsMarks(connection);
-        FenceTable? last = _table;
+        bool isForJob = token?.RegisteredAs is not null;
+        ref FenceTable? cache = ref isForJob ? ref _jobTable : ref _table;
+        FenceTable? last = cache;
         if (last is not null && last.Provider == provider && last.PoolKeepsMarks == poolKeepsMarks) return last;
-        return _table = provider.Fences(_options.Table, IsGroup, poolKeepsMarks);
+        return cache = provider.Fences(_options.Table, IsGroup || isForJob, poolKeepsMarks);
     }
 
     private InvalidOperationException NotRaised(FencingToken token) => new(

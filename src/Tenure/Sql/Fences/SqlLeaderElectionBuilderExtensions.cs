@@ -36,7 +36,7 @@ public static class SqlLeaderElectionBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(dataSource);
         string name = builder.Name;
-        SqlFence ofElection = new(name, options);
+        SqlFence ofElection = new(name, options) { ServesJobs = builder.Registration.LeadsOtherElections };
         // A later call may make the election a group.
         Lazy<SqlFence> fence = new(() => builder.IsGroup ? SqlFence.ForGroup(name, options) : ofElection);
         builder.Services.AddKeyedSingleton(name, (_, _) => fence.Value);
@@ -49,9 +49,10 @@ public static class SqlLeaderElectionBuilderExtensions
     private static SqlFence Resolve(IServiceProvider services)
     {
         // A singleton is created outside the leadership of the work that needs it.
-        if ((Leadership.Current ?? Leadership.Replaced)?.Token.Scope is { } election)
+        if ((Leadership.Current ?? Leadership.Replaced)?.Token is { } token)
         {
-            return SqlFence.FindForScope(election, services.GetKeyedService<SqlFence>) ?? throw new InvalidOperationException(
+            string election = token.RegisteredAs ?? token.Scope;
+            return SqlFence.FindFor(token, services.GetKeyedService<SqlFence>) ?? throw new InvalidOperationException(
                 $"Election '{election}' has no {nameof(SqlFence)}, and that of another election would refuse its "
                 + $"tokens. Add {nameof(WithSqlFence)}() to it.");
         }

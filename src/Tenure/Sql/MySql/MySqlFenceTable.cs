@@ -32,6 +32,10 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
 
     public override string Read => $"({base.Read})";
 
+    public override string ReadJob => $"({base.ReadJob})";
+
+    public override string AddJob => $"INSERT IGNORE INTO {Name} {JobRows}; {Commit}";
+
     /// <remarks>The session may have switched autocommit off.</remarks>
     public override string Provision(string scope) => $"""
         CREATE TABLE IF NOT EXISTS {Name} (

@@ -10,7 +10,7 @@ namespace Tenure;
 /// </remarks>
 internal sealed class MySqlGuards : SqlGuards
 {
-    /// <summary>The partition that the session has shown last. It only saves a search among all partitions.</summary>
+    /// <summary>The partition or job that the session has shown last. It only saves a search among all partitions.</summary>
     public const string Hint = "/*! @tenure_partition */";
 
     /// <summary>Says that the session has used a partition's condition, which cannot set <see cref="Hint"/>.</summary>
@@ -75,6 +75,7 @@ internal sealed class MySqlGuards : SqlGuards
         IF {Bypass} = 1 THEN LEAVE guard; END IF;
         IF IS_USED_LOCK({MySqlPool.UnresetMark}) THEN {Signal($"{SqlName.Parse(guard.Table).Text} is guarded: {MySqlPool.Fix}")} END IF;
         {Lines(guard.Writers.Select(writer => Accept(guard.Fences, writer, change)))}
+        {Lines(guard.MembershipPrefixes.Select(prefix => AcceptJob(guard.Fences, prefix)))}
         {Signal(guard.Refusal)}
         END
         """;
@@ -96,6 +97,23 @@ internal sealed class MySqlGuards : SqlGuards
             END IF;
             """,
     };
+
+    /// <summary>Leaves the trigger if the session has shown the present token of a job of the set.</summary>
+    /// <remarks>The search may lock the rows of other jobs, so it is only for a condition, which sets no hint.</remarks>
+    private static string AcceptJob(string fences, string prefix) => $"""
+        IF /*! @tenure_token */ IS NOT NULL THEN
+        SET wanted = CONCAT('{prefix}', CONVERT({Hint} USING ascii));
+        SELECT COALESCE(SUBSTRING(MAX(scope), {prefix.Length + 1}), '#') INTO wanted FROM {fences} WHERE scope = wanted;
+        {AcceptWanted(fences)}
+        END IF;
+        IF IS_USED_LOCK({PartitionConditionMark}) THEN
+        SELECT COALESCE(MAX(job.scope), '#') INTO wanted FROM {fences} AS membership
+            STRAIGHT_JOIN {fences} AS job ON job.scope = SUBSTRING(membership.scope, {prefix.Length + 1})
+            WHERE membership.scope BETWEEN '{prefix}' AND CONCAT(_ascii '{prefix}', _ascii x'7F')
+                AND {HasMark("COALESCE(job.token, '#')")};
+        {AcceptWanted(fences)}
+        END IF;
+        """;
 
     /// <remarks>MySQL refuses null as the name of a lock, so <c>#</c> represents a missing scope or token.</remarks>
     private static string AcceptWanted(string fences) => $"""

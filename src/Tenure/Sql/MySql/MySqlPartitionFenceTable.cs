@@ -1,6 +1,6 @@
 namespace Tenure;
 
-/// <summary>The table of fences on MariaDB and MySQL, as the owners of partitions use it.</summary>
+/// <summary>The table of fences on MariaDB and MySQL, as the owners of partitions and the jobs of a set use it.</summary>
 /// <remarks>
 /// <para>
 /// A former owner still owns other partitions, and one pooled session serves them in turn. So a session keeps only the
@@ -27,8 +27,9 @@ internal sealed class MySqlPartitionFenceTable(string name) : MySqlFenceTable(na
             /*! @tenure_scope */ = {IfHeld(Mark(Election(Name, "@scope"), "CONNECTION_ID()"))}, {MySqlGuards.Hint} = @scope
         """;
 
-    public override string CommitIfIntact => field ??=
-        $"{base.CommitIfIntact}; {Release}; SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL";
+    public override string CommitIfIntact => field ??= $"{base.CommitIfIntact}; {Unmark}";
+
+    public override string Unmark => $"{Release}; SET /*! @tenure_token */ = NULL, /*! @tenure_scope */ = NULL";
 
     public override string Holders => $"{Stragglers} UNION {SessionsWith(ConditionMark(Name, "scope"))}";
 

@@ -62,6 +62,12 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
         COMMIT
         """;
 
+    public override string AddJob => $"""
+        SELECT {RaiseSettings};
+        INSERT INTO {Name} {JobRows} ON CONFLICT DO NOTHING;
+        COMMIT
+        """;
+
     public override string CannotRaise => $"""
         SELECT current_setting('transaction_read_only') = 'on' OR to_regclass('{Name}') IS NULL
             OR EXISTS (SELECT FROM pg_subscription_rel WHERE srrelid = to_regclass('{Name}'))

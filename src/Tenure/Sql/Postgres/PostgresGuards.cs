@@ -14,6 +14,12 @@ internal sealed class PostgresGuards : SqlGuards
     /// <summary>The same name inside a string constant.</summary>
     private const string QuotedFences = "<quoted tenure fences>";
 
+    /// <summary>The start of an election's tokens is also its <see cref="FenceRow.MembershipPrefix"/>.</summary>
+    private const string IsJobOfWriter = $"""
+        EXISTS (SELECT FROM {Fences} AS membership WHERE membership.scope = ANY (ARRAY(
+            SELECT writer || split_part(shown, '#', 1) FROM unnest(TG_ARGV[1:]) AS writer WHERE writer LIKE '%#')))
+        """;
+
     private static readonly string[] Triggers =
         ["tenure_fence", "tenure_fence_foreign_key", "tenure_fence_new_row", "tenure_fence_old_row", "tenure_fence_truncate"];
 
@@ -25,8 +31,8 @@ internal sealed class PostgresGuards : SqlGuards
     /// <remarks>
     /// <para>
     /// It runs after the statement, because the condition inside a statement shows the token only while the statement runs. It
-    /// has the rights of its owner, so writers need none on the table of fences. Earlier versions name their functions
-    /// differently, so none replaces this one.
+    /// has the rights of its owner, so writers need none on the table of fences. A migration that version 0.1.535
+    /// applies replaces it with one that refuses the jobs of a set. Earlier versions name their functions differently.
     /// </para>
     /// <para>
     /// The action of a foreign key, such as ON DELETE CASCADE, is part of a change of the parent table, so the parent's
@@ -55,7 +61,7 @@ internal sealed class PostgresGuards : SqlGuards
                 RETURN NULL;
             END IF;
             PERFORM {PostgresFenceTable.MarkOf("shown")} FROM {Fences}
-            WHERE scope = split_part(shown, '#', 1) AND token = shown AND shown ^@ ANY (TG_ARGV[1:])
+            WHERE scope = split_part(shown, '#', 1) AND token = shown AND (shown ^@ ANY (TG_ARGV[1:]) OR {IsJobOfWriter})
                 AND format = {FenceRow.CurrentFormat} AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
             IF FOUND OR {IsBypassed} THEN RETURN NULL; END IF;
             IF EXISTS (SELECT FROM pg_stat_subscription WHERE pid = pg_backend_pid()) THEN RETURN NULL; END IF;

@@ -43,6 +43,21 @@ internal sealed class SqlServerFenceTable(string name) : FenceTable(SqlServerPro
         SELECT format, number, token FROM {Name} WITH (READCOMMITTEDLOCK) WHERE {IsRow}
         """;
 
+    public override string ReadJob => $"""
+        SET IMPLICIT_TRANSACTIONS OFF;
+        SELECT format, number, token,
+            (SELECT number FROM {Name} WITH (READCOMMITTEDLOCK) WHERE id = {Key("@membership")})
+        FROM {Name} WITH (READCOMMITTEDLOCK) WHERE {IsRow}
+        """;
+
+    public override string AddJob => $"""
+        {SqlServer.Autocommit} SET LOCK_TIMEOUT {WaitTimeout};
+        INSERT INTO {Name} (id, scope, format, number)
+        SELECT {Key("wanted.scope")}, wanted.scope, {FenceRow.CurrentFormat}, 0
+        FROM (VALUES (@scope), (@membership)) AS wanted (scope)
+        WHERE NOT EXISTS (SELECT 1 FROM {Name} WITH (UPDLOCK, HOLDLOCK) WHERE id = {Key("wanted.scope")})
+        """;
+
     /// <remarks>The subquery has no hint, so under SNAPSHOT it sees what the transaction's other reads see.</remarks>
     public override string Lock => field ??= $"""
         DECLARE @mark nvarchar(255) = CONCAT({Prefix}, {Number});
@@ -62,6 +77,11 @@ internal sealed class SqlServerFenceTable(string name) : FenceTable(SqlServerPro
     public override string Holders => List(Sessions);
 
     public override string MarkSession => $"SET IMPLICIT_TRANSACTIONS OFF; {Lock}";
+
+    public override string Unmark => $"""
+        DECLARE @mark nvarchar(255) = CONCAT({Prefix}, {Number});
+        IF APPLOCK_MODE('public', @mark, 'Session') <> 'NoLock' EXEC sys.sp_releaseapplock @mark, 'Session'
+        """;
 
     public override string Stragglers => Holders;
 

@@ -31,6 +31,12 @@ internal sealed class SqlServerGuards : SqlGuards
         string mark = $"CONCAT({fences.PrefixOf("CAST(scope AS nvarchar(max))")}, CONVERT(char(16), CAST(number AS binary(8)), 2))";
         string isWriter = string.Join(" OR ", guard.Writers.Select(writer =>
             $"{(writer.IsGroup ? $"LEFT(scope, {writer.Key.Length})" : "scope")} = '{writer.Key}'"));
+        foreach (string prefix in guard.MembershipPrefixes)
+        {
+            string key = SqlServerFenceTable.Key($"'{prefix}' + scope");
+            isWriter += $" OR {key} IN (SELECT id FROM {fences.Name} WITH (NOLOCK))";
+        }
+
         string refusal = guard.Refusal.Replace("%", "%%", StringComparison.Ordinal);
         return $"""
             CREATE OR ALTER TRIGGER {Trigger(guard.Table)} ON {guard.Table} AFTER {string.Join(", ", guard.Events)} AS BEGIN

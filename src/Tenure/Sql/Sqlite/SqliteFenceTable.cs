@@ -16,6 +16,8 @@ internal sealed class SqliteFenceTable(string name) : FenceTable(SqliteProvider.
     public override string Lock { get; } =
         $"UPDATE {name} SET number = number WHERE 0; SELECT format, number, token, 0 FROM {name} WHERE scope = @scope";
 
+    public override string AddJob => $"INSERT OR IGNORE INTO {Name} {JobRows}";
+
     public override string Raise => $"UPDATE {Name} SET number = @number, token = @token WHERE scope = @scope AND number < @number";
 
     /// <summary>The driver has to commit, because it keeps track of the transaction.</summary>

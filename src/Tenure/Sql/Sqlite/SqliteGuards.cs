@@ -39,15 +39,20 @@ internal sealed class SqliteGuards : SqlGuards
     private static string Trigger(TableGuard guard, SqlName table, string change) => $"""
         CREATE TRIGGER {table.Schema}{table.Trigger(change)} BEFORE {change} ON {table.Written}
         WHEN NOT EXISTS (
-            SELECT 1 FROM {SqlName.Parse(guard.Fences).Written}
+            SELECT 1 FROM {SqlName.Parse(guard.Fences).Written} AS fence
             WHERE scope = substr({Shown}, 1, instr({Shown}, '#') - 1) AND format = {FenceRow.CurrentFormat}
                 AND instr(token, scope || '#' || number || char(64)) = 1
-                AND ({string.Join(" OR ", guard.Writers.Select(writer => IsShown(writer, change)))}))
+                AND ({string.Join(" OR ", guard.Writers.Select(writer => IsShown(writer, change)).Concat(IsJob(guard)))}))
         BEGIN
             SELECT RAISE(ABORT, {Quote(guard.Refusal)})
             WHERE NOT EXISTS (SELECT 1 FROM tenure_bypass WHERE since > datetime('now', '-10 minutes'));
         END;
         """;
+
+    private static IEnumerable<string> IsJob(TableGuard guard) => guard.MembershipPrefixes.Select(prefix => $"""
+        (instr({Shown}, token || ' ') = 1
+            AND EXISTS (SELECT 1 FROM {SqlName.Parse(guard.Fences).Written} WHERE scope = '{prefix}' || fence.scope))
+        """);
 
     private static string IsShown(GuardWriter writer, string change)
     {

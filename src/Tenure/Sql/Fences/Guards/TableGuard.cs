@@ -23,6 +23,10 @@ internal sealed record TableGuard(string Table, string Fences, IReadOnlyList<Gua
 
     public string[] Events => AllowsInserts ? AllEvents[1..] : AllEvents;
 
+    /// <summary>Any writer but a group may be a job set. These are the starts of the keys of its memberships.</summary>
+    public IEnumerable<string> MembershipPrefixes =>
+        Writers.Where(writer => !writer.IsGroup).Select(writer => FenceRow.MembershipPrefix(writer.Name));
+
     /// <summary>The error for a write without the token. It is short, because MySQL allows only 128 characters.</summary>
     public string Refusal => $"Only {string.Join(" or ", Writers.Select(Describe))} may change {SqlName.Parse(Table).Text}. {Fix}";
 

@@ -102,10 +102,10 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         {
             throw new FenceException(
                 FenceProblem.FutureTick,
-                $"The job '{fence.Scope}' has committed the tick {stored}, which is in the future by the database's clock, so all ticks "
+                $"The job '{row.Scope}' has committed the tick {stored}, which is in the future by the database's clock, so all ticks "
                 + $"until then would be skipped. Nothing was written for {tick}. Check the clocks, and then run: DELETE FROM "
                 + $"{row.Table.Positions.PositionName} "
-                + $"WHERE scope = '{Uri.EscapeDataString(fence.Scope)}' AND kind = '{PositionTables.TickKind}';");
+                + $"WHERE scope = '{Uri.EscapeDataString(row.Scope)}' AND kind = '{PositionTables.TickKind}';");
         }
 
         if (last == _time && lastId < 0)

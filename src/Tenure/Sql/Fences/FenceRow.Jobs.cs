@@ -1,0 +1,78 @@
+using System.Data.Common;
+
+namespace Tenure;
+
+// The row of a job in a set is that of an ordinary election, so the job can leave the set. A second row, without a
+// token, records its membership for the guards of the set.
+internal sealed partial class FenceRow
+{
+    /// <summary>For a job, the name under which its fence was provisioned.</summary>
+    public string? JobSet { get; init; }
+
+    private string MembershipKey => MembershipPrefix(JobSet!) + Uri.EscapeDataString(scope);
+
+    /// <summary>Precedes the job's key in a membership's. No percent-encoded name contains the separator.</summary>
+    public static string MembershipPrefix(string set) => $"{Uri.EscapeDataString(set)}#";
+
+    /// <summary>
+    /// Removes a job's marks from a session whose transaction has ended, and that the job no longer uses. Otherwise the
+    /// job's next tick would end the session, which the pool may be giving to a request by then.
+    /// </summary>
+    public async Task UnmarkAsync(FencingToken token)
+    {
+        if (token.RegisteredAs is null || table.Unmark is not { } statement) return;
+        try
+        {
+            await using DbCommand command = Command(statement, transaction: null, token);
+            await command.ExecuteNonQueryAsync();
+        }
+        catch (Exception exception) when (exception is DbException or InvalidOperationException)
+        {
+            // A mark that stays is safe, and this error must not hide the outcome of the transaction.
+        }
+    }
+
+    /// <exception cref="FenceException">The job has no rows yet, and the set has no fence.</exception>
+    private async Task<FenceStatus> ReadOrAddJobAsync(CancellationToken cancellationToken)
+    {
+        if (MembershipKey.Length > FenceTable.MaxScopeLength)
+        {
+            throw new FenceException(
+                FenceProblem.WrongScope,
+                $"The names of {Subject} and of '{JobSet}' are too long for a fence: percent-encoded, they may have "
+                + $"{FenceTable.MaxScopeLength - 1} characters together.");
+        }
+
+        await using DbCommand read = JobCommand(table.ReadJob);
+        (FenceStatus status, bool isMember) = await ReadAsync(read, cancellationToken);
+        if (isMember) return status;
+
+        // The set's row shows that this table was provisioned, so a job without a row has had no leader here.
+        await new FenceRow(JobSet!, table, connection).ReadAsync(cancellationToken);
+        await AddJobAsync(cancellationToken);
+        return await ReadAsync(cancellationToken);
+    }
+
+    private async Task AddJobAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using DbCommand command = JobCommand(table.AddJob);
+            await CommitAsync(command, cancellationToken);
+        }
+        catch (DbException exception) when (Classify(exception) == SqlErrorKind.Denied)
+        {
+            throw new FenceException(
+                FenceProblem.Denied,
+                $"This database user cannot add {Subject} to the fence of '{JobSet}'. Grant it INSERT on {table.Name}.",
+                exception);
+        }
+    }
+
+    private DbCommand JobCommand(string text)
+    {
+        DbCommand command = Command(text);
+        command.AddParameter("@membership", MembershipKey);
+        return command;
+    }
+}
