@@ -178,11 +178,12 @@ internal static class RunCommand
         if (!ElectionPlace.IsSpecified(parsed)) AloneNotice.Write(name);
         if (schedule is not null || group is not null)
         {
+            using LeaderElection? first = await ScheduledRun.FollowRenameAsync(election, schedule, cancellationToken);
             // The first run may be hours away, so this must fail now. A local election creates the folder itself.
-            string machineLock = service.MachineLock(parsed, name);
+            string machineLock = service.MachineLock(parsed, first?.Name ?? name);
             if (service is not LocalService) new CommandLock(machineLock).ProvideFolder();
             await (group is null
-                ? new ScheduledRun(election, schedule!, loggers).RunAsync(words, machineLock, cancellationToken)
+                ? new ScheduledRun(first ?? election, schedule!, loggers).RunAsync(words, machineLock, cancellationToken)
                 : new PartitionCommands(election, words, machineLock, loggers.CreateLogger<LeaderCommandRun>())
                     .RunAsync(group, cancellationToken));
             throw new UnreachableException();

@@ -9,11 +9,22 @@ namespace Tenure.Cli.Run;
 [UnsupportedOSPlatform("windows")]
 internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions schedule, ILoggerFactory loggers)
 {
+    /// <summary>Returns the candidate of a renamed job's first election, or null if the job has this one.</summary>
+    public static async Task<LeaderElection?> FollowRenameAsync(
+        LeaderElection named, ScheduleOptions? schedule, CancellationToken stopping)
+    {
+        if (schedule is not { Enabled: true }) return null;
+        string first = await SingleJob.FindElectionAsync(named, schedule.FormerName, stopping);
+        if (first == named.Name) return null;
+        named.Logger.JobRenamed(named.Name, first);
+        return named.OpenAs(first);
+    }
+
     /// <summary>Ends only with an exception: the cancellation, or an error that a retry cannot fix.</summary>
     public async Task RunAsync(IReadOnlyList<string> words, string machineLock, CancellationToken stopping)
     {
         TimeProvider time = TimeProvider.System;
-        ScheduleRunner runner = new(election, schedule, time);
+        using SingleJob job = new(election, schedule, time, election.Logger);
         await using ScheduledCommand command = new(
             () => GuardedCommand.Prepare(words, machineLock, election.Name, election),
             time,
@@ -24,20 +35,23 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
             stop.Token);
         try
         {
-            await CampaignLoop.RunAsync(
-                election, () => StandbyNotice.CampaignAsync(election, election.Options.CandidateId, stop.Token), LeadAsync, stop.Token);
+            await job.TakePartAsync(() => CampaignLoop.RunAsync(election, CampaignAsync, LeadAsync, stop.Token), stop.Token);
         }
         catch (OperationCanceledException) when (command.Failure is { } failure)
         {
             throw failure;
         }
 
+        Task<Leadership> CampaignAsync() => StandbyNotice.CampaignAsync(election, election.Options.CandidateId, stop.Token);
+
         async Task LeadAsync(Leadership leadership)
         {
             await new DepositionNotice(election).WaitForFormerAsync(leadership, stop.Token);
-            await runner.RunAsync(
+            await job.Runner.RunAsync(
                 leadership, (run, tick) => run.ExecuteAsync(end => command.RunAsync(tick, leadership, end, stopping)), stop.Token);
             if (stop.IsCancellationRequested) return;
+            if (job.HasFoundAlias)
+                throw new CommandFailedException($"'{election.Name}' has become another name of a job; start this command again");
             // The runner can notice that the deadline has passed before the leadership has its reason.
             string reason = (leadership.LossReason ?? LossReason.DeadlinePassed).InWords(leadership);
             Console.Error.WriteLine($"tenure: the leadership of '{election.Name}' was lost: {reason}; campaigning again");

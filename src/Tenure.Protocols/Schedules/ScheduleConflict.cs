@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Tenure.Protocols.Schedules;
 
 /// <summary>
@@ -21,10 +23,15 @@ internal static class ScheduleConflict
     }
 
     /// <summary>For a replica whose schedule differs. Returns null if the record has a recent report.</summary>
-    public static ScheduleState? Report(SchedulePlan plan, ScheduleState state, string runner, long now) =>
-        state.Rival is { } last && now - last.At < ReportInterval
-            ? null
-            : state with { Rival = new(plan.Expression, plan.TimeZone, plan.Set, runner, now, IsAcknowledged: false) };
+    public static ScheduleState? Report(SchedulePlan plan, ScheduleState state, string runner, long now)
+    {
+        RivalState? last = state.Rival;
+        if (last is not null && now - last.At < ReportInterval) return null;
+
+        bool continues = last?.Runner == runner || RivalOf(state, now) is not null;
+        long? since = continues ? last!.Since ?? last.At : null;
+        return state with { Rival = new(plan.Expression, plan.TimeZone, plan.Set, runner, now, IsAcknowledged: false, since) };
+    }
 
     /// <summary>For a replica that has the stored schedule.</summary>
     public static ScheduleState Acknowledge(ScheduleState state) =>
@@ -36,4 +43,14 @@ internal static class ScheduleConflict
 }
 
 /// <summary>A replica's report that it has another schedule than the stored one.</summary>
-internal sealed record RivalState(string Expression, string TimeZone, string? Set, string Runner, long At, bool IsAcknowledged);
+/// <remarks><c>Since</c> is the first report of this conflict; null in that report itself.</remarks>
+internal sealed record RivalState(
+    string Expression, string TimeZone, string? Set, string Runner, long At, bool IsAcknowledged, long? Since = null)
+{
+    /// <summary>A deployment that waits for healthy replicas must not be blocked by its own change of the schedule.</summary>
+    private const long DeploymentTime = 3 * TimeSpan.MillisecondsPerMinute;
+
+    /// <summary>Whether the conflict is a problem for the health check.</summary>
+    [JsonIgnore]
+    public bool IsLasting => At - Since >= DeploymentTime;
+}

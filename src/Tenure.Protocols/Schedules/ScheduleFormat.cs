@@ -104,7 +104,8 @@ internal static class ScheduleFormat
         list is null || (list.Count <= maxCount && list.All(isValid));
 
     private static bool IsValid(RivalState rival) =>
-        IsText(rival.Expression) && IsText(rival.TimeZone) && IsName(rival.Set) && IsName(rival.Runner) && IsInstant(rival.At);
+        IsText(rival.Expression) && IsText(rival.TimeZone) && IsName(rival.Set) && IsName(rival.Runner) && IsInstant(rival.At)
+        && IsInstant(rival.Since);
 
     private static bool IsName(string? name) => name is null || (!string.IsNullOrWhiteSpace(name) && IsText(name, MaxRunnerLength));
 

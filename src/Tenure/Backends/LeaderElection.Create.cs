@@ -138,6 +138,9 @@ public sealed partial class LeaderElection
         return Connect(ElectionContext.Create(name, options, timeProvider, loggerFactory), connect);
     }
 
+    /// <summary>Creates a candidate with all of this one's options in another election. Dispose of it before this one.</summary>
+    internal LeaderElection OpenAs(string name) => Connect(Context.For(name), _connect!);
+
     /// <summary>Connects to the election, and to its preference election if the candidate has a preference.</summary>
     /// <param name="backend">The connection to the election itself, if the caller has one.</param>
     internal static LeaderElection Connect(ElectionContext context, BackendFactory connect, IElectionBackend? backend = null)

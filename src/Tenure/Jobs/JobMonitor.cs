@@ -5,19 +5,21 @@ namespace Tenure.Jobs;
 
 /// <summary>
 /// Keeps a copy of a job's record for the health check and the gauges, which must not wait for a request. A query starts
-/// a read in the background, at most once in a lease. So a job that nobody monitors costs nothing.
+/// a read in the background, at most once in a lease. So it costs nothing if nobody monitors.
 /// </summary>
 /// <param name="election">The job's candidate.</param>
 /// <param name="clock">The clock of the ticks.</param>
 internal sealed class JobMonitor(LeaderElection election, TimeProvider clock) : IWorkloadMonitor
 {
-    private readonly ScheduleDocument _record = new(election);
     private readonly Lock _gate = new();
     private volatile Reading? _last;
     private (long Timestamp, long Instant)? _requested;
     private bool _isReading;
 
     public IEnumerable<string> ProblemKinds => JobReport.ProblemKinds;
+
+    /// <inheritdoc cref="JobReport.Plan"/>
+    public SchedulePlan? Plan { get; init; }
 
     private TimeSpan Lease => election.Options.LeaseDuration;
 
@@ -40,7 +42,7 @@ internal sealed class JobMonitor(LeaderElection election, TimeProvider clock) : 
         // Only the leader starts ticks. On another replica, a tick may have started since the record was read.
         bool isCurrent = last is { Error: null, State: { } state } && state.Token == election.Health.Leadership?.Token.Number;
         long grace = (long)ScheduleRunner.GraceOf(election.Options).TotalMilliseconds;
-        return new JobReport(election.Name, last?.State, isCurrent ? now : last?.At, last?.Error, now, grace);
+        return new JobReport(election.Name, last?.State, isCurrent ? now : last?.At, last?.Error, now, grace) { Plan = Plan };
     }
 
     private void Refresh()
@@ -66,8 +68,8 @@ internal sealed class JobMonitor(LeaderElection election, TimeProvider clock) : 
         try
         {
             long sent = Now;
-            var stored = await election.Runtime.WithTimeoutAsync(Lease, _record.ReadAsync, CancellationToken.None);
-            reading = new Reading(stored.State, sent, Error: null);
+            ScheduleState? state = await election.Runtime.WithTimeoutAsync(Lease, ReadStateAsync, CancellationToken.None);
+            reading = new Reading(state, sent, Error: null);
         }
         catch (Exception exception)
         {
@@ -80,6 +82,12 @@ internal sealed class JobMonitor(LeaderElection election, TimeProvider clock) : 
             Interlocked.CompareExchange(ref _last, reading, before);
             _isReading = false;
         }
+    }
+
+    private async Task<ScheduleState?> ReadStateAsync(CancellationToken cancellationToken)
+    {
+        using JobHandle job = await JobAlias.OpenAsync(election, election.Name, formerName: null, cancellationToken);
+        return job.State;
     }
 
     /// <param name="State">Null if the record does not exist, or was never read.</param>

@@ -15,8 +15,12 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
     private const string Failing = "job_failing";
     private const string InFuture = "job_in_future";
     private const string Unreadable = "job_unreadable";
+    private const string Conflict = "job_conflict";
 
-    public static readonly string[] ProblemKinds = [Overdue, Failing, InFuture, Unreadable];
+    public static readonly string[] ProblemKinds = [Overdue, Failing, InFuture, Unreadable, Conflict];
+
+    /// <summary>This replica's configuration, if it has the job.</summary>
+    public SchedulePlan? Plan { get; init; }
 
     public long? NextTick => State is { IsPaused: false } ? State.Next : null;
 
@@ -25,10 +29,15 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
 
     private RunState? LastEnded => State?.Runs.FirstOrDefault(run => run.Status != RunStatus.Running);
 
+    private RivalState? Rival => State is null ? null : ScheduleConflict.RivalOf(State, AsOf!.Value);
+
     public IEnumerable<ElectionProblem> Problems()
     {
         if (Error is not null) yield return new(Unreadable, $"the job's record cannot be read: {Error}");
         if (State is null) yield break;
+        if (Rival is { IsLasting: true })
+            yield return new(Conflict, $"two jobs have this name: {ConflictText.Of(Plan, State)}");
+
         JobCondition condition = JobCondition.Of(State, Grace);
         if (condition.IsOverdue(AsOf!.Value))
         {
@@ -65,6 +74,7 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
         if (State.IsPaused) yield return "the job is paused";
         else if (State.RetryAt is { } retryAt) yield return $"next attempt: {RunText.Instant(retryAt)}";
         else if (State.Next is { } next) yield return $"next tick: {RunText.Instant(next)}";
+        if (Rival is { IsLasting: false }) yield return ConflictText.Of(Plan, State);
         if (Now - AsOf > Grace) yield return $"as of {RunText.Instant(AsOf!.Value)}";
     }
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
@@ -33,39 +32,38 @@ internal sealed record JobWork : LeaderWork
 
         builder.AddOptions(configure);
         AddServices(builder.Services, name);
-        return builder.Add(new JobWork(RunAsync, FindProblem));
+        return builder.Add(new JobWork(RunAsync, FindProblem) { TakePartAsync = CampaignAsync });
 
-        string? FindProblem(HostedElection hosted) => problem?.Invoke(hosted) ?? hosted.CheckRecords<ScheduleRunner>("RunOnSchedule");
+        string? FindProblem(HostedElection hosted) =>
+            problem?.Invoke(hosted) ?? hosted.CheckRecords<SingleJob>("RunOnSchedule") ?? ProblemOfOptions(hosted);
 
-        async Task RunAsync(WorkScope services, Leadership leadership, CancellationToken stopping)
+        Task RunAsync(WorkScope services, Leadership leadership, CancellationToken stopping) =>
+            new HostedJobRun(HostedElection.Find(services, name)!, work).RunAsync(services, leadership, stopping);
+    }
+
+    private static Task CampaignAsync(HostedElection hosted, Func<Task> campaigns, CancellationToken stopping) =>
+        hosted.GetService<SingleJob>().TakePartAsync(campaigns, stopping);
+
+    private static string? ProblemOfOptions(HostedElection hosted)
+    {
+        ScheduleOptions options = hosted.Services.OptionsOf<ScheduleOptions>(hosted.Name);
+        if (!options.Enabled && hosted.Registration.Workload is LeaderWorkload { Works.Count: > 1 })
         {
-            await new DepositionNotice(services.Election(name)).WaitForFormerAsync(leadership, stopping);
-            await services.GetRequiredKeyedService<ScheduleRunner>(name).RunAsync(leadership, RunTickAsync, stopping);
-
-            // The runner can notice a loss before the host does. The host should not report that the work has returned.
-            await Task.Delay(TimeSpan.FromSeconds(1), stopping);
-
-            Task<WorkOutcome> RunTickAsync(WorkRun run, Tick tick)
-            {
-                TickUses.Track(tick);
-                return run.ExecuteAsync(services, (scope, lost) => work(scope, tick, leadership, lost));
-            }
+            return "its job is disabled, but it has other work, and as the leader this replica would keep all others "
+                + "from running the job. Give the other work an election of its own.";
         }
+
+        return null;
     }
 
     private static void AddServices(IServiceCollection services, string name)
     {
-        services.AddKeyedSingleton(name, (provider, _) =>
-        {
-            LeaderElection election = provider.Election(name);
-            SchedulePlan plan = provider.OptionsOf<ScheduleOptions>(name).ToPlan(election.Options) with { Election = name };
-            return new ScheduledJob(election, name, ClockOf(provider, name), () => plan);
-        });
+        services.AddKeyedSingleton(name, (provider, _) => provider.GetRequiredKeyedService<SingleJob>(name).OpenControls());
         services.TryAddSingleton(provider => AmbiguousService.Single<ScheduledJob>(provider, "jobs", job => job.Name));
         services.AddKeyedSingleton(name, (provider, _) =>
         {
             HostedElection hosted = provider.GetRequiredKeyedService<HostedElection>(name);
-            return new ScheduleRunner(hosted.Election, provider.OptionsOf<ScheduleOptions>(name), ClockOf(provider, name), hosted.Logger);
+            return new SingleJob(hosted.Election, provider.OptionsOf<ScheduleOptions>(name), ClockOf(provider, name), hosted.Logger);
         });
     }
 

@@ -7,4 +7,7 @@ internal record LeaderWork(Func<WorkScope, Leadership, CancellationToken, Task> 
 {
     /// <summary>Whether the work may go on for the drain timeout after its token was cancelled for a resignation.</summary>
     public bool Drains { get; init; }
+
+    /// <summary>Wraps the host's campaigns, for a work that also acts on a standby. An election has one such work at most.</summary>
+    public Func<HostedElection, Func<Task>, CancellationToken, Task>? TakePartAsync { get; init; }
 }

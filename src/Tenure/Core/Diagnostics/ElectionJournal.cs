@@ -17,7 +17,7 @@ internal sealed class ElectionJournal(ElectionContext context)
     private Instruments Instruments => context.Instruments;
 
     /// <summary>The tags of the counters. Only a host's elections have one, because their number is fixed at its startup.</summary>
-    public KeyValuePair<string, object?>[] Tags { get; private set; } = [];
+    public KeyValuePair<string, object?>[] Tags { get; set; } = [];
 
     /// <summary>Where fences log their verdicts on this candidate's tokens.</summary>
     public WriteJournal Writes =>

@@ -1,0 +1,101 @@
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Jobs;
+
+/// <summary>Adds the runs of one leadership to the history, in the background, so that no run waits for that.</summary>
+internal sealed class HistoryWriter : IAsyncDisposable
+{
+    /// <summary>A further run is logged, and left to a later write, which finds it in the job's record.</summary>
+    private const int MaxWaiting = 100;
+
+    private const int MaxExceptions = 4;
+    private const string Separator = " ---> ";
+
+    /// <summary>How long the writes may delay a resignation.</summary>
+    private static readonly TimeSpan FlushTime = TimeSpan.FromSeconds(3);
+
+    private readonly LeaderElection _election;
+    private readonly ScheduleOptions _options;
+    private readonly ILogger _log;
+    private readonly CancellationTokenSource _givenUp;
+    private Task _written = Task.CompletedTask;
+    private int _waiting;
+
+    private HistoryWriter(LeaderElection election, ScheduleOptions options, ILogger logger)
+    {
+        _election = election;
+        _options = options;
+        _log = new BackgroundLogger(logger, election.Runtime);
+        _givenUp = new CancellationTokenSource(Timeout.InfiniteTimeSpan, election.Runtime.Time);
+    }
+
+    /// <summary>Returns null if the job's record is all the history that the options need.</summary>
+    public static HistoryWriter? For(LeaderElection election, ScheduleOptions options, ILogger logger) =>
+        IsLong(options) || options.KeepErrorMessages ? new HistoryWriter(election, options, logger) : null;
+
+    /// <param name="ended">The run with its result.</param>
+    /// <param name="thrown">What the work threw.</param>
+    /// <param name="started">The job's record with the start of this run.</param>
+    public void Add(RunState ended, Exception? thrown, ScheduleState started)
+    {
+        bool hasMessage = _options.KeepErrorMessages && ended.Status == RunStatus.Failed
+            && thrown is not (null or RunFailedException);
+        if (!hasMessage && !IsLong(_options)) return;
+        if (Volatile.Read(ref _waiting) == MaxWaiting)
+        {
+            Log(ended, $"{MaxWaiting} earlier runs still wait for the store");
+            return;
+        }
+
+        Interlocked.Increment(ref _waiting);
+        RunState[] earlier = IsLong(_options) ? [.. started.Runs.Skip(1)] : [];
+        _written = WriteAsync(_written, ended, hasMessage ? thrown : null, earlier);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _givenUp.CancelAfter(FlushTime);
+        await _written;
+        _givenUp.Dispose();
+    }
+
+    private static bool IsLong(ScheduleOptions options) => options.HistoryLength > ScheduleState.MaxRuns;
+
+    /// <summary>Each exception gets a share of the limit, because often only the innermost one names the cause.</summary>
+    private static string MessageOf(Exception failure)
+    {
+        List<string> messages = [];
+        for (Exception? inner = failure; inner is not null; inner = inner.InnerException)
+        {
+            if (messages.Count == MaxExceptions) messages.RemoveAt(MaxExceptions - 1);
+            string message = inner == failure ? inner.Message : $"{inner.GetType().Name}: {inner.Message}";
+            messages.Add(OneLine.Of(message[..Math.Min(message.Length, HistoryFormat.MaxMessageSize)].Replace('\t', ' ')));
+        }
+
+        int share = HistoryFormat.MaxMessageSize / messages.Count;
+        return string.Concat(messages.Select((text, i) => HistoryFormat.Shorten(i == 0 ? text : Separator + text, share)));
+    }
+
+    private async Task WriteAsync(Task before, RunState ended, Exception? failure, RunState[] earlier)
+    {
+        using Activity untraced = Untraced.Start();
+        await before;
+        using TimeoutScope timeout = _election.Runtime.StartTimeout(_election.Options.LeaseDuration, _givenUp.Token);
+        try
+        {
+            HistoryEntry entry = new(ended, failure is null ? null : MessageOf(failure));
+            await new JobHistory(_election).AddAsync(entry, earlier, _options.HistoryLength, timeout.Token)
+                .WaitAsync(timeout.Token);
+        }
+        catch (Exception exception)
+        {
+            Log(ended, exception is OperationCanceledException ? "the store did not respond in time" : exception.Message);
+        }
+
+        Interlocked.Decrement(ref _waiting);
+    }
+
+    private void Log(RunState run, string reason) => _log.HistoryNotWritten(_election.Name, RunText.Instant(run.Tick), reason);
+}
