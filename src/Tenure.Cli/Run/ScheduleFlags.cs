@@ -25,6 +25,18 @@ internal static class ScheduleFlags
         DefaultValueFactory = _ => Defaults.TimeZone,
     };
 
+    private static readonly Option<string> FormerName = new("--former-name")
+    {
+        Description = "The job's name before a rename. Candidates with either name share its ticks.",
+        HelpName = "NAME",
+        CustomParser = result => CommonOptions.Name(result, "--former-name"),
+    };
+
+    private static readonly Option<bool> Disabled = new("--disabled")
+    {
+        Description = "Run no tick on this machine, and wait until stopped. Other candidates are not affected.",
+    };
+
     private static readonly Option<string> Missed = CommonOptions.Choice(
         "--missed", "Which ticks run after they were missed by more than a minute.", "latest", "latest", "all", "none");
 
@@ -49,7 +61,7 @@ internal static class ScheduleFlags
 
     public static void AddTo(Command command)
     {
-        Option[] dependent = [Zone, Missed, Attempts, RetryDelay, DrainTimeout];
+        Option[] dependent = [Zone, Missed, Attempts, RetryDelay, FormerName, Disabled, DrainTimeout];
         foreach (Option option in dependent.Prepend(Expression)) command.Add(option);
         command.Validators.Add(result =>
         {
@@ -73,6 +85,8 @@ internal static class ScheduleFlags
     {
         Expression = expression,
         TimeZone = parsed.GetValue(Zone)!,
+        FormerName = parsed.GetValue(FormerName),
+        Enabled = !parsed.GetValue(Disabled),
         Missed = Enum.Parse<MissedTicks>(parsed.GetValue(Missed)!, ignoreCase: true),
         Attempts = parsed.GetValue(Attempts),
         RetryDelay = TimeSpan.FromSeconds(parsed.GetValue(RetryDelay)),

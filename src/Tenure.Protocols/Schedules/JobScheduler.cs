@@ -116,7 +116,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             state = Finish(state, WithStatus(abandoned, RunStatus.Interrupted));
         if (state.IsRemoved) state = Skips.UpTo(plan, state, DueUpTo(state, now - plan.Grace), SkipReason.Removed);
         if (ScheduleChange.IsNeeded(plan, state)) state = ScheduleChange.Apply(plan, state, now);
-        return state with { Token = token, Set = plan.Set ?? state.Set, Name = plan.Name ?? state.Name, IsRemoved = false };
+        return state with { Token = token, Set = plan.Set ?? state.Set, Name = state.Name ?? plan.Name, IsRemoved = false };
     }
 
     private RunState WithStatus(RunState run, RunStatus status) =>

@@ -3,14 +3,12 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
-/// <summary>Reports what happens to one candidate's job to the log, the metrics, the traces and the health check.</summary>
-internal sealed class ScheduleJournal(LeaderElection election, TimeProvider clock, ILogger logger)
+/// <summary>Reports what happens to one candidate's job to the log, the metrics and the traces.</summary>
+internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)
 {
     private readonly ILogger _log = logger == election.Logger ? election.Context.Log : new BackgroundLogger(logger, election.Runtime);
     private readonly string _job = election.Name;
     private ScheduleState? _last;
-
-    public JobMonitor Monitor { get; } = new(election, clock);
 
     private FailureLog Failures => field ??= new FailureLog(_job, _log, election.Runtime.Time);
 
@@ -28,7 +26,6 @@ internal sealed class ScheduleJournal(LeaderElection election, TimeProvider cloc
     {
         ScheduleState? before = _last;
         _last = state;
-        Monitor.Observed(state);
         if (state?.Token != token) return;
         if (before?.Token != token)
         {

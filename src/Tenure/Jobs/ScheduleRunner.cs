@@ -28,6 +28,7 @@ internal sealed class ScheduleRunner
     private readonly SchedulePlan _plan;
     private readonly ScheduleDocument _record;
     private readonly ScheduleJournal _journal;
+    private readonly HistoryWriter? _history;
 
     /// <param name="election">The job's candidate.</param>
     /// <param name="options">Valid options.</param>
@@ -40,8 +41,8 @@ internal sealed class ScheduleRunner
     {
         _election = election;
         _clock = clock;
-        _journal = new ScheduleJournal(election, clock, logger ?? election.Logger);
-        election.Health.SetMonitor(_journal.Monitor);
+        _journal = new ScheduleJournal(election, logger ?? election.Logger);
+        _history = HistoryWriter.For(election, options, logger ?? election.Logger);
         _record = new ScheduleDocument(election);
         _plan = plan ?? options.ToPlan(election.Options) with { Election = election.Name };
     }
@@ -92,6 +93,7 @@ internal sealed class ScheduleRunner
                     seen = null;
                     break;
                 default:
+                    if (_history is not null) await _history.FlushAsync();
                     if (refusal is not null) ExceptionDispatchInfo.Throw(refusal);
                     return;
             }
@@ -113,6 +115,7 @@ internal sealed class ScheduleRunner
                 {
                     seen ??= await _record.ReadAsync(givenUp.Token);
                     _journal.Observed(seen.State, leadership.Token.Number);
+                    _history?.Record = seen.State;
                     Observed?.Invoke(seen.State);
                     ScheduleStep step = scheduler.Decide(seen.State, Now, PhaseOf(leadership, stop));
                     if (step is not ScheduleStep.Write(ScheduleState state))
@@ -164,6 +167,7 @@ internal sealed class ScheduleRunner
         string? error = status == RunStatus.Failed ? RunFailedException.Describe(outcome.Thrown!) : null;
         LastEnded = scheduler.Ended(run, status, error, Now);
         _journal.Ended(scope, LastEnded, outcome.Thrown, isRepeated: run.Attempt < _plan.Attempts);
+        _history?.Add(LastEnded, outcome.Thrown);
         return outcome is WorkOutcome.Refused ? outcome.Thrown : null;
     }
 

@@ -4,8 +4,8 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
-/// <summary>Adds the runs of one leadership to the history, in the background, so that no run waits for that.</summary>
-internal sealed class HistoryWriter : IAsyncDisposable
+/// <summary>Adds the runs of one candidate to the history, in the background, so that no run waits for that.</summary>
+internal sealed class HistoryWriter
 {
     /// <summary>A further run is logged, and left to a later write, which finds it in the job's record.</summary>
     private const int MaxWaiting = 100;
@@ -19,7 +19,6 @@ internal sealed class HistoryWriter : IAsyncDisposable
     private readonly LeaderElection _election;
     private readonly ScheduleOptions _options;
     private readonly ILogger _log;
-    private readonly CancellationTokenSource _givenUp;
     private Task _written = Task.CompletedTask;
     private int _waiting;
 
@@ -28,8 +27,10 @@ internal sealed class HistoryWriter : IAsyncDisposable
         _election = election;
         _options = options;
         _log = new BackgroundLogger(logger, election.Runtime);
-        _givenUp = new CancellationTokenSource(Timeout.InfiniteTimeSpan, election.Runtime.Time);
     }
+
+    /// <summary>The job's record as the leader last saw it.</summary>
+    public ScheduleState? Record { get; set; }
 
     /// <summary>Returns null if the job's record is all the history that the options need.</summary>
     public static HistoryWriter? For(LeaderElection election, ScheduleOptions options, ILogger logger) =>
@@ -37,8 +38,7 @@ internal sealed class HistoryWriter : IAsyncDisposable
 
     /// <param name="ended">The run with its result.</param>
     /// <param name="thrown">What the work threw.</param>
-    /// <param name="started">The job's record with the start of this run.</param>
-    public void Add(RunState ended, Exception? thrown, ScheduleState started)
+    public void Add(RunState ended, Exception? thrown)
     {
         bool hasMessage = _options.KeepErrorMessages && ended.Status == RunStatus.Failed
             && thrown is not (null or RunFailedException);
@@ -50,16 +50,13 @@ internal sealed class HistoryWriter : IAsyncDisposable
         }
 
         Interlocked.Increment(ref _waiting);
-        RunState[] earlier = IsLong(_options) ? [.. started.Runs.Skip(1)] : [];
+        IEnumerable<RunState> known = IsLong(_options) ? Record?.Runs ?? [] : [];
+        RunState[] earlier = [.. known.SkipWhile(run => !run.IsSameRun(ended)).Skip(1)];
         _written = WriteAsync(_written, ended, hasMessage ? thrown : null, earlier);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        _givenUp.CancelAfter(FlushTime);
-        await _written;
-        _givenUp.Dispose();
-    }
+    /// <summary>Call it before the resignation, because the candidate may be disposed of then.</summary>
+    public async Task FlushAsync() => await _written.WaitAsync(FlushTime, _election.Runtime.Time).SuppressThrowing();
 
     private static bool IsLong(ScheduleOptions options) => options.HistoryLength > ScheduleState.MaxRuns;
 
@@ -82,7 +79,7 @@ internal sealed class HistoryWriter : IAsyncDisposable
     {
         using Activity untraced = Untraced.Start();
         await before;
-        using TimeoutScope timeout = _election.Runtime.StartTimeout(_election.Options.LeaseDuration, _givenUp.Token);
+        using TimeoutScope timeout = _election.Runtime.StartTimeout(_election.Options.LeaseDuration, default);
         try
         {
             HistoryEntry entry = new(ended, failure is null ? null : MessageOf(failure));
