@@ -109,7 +109,7 @@ public static class FenceDatabaseFacadeExtensions
     /// <param name="cancellationToken">Cancels the operation. The work receives it.</param>
     /// <returns>
     /// True if the work ran and is committed. False if this tick or a later one was committed before, possibly by this call
-    /// before a retry.
+    /// before a retry. For a <see cref="Tick.IsRerun"/>, later ticks do not count.
     /// </returns>
     /// <exception cref="FenceRefusedException">The leadership has ended. Nothing was written.</exception>
     /// <exception cref="ArgumentException">The tick belongs to another job.</exception>

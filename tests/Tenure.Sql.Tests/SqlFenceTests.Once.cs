@@ -168,7 +168,10 @@ public abstract partial class SqlFenceTests<TDatabase>
         (await connection.QueryAsync<(string, string, long)>(
             "SELECT * FROM tenure_fence_position WHERE scope = @scope ORDER BY kind", new { scope }))
             .Select(row => row is (_, "transaction", long id) ? row with { Item3 = Math.Sign(id) } : row)
-            .ShouldBe([(scope, "log", 1), (scope, "tick", 1_577_845_800_007), (scope, "transaction", 1)]);
+            .ShouldBe([
+                (scope, "ledger", ((1_577_845_800_007 + 62_135_596_800_001) * 1024) + 2),
+                (scope, "ledger.0", (-62_135_596_800_001 * 8) + 1), (scope, "ledger.1", 1_577_845_800_007 * 8),
+                (scope, "log", 1), (scope, "tick", 1_577_845_800_007), (scope, "transaction", 1)]);
         dynamic entry = await connection.QuerySingleAsync("SELECT * FROM tenure_fence_log WHERE scope = @scope", new { scope });
         ((IDictionary<string, object>)entry).Keys.ShouldBe(["scope", "number", "content"]);
         (((long)entry.number), Convert.ToHexString((byte[])entry.content)).ShouldBe((1, "00FF"));
@@ -190,9 +193,8 @@ public abstract partial class SqlFenceTests<TDatabase>
         SqlFence fence = await ProvisionAsync();
         DbConnection[] connections = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => database.OpenAsync()));
         await fence.RaiseAsync(connections[0], Token(1));
-        for (int day = 1; day <= 5; day++)
+        foreach (Tick tick in (Tick[])[TickAt(1), TickAt(2), TickAt(3), TickAt(6), Rerun(4), Rerun(5), TickAt(7)])
         {
-            Tick tick = TickAt(day);
             bool[] ran = await Task.WhenAll(connections.Select(connection => Task.Run(async () =>
             {
                 while (true)
@@ -210,7 +212,7 @@ public abstract partial class SqlFenceTests<TDatabase>
             ran.Count(hasRun => hasRun).ShouldBe(1);
         }
 
-        (await CountAsync(connections[0])).ShouldBe(5);
+        (await CountAsync(connections[0])).ShouldBe(7);
         foreach (DbConnection connection in connections) await connection.DisposeAsync();
     }
 }

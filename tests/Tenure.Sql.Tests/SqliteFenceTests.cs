@@ -1,11 +1,30 @@
 using System.Data;
 using System.Data.Common;
+using Dapper;
 using Microsoft.Data.Sqlite;
 
 namespace Tenure.Sql.Tests;
 
 public sealed class SqliteFenceTests(SqliteDatabase database) : SqlFenceTests<SqliteDatabase>(database)
 {
+    [Fact]
+    public async Task A_rerun_reaches_back_a_thousand_commits_in_a_fixed_number_of_rows()
+    {
+        await ProvisionAsync();
+        await using DbConnection connection = await Database.OpenAsync();
+        await connection.ExecuteAsync("PRAGMA synchronous = OFF");
+        await RunTicksAsync(connection, [.. Enumerable.Range(0, 1100).Select(index => At(2 * index))]);
+
+        (await RunTicksAsync(connection, At(199), At(2197))).Count.ShouldBe(2);
+        (await RunTicksAsync(connection, At(199), At(200), At(2197))).ShouldBeEmpty();
+        await ShouldFailAsync(connection, At(100), FenceProblem.UnknownTick);
+
+        string rows = $"SELECT count(*) FROM tenure_fence_position WHERE scope = '{Scope}'";
+        (await connection.ExecuteScalarAsync<int>(rows)).ShouldBe(1028);
+
+        Tick At(int minute) => new(Scope, DateTimeOffset.UnixEpoch.AddMinutes(minute)) { IsRerun = true };
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

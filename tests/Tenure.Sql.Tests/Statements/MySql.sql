@@ -483,6 +483,13 @@ the_fences_log
 -- MySqlPositionTables PositionName
 the_fences_position
 
+-- MySqlPositionTables Put
+INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @next)
+ON DUPLICATE KEY UPDATE number = @next
+
+-- MySqlPositionTables ReadAll
+SELECT kind, number FROM the_fences_position WHERE scope = @scope
+
 -- MySqlPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
 

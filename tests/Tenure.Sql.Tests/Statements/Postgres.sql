@@ -405,6 +405,13 @@ the_fences_log
 -- PostgresPositionTables PositionName
 the_fences_position
 
+-- PostgresPositionTables Put
+INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @next)
+ON CONFLICT (scope, kind) DO UPDATE SET number = excluded.number
+
+-- PostgresPositionTables ReadAll
+SELECT kind, number FROM the_fences_position WHERE scope = @scope
+
 -- PostgresPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
 

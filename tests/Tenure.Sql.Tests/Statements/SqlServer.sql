@@ -237,6 +237,13 @@ the_fences_log
 -- SqlServerPositionTables PositionName
 the_fences_position
 
+-- SqlServerPositionTables Put
+UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = @next WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
+IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind, @scope, @next)
+
+-- SqlServerPositionTables ReadAll
+SELECT kind, number FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
+
 -- SqlServerPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))), 0)
 

@@ -141,6 +141,13 @@ the_fences_log
 -- SqlitePositionTables PositionName
 the_fences_position
 
+-- SqlitePositionTables Put
+INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @next)
+ON CONFLICT (scope, kind) DO UPDATE SET number = excluded.number
+
+-- SqlitePositionTables ReadAll
+SELECT kind, number FROM the_fences_position WHERE scope = @scope
+
 -- SqlitePositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
 

@@ -51,8 +51,11 @@ public enum FenceProblem
     /// <summary>The entries of a log that a reader needs next were deleted.</summary>
     Trimmed,
 
-    /// <summary>The database user may not create or raise the fence of a partition.</summary>
+    /// <summary>The database user may not create or raise the fence of a partition or a job.</summary>
     Denied,
+
+    /// <summary>A past tick was run again, but the database cannot determine whether it has had its effect.</summary>
+    UnknownTick,
 }
 
 /// <summary>A fenced operation failed.</summary>

@@ -40,6 +40,7 @@ public sealed partial class SqlFence
     /// <remarks>
     /// Call this once in a run, with all of the tick's writes. If the call fails, you can repeat it, also after a commit whose
     /// response was lost. The work follows the rules of <c>ExecuteAsync</c>.
+    /// For a <see cref="Tick.IsRerun"/>, later ticks do not count.
     /// </remarks>
     /// <returns>True if the work ran and is committed. False if this tick or a later one was committed before.</returns>
     /// <exception cref="ArgumentException">The tick belongs to another job than this fence.</exception>
@@ -66,6 +67,7 @@ public sealed partial class SqlFence
     /// <remarks>
     /// Call this once in a run, and commit all of the tick's writes in the transaction. The remarks of
     /// <c>BeginTransactionAsync</c> apply, so prefer <c>ExecuteOnceAsync</c>.
+    /// For a <see cref="Tick.IsRerun"/>, later ticks do not count.
     /// </remarks>
     /// <returns>The driver's transaction, or null if this tick or a later one was committed before.</returns>
     /// <exception cref="ArgumentException">The tick belongs to another job than this fence.</exception>

@@ -18,6 +18,11 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
     public override string Advance =>
         $"INSERT INTO {PositionName} (scope, kind, number) VALUES (@scope, @kind, @first) ON DUPLICATE KEY UPDATE number = number + @step";
 
+    public override string Put => $"""
+        INSERT INTO {PositionName} (scope, kind, number) VALUES (@scope, @kind, @next)
+        ON DUPLICATE KEY UPDATE number = @next
+        """;
+
     /// <remarks>
     /// The rollback fails if a deadlock or TRUNCATE has ended the transaction. Each statement would then commit by itself.
     /// </remarks>

@@ -2,7 +2,7 @@ namespace Tenure;
 
 /// <summary>The positions and logs on PostgreSQL.</summary>
 /// <remarks>
-/// No statement searches the table of positions. The planner would scan so small a table, and at <c>Serializable</c> any
+/// Only a rerun searches the table of positions. The planner would scan so small a table, and at <c>Serializable</c> any
 /// two overlapping transactions of different jobs would then conflict. An upsert touches only its own row.
 /// </remarks>
 internal sealed class PostgresPositionTables(string fences) : PositionTables(fences)

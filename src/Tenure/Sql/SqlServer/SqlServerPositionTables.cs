@@ -27,6 +27,11 @@ internal sealed class SqlServerPositionTables(string fences) : PositionTables(fe
         IF @@ROWCOUNT = 0 INSERT INTO {PositionName} (id, kind, scope, number) VALUES ({Id}, @kind, @scope, @first)
         """;
 
+    public override string Put => $"""
+        UPDATE {PositionName} WITH (REPEATABLEREAD, ROWLOCK) SET number = @next WHERE {IsPosition};
+        IF @@ROWCOUNT = 0 INSERT INTO {PositionName} (id, kind, scope, number) VALUES ({Id}, @kind, @scope, @next)
+        """;
+
     /// <remarks>The setting lets each error and each timeout of this batch roll the transaction back.</remarks>
     public override string Append => $"""
         SET XACT_ABORT ON;

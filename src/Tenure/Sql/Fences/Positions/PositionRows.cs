@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Globalization;
 
 namespace Tenure;
 
@@ -45,12 +46,42 @@ internal sealed class PositionRows(FenceRow fence)
         return await command.ExecuteNonQueryAsync(cancellationToken) != 0;
     }
 
-    /// <summary>Replaces the id of the tick's transaction, and runs a last statement. It is not cancelled, because it may commit.</summary>
-    public async Task EndEffectAsync(DbTransaction transaction, long seen, long next, string? last)
+    /// <summary>Returns the numbers of all rows of the election, by their kinds.</summary>
+    public async Task<Dictionary<string, long>> ReadAllAsync(
+        DbTransaction transaction, CancellationToken cancellationToken)
+    {
+        await using DbCommand command = Command(_tables.ReadAll, transaction);
+        await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
+        Dictionary<string, long> numbers = [];
+        while (await rows.ReadAsync(cancellationToken)) numbers[rows.GetString(0)] = rows.GetInt64(1);
+        return numbers;
+    }
+
+    /// <summary>Sets several rows, and runs a last statement, in one round trip.</summary>
+    public async Task PutAsync(
+        DbTransaction transaction, List<(string Kind, long Number)> rows, string? last,
+        CancellationToken cancellationToken)
+    {
+        IEnumerable<string?> puts = rows.Select((_, index) => Put($"@kind{index}", $"@next{index}"));
+        await using DbCommand command = Command(string.Join(";\n", puts.Append(last).OfType<string>()), transaction);
+        for (int index = 0; index < rows.Count; index++)
+        {
+            command.AddParameter($"@kind{index}", rows[index].Kind);
+            command.AddParameter($"@next{index}", rows[index].Number);
+        }
+
+        await command.ExecuteNonQueryAsync(cancellationToken);
+    }
+
+    /// <summary>Returns one line with which an operator sets a row.</summary>
+    public string PutScript(string kind, long number) => Put($"'{kind}'", number.ToString(CultureInfo.InvariantCulture))
+        .Replace("@scope", $"'{Uri.EscapeDataString(fence.Scope)}'", StringComparison.Ordinal).ReplaceLineEndings(" ");
+
+    /// <summary>Replaces a row's sign of a partial effect, and runs a last statement. It is not cancelled, because it may commit.</summary>
+    public async Task EndEffectAsync(DbTransaction transaction, string kind, long seen, long next, string? last)
     {
         string text = string.Join(";\n", new[] { _tables.EndEffect, _tables.Replace, last }.OfType<string>());
-        await using DbCommand command =
-            Command(text, transaction, ("@kind", PositionTables.TransactionKind), ("@seen", seen), ("@next", next));
+        await using DbCommand command = Command(text, transaction, ("@kind", kind), ("@seen", seen), ("@next", next));
         await command.ExecuteNonQueryAsync();
     }
 
@@ -136,6 +167,9 @@ internal sealed class PositionRows(FenceRow fence)
             // Without the savepoint, the append has not begun, is complete, or was rolled back with its transaction.
         }
     }
+
+    private string Put(string kind, string number) =>
+        _tables.Put.Replace("@kind", kind, StringComparison.Ordinal).Replace("@next", number, StringComparison.Ordinal);
 
     private DbCommand Command(string text, DbTransaction? transaction, params ReadOnlySpan<(string Name, object Value)> parameters)
     {

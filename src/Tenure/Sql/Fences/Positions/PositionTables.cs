@@ -21,6 +21,9 @@ internal abstract class PositionTables(string fences)
     /// <summary>The kind of the position whose number is that of the log's last entry.</summary>
     public const string LogKind = "log";
 
+    /// <summary>The kind of the row in which an operator confirms that a past tick has had no effect.</summary>
+    public const string MissingKind = "missing";
+
     protected const string Savepoint = "tenure_log";
 
     /// <summary>PostgreSQL truncates a name to 63 characters, which must not remove the suffix.</summary>
@@ -41,6 +44,14 @@ internal abstract class PositionTables(string fences)
 
     /// <summary>Changes no row if the transaction's snapshot has an older position than the locked row.</summary>
     public virtual string Replace => $"UPDATE {PositionName} SET number = @next WHERE {IsPosition} AND number = @seen";
+
+    /// <summary>Sets a row to <c>@next</c>, or inserts it. One command can have several of these statements.</summary>
+    public virtual string Put => $"""
+        INSERT INTO {PositionName} (scope, kind, number) VALUES (@scope, @kind, @next)
+        ON CONFLICT (scope, kind) DO UPDATE SET number = excluded.number
+        """;
+
+    public string ReadAll => $"SELECT kind, number FROM {PositionName} WHERE {IsElection}";
 
     /// <summary>Precedes the work of a tick; null if the driver notices every end of a transaction.</summary>
     public virtual string? BeginEffect => "SAVEPOINT tenure_tick";

@@ -1,13 +1,15 @@
 using System.Data;
 using System.Data.Common;
 using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
 
 namespace Tenure;
 
 /// <summary>Stores a tick in a fenced transaction, unless it is done.</summary>
 /// <remarks>
 /// A random id of the transaction is stored with the tick. It shows when two connection strings lead to the same table. While
-/// the work runs, the id is negative, so a commit that comes too early leaves evidence for the next attempt.
+/// the work runs, the id is negative, so a commit that comes too early leaves evidence for the next attempt. A past
+/// tick that runs again leaves that evidence in its entry of the <see cref="TickLedger"/> instead.
 /// </remarks>
 internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token, Tick tick)
 {
@@ -21,6 +23,9 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     private readonly long _time = tick.Time.ToUnixTimeMilliseconds();
     private readonly long _id = Random.Shared.NextInt64(1, long.MaxValue);
 
+    /// <summary>The change of a row that records the end of the work.</summary>
+    private (string Kind, long Partial, long Whole) _completion;
+
     /// <summary>Returns null if the tick is done. Nothing of the caller's is in the transaction yet, so it can begin again.</summary>
     public async Task<DbTransaction?> BeginAsync(IsolationLevel level, CancellationToken cancellationToken)
     {
@@ -33,11 +38,14 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             unusable = null;
             try
             {
-                if (await LockAsync(PositionTables.TickKind, first: _time - 1) is not var (last, now)) continue;
-                if (await LockAsync(PositionTables.TransactionKind, first: 0) is not var (lastId, _)) continue;
-                if (tick.IsCoveredBy(last)) return Skip(last, lastId, now);
-                isStored = await TryStoreAsync(transaction, last, lastId, cancellationToken);
+                if (await LockAsync(transaction, cancellationToken) is not { } stored) continue;
+                TickEffect effect = await FindEffectAsync(transaction, stored, cancellationToken);
+                if (effect != TickEffect.Missing) return Skip(effect, stored);
+                isStored = tick.IsCoveredBy(stored.Last)
+                    ? await TryStoreRerunAsync(transaction, stored, cancellationToken)
+                    : await TryAdvanceAsync(transaction, stored, cancellationToken);
                 if (!isStored) continue;
+                TickUses.TryAdd(tick, _id);
                 return transaction;
             }
             catch (DbException exception) when (row.Classify(exception) == SqlErrorKind.Conflict)
@@ -56,8 +64,6 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             // The fence exists, so an earlier version has provisioned it without these tables.
             if (hasTriedToCreate) throw _positions.Unusable(await _positions.ReadUserAsync(cancellationToken), unusable);
             await _positions.TryCreateAsync(cancellationToken);
-
-            Task<(long, long)?> LockAsync(string kind, long first) => _positions.LockAsync(transaction, kind, first, cancellationToken);
         }
 
         throw new FenceException(
@@ -71,33 +77,95 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     {
         // SqlClient would run the statements without a transaction that is over.
         if (transaction.Connection is null) throw new InvalidOperationException("The transaction has already ended.");
-        return _positions.EndEffectAsync(transaction, -_id, _id, last);
+        return _positions.EndEffectAsync(transaction, _completion.Kind, _completion.Partial, _completion.Whole, last);
     }
 
     /// <summary>Lets the run repeat a transaction whose outcome is unknown.</summary>
     public void Abandon() => TickUses.Remove(tick, _id);
 
-    private async Task<bool> TryStoreAsync(DbTransaction transaction, long last, long lastId, CancellationToken cancellationToken)
+    /// <summary>Returns null if a row is newer than the transaction's snapshot.</summary>
+    private async Task<Stored?> LockAsync(DbTransaction transaction, CancellationToken cancellationToken)
     {
+        if (await LockRowAsync(PositionTables.TickKind, first: TickLedger.NoTick) is not var (last, now)) return null;
+        if (await LockRowAsync(PositionTables.TransactionKind, first: 0) is not var (lastId, _)) return null;
+        if (await LockRowAsync(LedgerRing.HeadKind, first: 0) is not var (head, _)) return null;
+        return new Stored(last, lastId, new LedgerRing(head), now);
+
+        Task<(long, long)?> LockRowAsync(string kind, long first) =>
+            _positions.LockAsync(transaction, kind, first, cancellationToken);
+    }
+
+    private async Task<TickEffect> FindEffectAsync(
+        DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
+    {
+        if (!tick.IsCoveredBy(stored.Last)) return TickEffect.Missing;
+        if (stored.Last == _time && stored.Position.IsPartial) return TickEffect.Partial;
+        if (!tick.IsRerun) return TickEffect.Whole;
+        Dictionary<string, long> rows = await _positions.ReadAllAsync(transaction, cancellationToken);
+        TickEffect effect = TickLedger.EffectOf(_time, stored.Position, stored.Ledger.NewestFirst(rows));
+        bool isConfirmedMissing = rows.TryGetValue(PositionTables.MissingKind, out long missing) && missing == _time;
+        return isConfirmedMissing && effect == TickEffect.Unknown ? TickEffect.Missing : effect;
+    }
+
+    private async Task<bool> TryAdvanceAsync(
+        DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
+    {
+        bool isAdvanced = await _positions.TryReplaceAsync(
+            transaction, PositionTables.TickKind, stored.Last, _time, cancellationToken);
+        if (!isAdvanced) return false;
         // A caller who commits the transaction also decides when the effect is whole.
         long id = row.OwnsTransaction ? -_id : _id;
-        if (!await _positions.TryReplaceAsync(transaction, PositionTables.TickKind, last, _time, cancellationToken)) return false;
-        if (!await _positions.TryReplaceAsync(transaction, PositionTables.TransactionKind, lastId, id, cancellationToken)) return false;
-        if (row.OwnsTransaction) await row.ExecuteAsync(row.Table.Positions.BeginEffect, transaction);
-        TickUses.TryAdd(tick, _id);
+        _completion = (PositionTables.TransactionKind, -_id, _id);
+        LedgerEntry? position = stored.WasDeleted ? null : stored.Position;
+        LedgerEntry[] entries = TickLedger.Advance(_time, position, stored.Ledger.Recorded);
+        return await TryStoreAsync(transaction, stored, id, stored.Ledger.Append(entries, _time), cancellationToken);
+    }
+
+    private Task<bool> TryStoreRerunAsync(DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
+    {
+        // The sign still belongs to the position's tick.
+        long id = stored.Position.IsPartial ? -_id : _id;
+        LedgerEntry whole = new(_time, LedgerKind.Rerun);
+        LedgerEntry begun = whole with { IsPartial = row.OwnsTransaction };
+        _completion = (stored.Ledger.NextKind, LedgerRing.Encode(begun), LedgerRing.Encode(whole));
+        List<(string, long)> rows = stored.Ledger.Append([begun], stored.Ledger.Recorded);
+        // An operator's confirmation must not outlast the entry.
+        rows.Add((PositionTables.MissingKind, TickLedger.NoTick));
+        return TryStoreAsync(transaction, stored, id, rows, cancellationToken);
+    }
+
+    /// <summary>Each commit changes the id, so replacing it fails if the ledger was read in an old snapshot.</summary>
+    private async Task<bool> TryStoreAsync(
+        DbTransaction transaction, Stored stored, long id, List<(string, long)> rows,
+        CancellationToken cancellationToken)
+    {
+        bool isCurrent = await _positions.TryReplaceAsync(
+            transaction, PositionTables.TransactionKind, stored.LastId, id, cancellationToken);
+        if (!isCurrent) return false;
+        string? beginEffect = row.OwnsTransaction ? row.Table.Positions.BeginEffect : null;
+        await _positions.PutAsync(transaction, rows, beginEffect, cancellationToken);
         return true;
     }
 
     /// <summary>Returns null if skipping the tick loses no effect.</summary>
-    /// <param name="last">The stored tick in milliseconds, which is not earlier than this one.</param>
-    /// <param name="lastId">The id of its transaction; 0 if an earlier version has stored it.</param>
-    /// <param name="now">The database's time, in seconds.</param>
-    private DbTransaction? Skip(long last, long lastId, long now)
+    private DbTransaction? Skip(TickEffect effect, Stored found)
     {
+        if (effect == TickEffect.Unknown)
+        {
+            throw new FenceException(
+                FenceProblem.UnknownTick,
+                $"The database cannot determine whether the tick {tick} was committed: an earlier version of Tenure "
+                + $"ran the job then, or it is older than the job's last {TickLedger.Capacity} commits. Nothing was "
+                + "written. Check its data. If its effect is missing, run this statement, and then the tick again: "
+                + $"{_positions.PutScript(PositionTables.MissingKind, _time)};");
+        }
+
+        // A rerun is skipped only for its own commit.
+        long last = tick.IsRerun ? _time : found.Last;
         string stored = Tick.Format(
             DateTimeOffset.FromUnixTimeMilliseconds(Math.Min(last, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())));
         // If the tick is in the future too, it comes from the same clock as the position, such as a test's.
-        long future = (now + MaxClockSkew) * 1000;
+        long future = (found.Now + MaxClockSkew) * 1000;
         if (last > future && _time <= future)
         {
             throw new FenceException(
@@ -108,7 +176,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
                 + $"WHERE scope = '{Uri.EscapeDataString(row.Scope)}' AND kind = '{PositionTables.TickKind}';");
         }
 
-        if (last == _time && lastId < 0)
+        if (effect == TickEffect.Partial)
         {
             throw new FenceException(
                 FenceProblem.TransactionAborted,
@@ -116,7 +184,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
                 + "repeated. Check its data. The work must not commit, and on MariaDB and MySQL must not run TRUNCATE or other DDL.");
         }
 
-        if (!TickUses.TryAdd(tick, lastId != 0 ? lastId : (row.Place, row.Table.Name)))
+        if (!TickUses.TryAdd(tick, found.LastId != 0 ? Math.Abs(found.LastId) : (row.Place, row.Table.Name)))
         {
             throw new InvalidOperationException(
                 $"This run has already used the tick {tick} in this database, so a second transaction for it would be skipped. "
@@ -126,5 +194,16 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
 
         token.Writes?.Logger.TickAlreadyCommitted(tick.Job, tick.Id, stored);
         return null;
+    }
+
+    /// <param name="Last">The latest committed tick, in milliseconds.</param>
+    /// <param name="LastId">The id of the last transaction; 0 if there is none, or its version stored no id.</param>
+    /// <param name="Ledger">The last commits.</param>
+    /// <param name="Now">The database's time, in seconds.</param>
+    private sealed record Stored(long Last, long LastId, LedgerRing Ledger, long Now)
+    {
+        public LedgerEntry Position => new(Last, LedgerKind.Found, IsPartial: LastId < 0);
+
+        public bool WasDeleted => Last == TickLedger.NoTick && LastId != 0;
     }
 }

@@ -1,0 +1,72 @@
+namespace Tenure.Protocols.Schedules;
+
+/// <summary>What a database knows about the effect of a tick.</summary>
+internal enum TickEffect
+{
+    Missing,
+    Whole,
+
+    /// <summary>Its transaction was committed before its work had ended.</summary>
+    Partial,
+    Unknown,
+}
+
+/// <summary>How a tick has entered the ledger. The numbers are stored.</summary>
+internal enum LedgerKind
+{
+    /// <summary>It has advanced the position from that of the previous entry, so no tick between had committed.</summary>
+    Advanced = 0,
+
+    /// <summary>It was found as the position. Any number of ticks may have committed before it without an entry.</summary>
+    Found = 1,
+
+    /// <summary>It was run again, and has left the position unchanged.</summary>
+    Rerun = 2,
+}
+
+/// <summary>A committed tick, in milliseconds of Unix time.</summary>
+internal readonly record struct LedgerEntry(long Tick, LedgerKind Kind, bool IsPartial = false);
+
+/// <summary>
+/// The rules by which a database decides whether a past tick may run again. The job's position is its latest committed
+/// tick, and the ledger lists its last commits. Earlier versions advance the position without an entry.
+/// </summary>
+internal static class TickLedger
+{
+    /// <summary>How many entries are kept. A new one replaces the oldest. This is part of the stored format.</summary>
+    public const int Capacity = 1024;
+
+    /// <summary>The position of a job that has none: one millisecond before the year 1.</summary>
+    public const long NoTick = -62_135_596_800_001;
+
+    /// <summary>Returns the entries to append for a tick that advances the position.</summary>
+    /// <param name="tick">The new position.</param>
+    /// <param name="position">The old position, as it was found; null if an operator has deleted it.</param>
+    /// <param name="recorded">The tick of the previous call; null before the first.</param>
+    public static LedgerEntry[] Advance(long tick, LedgerEntry? position, long? recorded)
+    {
+        if (position is not { } found) return [new(tick, LedgerKind.Found)];
+        LedgerEntry advanced = new(tick, LedgerKind.Advanced);
+        bool isInLedger = found.Tick == recorded && !found.IsPartial;
+        return isInLedger ? [advanced] : [found, advanced];
+    }
+
+    /// <param name="tick">A tick that is not after the position.</param>
+    /// <param name="position">The position, as it was found.</param>
+    /// <param name="newestFirst">The entries that are kept.</param>
+    public static TickEffect EffectOf(long tick, LedgerEntry position, IEnumerable<LedgerEntry> newestFirst)
+    {
+        LedgerEntry later = position;
+        foreach (LedgerEntry entry in newestFirst.Prepend(position))
+        {
+            if (entry.Tick == tick) return entry.IsPartial ? TickEffect.Partial : TickEffect.Whole;
+            if (entry.Kind == LedgerKind.Rerun) continue;
+            if (entry.Tick < tick) return later.Kind == LedgerKind.Advanced ? TickEffect.Missing : TickEffect.Unknown;
+            // The position has gone back, so ticks may have committed between the older entries.
+            if (entry.Tick > later.Tick) break;
+            later = entry;
+        }
+
+        return TickEffect.Unknown;
+    }
+}

@@ -1,0 +1,117 @@
+using System.Data.Common;
+using Dapper;
+
+namespace Tenure.Sql.Tests;
+
+// Past ticks that an operator runs again.
+public abstract partial class SqlFenceTests<TDatabase>
+{
+    [SkippableTheory]
+    [InlineData(1)]
+    [InlineData(2020)]
+    [InlineData(9999)]
+    public async Task A_rerun_commits_only_a_missing_effect(int year)
+    {
+        await ProvisionAsync();
+        await using DbConnection connection = await database.OpenAsync();
+        await RunTicksAsync(connection, TickAt(2, year), TickAt(5, year));
+        await Should.ThrowAsync<IOException>(
+            new SqlFence(Scope).ExecuteOnceAsync(connection, Token(1), Rerun(3, year), (_, _, _) => throw new IOException()));
+        Tick[] week = [.. Enumerable.Range(1, 6).Select(day => Rerun(day, year))];
+
+        (await RunTicksAsync(connection, week)).ShouldBe([1, 3, 4, 6]);
+        (await RunTicksAsync(connection, week)).ShouldBeEmpty();
+
+        (await RunTicksAsync(connection, TickAt(6, year), TickAt(7, year))).ShouldBe([7]);
+        (await CountAsync(connection)).ShouldBe(7);
+    }
+
+    [SkippableFact]
+    public async Task A_rerun_has_one_transaction_which_its_caller_may_commit()
+    {
+        SqlFence fence = await ProvisionAsync();
+        await using DbConnection connection = await database.OpenAsync();
+        await RunTicksAsync(connection, TickAt(2));
+        Tick run = Rerun(1);
+        TickUses.Track(run);
+
+        await using (DbTransaction? transaction = await fence.BeginOnceAsync(connection, Token(1), run))
+            await transaction!.CommitAsync();
+
+        await Should.ThrowAsync<InvalidOperationException>(fence.BeginOnceAsync(connection, Token(1), run));
+        (await fence.BeginOnceAsync(connection, Token(1), Rerun(1))).ShouldBeNull();
+    }
+
+    [SkippableFact]
+    public async Task A_rerun_among_the_ticks_of_an_earlier_version_needs_the_statement_of_its_error()
+    {
+        await ProvisionAsync();
+        await using DbConnection connection = await database.OpenAsync();
+        await RunTicksAsync(connection, TickAt(1), TickAt(3));
+        await connection.ExecuteAsync(
+            "UPDATE tenure_fence_position SET number = @time WHERE scope = @Scope AND kind = 'tick'",
+            new { Scope, time = TickAt(6).Time.ToUnixTimeMilliseconds() });
+        await ShouldFailAsync(connection, Rerun(4), FenceProblem.UnknownTick);
+
+        (await RunTicksAsync(connection, Rerun(2), TickAt(8), Rerun(6), Rerun(7))).ShouldBe([2, 8, 7]);
+        string message = await ShouldFailAsync(connection, Rerun(4), FenceProblem.UnknownTick);
+        await connection.ExecuteAsync(message.Split("again: ")[1]);
+
+        await ShouldFailAsync(connection, Rerun(5), FenceProblem.UnknownTick);
+        (await RunTicksAsync(connection, Rerun(4), Rerun(4))).ShouldBe([4]);
+    }
+
+    [SkippableFact]
+    public async Task A_rerun_reports_a_partial_effect_also_after_later_ticks()
+    {
+        // PostgreSQL refuses the early commit.
+        if (database.Dialect == SqlDialect.PostgreSql) return;
+        SqlFence fence = await ProvisionAsync();
+        await using DbConnection connection = await database.OpenAsync();
+        foreach (Tick tick in (Tick[])[TickAt(3), Rerun(1)])
+        {
+            await Should.ThrowAsync<FenceException>(
+                fence.ExecuteOnceAsync(connection, Token(1), tick, (_, open, lost) => open.CommitAsync(lost)));
+        }
+
+        (await RunTicksAsync(connection, Rerun(2), TickAt(4), Rerun(2))).ShouldBe([2, 4]);
+
+        await ShouldFailAsync(connection, Rerun(1), FenceProblem.TransactionAborted);
+        await ShouldFailAsync(connection, Rerun(3), FenceProblem.TransactionAborted);
+    }
+
+    [SkippableFact]
+    public async Task A_rerun_does_not_trust_the_ledger_from_before_a_deleted_position()
+    {
+        await ProvisionAsync();
+        await using DbConnection connection = await database.OpenAsync();
+        await RunTicksAsync(connection, TickAt(1), TickAt(9));
+        await connection.ExecuteAsync($"DELETE FROM tenure_fence_position WHERE scope = '{Scope}' AND kind = 'tick'");
+
+        (await RunTicksAsync(connection, TickAt(3), TickAt(5), Rerun(4))).ShouldBe([3, 5, 4]);
+
+        await ShouldFailAsync(connection, Rerun(2), FenceProblem.UnknownTick);
+    }
+
+    protected Tick Rerun(int day, int year = 2020) => TickAt(day, year) with { IsRerun = true };
+
+    /// <summary>Returns the days of the ticks whose work ran.</summary>
+    protected async Task<List<int>> RunTicksAsync(DbConnection connection, params Tick[] ticks)
+    {
+        SqlFence fence = new(Scope);
+        List<int> days = [];
+        foreach (Tick tick in ticks)
+        {
+            if (await fence.ExecuteOnceAsync(connection, Token(1), tick, CountOnceAsync)) days.Add(tick.Time.Day);
+        }
+
+        return days;
+    }
+
+    protected async Task<string> ShouldFailAsync(DbConnection connection, Tick tick, FenceProblem problem)
+    {
+        FenceException exception = await Should.ThrowAsync<FenceException>(RunTicksAsync(connection, tick));
+        exception.Problem.ShouldBe(problem);
+        return exception.Message;
+    }
+}
