@@ -52,6 +52,7 @@ internal sealed class ErrorLog(TextWriter output) : ILoggerFactory, ILoggerProvi
     /// <summary>A job or a standby may wait for hours, and a member may own nothing. Users need to see that all is well.</summary>
     private static bool IsConfirmation(EventId eventId) => eventId.Name
         is nameof(ScheduleLogMessages.JobClaimed) or nameof(TakeoverLogMessages.BeaconReached)
+        or nameof(ScheduleLogMessages.TicksOmitted)
         or nameof(OperationLogMessages.JobDisabled) or nameof(OperationLogMessages.JobRenamed)
         or nameof(GroupLogMessages.GroupJoined) or nameof(GroupLogMessages.OwnershipChanged) or nameof(GroupLogMessages.PartitionReturned);
 

@@ -53,7 +53,7 @@ internal static class RunRequests
 
     private static bool IsRetried(ScheduleState state, long tick) => state.RetryAt is not null && state.Last?.Tick == tick;
 
-    private static bool IsQueued(ScheduleState state, long tick) => state.Reruns?.Any(rerun => rerun.Tick == tick) == true;
+    public static bool IsQueued(ScheduleState state, long tick) => state.Reruns?.Any(rerun => rerun.Tick == tick) == true;
 
     private static bool HasRerun(ScheduleState state, long tick) => IsQueued(state, tick)
         || (state.Last is { Status: RunStatus.Running, IsRerun: true, IsCancelled: false } last && last.Tick == tick);

@@ -62,7 +62,14 @@ public sealed partial class Leadership : IAsyncDisposable
     /// candidate can get the lease. Callbacks run on a background task. A callback that blocks delays only the release
     /// of the lease.
     /// </summary>
-    public CancellationToken Lost => _lost.Token;
+    public CancellationToken Lost
+    {
+        get
+        {
+            LostRead?.Invoke();
+            return _lost.Token;
+        }
+    }
 
     /// <summary>Why the leadership ended; null while it lasts. The value is set before <see cref="Lost"/> is cancelled.</summary>
     public LossReason? LossReason => Volatile.Read(ref _reason) is var reason and not 0 ? (LossReason)reason : null;
@@ -96,8 +103,11 @@ public sealed partial class Leadership : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, TimeSpan.FromDays(30));
-        return new Watchdog(timeout, _clock.Time, () => _owner.Stall(timeout), Lost);
+        return new Watchdog(timeout, _clock.Time, () => _owner.Stall(timeout), _lost.Token);
     }
+
+    /// <summary>Called in each read of <see cref="Lost"/>. A job must know whether a handover can cut its work short.</summary>
+    internal Action? LostRead { get; set; }
 
     /// <summary>Set it before the leadership ends.</summary>
     internal EndCause? Cause { get; set; }

@@ -76,6 +76,8 @@ public sealed class JobStatus
     internal static DateTimeOffset? InstantOf(long? instant) =>
         instant is { } known ? DateTimeOffset.FromUnixTimeMilliseconds(known) : null;
 
+    internal bool HasTick(long instant) => Parse()?.Has(instant) == true;
+
     private TickSequence? Parse() =>
         Timetable.OfStored(Expression, TimeZone) is { } ticks ? new TickSequence(ticks.NextAfter).With(State.Backlog) : null;
 }

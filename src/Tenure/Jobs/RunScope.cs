@@ -13,25 +13,24 @@ internal sealed class RunScope : IDisposable
     private readonly Activity? _activity;
     private readonly IDisposable? _logScope;
 
-    public RunScope(LeaderElection election, ILogger logger, RunState run, long token)
+    public RunScope(LeaderElection election, string job, ILogger logger, RunState run, long token)
     {
         string tick = RunText.Instant(run.Tick);
         // Each run is a trace of its own, also if the host was started within an activity.
         Activity.Current = null;
         _activity = election.Journal.Begin("tenure.job.run")
-            ?.SetTag(TenureDiagnostics.TokenTag, token)
+            ?.SetTag(TenureDiagnostics.ElectionTag, job)
+            .SetTag(TenureDiagnostics.TokenTag, token)
             .SetTag(TenureDiagnostics.TickTag, tick)
             .SetTag(TenureDiagnostics.AttemptTag, run.Attempt);
-        _logScope = BeginLogScope(logger, election.Name, tick, run.Attempt);
+        _logScope = BeginLogScope(logger, job, tick, run.Attempt);
     }
 
     public void Ended(RunState run, Exception? failure)
     {
         _activity?.SetTag(TenureDiagnostics.ResultTag, RunText.Result(run));
-        if (failure is null) return;
-        _activity?.SetStatus(ActivityStatusCode.Error, run.Error ?? RunText.Result(run))
-            .SetTag("error.type", failure.GetType().FullName)
-            .AddException(failure);
+        if (run.Status != RunStatus.Succeeded) _activity?.SetStatus(ActivityStatusCode.Error, run.Error ?? RunText.Result(run));
+        if (failure is not null) _activity?.SetTag("error.type", failure.GetType().FullName).AddException(failure);
     }
 
     public void Dispose()

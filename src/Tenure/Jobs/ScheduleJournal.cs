@@ -4,19 +4,31 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>Reports what happens to one candidate's job to the log, the metrics and the traces.</summary>
-internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)
+internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan, ILogger logger)
 {
     private readonly ILogger _log = logger == election.Logger ? election.Context.Log : new BackgroundLogger(logger, election.Runtime);
-    private readonly string _job = election.Name;
+    private readonly string _job = plan.Name ?? election.Name;
     private ScheduleState? _last;
+
+    /// <inheritdoc cref="Tick.ScheduleName"/>
+    public string? ScheduleName { get; set; }
 
     private FailureLog Failures => field ??= new FailureLog(_job, _log, election.Runtime.Time);
 
     private JobInstruments Instruments { get; } = JobInstruments.Default;
 
-    private KeyValuePair<string, object?>[] Tags => election.Journal.Tags;
+    private KeyValuePair<string, object?>[] Tags =>
+        plan.Set is null ? election.Journal.Tags : [new(TenureDiagnostics.ElectionTag, Series)];
 
-    private string Next => _last is { IsPaused: false, Next: { } next } ? RunText.Instant(next) : "none (paused)";
+    /// <summary>The jobs of all tenants share one series, so that the number of series is fixed at the startup.</summary>
+    private string Series => ScheduleName is not null && _job.LastIndexOf(':') is > 0 and var colon ? _job[..colon] : _job;
+
+    private string Next => _last switch
+    {
+        { IsPaused: true } => "none (paused)",
+        { Next: { } next } => RunText.Instant(next),
+        _ => "none",
+    };
 
     /// <summary>
     /// The leader has read or written the record. Changes are reported from the difference to the last call, because the
@@ -27,16 +39,15 @@ internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)
         ScheduleState? before = _last;
         _last = state;
         if (state?.Token != token) return;
-        if (before?.Token != token)
+        if (before?.Token != token) Claimed(before, state);
+
+        // No leader has written a record with the token 0, so nobody has reported its skips.
+        IReadOnlyList<SkippedRange>? reported = before?.Token == 0 ? null : before?.SkippedRanges;
+        foreach (SkippedRange range in (state.SkippedRanges ?? []).Except(reported ?? []).Reverse()) Skipped(range);
+        if (before is { RetryAt: not null, Last: { } failed } && state is { RetryAt: null, Last: { } last } && last.IsSameRun(failed))
         {
-            if (before?.Last is { Status: RunStatus.Running } && state.Last is { Status: RunStatus.Interrupted, Ended: null } abandoned)
-                Abandoned(abandoned, isRepeated: state.RetryAt is not null);
-            _log.JobClaimed(_job, state.Expression, state.TimeZone, Next);
-        }
-        else if (state.Skipped - before.Skipped is > 0 and var skipped)
-        {
-            _log.TicksSkipped(_job, skipped, RunText.Instant(before.Next ?? before.Cursor));
-            Instruments.SkippedTicks.Add(skipped, Tags);
+            string reason = last.IsCancelled ? "an operator has cancelled it" : "the job goes on with its next tick";
+            _log.RetryDropped(_job, RunText.Instant(last.Tick), reason);
         }
     }
 
@@ -46,7 +57,7 @@ internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)
         _log.RunStarted(_job, RunText.Instant(run.Tick), run.Attempt, token);
         // The tick of a requested run is its start, and a later attempt is delayed on purpose.
         if (run is { Attempt: 1, IsManual: false }) Instruments.StartDelay.Record((run.Started - run.Tick) / 1000.0, Tags);
-        return new RunScope(election, logger, run, token);
+        return new RunScope(election, _job, logger, run, token);
     }
 
     /// <param name="scope">What <see cref="Started"/> has returned.</param>
@@ -71,12 +82,55 @@ internal sealed class ScheduleJournal(LeaderElection election, ILogger logger)
 
     public void Draining(Tick tick, TimeSpan limit) => _log.RunDraining(_job, Tick.Format(tick.Time), limit);
 
+    /// <summary>Call it before <see cref="Observed"/>.</summary>
+    public void RecordLost(ScheduleState remembered)
+    {
+        if (_last is not null) _log.JobRecordLost(_job, remembered.IsPaused ? "remains paused" : "counts its ticks from now");
+    }
+
+    /// <summary>Reports work that was given up, for as long as it runs.</summary>
+    public async Task ReportHungAsync(RunState run, Task work, ElectionHealth health)
+    {
+        string tick = RunText.Instant(run.Tick);
+        _log.RunHangs(_job, tick);
+        health.WorkHangs($"tick {tick} of job '{_job}' was cancelled, but its work still runs");
+        await work.SuppressThrowing();
+        health.HungWorkEnded();
+    }
+
     public void RequestFailed(Exception exception) => Failures.For(exception).ScheduleUnreachable(_job, exception.Message);
 
     /// <summary>All reads and writes of a step have succeeded, so the next failure begins a new outage.</summary>
     public void Settled() => Failures.Recovered();
 
     private static string Outlook(bool isRepeated) => isRepeated ? "will be retried" : "will not be retried";
+
+    private void Claimed(ScheduleState? before, ScheduleState state)
+    {
+        bool wasRunning = before?.Last is { Status: RunStatus.Running };
+        if (wasRunning && state.Last is { Status: RunStatus.Interrupted, Ended: null } abandoned)
+            Abandoned(abandoned, isRepeated: state.RetryAt is not null || RunRequests.IsQueued(state, abandoned.Tick));
+
+        // A set claims its jobs for each tick.
+        ILogger log = plan.Set is null ? _log : new DetailLog(_log);
+        log.JobClaimed(_job, state.Expression, state.TimeZone, Next);
+    }
+
+    private void Skipped(SkippedRange range)
+    {
+        string first = RunText.Instant(range.First);
+        if (range.Reason == SkipReason.Missed)
+        {
+            _log.TicksSkipped(_job, range.Count, first);
+            Instruments.SkippedTicks.Add(range.Count, Tags);
+            return;
+        }
+
+        string last = RunText.Instant(range.Last);
+        string reason = RunText.Reason(range.Reason);
+        if (range.Reason is SkipReason.Paused or SkipReason.StillRunning) _log.TicksOmitted(_job, range.Count, first, last, reason);
+        else _log.TicksDropped(_job, range.Count, first, last, reason);
+    }
 
     private void Abandoned(RunState run, bool isRepeated)
     {

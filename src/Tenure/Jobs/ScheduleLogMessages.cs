@@ -45,4 +45,23 @@ internal static partial class ScheduleLogMessages
     [LoggerMessage(180, LogLevel.Information,
         "Election '{Election}': the transaction of tick {Tick} is skipped, because the database has committed the tick {LastTick}")]
     public static partial void TickAlreadyCommitted(this ILogger logger, string election, string tick, string lastTick);
+
+    [LoggerMessage(320, LogLevel.Information, "Job '{Election}': skipped {Count} ticks from {Tick} to {LastTick}: {Reason}")]
+    public static partial void TicksOmitted(
+        this ILogger logger, string election, long count, string tick, string lastTick, string reason);
+
+    [LoggerMessage(321, LogLevel.Warning, "Job '{Election}': had to skip {Count} ticks from {Tick} to {LastTick}: {Reason}")]
+    public static partial void TicksDropped(
+        this ILogger logger, string election, long count, string tick, string lastTick, string reason);
+
+    [LoggerMessage(322, LogLevel.Warning, "Job '{Election}': tick {Tick} gets no further attempt, because {Reason}")]
+    public static partial void RetryDropped(this ILogger logger, string election, string tick, string reason);
+
+    [LoggerMessage(323, LogLevel.Error,
+        "Job '{Election}': tick {Tick} ignores its cancellation and still runs; the job goes on in a new leadership. "
+        + "Pass the cancellation token to each call of the work")]
+    public static partial void RunHangs(this ILogger logger, string election, string tick);
+
+    [LoggerMessage(324, LogLevel.Warning, "Job '{Election}': the store has lost its record; the job {Outlook}")]
+    public static partial void JobRecordLost(this ILogger logger, string election, string outlook);
 }

@@ -41,10 +41,11 @@ internal sealed class ScheduleRunner
     {
         _election = election;
         _clock = clock;
-        _journal = new ScheduleJournal(election, logger ?? election.Logger);
+        _plan = plan ?? options.ToPlan(election.Options) with { Election = election.Name };
+        _journal = new ScheduleJournal(election, _plan, logger ?? election.Logger);
         _history = HistoryWriter.For(election, options, logger ?? election.Logger);
         _record = new ScheduleDocument(election);
-        _plan = plan ?? options.ToPlan(election.Options) with { Election = election.Name };
+        Health = election.Health;
     }
 
     /// <summary>Called with each state that the leader has read or written, before its next step. It must not block.</summary>
@@ -54,7 +55,16 @@ internal sealed class ScheduleRunner
     public CancellationToken Yielding { get; init; }
 
     /// <inheritdoc cref="Tick.ScheduleName"/>
-    public string? ScheduleName { get; init; }
+    public string? ScheduleName { get => _journal.ScheduleName; init => _journal.ScheduleName = value; }
+
+    /// <summary>The last record that existed. It outlasts its leadership, because a store that restarts empty ends that.</summary>
+    public ScheduleState? Remembered { get; set; }
+
+    /// <summary>Reports work that ignores its cancellation; by default the candidate's own health does.</summary>
+    public ElectionHealth Health { get; init; }
+
+    /// <summary>Whether the work is a guarded process. It always ends when it is cancelled, and reports that itself.</summary>
+    public bool RunsCommands { get; init; }
 
     /// <summary>The last run that has ended. It outlasts its leadership, because its result may not be stored yet.</summary>
     public RunState? LastEnded { get; set; }
@@ -72,7 +82,10 @@ internal sealed class ScheduleRunner
     public async Task RunAsync(Leadership leadership, TickWork work, CancellationToken stopping)
     {
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(stopping, leadership.Lost);
-        JobScheduler scheduler = new(_plan, leadership.Token.Number, leadership.Token.Holder, LastEnded);
+        JobScheduler scheduler = new(_plan, leadership.Token.Number, leadership.Token.Holder, LastEnded)
+        {
+            Remembered = Remembered,
+        };
         Versioned<ScheduleState?>? seen = null;
         Exception? refusal = null;
         while (true)
@@ -80,10 +93,13 @@ internal sealed class ScheduleRunner
             (ScheduleStep step, seen) = await SettleAsync(scheduler, seen, leadership, stop.Token);
             switch (step)
             {
-                case ScheduleStep.Run(RunState run):
-                    refusal = await RunTickAsync(scheduler, run, leadership, work, stop.Token);
+                case ScheduleStep.Run:
+                    (TickResult result, seen) = await RunTickAsync(scheduler, seen!, leadership, work, stop.Token);
                     // The host explains a refused token, and resigns. The result is stored first.
-                    if (refusal is not null) await _election.Runtime.CancelAsync(stop);
+                    if (result.Outcome is WorkOutcome.Refused) refusal = result.Outcome.Thrown;
+                    // Only under a new token do the fences refuse the writes of work that still runs.
+                    if (result.Hung is not null) leadership.HandOver();
+                    if (refusal is not null || result.Hung is not null) await _election.Runtime.CancelAsync(stop);
                     break;
                 case ScheduleStep.Wait(var until):
                     if (await WaitForChangeAsync(seen!, until, stop.Token)) seen = null;
@@ -114,9 +130,7 @@ internal sealed class ScheduleRunner
                 try
                 {
                     seen ??= await _record.ReadAsync(givenUp.Token);
-                    _journal.Observed(seen.State, leadership.Token.Number);
-                    _history?.Record = seen.State;
-                    Observed?.Invoke(seen.State);
+                    Observe(seen.State, leadership);
                     ScheduleStep step = scheduler.Decide(seen.State, Now, PhaseOf(leadership, stop));
                     if (step is not ScheduleStep.Write(ScheduleState state))
                     {
@@ -142,38 +156,50 @@ internal sealed class ScheduleRunner
         }
     }
 
-    /// <summary>Returns the exception if a fence has refused this leadership.</summary>
-    private async Task<Exception?> RunTickAsync(
-        JobScheduler scheduler, RunState run, Leadership leadership, TickWork work, CancellationToken stop)
+    private void Observe(ScheduleState? state, Leadership leadership)
     {
-        Tick tick = Tick.Of(_election.Name, run) with { ScheduleName = ScheduleName };
-        TimeSpan drainTimeout = _election.Options.DrainTimeout;
-
-        // A run may finish before a resignation, because by default nobody would repeat it.
-        using WorkRun workRun = new(_election, leadership, policy: null, finishTime: drainTimeout, stop);
-        using RunScope scope = _journal.Started(run, leadership.Token.Number);
-        await using CancellationTokenRegistration draining = stop.Register(() =>
-        {
-            if (leadership.LossReason is null or LossReason.HandedOver) _journal.Draining(tick, drainTimeout);
-        });
-        WorkOutcome outcome = await work(workRun, tick);
-
-        RunStatus status = outcome switch
-        {
-            WorkOutcome.Returned => RunStatus.Succeeded,
-            WorkOutcome.Failed failed when !IsInterruption(failed.Exception, workRun) => RunStatus.Failed,
-            _ => RunStatus.Interrupted,
-        };
-        string? error = status == RunStatus.Failed ? RunFailedException.Describe(outcome.Thrown!) : null;
-        LastEnded = scheduler.Ended(run, status, error, Now);
-        _journal.Ended(scope, LastEnded, outcome.Thrown, isRepeated: run.Attempt < _plan.Attempts);
-        _history?.Add(LastEnded, outcome.Thrown);
-        return outcome is WorkOutcome.Refused ? outcome.Thrown : null;
+        if (state is null && Remembered is not null) _journal.RecordLost(Remembered);
+        Remembered = state ?? Remembered;
+        _journal.Observed(state, leadership.Token.Number);
+        _history?.Record = state;
+        Observed?.Invoke(state);
     }
 
-    /// <summary>After a loss, errors are to be expected: the next leader ends this one's database connections.</summary>
-    private static bool IsInterruption(Exception failure, WorkRun run) =>
-        failure is RunFailedException { IsInterruption: true } || run.IsCancelled || run.Leadership.Remaining == TimeSpan.Zero;
+    /// <summary>Runs the record's last run. It also returns the record as it was last read.</summary>
+    private async Task<(TickResult Result, Versioned<ScheduleState?> Seen)> RunTickAsync(
+        JobScheduler scheduler, Versioned<ScheduleState?> seen, Leadership leadership, TickWork work, CancellationToken stop)
+    {
+        RunState run = seen.State!.Last!;
+        Tick tick = Tick.Of(_election.Name, run) with { ScheduleName = ScheduleName };
+        bool isStopped = false;
+        using TickRun tickRun = new(_election, leadership, stop) { IsCommand = RunsCommands };
+        using RunWatch watch = new(_election, _record, seen);
+        watch.WatchForCancellation(() => tickRun.Abort("a cancellation by an operator"));
+        using RunScope scope = _journal.Started(run, leadership.Token.Number);
+        await using CancellationTokenRegistration draining = stop.Register(OnStop);
+        TickResult result = await tickRun.ExecuteAsync(work, tick, _plan.Timeout);
+
+        seen = watch.Seen;
+        // The work may have ended before the callback of the stop.
+        RunState stored = seen.State!.Last! with { IsStopped = isStopped || IsPlannedStop(leadership, stop) };
+        LastEnded = scheduler.Ended(stored, result.Status, result.Error, Now);
+        Exception? thrown = result.Outcome.Thrown;
+        _journal.Ended(scope, LastEnded, thrown, isRepeated: scheduler.RetryAt(seen.State, LastEnded) is not null);
+        _history?.Add(LastEnded, thrown);
+        if (result.Hung is { } hung) _ = _journal.ReportHungAsync(run, hung, Health);
+        return (result, seen);
+
+        void OnStop()
+        {
+            if (!IsPlannedStop(leadership, stop)) return;
+            isStopped = true;
+            _journal.Draining(tick, _election.Options.DrainTimeout);
+            if (scheduler.HasFreeStop(run)) watch.MarkStopped();
+        }
+    }
+
+    private static bool IsPlannedStop(Leadership leadership, CancellationToken stop) =>
+        leadership.LossReason is { } reason ? reason == LossReason.HandedOver : stop.IsCancellationRequested;
 
     private LeadershipPhase PhaseOf(Leadership leadership, CancellationToken stop)
     {

@@ -87,15 +87,17 @@ public sealed class ScheduledJob
     /// wait for the run. If the tick still waits for a retry, that starts instead.
     /// </summary>
     /// <exception cref="LeaderElectionException">It is not a past tick of this job, or ten others already wait.</exception>
-    public Task RunAgainAsync(DateTimeOffset tick, CancellationToken cancellationToken = default)
+    public async Task RunAgainAsync(DateTimeOffset tick, CancellationToken cancellationToken = default)
     {
+        CallerContext.Leave();
         long instant = tick.ToUnixTimeMilliseconds();
-        return ChangeAsync(Request, cancellationToken);
+        // The history also has requested ticks, and those of former schedules.
+        bool isKnown = (await GetStatusAsync(cancellationToken))?.HasTick(instant) == true
+            || (await GetHistoryAsync(cancellationToken)).Any(run => run.Tick.Time == tick);
+        await ChangeAsync(Request, cancellationToken);
 
         ScheduleState Request(ScheduleState state)
         {
-            bool isKnown = Timetable.OfStored(state.Expression, state.TimeZone) is { } ticks
-                && new TickSequence(ticks.NextAfter).Has(instant);
             if (RunRequests.RerunProblem(state, instant, isKnown) is not { } problem)
                 return RunRequests.RunAgain(state, instant, Now);
             throw new LeaderElectionException(

@@ -89,16 +89,14 @@ public sealed class HostedJobTests
     {
         await using Replicas replicas = new();
         TaskCompletionSource finish = new();
-        replicas.Work = (_, leadership, lost) =>
-        {
-            leadership.Lost.Register(finish.SetResult);
-            return FinishAsync(lost);
-        };
+        replicas.Work = (_, _, lost) => FinishAsync(lost);
         await replicas.StartAsync("@hourly", election: Prefer(Preference.Standby));
         replicas.Clock.Advance(Hour);
         await replicas.StartsAsync(1);
 
         Task<IHost> preferred = replicas.StartAsync("@hourly", election: Prefer(Preference.Preferred));
+        await replicas.LogsAsync("lets tick");
+        finish.SetResult();
 
         JobStatus ended = await replicas.StatusAsync(status => status.Runs[0].Result != RunResult.Running);
         ended.Runs[0].Result.ShouldBe(RunResult.Succeeded);

@@ -14,15 +14,19 @@ internal sealed class SingleJob : IDisposable
     private readonly SchedulePlan _plan;
     private readonly JobMonitor _monitor;
     private readonly ConflictWatch _conflicts;
+    private readonly bool _runsCommands;
     private LeaderElection? _first;
 
     /// <param name="election">The candidate with the job's name.</param>
     /// <param name="options">Valid options.</param>
     /// <param name="clock">The clock of the ticks.</param>
     /// <param name="logger">Receives the job's events.</param>
+    /// <param name="runsCommands">See <see cref="ScheduleRunner.RunsCommands"/>.</param>
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
-    public SingleJob(LeaderElection election, ScheduleOptions options, TimeProvider clock, ILogger logger)
+    public SingleJob(
+        LeaderElection election, ScheduleOptions options, TimeProvider clock, ILogger logger, bool runsCommands = false)
     {
+        _runsCommands = runsCommands;
         _election = election;
         _options = options;
         _clock = clock;
@@ -108,8 +112,12 @@ internal sealed class SingleJob : IDisposable
     private SchedulePlan PlanIn(string election) =>
         election == _election.Name ? _plan : _plan with { Election = election, Name = _election.Name };
 
-    private ScheduleRunner CreateRunner() =>
-        new(Candidate, _options, _clock, _logger, PlanIn(Candidate.Name)) { Observed = Observed };
+    private ScheduleRunner CreateRunner() => new(Candidate, _options, _clock, _logger, PlanIn(Candidate.Name))
+    {
+        Observed = Observed,
+        Health = _election.Health,
+        RunsCommands = _runsCommands,
+    };
 
     private void Observed(ScheduleState? state)
     {

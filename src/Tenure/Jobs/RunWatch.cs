@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Jobs;
+
+/// <summary>Makes the requests for a job's record during a run. They end when this is disposed of.</summary>
+/// <param name="election">The job's candidate.</param>
+/// <param name="record">The job's record.</param>
+/// <param name="started">The record with the run's start.</param>
+internal sealed class RunWatch(LeaderElection election, ScheduleDocument record, Versioned<ScheduleState?> started)
+    : IDisposable
+{
+    /// <summary>A run that ends sooner causes no request.</summary>
+    private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
+
+    // Never disposed of, because the run does not wait for the requests.
+    private readonly CancellationTokenSource _ended = new();
+    private readonly RunState _run = started.State!.Last!;
+    private volatile Versioned<ScheduleState?> _seen = started;
+
+    /// <summary>The newest known record in which the run is running.</summary>
+    public Versioned<ScheduleState?> Seen => _seen;
+
+    /// <summary>Calls the action when an operator has cancelled the run.</summary>
+    public void WatchForCancellation(Action cancel) => _ = SendLaterAsync(async cancellationToken =>
+    {
+        for (string? version = _seen.Version; !_seen.State!.Last!.IsCancelled;)
+        {
+            await record.WaitForChangeAsync(version, cancellationToken);
+            Versioned<ScheduleState?> read = await record.ReadAsync(cancellationToken);
+            version = read.Version;
+            if (RunIn(read.State) is not null) _seen = read;
+        }
+
+        cancel();
+    });
+
+    /// <summary>Stores that a planned stop has begun, because the platform may kill the process before the run ends.</summary>
+    public void MarkStopped() => _ = SendLaterAsync(cancellationToken => record.UpdateAsync(
+        seen => RunIn(seen.State) is { IsStopped: false } run ? seen.State!.WithLast(run with { IsStopped = true }) : null,
+        cancellationToken));
+
+    public void Dispose() => _ended.Cancel();
+
+    private RunState? RunIn(ScheduleState? state) =>
+        state?.Last is { Status: RunStatus.Running } last && last.IsSameRun(_run) ? last : null;
+
+    private async Task SendLaterAsync(Func<CancellationToken, Task> send)
+    {
+        TimeSpan delay = Delay;
+        while (await election.Runtime.TryDelayAsync(delay, _ended.Token))
+        {
+            using Activity untraced = Untraced.Start();
+            try
+            {
+                await send(_ended.Token);
+                return;
+            }
+            catch (Exception exception) when (exception is LeaderElectionException || _ended.IsCancellationRequested)
+            {
+                // The lease reports an outage, and the write of the result reports any other error.
+                delay = (delay * 2).AtMost(election.Options.LeaseDuration);
+            }
+        }
+    }
+}
