@@ -54,6 +54,15 @@ public static class LeaderElectionServiceCollectionExtensions
     }
 
     /// <summary>
+    /// Adds a set of scheduled jobs with one backend, one fence and one health check. Choose the backend and the fence on the
+    /// builder, and call <c>Add</c> on it for each job. The runs spread over the replicas, and idle jobs cost no requests. The
+    /// container offers the set as a <see cref="JobSet"/>.
+    /// </summary>
+    /// <exception cref="ArgumentException">The name is not valid, or was added before.</exception>
+    public static LeaderElectionBuilder AddJobs(this IServiceCollection services, string name, Action<JobSetOptions>? configure = null) =>
+        services.AddLeaderElection(name).RunJobs(configure);
+
+    /// <summary>
     /// Adds a provisioned directory as a <see cref="FencedDirectory"/> and an <see cref="IFence"/>. The host does not
     /// start if the directory has no fence, or if the host has elections and the fence is for none of them. The host raises
     /// the fence before the works of its election start. For several directories, use <see cref="AddKeyedFencedDirectory"/>.

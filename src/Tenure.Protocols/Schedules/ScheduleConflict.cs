@@ -26,7 +26,7 @@ internal static class ScheduleConflict
     public static ScheduleState? Report(SchedulePlan plan, ScheduleState state, string runner, long now)
     {
         RivalState? last = state.Rival;
-        if (last is not null && now - last.At < ReportInterval) return null;
+        if (last is not null && Math.Abs(now - last.At) < ReportInterval) return null;
 
         bool continues = last?.Runner == runner || RivalOf(state, now) is not null;
         long? since = continues ? last!.Since ?? last.At : null;

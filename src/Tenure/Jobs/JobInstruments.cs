@@ -40,5 +40,7 @@ internal sealed class JobInstruments
 
     public Counter<long> SkippedTicks { get; }
 
-    private static IEnumerable<JobReport> Reports() => Instruments.Default.Monitors<JobMonitor>().Select(monitor => monitor.Report());
+    private static IEnumerable<JobReport> Reports() =>
+        Instruments.Default.Monitors<JobMonitor>().Select(monitor => monitor.Report())
+            .Concat(Instruments.Default.Monitors<JobSetMonitor>().SelectMany(monitor => monitor.Reports()));
 }

@@ -14,7 +14,7 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
     private const string Overdue = "job_overdue";
     private const string Failing = "job_failing";
     private const string InFuture = "job_in_future";
-    private const string Unreadable = "job_unreadable";
+    public const string Unreadable = "job_unreadable";
     private const string Conflict = "job_conflict";
 
     public static readonly string[] ProblemKinds = [Overdue, Failing, InFuture, Unreadable, Conflict];

@@ -68,7 +68,7 @@ internal sealed record JobWork : LeaderWork
     }
 
     /// <summary>Ticks follow the container's clock, so that a test can let a week pass without ending a lease.</summary>
-    private static TimeProvider ClockOf(IServiceProvider provider, string name)
+    public static TimeProvider ClockOf(IServiceProvider provider, string name)
     {
         TimeProvider clock = provider.GetService<TimeProvider>() ?? TimeProvider.System;
         return clock == TimeProvider.System ? provider.Election(name).Runtime.Time : clock;

@@ -83,14 +83,10 @@ public static class ScheduleLeaderElectionBuilderExtensions
     private static Action<ScheduleOptions> Read(LeaderElectionBuilder builder, IConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
-        return options =>
-        {
-            if (configuration is IConfigurationSection { Value: { } expression }) options.Expression = expression;
-            SettingsReader.Apply(builder.Name, configuration, options);
-        };
+        return options => options.Read(builder.Name, configuration);
     }
 
-    private static Task RunAsync<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
+    internal static Task RunAsync<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
         where TWork : class, IScheduledWork =>
         WorkActivator.UseAsync<TWork>(services, work => work.RunAsync(tick, leadership, lost));

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 
@@ -87,6 +88,13 @@ public sealed class ScheduleOptions : IOptionTable
     ];
 
     string IOptionTable.Subject(string election) => $"Job '{election}'";
+
+    /// <summary>Reads a section that has these options as keys, or the expression as its value.</summary>
+    internal void Read(string job, IConfiguration configuration)
+    {
+        if (configuration is IConfigurationSection { Value: { } expression }) Expression = expression;
+        SettingsReader.Apply(job, configuration, this);
+    }
 
     internal ScheduleOptions Copy() => (ScheduleOptions)MemberwiseClone();
 

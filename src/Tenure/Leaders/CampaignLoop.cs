@@ -49,6 +49,11 @@ internal static class CampaignLoop
         }
     }
 
+    /// <inheritdoc cref="GroupExclusion.AdmitAsync"/>
+    /// <remarks>For a workload that campaigns by itself.</remarks>
+    public static Task<bool> AdmitAsync(LeaderElection election, Leadership leadership, CancellationToken stopping) =>
+        new GroupExclusion(election).AdmitAsync(leadership, stopping);
+
     private static async Task RunAsync(
         LeaderElection election,
         GroupExclusion exclusion,

@@ -7,13 +7,14 @@ namespace Tenure;
 /// resigns, so that another replica gets its turn.
 /// </summary>
 internal sealed class LeadershipRun(
-    HostedElection hosted, Leadership leadership, IReadOnlyList<LeaderWork> works, CancellationToken stopping) : IDrainPolicy
+    HostedElection hosted, LeaderElection election, Leadership leadership, IReadOnlyList<LeaderWork> works, CancellationToken stopping)
+    : IDrainPolicy
 {
     /// <summary>Work that passes on its cancellation token has ended by then.</summary>
     private static readonly TimeSpan CancellationGrace = TimeSpan.FromSeconds(5);
 
-    private readonly LeaderElection _election = hosted.Election;
-    private readonly long _began = hosted.Election.Runtime.Time.GetTimestamp();
+    private readonly LeaderElection _election = election;
+    private readonly long _began = election.Runtime.Time.GetTimestamp();
     private TimeSpan _grace;
 
     string IDrainPolicy.OverdueMessage => $"the work of token {TokenNumber} was cancelled, but is still running";
@@ -37,7 +38,9 @@ internal sealed class LeadershipRun(
         await run.CancelAsync();
         bool haveAllReturned = outcomes.Append(whole).All(outcome => outcome is WorkOutcome.Returned);
         if (!haveAllReturned) return;
-        Log(log => log.WorkEnded(_election.Name, TokenNumber));
+
+        // The work of another election than the host's own, such as a job of a set, is meant to return.
+        if (_election == hosted.Election) Log(log => log.WorkEnded(_election.Name, TokenNumber));
         if (leadership.LossReason != LossReason.Stalled) _election.Health.Problems.Clear(ElectionProblem.WorkFailing);
     }
 

@@ -27,6 +27,9 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     /// <summary>All kinds of problems that this candidate can have.</summary>
     public IEnumerable<string> ProblemKinds => ElectionProblem.Kinds.Union(_monitors.SelectMany(monitor => monitor.ProblemKinds));
 
+    /// <summary>The problems without those that the monitors report.</summary>
+    public IEnumerable<ElectionProblem> OwnProblems => ProblemKinds.Select(FindProblem).OfType<ElectionProblem>();
+
     /// <summary>Whether a campaign of this candidate waits.</summary>
     public bool IsCampaigning => Volatile.Read(ref _campaigns) > 0;
 
@@ -66,8 +69,7 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     public WorkloadStatus GetStatus()
     {
         WorkloadStatus[] readings = [.. _monitors.Select(monitor => monitor.GetStatus())];
-        IEnumerable<ElectionProblem> own = ProblemKinds.Select(FindProblem).OfType<ElectionProblem>();
-        return new WorkloadStatus([.. own, .. readings.SelectMany(reading => reading.Problems)])
+        return new WorkloadStatus([.. OwnProblems, .. readings.SelectMany(reading => reading.Problems)])
         {
             Role = readings.Select(reading => reading.Role).FirstOrDefault(role => role is not null),
             Details = readings.SelectMany(reading => reading.Details),

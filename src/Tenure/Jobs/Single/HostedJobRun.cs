@@ -45,15 +45,6 @@ internal sealed class HostedJobRun(
         }
     }
 
-    private async Task RunTicksAsync(WorkScope services, Leadership leadership, CancellationToken stopping)
-    {
-        await new DepositionNotice(_job.Candidate).WaitForFormerAsync(leadership, stopping);
-        await _job.Runner.RunAsync(leadership, RunTickAsync, stopping);
-
-        Task<WorkOutcome> RunTickAsync(WorkRun run, Tick tick)
-        {
-            TickUses.Track(tick);
-            return run.ExecuteAsync(services, (scope, lost) => work(scope, tick, leadership, lost));
-        }
-    }
+    private Task RunTicksAsync(WorkScope services, Leadership leadership, CancellationToken stopping) =>
+        HostedTicks.RunAsync(_job.Candidate, _job.Runner, services, leadership, work, stopping);
 }

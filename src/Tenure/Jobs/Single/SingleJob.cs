@@ -39,6 +39,10 @@ internal sealed class SingleJob : IDisposable
         election.Health.SetMonitor(options.Enabled ? _monitor : new DisabledMonitor());
     }
 
+    public SchedulePlan Plan => _plan;
+
+    public string? FormerName => _options.FormerName;
+
     public bool IsEnabled => _options.Enabled;
 
     /// <summary>The candidate of the election that has the job's record, as far as it is known.</summary>

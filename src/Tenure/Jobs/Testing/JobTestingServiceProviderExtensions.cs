@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Tenure.Protocols.Schedules;
 using Tenure.Jobs;
 
 namespace Tenure;
@@ -7,9 +6,6 @@ namespace Tenure;
 /// <summary>Lets time pass for the jobs of a host under test.</summary>
 public static class JobTestingServiceProviderExtensions
 {
-    /// <summary>The real time that one run may take.</summary>
-    private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(1);
-
     /// <summary>
     /// Moves a fake clock from tick to tick, and waits for each run of the host's jobs. One large step of the clock would
     /// be a downtime instead, in which ticks are missed. With a duration of zero, it waits for the runs that are due.
@@ -23,7 +19,7 @@ public static class JobTestingServiceProviderExtensions
     /// <param name="duration">The time to pass. A tick at its very end runs too.</param>
     /// <param name="advanceClock">Moves the clock, such as <c>FakeTimeProvider.Advance</c>.</param>
     /// <param name="cancellationToken">Stops the wait.</param>
-    /// <exception cref="InvalidOperationException">The host has no job, or is not set up for this method.</exception>
+    /// <exception cref="InvalidOperationException">The host has no job or is not set up for this method, or a source fails.</exception>
     /// <exception cref="TimeoutException">A run did not start or end within a minute of real time.</exception>
     public static async Task AdvanceJobsAsync(
         this IServiceProvider services, TimeSpan duration, Action<TimeSpan> advanceClock, CancellationToken cancellationToken = default)
@@ -32,21 +28,25 @@ public static class JobTestingServiceProviderExtensions
         ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.Zero);
         ArgumentNullException.ThrowIfNull(advanceClock);
         TimeProvider clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
-        LeaderElection[] jobs =
-            [.. Registry.Of(services).Registrations.Where(JobWork.IsIn).Select(job => services.Election(job.Name))];
-        if (jobs.Length == 0) throw new InvalidOperationException("This host has no job. Add one with RunOnSchedule.");
-        if (jobs.Any(job => job.Runtime.Time == clock))
+        IReadOnlyList<Registration> all = Registry.Of(services).Registrations;
+        SingleJob[] singles = [.. all.Where(JobWork.IsIn).Select(job => services.GetRequiredKeyedService<SingleJob>(job.Name))];
+        HostedJobSet[] sets =
+            [.. all.Where(set => set.Workload is JobSetWorkload).Select(set => services.GetRequiredKeyedService<HostedJobSet>(set.Name))];
+        LeaderElection[] elections = [.. singles.Select(job => job.Candidate), .. sets.Select(set => set.Dispatcher.Set)];
+        if (elections.Length == 0) throw new InvalidOperationException("This host has no job. Add one with AddJobs or RunOnSchedule.");
+        if (elections.Any(election => election.Runtime.Time == clock))
         {
             throw new InvalidOperationException(
                 "The leases follow the fake clock, so each step would end the leadership. Call UseInMemoryElections() without a clock.");
         }
 
+        foreach (HostedJobSet set in sets) await set.RefreshAsync(cancellationToken);
         for (DateTimeOffset end = clock.GetUtcNow() + duration; ;)
         {
             DateTimeOffset next = end;
-            foreach (LeaderElection job in jobs)
+            foreach (JobUnderTest job in JobUnderTest.All(singles, sets))
             {
-                if (await WaitUntilIdleAsync(job, clock, cancellationToken) is { } due && due < next) next = due;
+                if (await job.WaitUntilIdleAsync(clock, cancellationToken) is { } due && due < next) next = due;
             }
 
             DateTimeOffset now = clock.GetUtcNow();
@@ -54,33 +54,6 @@ public static class JobTestingServiceProviderExtensions
             advanceClock(next > now ? next - now : TimeSpan.Zero);
             if (clock.GetUtcNow() < next)
                 throw new InvalidOperationException("The container's TimeProvider has not moved. Register the fake clock as TimeProvider.");
-        }
-    }
-
-    /// <summary>Returns the instant of the job's next start; null if none is planned.</summary>
-    private static async Task<DateTimeOffset?> WaitUntilIdleAsync(
-        LeaderElection job, TimeProvider clock, CancellationToken cancellationToken)
-    {
-        ScheduleDocument record = new(job);
-        while (true)
-        {
-            Versioned<ScheduleState?> seen = await record.ReadAsync(cancellationToken);
-            bool isRunning = seen.State?.Last?.Status == RunStatus.Running;
-            if (!isRunning && seen.State is { IsRequested: false, ResumedAt: null } state && !(state.NextStart <= Timetable.Now(clock)))
-                return JobStatus.InstantOf(state.NextStart);
-
-            using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            timeout.CancelAfter(RunTimeout);
-            try
-            {
-                await record.WaitForChangeAsync(seen.Version, timeout.Token);
-            }
-            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-            {
-                throw new TimeoutException(isRunning
-                    ? $"Job '{job.Name}': its run has not ended. The clock does not move during a run, so the job must not wait for it."
-                    : $"Job '{job.Name}': no run has started. Start the host, and make sure that it can become the leader.");
-            }
         }
     }
 }

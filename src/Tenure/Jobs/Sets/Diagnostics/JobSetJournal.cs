@@ -1,0 +1,63 @@
+using Microsoft.Extensions.Logging;
+
+namespace Tenure.Jobs;
+
+/// <summary>Reports the failed requests of a job set to the log and the health check.</summary>
+internal sealed class JobSetJournal(LeaderElection set)
+{
+    private FailureLog Failures => set.Context.Failures;
+
+    public void StoreResponded() => set.Health.PollSucceeded(leader: null);
+
+    /// <summary>Returns the job's problem.</summary>
+    public ElectionProblem VisitFailed(string job, Exception exception, bool hasCampaigned)
+    {
+        string reason = OneLine.Of(exception.Message);
+
+        // An outage fails all jobs alike, and is logged for one of them.
+        bool isTransient = exception is LeaderElectionException { IsTransient: true };
+        string cause = isTransient ? reason.Replace(job, "", StringComparison.Ordinal) : reason;
+        Failures.For(cause).JobUnavailable(set.Name, job, reason, exception is LeaderElectionException ? null : exception);
+        if (isTransient) set.Health.PollFailed(reason);
+        return hasCampaigned
+            ? new(ElectionProblem.ServiceUnreachable, reason)
+            : new(JobSetMonitor.Unreadable, $"the job's record cannot be used: {reason}");
+    }
+
+    public void CatalogFailed(LeaderElectionException exception)
+    {
+        Failures.For(exception).CatalogUnavailable(set.Name, exception.Message);
+        set.Health.Problems.Raise(
+            new(JobSetMonitor.CatalogFailing, $"the catalog of jobs cannot be used: {exception.Message}"), 2 * set.Options.RetryDelay);
+    }
+}
+
+/// <summary>The log events of job sets. Their ids, names and fields never change.</summary>
+internal static partial class JobSetLogMessages
+{
+    [LoggerMessage(340, LogLevel.Information,
+        "Job set '{Election}': '{Candidate}' has {Count} jobs and {Sources} sources, and runs up to {Limit} jobs at a time")]
+    public static partial void JobSetStarted(this ILogger logger, string election, string candidate, int count, int sources, int limit);
+
+    [LoggerMessage(341, LogLevel.Warning, "Job set '{Election}': a request for job '{Job}' failed, and will be retried: {Reason}")]
+    public static partial void JobUnavailable(this ILogger logger, string election, string job, string reason, Exception? exception);
+
+    [LoggerMessage(342, LogLevel.Warning, "Job set '{Election}': a request for its catalog failed, and will be retried: {Reason}")]
+    public static partial void CatalogUnavailable(this ILogger logger, string election, string reason);
+
+    [LoggerMessage(343, LogLevel.Information,
+        "Job set '{Election}': the source of '{Job}' has {Count} schedules; {Changed} are new or changed, and {Removed} were removed")]
+    public static partial void SourceChanged(this ILogger logger, string election, string job, int count, int changed, int removed);
+
+    [LoggerMessage(344, LogLevel.Error, "Job set '{Election}': the source of '{Job}' failed, so its last list stays in use")]
+    public static partial void SourceFailed(this ILogger logger, string election, string job, Exception exception);
+
+    [LoggerMessage(345, LogLevel.Warning, "Job set '{Election}': the source of '{Job}' {Problem}")]
+    public static partial void SourceSuspect(this ILogger logger, string election, string job, string problem);
+
+    [LoggerMessage(346, LogLevel.Error, "Job set '{Election}': job '{Job}' does not run until its source is corrected: {Reason}")]
+    public static partial void ScheduleInvalid(this ILogger logger, string election, string job, string reason);
+
+    [LoggerMessage(347, LogLevel.Information, "Job set '{Election}': job '{Job}' is not enabled on this replica")]
+    public static partial void SetJobDisabled(this ILogger logger, string election, string job);
+}

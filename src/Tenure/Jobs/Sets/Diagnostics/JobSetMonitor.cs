@@ -1,0 +1,87 @@
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Jobs;
+
+/// <summary>One job in a list, from what this replica already knows.</summary>
+/// <param name="Name">The job's present name.</param>
+/// <param name="State">The record with only its newest runs; null if it was never found.</param>
+/// <param name="IsRegistered">False if only the catalog has the job, and this replica lacks its code.</param>
+/// <param name="IsEnabled">False if this replica's configuration has turned it off.</param>
+/// <param name="Problems">What the health check says about it.</param>
+internal sealed record JobOverview(
+    string Name, ScheduleState? State, bool IsRegistered, bool IsEnabled, IReadOnlyList<ElectionProblem> Problems);
+
+/// <summary>Sums up all jobs of a set for its health check and the gauges. It sends no request.</summary>
+internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<ScheduleList> sources) : IWorkloadMonitor
+{
+    public const string Unreadable = JobReport.Unreadable;
+    public const string Invalid = "job_invalid";
+    public const string SourceFailing = "job_source_failing";
+    public const string CatalogFailing = "job_catalog_failing";
+
+    private const int MaxNamed = 3;
+
+    public IEnumerable<string> ProblemKinds => [.. JobReport.ProblemKinds, Invalid, SourceFailing, CatalogFailing];
+
+    /// <summary>The jobs of a source have no gauges, because each would be a time series.</summary>
+    public IEnumerable<JobReport> Reports() =>
+        dispatcher.GetJobs().Where(job => job.Definition is { ScheduleName: null, Plan: not null }).Select(Report);
+
+    public JobOverview Overview(SetJob job) =>
+        new(job.State?.Name ?? job.Name, job.State, IsRegistered: true, job.Definition.Options.Enabled, [.. ProblemsOf(job)]);
+
+    public WorkloadStatus GetStatus()
+    {
+        SetJob[] jobs = dispatcher.GetJobs();
+        bool isUnreachable = dispatcher.Set.Health.ServiceError is not null;
+        IEnumerable<ElectionProblem> ofJobs =
+            from job in jobs
+            from problem in ProblemsOf(job)
+            where !isUnreachable || problem.Kind is not (ElectionProblem.ServiceUnreachable or Unreadable)
+            group (job.Name, problem.Message) by problem.Kind into alike
+            select new ElectionProblem(alike.Key, Summarize([.. alike]));
+        IEnumerable<ElectionProblem> ofSources = sources.Select(source => source.Problem).OfType<ElectionProblem>();
+
+        int running = jobs.Count(RunsHere);
+        int unread = jobs.Count(job => job is { State: null, Definition.Plan: not null });
+        List<string> details = [];
+        if (unread > 0) details.Add($"{unread} have not been read yet");
+        if (dispatcher.Waiting is not null) details.Add($"further jobs wait, because of {nameof(JobSetOptions.MaxConcurrentRuns)}");
+        return new WorkloadStatus([.. ofJobs, .. ofSources])
+        {
+            Role = $"runs {running} of {jobs.Length} jobs",
+            Details = details,
+            Data = [("jobs", jobs.Length), ("running", running), ("unread", unread)],
+        };
+    }
+
+    private static bool RunsHere(SetJob job) =>
+        job.State is { Last.Status: RunStatus.Running } state && job.Visit?.Candidate?.Health.LastToken == state.Token;
+
+    private static string Summarize((string Job, string Message)[] problems)
+    {
+        IEnumerable<string> first = problems.OrderBy(problem => problem.Job, StringComparer.Ordinal).Take(MaxNamed)
+            .Select(problem => $"'{problem.Job}': {problem.Message}");
+        return string.Join("; ", problems.Length > MaxNamed ? first.Append($"likewise {problems.Length - MaxNamed} more") : first);
+    }
+
+    private IEnumerable<ElectionProblem> ProblemsOf(SetJob job)
+    {
+        JobDefinition definition = job.Definition;
+        if (definition.Error is not null) return [new(Invalid, definition.Error)];
+        if (definition.Plan is null) return [];
+
+        IEnumerable<ElectionProblem> problems = Report(job).Problems();
+        if (job.Failure is { } failure) problems = problems.Prepend(failure);
+        if (job.Visit?.Candidate is { } candidate) problems = problems.Concat(candidate.Health.OwnProblems);
+        return problems.DistinctBy(problem => problem.Kind);
+    }
+
+    private JobReport Report(SetJob job)
+    {
+        long now = dispatcher.Now;
+        long grace = (long)ScheduleRunner.GraceOf(dispatcher.Set.Options).TotalMilliseconds;
+        bool isCurrent = job.Visit?.Candidate?.Health.Leadership is not null;
+        return new JobReport(job.Name, job.State, isCurrent ? now : job.AsOf, Error: null, now, grace) { Plan = job.Rules?.Plan };
+    }
+}

@@ -1,0 +1,97 @@
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Jobs;
+
+/// <summary>Watches a set's catalog, and writes a replica's changes to it in batches. A failure here stops no job.</summary>
+/// <remarks>Each collection has at most one entry for each job.</remarks>
+internal sealed class CatalogChannel(LeaderElection set, JobSetJournal journal)
+{
+    /// <summary>The name with which a change of the sources is announced. No job has it.</summary>
+    public const string Sources = ":";
+
+    private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(250);
+
+    private readonly JobCatalog _catalog = new(set);
+    private readonly Mailbox<object> _wake = new(capacity: 1);
+    private readonly Lock _gate = new();
+    private Dictionary<string, bool> _listings = [];
+    private HashSet<string> _changes = [];
+
+    public void SetListed(string election, bool isListed)
+    {
+        lock (_gate) _listings[election] = isListed;
+        _wake.Post(null);
+    }
+
+    public void Announce(string election)
+    {
+        lock (_gate) _changes.Add(election);
+        _wake.Post(null);
+    }
+
+    /// <param name="changed">Gets the changed elections, or null if any job may have changed.</param>
+    /// <param name="stopping">Ends the watch with an exception.</param>
+    public async Task WatchAsync(Action<IEnumerable<string>?> changed, CancellationToken stopping)
+    {
+        Versioned<CatalogState>? last = null;
+        Backoff backoff = new(set.Options.RetryDelay, set.Runtime);
+        while (true)
+        {
+            try
+            {
+                Versioned<CatalogState> next = await _catalog.ReadNextAsync(last?.Version, journal.StoreResponded, stopping);
+                changed(last is null ? null : next.State.ChangesSince(last.State));
+                last = next;
+            }
+            catch (LeaderElectionException exception)
+            {
+                journal.CatalogFailed(exception);
+                await backoff.PauseAsync(stopping);
+            }
+        }
+    }
+
+    /// <param name="stopping">Ends the writes with an exception.</param>
+    public async Task WriteAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            await _wake.ReceiveAsync(OptionRules.OneDay, set.Runtime.Time, stopping);
+            bool isWritten = await TryWriteAsync(stopping);
+            await set.Runtime.DelayAsync(isWritten ? BatchTime : set.Options.RetryDelay, stopping);
+        }
+    }
+
+    private async Task<bool> TryWriteAsync(CancellationToken stopping)
+    {
+        Dictionary<string, bool> listings;
+        HashSet<string> changes;
+        lock (_gate)
+        {
+            listings = Interlocked.Exchange(ref _listings, []);
+            changes = Interlocked.Exchange(ref _changes, []);
+        }
+
+        try
+        {
+            if (changes.Count > 0) await _catalog.AnnounceAsync(changes, stopping);
+            changes.Clear();
+            ILookup<bool, string> listed = listings.ToLookup(entry => entry.Value, entry => entry.Key);
+            if (listed.Contains(true)) await _catalog.AddAsync(listed[true], stopping);
+            if (listed.Contains(false)) await _catalog.RemoveAsync([.. listed[false]], stopping);
+            return true;
+        }
+        catch (LeaderElectionException exception)
+        {
+            journal.CatalogFailed(exception);
+            lock (_gate)
+            {
+                foreach ((string election, bool isListed) in listings) _listings.TryAdd(election, isListed);
+                _changes.UnionWith(changes);
+            }
+
+            _wake.Post(null);
+            return false;
+        }
+    }
+}

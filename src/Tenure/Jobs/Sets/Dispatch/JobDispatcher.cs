@@ -1,0 +1,300 @@
+using System.Diagnostics;
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Jobs;
+
+/// <summary>
+/// Runs the jobs of a set on one replica, with one timer and one watch. It starts a <see cref="JobVisit"/> when a job's record
+/// must be read, or when the <see cref="Agenda{TJob}"/> has a slot for it. It is the same for a host and the simulator.
+/// </summary>
+/// <remarks>Each queue has at most one entry for each job.</remarks>
+internal sealed class JobDispatcher
+{
+    private const int MaxReads = 32;
+
+    /// <summary>How many failed jobs are retried in each interval. Each one that recovers lets two more follow at once.</summary>
+    private const int RetriesPerInterval = 4;
+
+    /// <summary>The clock of the ticks is read at least this often, because a timer does not follow a clock that is set.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan MinSweepInterval = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _gate = new();
+    private readonly Mailbox<object> _wake = new(capacity: 1);
+    private readonly Dictionary<string, SetJob> _jobs = [];
+
+    /// <summary>The jobs that were renamed, by their elections.</summary>
+    private readonly Dictionary<string, SetJob> _renamed = [];
+
+    private readonly Dictionary<JobVisit, Task> _visits = [];
+    private readonly Queue<SetJob> _unread = [];
+    private readonly Queue<SetJob> _unswept = [];
+    private readonly OrderedDictionary<string, SetJob> _failed = [];
+    private readonly Agenda<SetJob> _agenda;
+    private int _reads;
+
+    /// <param name="set">The candidate with the set's name. It never campaigns.</param>
+    /// <param name="options">Valid options.</param>
+    /// <param name="clock">The clock of the ticks. Leases and timeouts follow the election's clock.</param>
+    /// <exception cref="NotSupportedException">The backend has no records.</exception>
+    public JobDispatcher(LeaderElection set, JobSetOptions options, TimeProvider clock)
+    {
+        Set = set;
+        Clock = clock;
+        Journal = new JobSetJournal(set);
+        Catalog = new CatalogChannel(set, Journal);
+        _agenda = new Agenda<SetJob>(options.MaxConcurrentRuns, (ulong)set.Runtime.Random.NextInt64());
+    }
+
+    public LeaderElection Set { get; }
+
+    public TimeProvider Clock { get; }
+
+    public JobSetJournal Journal { get; }
+
+    public CatalogChannel Catalog { get; }
+
+    /// <summary>Called when another replica may have a newer list from a source. It must not block.</summary>
+    public Action? SourcesChanged { get; set; }
+
+    public long Now => Timetable.Now(Clock);
+
+    /// <summary>A job that should have started, and waits for a slot.</summary>
+    public SetJob? Waiting
+    {
+        get
+        {
+            long now = Now;
+            lock (_gate) return _agenda.FindWaiting(now);
+        }
+    }
+
+    private ElectionRuntime Runtime => Set.Runtime;
+
+    public SetJob[] GetJobs()
+    {
+        lock (_gate) return [.. _jobs.Values.Where(job => !job.IsDropped)];
+    }
+
+    /// <summary>Finds a job by its name or its election.</summary>
+    public SetJob? Find(string name)
+    {
+        lock (_gate)
+        {
+            SetJob? job = _jobs.GetValueOrDefault(name) ?? _renamed.GetValueOrDefault(name);
+            return job is { IsDropped: false } ? job : null;
+        }
+    }
+
+    /// <summary>Adds, replaces and drops jobs. A run in progress goes on.</summary>
+    /// <exception cref="InvalidOperationException">The set would have too many jobs. Nothing was changed.</exception>
+    public void Update(IEnumerable<JobDefinition> changed, IReadOnlyCollection<string> dropped)
+    {
+        // The jobs that are due soonest are read first, and replicas that start together create different records.
+        long recently = Now - JobCondition.MinGrace;
+        JobDefinition[] ordered = [.. changed
+            .GroupBy(job => (job.Plan?.Expression, job.Plan?.TimeZone))
+            .OrderBy(alike => alike.First().Plan?.NextAfter(recently) ?? long.MaxValue)
+            .SelectMany(alike => alike.OrderBy(_ => Runtime.Random.Next()))];
+        lock (_gate)
+        {
+            int count = GetJobs().Length - dropped.Count + ordered.Count(job => Find(job.Name) is null);
+            if (count > JobSetOptions.MaxJobs)
+                throw new InvalidOperationException($"The set would have {count} jobs, but may have {JobSetOptions.MaxJobs}.");
+            foreach (JobDefinition definition in ordered)
+            {
+                if (!_jobs.TryGetValue(definition.Name, out SetJob? job)) _jobs.Add(definition.Name, job = new SetJob(definition));
+                job.Definition = definition;
+                Change(job, isDropped: false);
+            }
+
+            foreach (string name in dropped) Change(_jobs[name], isDropped: true);
+        }
+
+        void Change(SetJob job, bool isDropped)
+        {
+            job.IsDropped = isDropped;
+            job.Visit?.Yield();
+            RequestRead(job);
+        }
+    }
+
+    /// <summary>Returns after the stop, when no run is left.</summary>
+    /// <param name="stopping">No tick starts after this. The present runs may go on for the drain timeout.</param>
+    public Task RunAsync(CancellationToken stopping) => Runtime.Run(async () =>
+    {
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        using Activity untraced = Untraced.Start();
+        CancellationToken token = over.Token;
+        Task[] loops = [Catalog.WatchAsync(OnAnnounced, token), Catalog.WriteAsync(token), DispatchAsync(token), SweepAsync(token)];
+        Task first = await Task.WhenAny(loops);
+        await Runtime.CancelAsync(over);
+        await Task.WhenAll(loops).SuppressThrowing();
+
+        Task[] visits;
+        lock (_gate) visits = [.. _visits.Values];
+        await Task.WhenAll(visits);
+        if (!stopping.IsCancellationRequested) await first;
+    });
+
+    /// <exception cref="LeaderElectionException">Another job of the set has this election.</exception>
+    public void SetElection(SetJob job, string election)
+    {
+        lock (_gate)
+        {
+            if (Find(election) is { } other && other != job)
+            {
+                throw new LeaderElectionException(
+                    $"'{job.Name}' and '{other.Name}' are two names of one job, which was renamed. Give the new job another name",
+                    isTransient: false);
+            }
+
+            job.Election = election;
+            if (election != job.Name) _renamed[election] = job;
+        }
+    }
+
+    public bool TryTakeSlot()
+    {
+        lock (_gate) return _agenda.TryTakeSlot();
+    }
+
+    public void ReleaseSlot()
+    {
+        lock (_gate) _agenda.ReleaseSlot();
+        Wake();
+    }
+
+    public void Wake() => _wake.Post(null);
+
+    private async Task DispatchAsync(CancellationToken stopping)
+    {
+        await using ITimer timer = Clock.CreateTimer(_ => Wake(), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        while (true)
+        {
+            long now = Now;
+            if (Dispatch(now, stopping) is { } wakeAt && wakeAt > now)
+            {
+                timer.Change(TimeSpan.FromMilliseconds(Math.Min(wakeAt - now, TimeSpan.MillisecondsPerDay)), Timeout.InfiniteTimeSpan);
+
+                // A test's clock may have jumped since it was read.
+                if (Now >= wakeAt) Wake();
+            }
+
+            await _wake.ReceiveAsync(Interval, Runtime.Time, stopping);
+        }
+    }
+
+    /// <summary>Returns when there is more to do.</summary>
+    private long? Dispatch(long now, CancellationToken stopping)
+    {
+        lock (_gate)
+        {
+            while (_agenda.TakeNext(now) is { } due) Start(due, hasSlot: true, stopping);
+            while (_reads < MaxReads && _unread.TryDequeue(out SetJob? job))
+            {
+                if (job is { NeedsRead: true, Visit: null }) Start(job, hasSlot: false, stopping);
+            }
+
+            // A leader that only waits for its tick must not keep the slot from a job that is due.
+            if (_agenda.FindWaiting(now) is not null) _visits.Keys.FirstOrDefault(visit => visit.IdleUntil > now)?.Yield();
+            return _agenda.WakeAt;
+        }
+    }
+
+    private void Start(SetJob job, bool hasSlot, CancellationToken stopping)
+    {
+        JobVisit visit = new(this, job, hasSlot);
+        bool hadFailed = job.Failure is not null;
+        job.Visit = visit;
+        job.NeedsRead = false;
+        _agenda.Remove(job);
+        _failed.Remove(job.Name);
+        if (!hasSlot) _reads++;
+        _visits.Add(visit, Runtime.Run(async () =>
+        {
+            bool hasSucceeded = await visit.RunAsync(stopping);
+            lock (_gate)
+            {
+                _visits.Remove(visit);
+                if (!hasSlot) _reads--;
+                if (hadFailed && job.Failure is null) Retry(count: 2);
+                End(job, hasSucceeded);
+            }
+
+            Wake();
+        }));
+    }
+
+    private void End(SetJob job, bool hasSucceeded)
+    {
+        job.Visit = null;
+        if (job.NeedsRead) _unread.Enqueue(job);
+        if (!hasSucceeded)
+        {
+            _failed.Add(job.Name, job);
+        }
+        else if (job is { IsDropped: true, NeedsRead: false })
+        {
+            _jobs.Remove(job.Name);
+            _renamed.Remove(job.Election ?? job.Name);
+        }
+        else if (job.WakeAt is { } at)
+        {
+            _agenda.Add(job, at);
+        }
+    }
+
+    /// <summary>
+    /// Retries failed jobs, and reads all others in turn, at a rate that does not depend on their number. That finds a change
+    /// without an announcement, and shows whether the store responds.
+    /// </summary>
+    private async Task SweepAsync(CancellationToken stopping)
+    {
+        TimeSpan sinceRead = TimeSpan.Zero;
+        while (true)
+        {
+            await Runtime.DelayAsync(Interval, stopping);
+            sinceRead += Interval;
+            long overdue = Now - JobCondition.MinGrace;
+            lock (_gate)
+            {
+                Retry(RetriesPerInterval);
+                if (sinceRead < MinSweepInterval || sinceRead * _jobs.Count < Set.Options.LeaseDuration) continue;
+                sinceRead = TimeSpan.Zero;
+                if (_unswept.Count == 0) Array.ForEach(GetJobs(), _unswept.Enqueue);
+                if (_unswept.TryDequeue(out SetJob? next) && !next.IsDropped) RequestRead(next);
+
+                // Only a read shows whether another replica has had a slot for it.
+                if (_agenda.FindWaiting(overdue) is { } late) RequestRead(late);
+            }
+        }
+    }
+
+    private void Retry(int count)
+    {
+        foreach (SetJob job in _failed.Values.Where(job => !job.NeedsRead).Take(count)) RequestRead(job);
+    }
+
+    private void OnAnnounced(IEnumerable<string>? elections)
+    {
+        if (elections?.Contains(CatalogChannel.Sources) == true) SourcesChanged?.Invoke();
+        lock (_gate)
+        {
+            foreach (SetJob job in elections?.Select(Find).OfType<SetJob>() ?? GetJobs())
+            {
+                // The store may have lost the catalog.
+                if (elections is null && job is { Rules: not null, Election: { } listed }) Catalog.SetListed(listed, isListed: true);
+                RequestRead(job);
+            }
+        }
+    }
+
+    private void RequestRead(SetJob job)
+    {
+        if (job is { NeedsRead: false, Visit: null }) _unread.Enqueue(job);
+        job.NeedsRead = true;
+        Wake();
+    }
+}

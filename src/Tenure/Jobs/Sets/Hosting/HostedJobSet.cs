@@ -1,0 +1,118 @@
+using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Tenure.Jobs;
+
+/// <summary>A <see cref="JobSetWorkload"/> in one container: its dispatcher, its sources, and the scopes of its runs.</summary>
+internal sealed class HostedJobSet
+{
+    private readonly HostedElection _hosted;
+    private readonly JobSetOptions _options;
+    private readonly List<ScheduleList> _sources = [];
+    private readonly List<string> _disabled = [];
+    private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <exception cref="BrokenOptionsException">A job's name or option breaks a rule.</exception>
+    public HostedJobSet(HostedElection hosted, JobSetWorkload workload)
+    {
+        _hosted = hosted;
+        _options = hosted.Services.OptionsOf<JobSetOptions>(hosted.Name);
+        Dispatcher = new JobDispatcher(hosted.Election, _options, JobWork.ClockOf(hosted.Services, hosted.Name))
+        {
+            SourcesChanged = () => _sources.ForEach(source => source.RefreshOnHint()),
+        };
+
+        Dictionary<string, string> names = NamesOfOtherWork();
+        List<JobDefinition> definitions = [];
+        foreach (JobRegistration job in workload.Jobs.Values)
+        {
+            JobDefinition definition = Define(job, workload.OptionsOf(job));
+            BrokenOptionsException.ThrowIfAny(job.Name, definition.Options, ClaimNames(definition, workload, names));
+            if (!definition.Options.Enabled) _disabled.Add(job.Name);
+            if (job.Source is null) definitions.Add(definition);
+            else if (definition.Options.Enabled)
+                _sources.Add(new ScheduleList(Dispatcher, definition, token => ReadAsync(job, token), _options.SourceInterval));
+        }
+
+        Dispatcher.Update(definitions, dropped: []);
+        Monitor = new JobSetMonitor(Dispatcher, _sources);
+        hosted.Election.Health.SetMonitor(Monitor);
+    }
+
+    public JobDispatcher Dispatcher { get; }
+
+    public JobSetMonitor Monitor { get; }
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        _hosted.Logger.JobSetStarted(
+            _hosted.Name, _hosted.Election.Options.CandidateId, Dispatcher.GetJobs().Length, _sources.Count, _options.MaxConcurrentRuns);
+        foreach (string job in _disabled) _hosted.Logger.SetJobDisabled(_hosted.Name, job);
+        foreach (ScheduleList source in _sources) source.Start(stopping);
+        await using CancellationTokenRegistration stopped = stopping.Register(() => _stopped.TrySetResult());
+        await Dispatcher.RunAsync(stopping);
+    }
+
+    /// <summary>Returns at once if the host has not started or has stopped. It reads its sources when it starts.</summary>
+    /// <exception cref="InvalidOperationException">A source has failed.</exception>
+    public async Task RefreshAsync(CancellationToken cancellationToken)
+    {
+        if (_hosted.Services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.IsCancellationRequested == false) return;
+        Task<Exception?[]> reads = Task.WhenAll(_sources.Select(source => source.ReadNowAsync()));
+        if (await Task.WhenAny(reads, _stopped.Task).WaitAsync(cancellationToken) != reads) return;
+        if ((await reads).OfType<Exception>().FirstOrDefault() is { } failure)
+            throw new InvalidOperationException($"Job set '{_hosted.Name}': a source has failed: {failure.Message}", failure);
+    }
+
+    /// <summary>Two works under one name would share one lease, so each tick would run in only one of them.</summary>
+    private static IEnumerable<string> ClaimNames(JobDefinition job, JobSetWorkload workload, Dictionary<string, string> names)
+    {
+        foreach (string name in new[] { job.Name, job.FormerName }.OfType<string>().Distinct())
+        {
+            if (!names.TryAdd(name, $"the job '{job.Name}'")) yield return $"the name '{name}' is also used by {names[name]}.";
+            string prefix = name[..Math.Max(0, name.LastIndexOf(':'))];
+            if (workload.Jobs.GetValueOrDefault(prefix)?.Source is not null)
+                yield return $"the names that begin with '{prefix}:' belong to the source of that job.";
+        }
+    }
+
+    /// <summary>Returns who uses each name in this host.</summary>
+    private Dictionary<string, string> NamesOfOtherWork()
+    {
+        Dictionary<string, string> names = [];
+        foreach (Registration other in Registry.Of(_hosted.Services).Registrations)
+        {
+            if (other.Workload is not null) names[other.Name] = $"{other.Workload.Description} of this host";
+            if (other.Workload is not JobSetWorkload set || other.Name == _hosted.Name) continue;
+            foreach (string job in set.Jobs.Keys) names[job] = $"a job of the set '{other.Name}'";
+        }
+
+        return names;
+    }
+
+    private JobDefinition Define(JobRegistration job, ScheduleOptions options) => new(
+        job.Name,
+        options,
+        options.Enabled ? options.ToPlan(_hosted.Election.Options) : null,
+        async (election, leadership, runner, stopping) =>
+        {
+            // No group has the name of a tenant's job.
+            if (job.Source is null && !await CampaignLoop.AdmitAsync(election, leadership, stopping)) return;
+            leadership.Token.RegisteredAs = _hosted.Name;
+            LeaderWork ticks = new((services, _, stop) => HostedTicks.RunAsync(election, runner, services, leadership, job.Work, stop))
+            {
+                Drains = true,
+            };
+            await new LeadershipRun(_hosted, election, leadership, [ticks], stopping).RunAsync();
+        });
+
+    private async Task<IEnumerable<NamedSchedule>> ReadAsync(JobRegistration job, CancellationToken cancellationToken)
+    {
+        // The source may block before its first await, and must still time out.
+        await _hosted.Election.Runtime.SwitchToThreadPool();
+        using Activity untraced = Untraced.Start();
+        await using AsyncServiceScope scope = _hosted.Services.CreateAsyncScope();
+        return ScheduleList.Collect(await job.Source!(scope.ServiceProvider, cancellationToken), JobSetOptions.MaxJobs);
+    }
+}

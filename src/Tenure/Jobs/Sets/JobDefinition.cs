@@ -1,0 +1,34 @@
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Jobs;
+
+/// <summary>Raises the fences, and runs the runner with the job's code. The caller resigns afterwards.</summary>
+internal delegate Task LeadJob(LeaderElection election, Leadership leadership, ScheduleRunner runner, CancellationToken stopping);
+
+/// <summary>One job of a set, as this replica has it.</summary>
+/// <param name="Name">The name of its election, unless the job was renamed.</param>
+/// <param name="Options">Jobs with the same schedule may share them.</param>
+/// <param name="Plan">The plan of the options; null if this replica does not run the job.</param>
+/// <param name="Lead">Is called in each leadership.</param>
+internal sealed record JobDefinition(string Name, ScheduleOptions Options, SchedulePlan? Plan, LeadJob Lead)
+{
+    public const int MaxNameLength = 200;
+
+    /// <inheritdoc cref="Tick.ScheduleName"/>
+    public string? ScheduleName { get; init; }
+
+    /// <summary>Why the schedule that a source has returned cannot be used.</summary>
+    public string? Error { get; init; }
+
+    public string? FormerName =>
+        Options.FormerName is { } former && ScheduleName is not null ? NameOf(former, ScheduleName) : Options.FormerName;
+
+    public SchedulePlan? PlanIn(string set, string election) =>
+        Plan is null ? null : Plan with { Set = set, Election = election, Name = election == Name ? null : Name };
+
+    /// <summary>A slash would make one election part of another on etcd, and a colon would make the name ambiguous.</summary>
+    public static string NameOf(string job, string scheduleName) => $"{job}:" + scheduleName
+        .Replace("%", "%25", StringComparison.Ordinal)
+        .Replace("/", "%2F", StringComparison.Ordinal)
+        .Replace(":", "%3A", StringComparison.Ordinal);
+}

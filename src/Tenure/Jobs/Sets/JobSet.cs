@@ -1,0 +1,109 @@
+using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
+
+namespace Tenure;
+
+/// <summary>
+/// Lists and opens the jobs of <c>AddJobs</c>, from any process that can reach their store. The container offers it with the
+/// set's name as its key, and also without a key if there is only one set.
+/// </summary>
+/// <remarks>The methods throw <see cref="LeaderElectionException"/> if the service cannot be reached.</remarks>
+public sealed class JobSet
+{
+    private const int MaxReads = 16;
+
+    /// <summary>How many jobs without code an overview reads. It lists further ones by their names alone.</summary>
+    private const int MaxUnregistered = 50;
+
+    private readonly LeaderElection _election;
+    private readonly JobCatalog _catalog;
+    private readonly TimeProvider _clock;
+    private readonly HostedJobSet? _hosted;
+
+    /// <summary>Opens a set outside its host. It sends nothing yet.</summary>
+    /// <param name="election">A candidate with the set's name and backend. It needs no campaign.</param>
+    /// <param name="timeProvider">The clock of the ticks; by default the system's.</param>
+    /// <exception cref="NotSupportedException">The backend has no records.</exception>
+    public JobSet(LeaderElection election, TimeProvider? timeProvider = null)
+    {
+        ArgumentNullException.ThrowIfNull(election);
+        _election = election;
+        _catalog = new JobCatalog(election);
+        _clock = timeProvider ?? TimeProvider.System;
+    }
+
+    internal JobSet(HostedJobSet hosted)
+        : this(hosted.Dispatcher.Set, hosted.Dispatcher.Clock) => _hosted = hosted;
+
+    /// <summary>The set's name.</summary>
+    public string Name => _election.Name;
+
+    /// <summary>Opens a job by its name. It sends nothing yet, so it does not check that the job exists.</summary>
+    public ScheduledJob GetJob(string name)
+    {
+        FencingToken.ThrowIfNotName(name, nameof(name));
+        return new ScheduledJob(_election, name, _clock, FindPlan);
+
+        SchedulePlan? FindPlan() =>
+            _hosted?.Dispatcher.Find(name) is { } job ? job.Definition.PlanIn(Name, job.Election ?? job.Definition.FormerName!) : null;
+    }
+
+    /// <summary>Opens one job of <c>AddForEach</c>.</summary>
+    /// <param name="name">The name that was given to <c>AddForEach</c>.</param>
+    /// <param name="scheduleName">A name that its source returns, such as a tenant.</param>
+    public ScheduledJob GetJob(string name, string scheduleName)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentException.ThrowIfNullOrEmpty(scheduleName);
+        return GetJob(JobDefinition.NameOf(name, scheduleName));
+    }
+
+    /// <summary>
+    /// Returns all jobs that a replica of the set has stored and nobody has removed, sorted by name. It reads each job's record.
+    /// </summary>
+    public async Task<IReadOnlyList<JobStatus>> ListJobsAsync(CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        HashSet<string> elections = await _catalog.ReadNamesAsync(cancellationToken);
+        elections.UnionWith(_hosted?.Dispatcher.GetJobs().Select(job => job.Election).OfType<string>() ?? []);
+        List<JobStatus?> jobs = [];
+        foreach (string[] some in elections.Chunk(MaxReads))
+            jobs.AddRange(await Task.WhenAll(some.Select(name => GetJob(name).GetStatusAsync(cancellationToken))));
+        return [.. jobs.OfType<JobStatus>().DistinctBy(job => job.Name).OrderBy(job => job.Name, StringComparer.Ordinal)];
+    }
+
+    /// <summary>
+    /// Makes all replicas read the sources of <c>AddForEach</c> now. In a running host, it returns when this replica has read them.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">A source of this host has failed.</exception>
+    public async Task RefreshAsync(CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        if (_hosted is not null) await _hosted.RefreshAsync(cancellationToken);
+        await _catalog.AnnounceAsync([CatalogChannel.Sources], cancellationToken);
+    }
+
+    /// <summary>Returns this host's jobs as it last saw them, and reads those that only the catalog has.</summary>
+    internal async Task<IReadOnlyList<JobOverview>> GetOverviewAsync(CancellationToken cancellationToken)
+    {
+        JobDispatcher dispatcher = _hosted!.Dispatcher;
+        IEnumerable<string> others = (await _catalog.ReadNamesAsync(cancellationToken)).Where(name => dispatcher.Find(name) is null);
+        JobOverview?[] unregistered = await Task.WhenAll(others.Select(ReadAsync));
+        return [.. dispatcher.GetJobs().Select(_hosted.Monitor.Overview), .. unregistered.OfType<JobOverview>()];
+
+        async Task<JobOverview?> ReadAsync(string name, int index)
+        {
+            JobOverview job = new(name, State: null, IsRegistered: false, IsEnabled: true, Problems: []);
+            if (index >= MaxUnregistered) return job;
+            try
+            {
+                JobStatus? status = await GetJob(name).GetStatusAsync(cancellationToken);
+                return status is null ? null : job with { Name = status.Name, State = status.State };
+            }
+            catch (LeaderElectionException exception)
+            {
+                return job with { Problems = [new(JobSetMonitor.Unreadable, exception.Message)] };
+            }
+        }
+    }
+}

@@ -1,0 +1,140 @@
+using Tenure.Protocols;
+
+namespace Tenure.Jobs;
+
+/// <summary>Polls the source of one <c>AddForEach</c>, and keeps the dispatcher's jobs equal to its list.</summary>
+/// <param name="dispatcher">Runs the jobs.</param>
+/// <param name="template">The name, the options and the code that all these jobs share.</param>
+/// <param name="source">Returns the list.</param>
+/// <param name="interval">The time between two reads.</param>
+internal sealed class ScheduleList(
+    JobDispatcher dispatcher, JobDefinition template, Func<CancellationToken, Task<IEnumerable<NamedSchedule>>> source, TimeSpan interval)
+    : ListPoller<NamedSchedule>(source, JobSetOptions.MaxJobs, interval, dispatcher.Set.Runtime)
+{
+    private const int MaxNameLength = 128;
+
+    /// <summary>How many invalid schedules of one read are logged. The health check counts all of them.</summary>
+    private const int MaxLogged = 20;
+
+    private static readonly TimeSpan SlowRead = TimeSpan.FromSeconds(10);
+
+    private readonly ShrinkGuard _guard = new();
+    private readonly Dictionary<string, JobDefinition> _jobs = [];
+    private TaskCompletionSource<Exception?> _nextRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource<Exception?>? _read;
+    private long _began;
+    private volatile string? _problem;
+
+    public ElectionProblem? Problem
+    {
+        get
+        {
+            bool hangs = _read is { Task.IsCompleted: false } && Context.Runtime.Time.GetElapsedTime(_began) > SlowRead;
+            string? problem = hangs ? "does not respond" : _problem;
+            return problem is null ? null : new(JobSetMonitor.SourceFailing, $"the source of '{template.Name}' {problem}");
+        }
+    }
+
+    private ElectionContext Context => dispatcher.Set.Context;
+
+    /// <summary>Returns after a read that begins after the call, with its failure or null.</summary>
+    public Task<Exception?> ReadNowAsync()
+    {
+        Task<Exception?> read = Volatile.Read(ref _nextRead).Task;
+        Refresh();
+        return read;
+    }
+
+    /// <summary>Hints must not make the equal reads of a suspect list follow each other at once.</summary>
+    public void RefreshOnHint()
+    {
+        if (!_guard.IsHolding) Refresh();
+    }
+
+    protected override void OnReading()
+    {
+        _began = Context.Runtime.Time.GetTimestamp();
+        _read = Interlocked.Exchange(ref _nextRead, new(TaskCreationOptions.RunContinuationsAsynchronously));
+    }
+
+    protected override void OnRead(NamedSchedule[] items)
+    {
+        Context.Failures.Recovered(nameof(JobSetLogMessages.SourceFailed));
+        Dictionary<string, ScheduleKey?> listed = new(items.Length);
+        int ignored = 0;
+        foreach (NamedSchedule? item in items)
+        {
+            if (!IsValid(item?.Name))
+            {
+                ignored++;
+                continue;
+            }
+
+            ScheduleKey schedule = new(item!.Expression ?? "", item.TimeZone ?? template.Options.TimeZone);
+            if (!listed.TryAdd(item.Name, schedule) && listed[item.Name] != schedule) listed[item.Name] = null;
+        }
+
+        string? problem = ignored == 0
+            ? null
+            : $"has {ignored} names that are ignored; a name needs 1 to {MaxNameLength} characters, without control characters";
+        if (_guard.Accepts(_jobs.Keys, listed.Keys)) Apply(listed);
+        else problem = $"has lost over half of its {_jobs.Count} names; that applies after {ShrinkGuard.EqualReads} equal reads";
+
+        if (problem is not null && problem != _problem) Context.Log.SourceSuspect(Context.Name, template.Name, problem);
+        _problem = problem;
+        _read!.SetResult(null);
+    }
+
+    protected override void OnFailed(Exception exception)
+    {
+        Context.Failures.For($"{template.Name}: {exception.Message}").SourceFailed(Context.Name, template.Name, exception);
+        _problem = $"failed with {exception.GetType().Name}";
+        _read!.SetResult(exception);
+    }
+
+    private bool IsValid(string? name) => name is not null && (_jobs.ContainsKey(name)
+        || (FencingToken.IsName(name) && name.Length <= MaxNameLength && OptionRules.IsUnicode(name)
+            && JobDefinition.NameOf(template.Name, name).Length <= JobDefinition.MaxNameLength));
+
+    /// <param name="listed">The schedule of each name; null if the source has several.</param>
+    private void Apply(Dictionary<string, ScheduleKey?> listed)
+    {
+        Dictionary<ScheduleKey, JobDefinition> shared = [];
+        List<JobDefinition> changed = [];
+        foreach ((string name, ScheduleKey? schedule) in listed)
+        {
+            if (_jobs.TryGetValue(name, out JobDefinition? known) && ScheduleOf(known) == schedule) continue;
+            changed.Add(DefinitionOf(schedule) with { Name = JobDefinition.NameOf(template.Name, name), ScheduleName = name });
+        }
+
+        string[] dropped = [.. _jobs.Keys.Where(name => !listed.ContainsKey(name))];
+        if (changed.Count + dropped.Length == 0) return;
+        dispatcher.Update(changed, [.. dropped.Select(name => _jobs[name].Name)]);
+        foreach (string name in dropped) _jobs.Remove(name);
+        foreach (JobDefinition job in changed) _jobs[job.ScheduleName!] = job;
+
+        Context.Log.SourceChanged(Context.Name, template.Name, _jobs.Count, changed.Count, dropped.Length);
+        foreach (JobDefinition job in changed.Where(job => job.Error is not null).Take(MaxLogged))
+            Context.Log.ScheduleInvalid(Context.Name, job.Name, job.Error!);
+
+        JobDefinition DefinitionOf(ScheduleKey? schedule)
+        {
+            if (schedule is not { } key) return template with { Plan = null, Error = "its source has several different schedules for it" };
+            return shared.TryGetValue(key, out JobDefinition? definition) ? definition : shared[key] = Define(key);
+        }
+    }
+
+    private ScheduleKey? ScheduleOf(JobDefinition job) =>
+        job.Options == template.Options ? null : new ScheduleKey(job.Options.Expression, job.Options.TimeZone);
+
+    private JobDefinition Define(ScheduleKey schedule)
+    {
+        ScheduleOptions options = template.Options.Copy();
+        options.Expression = schedule.Expression;
+        options.TimeZone = schedule.TimeZone;
+        string? error = options.Problems().FirstOrDefault()?.TrimEnd('.');
+        return template with { Options = options, Plan = error is null ? options.ToPlan(Context.Options) : null, Error = error };
+    }
+
+    private readonly record struct ScheduleKey(string Expression, string TimeZone);
+}

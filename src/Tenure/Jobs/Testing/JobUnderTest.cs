@@ -1,0 +1,72 @@
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Jobs;
+
+/// <summary>A job for whose runs a test waits. Its record decides, because another host may run it.</summary>
+/// <param name="Owner">Any election at the job's service.</param>
+/// <param name="Name">The job's name in this host.</param>
+/// <param name="FormerName">Its name before, if the host knows one.</param>
+/// <param name="Plan">This host's plan.</param>
+/// <param name="InSet">Null for a job of <c>RunOnSchedule</c>.</param>
+internal sealed record JobUnderTest(LeaderElection Owner, string Name, string? FormerName, SchedulePlan Plan, SetJob? InSet)
+{
+    /// <summary>The real time that one run may take.</summary>
+    private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(1);
+
+    public static IEnumerable<JobUnderTest> All(SingleJob[] singles, HostedJobSet[] sets)
+    {
+        foreach (SingleJob job in singles.Where(job => job.IsEnabled))
+            yield return new(job.Candidate, job.Plan.Election, job.FormerName, job.Plan, InSet: null);
+        foreach (JobDispatcher set in sets.Select(set => set.Dispatcher))
+        {
+            foreach (SetJob job in set.GetJobs())
+            {
+                if (job.Definition is { Plan: { } plan } definition) yield return new(set.Set, job.Name, definition.FormerName, plan, job);
+            }
+        }
+    }
+
+    /// <summary>Returns the instant of the job's next start; null if none is planned.</summary>
+    public async Task<DateTimeOffset?> WaitUntilIdleAsync(TimeProvider clock, CancellationToken cancellationToken)
+    {
+        using JobHandle job = await JobAlias.OpenAsync(Owner, Name, FormerName, cancellationToken);
+        ScheduleDocument record = new(job.Election);
+        while (true)
+        {
+            Versioned<ScheduleState?> seen = await record.ReadAsync(cancellationToken);
+            if (seen.State is { } state && IsIdle(state, Timetable.Now(clock)) && !await WillChangeAsync(job, state, cancellationToken))
+                return JobStatus.InstantOf(state.NextStart);
+
+            using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            timeout.CancelAfter(RunTimeout);
+            try
+            {
+                await record.WaitForChangeAsync(seen.Version, timeout.Token);
+            }
+            catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+            {
+                string advice = InSet?.Failure?.Message ?? "Start the host, and make sure that it can become the leader.";
+                throw new TimeoutException(seen.State?.Last?.Status == RunStatus.Running
+                    ? $"Job '{Name}': its run has not ended. The clock does not move during a run, so the job must not wait for it."
+                    : $"Job '{Name}': no run has started. {advice}");
+            }
+        }
+    }
+
+    private static bool IsIdle(ScheduleState state, long now)
+    {
+        bool isDue = state.NextStart <= now;
+        return !isDue && state is { IsRequested: false, ResumedAt: null, IsRemoved: false, Last: not { Status: RunStatus.Running } };
+    }
+
+    /// <summary>Whether this host is about to store its schedule. It cannot while a leader keeps another one.</summary>
+    private async Task<bool> WillChangeAsync(JobHandle job, ScheduleState state, CancellationToken cancellationToken)
+    {
+        bool isReplaced = InSet is { Rules.IsReplaced: true } && ReferenceEquals(InSet.RulesFor, InSet.Definition);
+        if (isReplaced || !ScheduleConflict.Differs(Plan, state)) return false;
+
+        // A replica of a set resigns after each tick.
+        bool leaderResigns = InSet is not null && state.Set is not null;
+        return leaderResigns || (await job.Election.GetLeaderAsync(cancellationToken))?.TokenNumber != state.Token;
+    }
+}

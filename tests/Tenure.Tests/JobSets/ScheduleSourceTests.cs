@@ -1,0 +1,106 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using static Tenure.Tests.JobSets.SetReplicas;
+
+namespace Tenure.Tests.JobSets;
+
+/// <summary>A job for each schedule of a source.</summary>
+public sealed class ScheduleSourceTests
+{
+    private volatile NamedSchedule[]? _schedules;
+
+    [Fact]
+    public async Task Each_name_has_its_own_ticks_and_follows_its_source()
+    {
+        await using SetReplicas replicas = new();
+        _schedules = [new("acme", "0 3 * * *", "Europe/Berlin"), new("a/b", "@hourly")];
+        await StartAsync(replicas);
+        await replicas.AdvanceAsync(Hour * 2);
+
+        _schedules = [new("acme", "30 3 * * *"), new("new", "0 4 * * *")];
+        await replicas.AdvanceAsync(Hour * 2);
+
+        replicas.Ticks.ShouldBe(["bill:a%2Fb 01:00", "bill:a%2Fb 02:00", "bill:acme 02:00", "bill:acme 03:30", "bill:new 04:00"]);
+        replicas.Started.First().Tick.ScheduleName.ShouldBe("a/b");
+        await Eventually.IsTrueAsync("the job is removed", async token => await replicas.Jobs.GetJob("bill", "a/b").GetStatusAsync(token) is null);
+        (await replicas.Jobs.ListJobsAsync()).Select(job => job.Name).ShouldBe(["bill:acme", "bill:new"]);
+    }
+
+    [Fact]
+    public async Task One_refresh_reaches_all_replicas()
+    {
+        await using SetReplicas replicas = new();
+        _schedules = [new("a", "@daily")];
+        IHost other = await StartAsync(replicas);
+        await StartAsync(replicas);
+
+        _schedules = [new("a", "@daily"), new("b", "@daily")];
+        await replicas.Jobs.RefreshAsync();
+
+        (await ReportsAsync(other, "of 2 jobs")).Status.ShouldBe(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_wrong_entry_stops_that_name_alone_and_is_reported()
+    {
+        await using SetReplicas replicas = new();
+        _schedules =
+        [
+            new("good", "@hourly"), new("good", "@hourly"), new("cron", "61 * * * *"), new("zone", "@hourly", "Mars/Olympus"),
+            new("twice", "@hourly"), new("twice", "@daily"), new("", "@hourly"), null!,
+        ];
+        IHost host = await StartAsync(replicas);
+
+        await replicas.AdvanceAsync(Hour);
+
+        replicas.Ticks.ShouldBe(["bill:good 01:00"]);
+        HealthReportEntry health = await ReportsAsync(host, "'bill:cron': Expression: '61 * * * *' is not a valid cron expression");
+        health.Description.ShouldNotBeNull().ShouldMatch("several different schedules.*Mars/Olympus.*2 names that are ignored");
+        await replicas.LogsAsync("job 'bill:zone' does not run until its source is corrected");
+    }
+
+    [Theory]
+    [InlineData(null, "The list of names is null")]
+    [InlineData(50_001, "more than 50000 names")]
+    public async Task A_source_that_fails_keeps_its_jobs(int? count, string reason)
+    {
+        await using SetReplicas replicas = new();
+        _schedules = [new("acme", "@hourly")];
+        IHost host = await StartAsync(replicas);
+
+        _schedules = count is null ? null : new NamedSchedule[count.Value];
+        (await Should.ThrowAsync<InvalidOperationException>(() => replicas.Jobs.RefreshAsync())).Message.ShouldContain(reason);
+        replicas.Clock.Advance(Hour);
+
+        await replicas.StartsAsync(1);
+        (await ReportsAsync(host, "the source of 'bill' failed")).Status.ShouldBe(HealthStatus.Degraded);
+    }
+
+    [Fact]
+    public async Task A_list_that_loses_most_names_applies_after_three_equal_reads()
+    {
+        await using SetReplicas replicas = new();
+        _schedules = [new("a", "@hourly"), new("b", "@hourly"), new("c", "@hourly")];
+        IHost host = await StartAsync(replicas);
+
+        foreach (string survivor in new[] { "b", "a", "a" })
+        {
+            _schedules = [new(survivor, "@hourly")];
+            await replicas.AdvanceAsync(Hour);
+        }
+
+        (await ReportsAsync(host, "has lost over half of its 3 names")).Status.ShouldBe(HealthStatus.Degraded);
+        await replicas.AdvanceAsync(Hour);
+
+        replicas.Started.CountBy(run => run.Tick.Time.Hour).Select(hour => hour.Value).ShouldBe([3, 3, 3, 1]);
+    }
+
+    private async Task<IHost> StartAsync(SetReplicas replicas)
+    {
+        IHost host = await replicas.StartAsync($"replica-{Guid.NewGuid():n}", jobs =>
+            jobs.AddForEach("bill", (_, _) => Task.FromResult<IEnumerable<NamedSchedule>>(_schedules!), replicas.RunAsync));
+        await HealthAsync(host, health => health.Data["jobs"] is > 0 && health.Data["unread"] is 0);
+        return host;
+    }
+}
