@@ -19,7 +19,7 @@ public static class AzureBlobsLeaderElectionBuilderExtensions
 
     /// <summary>Holds the election in a blob of the container that a function returns.</summary>
     /// <param name="builder">The election.</param>
-    /// <param name="containerFactory">Called with the host's services for each record that is opened.</param>
+    /// <param name="containerFactory">Called once with the host's services.</param>
     /// <param name="configure">Sets the prefix, the polling interval and the timeout.</param>
     public static LeaderElectionBuilder UseAzureBlobs(
         this LeaderElectionBuilder builder,
@@ -28,8 +28,13 @@ public static class AzureBlobsLeaderElectionBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(containerFactory);
+        builder.Services.AddKeyedSingleton(builder.Name, (services, _) => new Container(containerFactory(services)));
         return builder.UseRecords(
-            (services, options, record) => AzureBlobsElection.Open(containerFactory(services), options, record),
+            (services, options, record) => AzureBlobsElection.Open(
+                services.GetRequiredKeyedService<Container>(builder.Name).Client, options, record),
             configure);
     }
+
+    /// <summary>Keeps the client apart from the application's keyed services.</summary>
+    private sealed record Container(BlobContainerClient Client);
 }

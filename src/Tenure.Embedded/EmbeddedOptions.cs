@@ -132,7 +132,7 @@ public sealed class EmbeddedOptions : IServiceOptions
     IEnumerable<string> IServiceOptions.ProblemsIfShared()
     {
         if (Elections == EmbeddedElections.ClusterLeader)
-            yield return $"{nameof(Elections)}: a group needs an election for each member, "
+            yield return $"{nameof(Elections)}: a group needs an election for each member, and a job set for each job, "
                 + $"but the cluster's leader can decide only one: set it to {EmbeddedElections.OnStore}.";
     }
 

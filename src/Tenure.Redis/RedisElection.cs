@@ -30,9 +30,11 @@ public static class RedisElection
         RedisConnection connection = redis.Connection is { } given ? new(given) : new(redis.ConnectionString!);
         // The caller may change its options for another election, while this one still opens records.
         RedisElectionOptions keys = new() { KeyPrefix = redis.KeyPrefix, Database = redis.Database, WaitIfMissing = redis.WaitIfMissing };
+        // A sibling may have the same name, so only the first record owns the connection.
+        bool isOwned = false;
         return RecordElection.Create(
             name,
-            record => keys.Open(connection, record, ownsConnection: record == name),
+            record => keys.Open(connection, record, ownsConnection: !Interlocked.Exchange(ref isOwned, true)),
             redis,
             options,
             timeProvider,

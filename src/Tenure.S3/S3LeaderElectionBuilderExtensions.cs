@@ -28,7 +28,7 @@ public static class S3LeaderElectionBuilderExtensions
 
     /// <summary>Holds the election in this bucket, with the client that a function returns.</summary>
     /// <param name="builder">The election.</param>
-    /// <param name="clientFactory">Called with the host's services for each record that is opened. The election does
+    /// <param name="clientFactory">Called once with the host's services. The election does
     /// not dispose of the result.</param>
     /// <param name="bucket">The bucket, which must exist.</param>
     /// <param name="configure">Sets the prefix, the polling interval and the timeout.</param>
@@ -41,8 +41,13 @@ public static class S3LeaderElectionBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(clientFactory);
         S3Election.ThrowIfNotBucket(bucket);
+        builder.Services.AddKeyedSingleton(builder.Name, (services, _) => new UnownedClient(clientFactory(services)));
         return builder.UseRecords(
-            (services, options, record) => S3Election.Open(clientFactory(services), bucket, options, record),
+            (services, options, record) => S3Election.Open(
+                services.GetRequiredKeyedService<UnownedClient>(builder.Name).Value, bucket, options, record),
             configure);
     }
+
+    /// <summary>Keeps the container from disposing of the client.</summary>
+    private sealed record UnownedClient(IAmazonS3 Value);
 }

@@ -77,7 +77,8 @@ public sealed class HostingTests : IDisposable
         using IHost host = Host("a", services => services.AddLeaderElection("orders").UseEmbedded(Describe("a")).JoinGroup());
 
         (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldEndWith(
-            "Elections: a group needs an election for each member, but the cluster's leader can decide only one: set it to OnStore.");
+            "Elections: a group needs an election for each member, and a job set for each job, "
+            + "but the cluster's leader can decide only one: set it to OnStore.");
     }
 
     [Fact]

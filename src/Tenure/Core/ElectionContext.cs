@@ -24,6 +24,11 @@ internal sealed class ElectionContext(string name, LeaderElectionOptions options
 
     public Instruments Instruments { get; init; } = Instruments.Default;
 
+    public CandidateFamily Family { get; init; } = new(name);
+
+    /// <summary>Whether the candidate serves one read or one leadership, in another candidate's family.</summary>
+    public bool IsShortLived { get; init; }
+
     /// <summary>Creates the context of a candidate without a host.</summary>
     public static ElectionContext Create(
         string name, LeaderElectionOptions options, TimeProvider? timeProvider, ILoggerFactory? loggerFactory)
@@ -36,4 +41,19 @@ internal sealed class ElectionContext(string name, LeaderElectionOptions options
     /// <summary>Returns the context of this candidate in another election at the same service.</summary>
     public ElectionContext For(string election, LeaderElectionOptions? otherOptions = null) =>
         new(election, otherOptions ?? options, runtime, logger) { Log = Log };
+
+    /// <summary>Returns the context for a sibling's backend, which writes to this candidate's log.</summary>
+    public ElectionContext ForBackendOf(ElectionContext sibling) => new(sibling.Name, sibling.Options, runtime, logger)
+    {
+        Log = Log,
+        Family = sibling.Family,
+        IsShortLived = sibling.IsShortLived,
+    };
+
+    /// <summary>
+    /// Returns the log for a lasting condition, such as a server's setting. Each short-lived candidate finds it again,
+    /// so all but the first of a family write it at Debug.
+    /// </summary>
+    public ILogger OncePerFamily(ILogger log) =>
+        IsShortLived ? new RepeatLog(log, eventId => Family.IsFirstReport(eventId.Id)) : log;
 }

@@ -119,8 +119,13 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     /// Creates another candidate at the same service, without a preference. Its backend writes to this candidate's log. Dispose
     /// of it before this one.
     /// </summary>
-    internal LeaderElection OpenSibling(ElectionContext sibling) =>
-        new(sibling, _connect!(Context.For(sibling.Name, sibling.Options))) { DefaultWarmUp = DefaultWarmUp };
+    /// <exception cref="NotSupportedException">The candidate was created with a backend for one election.</exception>
+    internal LeaderElection OpenSibling(ElectionContext sibling)
+    {
+        BackendFactory connect = _connect ?? throw new NotSupportedException(
+            $"Election '{Name}' also needs a backend for '{sibling.Name}'. Add it to a host with UseBackend.");
+        return new(sibling, connect(Context.ForBackendOf(sibling)), connect: connect) { DefaultWarmUp = DefaultWarmUp };
+    }
 
     /// <summary>Makes this candidate part of a host, which reports its health and outlasts credentials that stop working.</summary>
     internal LeaderElection JoinHost()

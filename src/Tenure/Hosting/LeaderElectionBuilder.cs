@@ -59,7 +59,8 @@ public sealed partial class LeaderElectionBuilder
     /// election's name and the candidate's options, which are valid. The host calls it once for the election, and
     /// disposes of the result. A candidate with a <see cref="LeaderElectionOptions.Preference"/> also takes part in a
     /// second election, so the host calls the function again with the name of that election. A member of a group
-    /// calls it for each seat, and once more with the group's name and another <c>CandidateId</c>.</param>
+    /// calls it for each seat, and once more with the group's name and another <c>CandidateId</c>. A job set calls it
+    /// for each read of a job and each tick, so take the client from the services.</param>
     /// <example>
     /// <code>
     /// services.AddLeaderElection("nightly-report")

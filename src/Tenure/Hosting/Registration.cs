@@ -28,6 +28,8 @@ internal sealed record Registration(string Name)
 
     public bool LeadsOtherElections => Workload?.LeadsOtherElections == true;
 
+    public bool HasManyElections => HasPartitions || LeadsOtherElections;
+
     /// <summary>Copies the collections that all versions of one builder share.</summary>
     public Registration ForNewBuilder() => this with { Bindings = [.. Bindings], PerLeadership = [.. PerLeadership] };
 }

@@ -10,5 +10,7 @@ internal static class JobCandidates
         owner.OpenSibling(new ElectionContext(election, owner.Options, owner.Runtime, new DetailLog(owner.Logger, keepsProblems: true))
         {
             Instruments = owner.Context.Instruments,
+            Family = owner.Context.Family,
+            IsShortLived = true,
         });
 }

@@ -32,6 +32,9 @@ internal sealed class ConsulAgents : IDisposable
 
     public ConnectAllowance Allowance { get; }
 
+    /// <summary>The index at which a new candidate begins, so that it does not try a failed agent first.</summary>
+    public int LastResponder { get; set; }
+
     /// <summary>Reads the credentials again, which may block. Requests with the former ones may finish.</summary>
     public void Reload()
     {

@@ -23,14 +23,14 @@ internal sealed class ConsulClient : IDisposable
 
     /// <param name="options">Valid options.</param>
     /// <param name="key">The election's key, for error messages.</param>
-    /// <param name="runtime">The clock for the timeouts.</param>
     /// <param name="shared">Connections that other elections use too; null for connections of its own.</param>
-    public ConsulClient(ConsulOptions options, string key, ElectionRuntime runtime, ConsulAgents? shared)
+    public ConsulClient(ConsulOptions options, string key, ElectionContext context, ConsulAgents? shared)
     {
-        _agents = shared ?? new ConsulAgents(options, runtime.Time);
-        _ownsAgents = shared is null;
+        _agents = shared ?? context.Family.Share(() => new ConsulAgents(options, context.Runtime.Time));
+        _ownsAgents = shared is null && !context.IsShortLived;
+        _current = _agents.LastResponder;
         _failures = [.. _agents.All.Select(agent => new ConsulErrors($"{agent.Address}", key, options.KeyPrefix))];
-        _runtime = runtime;
+        _runtime = context.Runtime;
     }
 
     public ConnectAllowance Allowance => _agents.Allowance;
@@ -88,7 +88,9 @@ internal sealed class ConsulClient : IDisposable
             ConsulAgent agent = _agents.All[agentIndex];
             try
             {
-                return await SendAsync(request, agent, agentIndex, cancellationToken);
+                ConsulResponse response = await SendAsync(request, agent, agentIndex, cancellationToken);
+                _agents.LastResponder = agentIndex;
+                return response;
             }
             catch (LeaderElectionException exception) when (!_closing.IsCancellationRequested)
             {

@@ -19,7 +19,7 @@ internal sealed class ConsulLeaseStore(ElectionContext context, ConsulClient cli
     /// <param name="shared">Connections that other elections use too; null for connections of its own.</param>
     public static IElectionBackend Connect(ElectionContext context, ConsulOptions consul, ConsulAgents? shared = null)
     {
-        ConsulClient client = new(consul, ElectionKey.NameOf(consul.KeyPrefix, context.Name), context.Runtime, shared);
+        ConsulClient client = new(consul, ElectionKey.NameOf(consul.KeyPrefix, context.Name), context, shared);
         return new LeaseElectionBackend<KeySnapshot>(context, new ConsulLeaseStore(context, client, consul));
     }
 

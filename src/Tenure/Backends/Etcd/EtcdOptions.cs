@@ -74,8 +74,8 @@ public sealed class EtcdOptions : IServiceOptions, IRotatingCredentials<EtcdOpti
 
     internal IElectionBackend Connect(ElectionContext context)
     {
-        EtcdCluster cluster = new(this, context.Runtime, context.Logger);
-        return cluster.Candidate(context.Name, context.Options, owned: cluster);
+        EtcdCluster cluster = context.Family.Share(() => new EtcdCluster(this, context.Runtime, context.Logger));
+        return cluster.Candidate(context.Name, context.Options, owned: context.IsShortLived ? null : cluster);
     }
 
     IEnumerable<string> IOptionTable.ProblemsAcrossOptions()

@@ -33,6 +33,9 @@ internal sealed partial class ElectionFolder(string directory, string election, 
 
     public IFenceFiles Files => files;
 
+    /// <summary>Saves short-lived candidates from reading the list of mounts each time.</summary>
+    public DiskCheck? Check { get; init; }
+
     public string SocketPath(string mark) => Path.Combine(directory, LocalNames.Sockets, mark);
 
     public string LeasePath(string mark) => Path.Combine(FullName, LocalNames.Lease(mark));
@@ -51,7 +54,9 @@ internal sealed partial class ElectionFolder(string directory, string election, 
     /// <summary>Refuses a directory that other machines may use too, unless the options say that none does.</summary>
     public void ThrowIfElsewhere()
     {
-        if (!onlyThisMachine) LocalErrors.ThrowIfElsewhere(directory);
+        if (onlyThisMachine || Check is { HasPassed: true }) return;
+        LocalErrors.ThrowIfElsewhere(directory);
+        Check?.HasPassed = true;
     }
 
     /// <summary>Reads the last claim and the end of its lease. The number is 0 if nobody has ever claimed the election.</summary>
@@ -200,4 +205,9 @@ internal sealed partial class ElectionFolder(string directory, string election, 
 
     [LibraryImport("libc", EntryPoint = "link", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Link(string file, string name);
+
+    internal sealed class DiskCheck
+    {
+        public bool HasPassed { get; set; }
+    }
 }

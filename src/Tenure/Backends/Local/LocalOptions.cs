@@ -32,11 +32,14 @@ public sealed class LocalOptions : IServiceOptions
         Setting.Switch(OnlyThisMachine, value => OnlyThisMachine = value),
     ];
 
-    internal IElectionBackend Connect(ElectionContext context) =>
-        new LocalElectionBackend(
-            context,
-            new ElectionFolder(Path.GetFullPath(Directory), context.Name, DurableFiles.Instance, OnlyThisMachine),
-            MachineClock.Instance);
+    internal IElectionBackend Connect(ElectionContext context)
+    {
+        ElectionFolder folder = new(Path.GetFullPath(Directory), context.Name, DurableFiles.Instance, OnlyThisMachine)
+        {
+            Check = context.IsShortLived ? context.Family.Share(() => new ElectionFolder.DiskCheck()) : null,
+        };
+        return new LocalElectionBackend(context, folder, MachineClock.Instance);
+    }
 
     private static string? DirectoryProblem(string? directory)
     {

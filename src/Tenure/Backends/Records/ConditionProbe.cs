@@ -1,32 +1,30 @@
 namespace Tenure.Records;
 
 /// <summary>
-/// Finds a store that does not honor the condition of a write, once for each candidate. It uses the election's own
+/// Finds a store that does not honor the condition of a write, once for each family. It uses the election's own
 /// record, so it needs no further permission, and it writes nothing that would change who leads.
 /// </summary>
-internal sealed class ConditionProbe(RecordClient client, ElectionRuntime runtime)
+internal sealed class ConditionProbe(RecordClient client, StoreChecks checks, ElectionRuntime runtime)
 {
     private const int ConcurrentWrites = 4;
-
-    private volatile bool _hasPassed;
 
     /// <summary>Sends writes that a correct store refuses. A later takeover then needs no time for the probe.</summary>
     public async Task CheckAsStandbyAsync(ElectionRecord held, CancellationToken cancellationToken)
     {
         await CheckRefusalsAsync(held, cancellationToken);
-        _hasPassed = true;
+        checks.HonorsConditions = true;
     }
 
     /// <summary>Also lets several renewals race for one version. Returns the version to replace next.</summary>
     public async Task<string> CheckAsHolderAsync(
         Func<ElectionRecord> renewal, string version, CancellationToken cancellationToken)
     {
-        if (_hasPassed) return version;
+        if (checks.HonorsConditions) return version;
         await CheckRefusalsAsync(renewal(), cancellationToken);
         string?[] results = await Task.WhenAll(Enumerable.Range(0, ConcurrentWrites).Select(_ => RaceAsync()));
         string[] accepted = [.. results.OfType<string>()];
         if (accepted.Length > 1) throw Unfit($"accepted {accepted.Length} concurrent writes to one version");
-        _hasPassed = true;
+        checks.HonorsConditions = true;
         return accepted is [var next] ? next : version;
 
         async Task<string?> RaceAsync()

@@ -11,8 +11,7 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     private readonly CancellationTokenSource _disposed = new();
     private readonly IVersionedObject _adapter;
     private readonly LeaseTimer _timer;
-    private readonly TokenHistory _tokens;
-    private volatile bool _isPrepared;
+    private readonly StoreChecks _checks;
 
     private RecordLeaseStore(ElectionContext context, Func<string, IVersionedObject> records, RecordElectionOptions settings)
     {
@@ -22,9 +21,9 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
         WaitsIfMissing = settings.WaitIfMissing;
         _adapter = Open(context.Name);
         _timer = new LeaseTimer(context.Options.ClockDrift, context.Runtime.Time);
-        _tokens = new TokenHistory(context.Runtime.Time);
+        _checks = context.Family.Share(() => new StoreChecks());
         Client = new RecordClient(_adapter, settings.AttemptTimeout, context.Runtime, _disposed.Token);
-        Probe = new ConditionProbe(Client, context.Runtime);
+        Probe = new ConditionProbe(Client, _checks, context.Runtime);
     }
 
     public RecordClient Client { get; }
@@ -36,6 +35,8 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     /// <summary>An absent server must not hold up a shutdown for several timeouts.</summary>
     public TimeSpan ReleaseTime => TimeSpan.FromSeconds(3);
 
+    private TokenHistory Tokens => field ??= _context.Family.TokensOf(_context.Name, _context.Runtime.Time);
+
     /// <summary>Creates the backend of one candidate. The options are valid, and nothing is sent yet.</summary>
     public static IElectionBackend Connect(ElectionContext context, Func<string, IVersionedObject> records, RecordElectionOptions settings)
     {
@@ -45,12 +46,13 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
 
     public async Task<RecordSnapshot> BeginAttemptAsync(CancellationToken cancellationToken)
     {
-        if (_isPrepared) return await ReadAsync(cancellationToken);
+        if (_checks.AreSettingsChecked) return await ReadAsync(cancellationToken);
         IReadOnlyList<string> warnings = await Client.CheckStoreAsync(cancellationToken);
         RecordSnapshot first = await ReadAsync(cancellationToken);
         if (first.Leader is not null) await Probe.CheckAsStandbyAsync(first.Record!, cancellationToken);
+        // Siblings may check at the same time, and only one of them reports.
+        if (!_checks.TryMarkSettingsChecked()) return await ReadAsync(cancellationToken);
         if (first.Record is null && WaitsIfMissing) _context.Log.RecordMissing(_context.Name, Client.Name);
-        _isPrepared = true;
         foreach (string warning in warnings) _context.Log.StoreUnsafe(_context.Name, Client.Name, OneLine.Of(warning));
         return await ReadAsync(cancellationToken);
     }
@@ -58,14 +60,14 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     public async Task<RecordSnapshot> ReadAsync(CancellationToken cancellationToken)
     {
         // Responses may arrive out of order, so only what was known before the request can prove a loss.
-        (long Token, TimeSpan Lease) known = _tokens.Highest;
+        (long Token, TimeSpan Lease) known = Tokens.Highest;
         VersionedContent? found = await Client.ReadAsync(cancellationToken);
         ElectionRecord? record = found is null ? null : Parse(found.Content);
-        if (record is not null) _tokens.Add(record.Token, record.Lease);
+        if (record is not null) Tokens.Add(record.Token, record.Lease);
 
         TimeSpan duration = record?.Lease ?? TimeSpan.Zero;
         bool isLost = (record?.Token ?? 0) < known.Token;
-        if (isLost && _tokens.IsNewLoss(known.Token)) _context.Log.RecordLost(_context.Name, Client.Name, known.Token);
+        if (isLost && Tokens.IsNewLoss(known.Token)) _context.Log.RecordLost(_context.Name, Client.Name, known.Token);
         // The leader whose write was lost does not know it yet.
         if (isLost || (record is null && WaitsIfMissing))
             duration = duration.AtLeast(known.Lease).AtLeast(_context.Options.LeaseDuration);
@@ -75,7 +77,7 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     public ILeaseWatch<RecordSnapshot> CreateWatch() =>
         new RecordWatch(_context, Client, _settings.PollInterval, _disposed.Token);
 
-    public ILease<RecordSnapshot> CreateLease() => new RecordLease(_context, this, _tokens);
+    public ILease<RecordSnapshot> CreateLease() => new RecordLease(_context, this, Tokens);
 
     public async Task<bool> TryDeposeAsync(RecordSnapshot snapshot, CancellationToken cancellationToken)
     {

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Tenure.Protocols;
 using Tenure.ZooKeeper.Client;
 
@@ -24,6 +25,8 @@ internal sealed class ZooKeeperElectionSession(
 
     private ZooKeeperSession Session => _lease!.Session;
 
+    private ILogger SetupLog => context.OncePerFamily(context.Logger);
+
     public async Task<LeaseGrant?> TryAcquireLeaseAsync(CancellationToken cancellationToken)
     {
         MonotonicTime requestedAt = context.Runtime.Clock.Now;
@@ -40,7 +43,7 @@ internal sealed class ZooKeeperElectionSession(
 
         TimeSpan granted = Session.Ticket.Timeout;
         TimeSpan requested = context.Options.LeaseDuration;
-        if (granted != requested) context.Logger.ZooKeeperTimeoutDiffers(context.Name, granted, requested);
+        if (granted != requested) SetupLog.ZooKeeperTimeoutDiffers(context.Name, granted, requested);
         return _lease.Grant(requestedAt);
     }
 
@@ -173,7 +176,7 @@ internal sealed class ZooKeeperElectionSession(
     private async Task WarnWhereOpenAsync(CancellationToken cancellationToken)
     {
         if (await RetryAsync(() => _electionZnode.IsOpenAgainstSettingAsync(Session, cancellationToken), cancellationToken))
-            context.Logger.ZooKeeperElectionOpen(context.Name, paths.Election);
+            SetupLog.ZooKeeperElectionOpen(context.Name, paths.Election);
     }
 
     private async Task<IReadOnlyList<QueuedCandidate>> ReadQueueAsync(CancellationToken cancellationToken)
@@ -182,7 +185,7 @@ internal sealed class ZooKeeperElectionSession(
         if (queue.ForeignNodes is [var foreignNode, ..] && !_hasWarned)
         {
             _hasWarned = true;
-            context.Logger.ZooKeeperStranger(context.Name, paths.Candidate(foreignNode));
+            SetupLog.ZooKeeperStranger(context.Name, paths.Candidate(foreignNode));
         }
 
         return queue.Candidates;

@@ -40,7 +40,7 @@ internal sealed class FailureLog(string source, ILogger logger, TimeProvider tim
     public ILogger For(Exception error) => For((error as LeaderElectionException)?.SharedCause ?? error.Message);
 
     /// <summary>Returns the logger for the line about a failure with this reason.</summary>
-    public ILogger For(string reason) => new ReasonLogger(logger, eventId => IsNew(eventId, reason));
+    public ILogger For(string reason) => new RepeatLog(logger, eventId => IsNew(eventId, reason));
 
     /// <summary>Returns null if the event is written at Debug anyway. Such a line must not hide another source's.</summary>
     private static ILogger? FindUsersLogger(ILogger outer, EventId eventId) => outer switch
@@ -85,21 +85,6 @@ internal sealed class FailureLog(string source, ILogger logger, TimeProvider tim
             if (recent.Count == MaxShared) recent.RemoveAt(0);
             recent.Add(failure);
             return true;
-        }
-    }
-
-    private sealed class ReasonLogger(ILogger logger, Predicate<EventId> isNew) : ILogger
-    {
-        public bool IsEnabled(LogLevel logLevel) => logger.IsEnabled(logLevel);
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => logger.BeginScope(state);
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            LogLevel level = isNew(eventId) ? logLevel : LogLevel.Debug;
-            if (logger.IsEnabled(level)) logger.Log(level, eventId, state, exception, formatter);
         }
     }
 

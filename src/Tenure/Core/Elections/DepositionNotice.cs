@@ -55,7 +55,7 @@ internal sealed partial class DepositionNotice(LeaderElection election)
         catch (LeaderElectionException exception)
         {
             // Elections must work without a permission for this record, and some services report its lack as transient.
-            DepositionUnseen(election.Logger, election.Name, OneLine.Of(exception.Message));
+            DepositionUnseen(election.Context.OncePerFamily(election.Logger), election.Name, OneLine.Of(exception.Message));
             return false;
         }
 

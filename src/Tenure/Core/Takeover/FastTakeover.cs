@@ -19,6 +19,8 @@ internal sealed class FastTakeover(LeaderElection election, CancellationToken di
     /// <summary>A lasting cause would otherwise be logged for each campaign.</summary>
     private volatile string? _lastProblem;
 
+    private ILogger SetupLog => election.Context.OncePerFamily(_logger);
+
     /// <param name="campaign">Waits for the leadership.</param>
     /// <param name="cancellationToken">Ends the campaign.</param>
     public async ValueTask<Leadership> CampaignAsync(
@@ -126,7 +128,7 @@ internal sealed class FastTakeover(LeaderElection election, CancellationToken di
             if (endpoint is not null && await TryEvictAsync(leader, detector, endpoint, cancellationToken)) return;
             if (await election.Backend.GetLeaderAsync(cancellationToken) != leader) return;
             isReached = false;
-            if (++failures == 2) _logger.BeaconUnreachable(election.Name, leader.CandidateId, published.Beacon);
+            if (++failures == 2) SetupLog.BeaconUnreachable(election.Name, leader.CandidateId, published.Beacon);
         }
     }
 
@@ -155,7 +157,7 @@ internal sealed class FastTakeover(LeaderElection election, CancellationToken di
 
     private void Report(string problem)
     {
-        if (_lastProblem != problem) _logger.FastTakeoverFailed(election.Name, OneLine.Of(problem));
+        if (_lastProblem != problem) SetupLog.FastTakeoverFailed(election.Name, OneLine.Of(problem));
         _lastProblem = problem;
     }
 }

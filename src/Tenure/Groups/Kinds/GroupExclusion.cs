@@ -97,8 +97,9 @@ internal sealed class GroupExclusion(LeaderElection election)
 
     private void Report(Exception exception)
     {
-        if (_lastFailure != exception.Message)
-            election.Context.Failures.For(exception).GroupUnseen(election.Name, OneLine.Of(exception.Message));
+        if (_lastFailure == exception.Message) return;
+        election.Context.OncePerFamily(election.Context.Failures.For(exception))
+            .GroupUnseen(election.Name, OneLine.Of(exception.Message));
         _lastFailure = exception.Message;
     }
 

@@ -62,7 +62,7 @@ internal static class OptionsRegistration
         builder.Services.AddSingleton<IValidateOptions<TOptions>>(provider => CreateValidator<TOptions>(
             name,
             (_, service) => ProblemsOfElection(provider, name, service)
-                .Concat(builder.IsGroup ? service.ProblemsIfShared() : [])));
+                .Concat(builder.Registration.HasManyElections ? service.ProblemsIfShared() : [])));
         builder.Services.AddIndexedOptions<TOptions>(name).Configure(configure);
         // Reading the options validates them. A test that has moved the elections to memory may not have the settings.
         builder.Services.AddIndexedOptions<LeaderElectionBuilder.StartupCheck>(name).ValidateOnStart()
@@ -70,12 +70,16 @@ internal static class OptionsRegistration
             {
                 if (provider.GetService<BackendOverride>() is null) provider.OptionsOf<TOptions>(name);
             });
+        // A reloaded configuration must not move the siblings of a running candidate to another service.
         return builder.UseBuiltInBackend((provider, context) =>
+            connect(provider, context, context.Family.Share(() => Evaluate(provider))));
+
+        TOptions Evaluate(IServiceProvider provider)
         {
             TOptions service = provider.OptionsOf<TOptions>(name);
             (service as IRotatingCredentials<TOptions>)?.Follow(Latest<TOptions>(provider, name));
-            return connect(provider, context, service);
-        });
+            return service;
+        }
     }
 
     /// <summary>
