@@ -6,11 +6,11 @@ namespace Tenure.Postgres;
 /// <summary>One candidate's use of the <see cref="SharedConnections"/>, with its own timeouts, errors and lifetime.</summary>
 internal sealed class ElectionClient : IDisposable
 {
-    private readonly SharedConnections.Member _member;
+    /// <summary>Most short-lived candidates end within this time, and so save LISTEN, UNLISTEN and a read.</summary>
+    private static readonly TimeSpan ListenDelay = TimeSpan.FromMilliseconds(250);
+
     private readonly SharedConnections _shared;
     private readonly CancellationTokenSource _closing = new();
-    private readonly string _place;
-    private readonly TimeSpan _connectTimeout;
     private readonly bool _listens;
     private readonly bool _createsTable;
     private readonly ElectionContext _context;
@@ -19,24 +19,15 @@ internal sealed class ElectionClient : IDisposable
     /// <param name="options">Valid options.</param>
     public ElectionClient(ElectionContext context, PostgresOptions options)
     {
-        string text = options.EffectiveConnectionString;
-        NpgsqlConnectionStringBuilder settings = new(text);
-        _place = $"PostgreSQL at {ConnectionText.Place(settings)}";
-        _connectTimeout = settings.Timeout == 0 ? TimeSpan.MaxValue : TimeSpan.FromSeconds(settings.Timeout);
+        Settings = context.Family.Share(() => new ClientSettings(context, options));
         _listens = options.Listen;
         _createsTable = options.CreateTable;
         _context = context;
         AttemptTimeout = options.AttemptTimeout;
-
-        Func<PostgresOptions>? latest = options.Latest;
-        ReloadedConnectionString statements = new(context.Name, text, () => latest?.Invoke().ConnectionString, context.Logger);
-        _member = new SharedConnections.Member(
-            statements,
-            options.ListenConnectionString is { } listen
-                ? new(context.Name, listen, () => latest?.Invoke().ListenConnectionString, context.Logger)
-                : statements);
-        _shared = SharedConnections.Join(options, _member);
+        _shared = SharedConnections.Join(options, this);
     }
+
+    public ClientSettings Settings { get; }
 
     public TimeSpan AttemptTimeout { get; }
 
@@ -44,7 +35,7 @@ internal sealed class ElectionClient : IDisposable
 
     public bool IsClosed => _closing.IsCancellationRequested;
 
-    public PostgresErrors Errors(PostgresTable table) => new(_place, table, _createsTable);
+    public PostgresErrors Errors(PostgresTable table) => new(Settings.Place, table, _createsTable);
 
     /// <summary>Creates a request that waits for a connection as long as the connection string's <c>Timeout</c> says.</summary>
     public Request NewRequest(
@@ -52,7 +43,8 @@ internal sealed class ElectionClient : IDisposable
         new(statement, values, read)
         {
             Timeout = AttemptTimeout,
-            QueueTimeout = _connectTimeout,
+            QueueTimeout = Settings.ConnectTimeout,
+            AwaitsBurst = statement.AwaitsBurst && !_context.IsShortLived,
             CancellationToken = cancellationToken,
             Closing = _closing.Token,
         };
@@ -106,7 +98,7 @@ internal sealed class ElectionClient : IDisposable
     public Subscription Subscribe(string channel)
     {
         Subscription subscription = new(channel, _context.Runtime.Time, _context.Logger, LogPoolerOnce);
-        if (_listens) _shared.Listener.Subscribe(subscription);
+        if (_listens) Listen(subscription);
         subscription.Disposed += () => _shared.Listener.Unsubscribe(subscription);
         CancellationTokenRegistration closing = _closing.Token.UnsafeRegister(_ => subscription.Dispose(), null);
         subscription.Disposed += () => closing.Unregister();
@@ -116,11 +108,24 @@ internal sealed class ElectionClient : IDisposable
     public void Dispose()
     {
         _closing.Cancel();
-        _shared.Leave(_member);
+        _shared.Leave(this);
+    }
+
+    private void Listen(Subscription subscription)
+    {
+        if (!_context.IsShortLived)
+        {
+            _shared.Listener.Subscribe(subscription);
+            return;
+        }
+
+        ITimer timer = _context.Runtime.Time.CreateTimer(
+            _ => _shared.Listener.Subscribe(subscription), null, ListenDelay, Timeout.InfiniteTimeSpan);
+        subscription.Disposed += timer.Dispose;
     }
 
     private void LogPoolerOnce()
     {
-        if (Interlocked.Exchange(ref _hasLoggedPooler, 1) == 0) _context.Logger.NothingToHear();
+        if (Interlocked.Exchange(ref _hasLoggedPooler, 1) == 0) _context.OncePerFamily(_context.Log).NothingToHear();
     }
 }

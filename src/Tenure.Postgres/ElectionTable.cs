@@ -15,6 +15,10 @@ internal sealed class ElectionTable(string schema, string table, string? fences 
     /// <summary>The payloads of the notifications that a lease was taken, and that it was given back.</summary>
     public const string Taken = "held", Freed = "free";
 
+    private ElectionTable? _elsewhere;
+
+    public RecordTable Records => field ??= new(this);
+
     public override string? Fences => fences;
 
     public override string Subject => "election";
@@ -93,7 +97,11 @@ internal sealed class ElectionTable(string schema, string table, string? fences 
         """;
 
     /// <summary>The same table in another schema.</summary>
-    public ElectionTable In(string otherSchema) => new(otherSchema, Name, fences, AttemptTimeout);
+    public ElectionTable In(string otherSchema)
+    {
+        if (_elsewhere is { } last && last.Schema == otherSchema) return last;
+        return _elsewhere = new(otherSchema, Name, fences, AttemptTimeout);
+    }
 
     /// <summary>
     /// Sets the end of leases that have not expired. It returns a row for each of these, which says whether the lease was

@@ -9,10 +9,10 @@ internal sealed class PostgresLeaseStore(ElectionContext context, ElectionClient
 {
     private readonly LeaseTimer _lostRow = new(context.Options.ClockDrift, context.Runtime.Time);
 
-    public TableLocator Locator { get; } = new(context.Name, postgres, client, context.Logger);
+    public TableLocator Locator { get; } = new(context.Name, client, context.OncePerFamily(context.Logger));
 
     /// <summary>The candidate continues from the highest token that it has seen if the row is lost.</summary>
-    public TokenHistory Tokens { get; } = new(context.Runtime.Time);
+    public TokenHistory Tokens => field ??= context.Family.TokensOf(context.Name, context.Runtime.Time);
 
     /// <summary>The election's notification channel. It is known after the first read.</summary>
     public string Channel => Locator.Table.Channel(context.Name);

@@ -119,8 +119,8 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
     IEnumerable<string> IServiceOptions.ProblemsIfShared()
     {
         if (FenceTable is not null)
-            yield return $"{nameof(FenceTable)}: do not set it for a group, whose members raise the fences of their partitions "
-                + "themselves; call WithSqlFence or FenceDbContext.";
+            yield return $"{nameof(FenceTable)}: do not set it for a group or a job set, which raises the fences "
+                + "of its partitions or jobs itself; call WithSqlFence or FenceDbContext.";
     }
 
     /// <summary>Returns a copy of these options that uses the data source.</summary>

@@ -12,13 +12,10 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
         new("SELECT to_regclass($1) IS NOT NULL", StatementKind.Single) { SharesResult = true };
 
     /// <summary>The election logs which table it uses.</summary>
-    private readonly TableLocator _locator = new(election, options, client, NullLogger.Instance);
-
-    /// <summary>Each leader looks for a group's record. A missing table must not fill the server's log with errors.</summary>
-    private volatile bool _mayLackTable = options.CreateTable;
+    private readonly TableLocator _locator = new(election, client, NullLogger.Instance);
 
     private volatile bool _wasMissing;
-    private volatile RecordTable? _table;
+    private volatile bool _wasLarge;
 
     public string Name => $"the PostgreSQL record {election}/{key}";
 
@@ -28,7 +25,10 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
     public async Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken)
     {
         if (_wasMissing && await ReadAsync(table => table.ReadVersion, cancellationToken) is null) return null;
-        VersionedContent? found = await ReadAsync(table => table.Read, cancellationToken);
+        bool readsAll = _wasLarge;
+        VersionedContent? found = await ReadAsync(table => readsAll ? table.Read : table.ReadSmall, cancellationToken);
+        if (!readsAll && IsLarge(found)) found = await ReadAsync(table => table.Read, cancellationToken);
+        _wasLarge = IsLarge(found);
         _wasMissing = found is null;
         return found;
     }
@@ -72,6 +72,8 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
         while ((await ReadAsync(table => table.ReadVersion, cancellationToken))?.Version == version);
     }
 
+    private static bool IsLarge(VersionedContent? found) => found?.Content.Length > RecordTable.MaxSmallContent;
+
     private static string VersionOf(NpgsqlDataReader row) => RecordVersion.Of(row.GetInt64(0));
 
     private static VersionedContent ContentOf(NpgsqlDataReader row) => new(row.GetFieldValue<byte[]>(2), RecordVersion.Of(row.GetInt64(1)));
@@ -79,11 +81,12 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
     private async Task<VersionedContent?> ReadAsync(Func<RecordTable, Statement> read, CancellationToken cancellationToken)
     {
         RecordTable table = await LocateAsync(cancellationToken);
-        if (_mayLackTable)
+        // Each leader looks for a group's record. A missing table must not fill the server's log with errors.
+        if (options.CreateTable && !table.WasFound)
         {
             Request find = client.NewRequest(FindTable, [table.QuotedName], row => row.GetBoolean(0), cancellationToken);
             if (await client.ExecuteAsync(table, find) is false) return null;
-            _mayLackTable = false;
+            table.WasFound = true;
         }
 
         Request request = client.NewRequest(read(table), [election, key], ContentOf, cancellationToken);
@@ -103,9 +106,7 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
 
     private async Task<RecordTable> LocateAsync(CancellationToken cancellationToken)
     {
-        ElectionTable elections = await _locator.LocateAsync(cancellationToken);
-        RecordTable? table = _table;
-        if (table?.Schema != elections.Schema) _table = table = new RecordTable(elections);
+        RecordTable table = (await _locator.LocateAsync(cancellationToken)).Records;
         return PostgresTable.IsIdentifier(table.Name) ? table : throw new LeaderElectionException(
             $"{Name}: the name of the table {table.QuotedName} has more than {PostgresTable.MaxIdentifierBytes} bytes; "
             + $"records need a shorter {nameof(PostgresOptions.Table)}",

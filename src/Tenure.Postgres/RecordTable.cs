@@ -2,11 +2,16 @@ namespace Tenure.Postgres;
 
 /// <summary>
 /// The table of records, beside the table of elections. The parameters of all statements begin with the election and
-/// the key. Only versions are read in batches: many large contents would keep a connection from its renewals.
+/// the key. Large contents are not read in batches, because they would keep a connection from its renewals.
 /// </summary>
 internal sealed class RecordTable(ElectionTable elections)
     : PostgresTable(elections.Schema, elections.Name + Suffix, elections.AttemptTimeout)
 {
+    /// <summary>Enough for the record of a job.</summary>
+    public const int MaxSmallContent = 8 * 1024;
+
+    private const int MaxBatchBytes = 1024 * 1024;
+    private const string Batch = "unnest($1, $2) WITH ORDINALITY";
     private const string Suffix = "_record";
 
     /// <summary>100,000 for each second since 2020. So versions do not repeat after a deletion or a restore.</summary>
@@ -24,19 +29,30 @@ internal sealed class RecordTable(ElectionTable elections)
         )
         """;
 
-    public Statement Read => Select("content", "(SELECT $1, $2, 1)", StatementKind.Single);
+    /// <summary>Whether a request has found the table.</summary>
+    public bool WasFound { get; set; }
 
-    public Statement ReadVersion => field ??= Select("''::bytea", "unnest($1, $2) WITH ORDINALITY", StatementKind.Read);
+    /// <summary>Cuts off each content one byte after <see cref="MaxSmallContent"/>.</summary>
+    public Statement ReadSmall =>
+        field ??= Select($"substr(content, 1, {MaxSmallContent + 1})", Batch, StatementKind.Read) with
+        {
+            AwaitsBurst = false,
+            MaxBatch = MaxBatchBytes / MaxSmallContent,
+        };
+
+    public Statement Read => field ??= Select("content", "(SELECT $1, $2, 1)", StatementKind.Single);
+
+    public Statement ReadVersion => field ??= Select("''::bytea", Batch, StatementKind.Read);
 
     /// <summary>The further parameters are the content in Base64, and the channel.</summary>
-    public Statement Insert => Write($"""
+    public Statement Insert => field ??= Write($"""
         INSERT INTO {QuotedName} (election, key, version, content)
         SELECT $1, $2, {Date}, decode($3, 'base64') FROM terms
         ON CONFLICT (election, key) DO NOTHING
         """);
 
     /// <summary>The further parameters are those of <see cref="Insert"/>, and the expected version.</summary>
-    public Statement Update => Write($"""
+    public Statement Update => field ??= Write($"""
         UPDATE {QuotedName} SET version = greatest(version + 1, {Date}), content = decode($3, 'base64') FROM terms
         WHERE election = $1 AND key = $2 AND version = $5::bigint
         """);

@@ -9,7 +9,7 @@ namespace Tenure.Postgres;
 /// two tables would mean two leaders. So the table that has the election's row wins, then an existing table in
 /// <c>public</c>, and only then the search path.
 /// </summary>
-internal sealed class TableLocator(string election, PostgresOptions options, ElectionClient client, ILogger logger)
+internal sealed class TableLocator(string election, ElectionClient client, ILogger logger)
 {
     /// <summary>Returns the schema that the search path selects, and whether <c>public</c> has the table.</summary>
     private static readonly Statement FindSchemas = new(
@@ -23,14 +23,18 @@ internal sealed class TableLocator(string election, PostgresOptions options, Ele
                 current_schema()::text, 'public'),
             EXISTS (SELECT FROM existing WHERE name = 'public')
         """,
-        StatementKind.Single);
+        StatementKind.Single)
+    {
+        SharesResult = true,
+        AwaitsBurst = false,
+    };
 
     private readonly Lock _gate = new();
-    private readonly ElectionTable _default = new(options.Schema, options.Table, options.FenceTable, options.AttemptTimeout);
+    private readonly ElectionTable _default = client.Settings.Table;
     private ElectionTable? _found;
 
     /// <summary>The choice is final when the election has a row.</summary>
-    private volatile bool _isFinal = !options.FollowsSearchPath;
+    private volatile bool _isFinal = !client.Settings.FollowsSearchPath;
 
     /// <summary>The table that was found last.</summary>
     public ElectionTable Table => Volatile.Read(ref _found) ?? _default;

@@ -52,6 +52,20 @@ public sealed class PostgresRecordTests(SharedPostgres shared) : ElectionRecordC
     }
 
     [SkippableFact]
+    public async Task Contents_on_both_sides_of_the_limit_for_batches_are_read_whole()
+    {
+        LeaderElection election = Open(_ => { });
+
+        // The stored value also has a header of about 50 bytes.
+        await Task.WhenAll(Enumerable.Range(RecordTable.MaxSmallContent - 64, 66).Select(async length =>
+        {
+            IVersionedObject record = election.OpenRecord($"{length}");
+            await record.TryWriteAsync(new byte[length], expected: null, default);
+            (await record.ReadAsync(default))!.Content.Length.ShouldBe(length);
+        }));
+    }
+
+    [SkippableFact]
     public async Task Somebody_elses_table_is_left_alone()
     {
         await _server.AskAsync($"CREATE TABLE {Table} (election text, votes int)");

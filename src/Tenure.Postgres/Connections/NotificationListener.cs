@@ -40,6 +40,7 @@ internal sealed class NotificationListener(ConnectionFactory factory, ElectionRu
         bool isBehindPooler;
         lock (_gate)
         {
+            if (subscription.IsDisposed) return;
             if (!_subscriptions.TryGetValue(subscription.Channel, out List<Subscription>? subscribers))
                 _subscriptions.Add(subscription.Channel, subscribers = []);
             subscribers.Add(subscription);

@@ -20,6 +20,9 @@ internal sealed class Request(Statement statement, string[] values, Func<NpgsqlD
     /// <summary>How long the caller waits for a connection.</summary>
     public required TimeSpan QueueTimeout { get; set; }
 
+    /// <inheritdoc cref="Statement.AwaitsBurst"/>
+    public required bool AwaitsBurst { get; init; }
+
     public required CancellationToken CancellationToken { get; init; }
 
     /// <summary>Cancelled when the candidate is disposed of.</summary>

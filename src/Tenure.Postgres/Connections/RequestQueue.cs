@@ -73,7 +73,7 @@ internal sealed class RequestQueue(TimeProvider time)
     private static int MaxBatchOf(Request first)
     {
         if (first.IsIsolated) return 1;
-        return first.Statement.Kind == StatementKind.Lease ? MaxLeaseBatch : MaxReadBatch;
+        return first.Statement.MaxBatch ?? (first.Statement.Kind == StatementKind.Lease ? MaxLeaseBatch : MaxReadBatch);
     }
 
     private static bool HaveSameLane(Request one, Request other) =>
@@ -84,7 +84,7 @@ internal sealed class RequestQueue(TimeProvider time)
     /// requests in dozens of small batches.
     /// </summary>
     private bool AwaitsEndOfBurst(List<Request> lane) =>
-        lane.Count >= MinBurst && lane.Count < MaxBatchOf(lane[0])
+        lane[0].AwaitsBurst && lane.Count >= MinBurst && lane.Count < MaxBatchOf(lane[0])
         && Waited(lane[^1]) < BurstGap && Waited(lane[0]) < MaxBurstWait;
 
     private List<Request> LaneOf(Request request)

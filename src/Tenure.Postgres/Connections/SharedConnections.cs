@@ -14,7 +14,7 @@ internal sealed class SharedConnections : IDisposable
     private static readonly SharedResource<Key, SharedConnections> All = new();
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<Member, IDisposable> _members = [];
+    private readonly Dictionary<ElectionClient, IDisposable> _members = [];
 
     private SharedConnections(Key key)
     {
@@ -35,7 +35,7 @@ internal sealed class SharedConnections : IDisposable
     public NotificationListener Listener { get; }
 
     /// <param name="options">Valid options.</param>
-    public static SharedConnections Join(PostgresOptions options, Member member)
+    public static SharedConnections Join(PostgresOptions options, ElectionClient member)
     {
         Key key = new(options.DataSource, options.EffectiveConnectionString, options.ListenConnectionString);
         var handle = All.Acquire(key, () => new SharedConnections(key));
@@ -44,7 +44,7 @@ internal sealed class SharedConnections : IDisposable
         return shared;
     }
 
-    public void Leave(Member member)
+    public void Leave(ElectionClient member)
     {
         IDisposable? handle;
         lock (_gate) _members.Remove(member, out handle);
@@ -58,15 +58,12 @@ internal sealed class SharedConnections : IDisposable
     }
 
     /// <summary>Each enumeration returns the members of that moment.</summary>
-    private IEnumerable<Member> Members()
+    private IEnumerable<ClientSettings> Members()
     {
-        Member[] members;
-        lock (_gate) members = [.. _members.Keys];
-        foreach (Member member in members) yield return member;
+        ClientSettings[] members;
+        lock (_gate) members = [.. _members.Keys.Select(member => member.Settings).Distinct()];
+        foreach (ClientSettings member in members) yield return member;
     }
-
-    /// <summary>An election that uses the connections, with its sources of credentials.</summary>
-    internal sealed record Member(ReloadedConnectionString Statements, ReloadedConnectionString Listener);
 
     private sealed record Key(NpgsqlDataSource? DataSource, string Statements, string? Listener);
 }

@@ -21,4 +21,10 @@ internal sealed record Statement(string Text, StatementKind Kind)
 {
     /// <summary>Whether requests for a <see cref="StatementKind.Single"/> statement share one row if their values are equal.</summary>
     public bool SharesResult { get; init; }
+
+    /// <summary>Whether timers send it for many elections at once, so that a short wait saves statements.</summary>
+    public bool AwaitsBurst { get; init; } = true;
+
+    /// <summary>The limit for one batch; null for the default of its kind.</summary>
+    public int? MaxBatch { get; init; }
 }

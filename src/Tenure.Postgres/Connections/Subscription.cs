@@ -10,6 +10,8 @@ internal sealed class Subscription(string channel, TimeProvider time, ILogger lo
 
     public event Action? Disposed;
 
+    public bool IsDisposed { get; private set; }
+
     public string Channel => channel;
 
     public ILogger Logger => logger;
@@ -19,6 +21,7 @@ internal sealed class Subscription(string channel, TimeProvider time, ILogger lo
     /// <summary>Also wakes a caller that still waits.</summary>
     public void Dispose()
     {
+        IsDisposed = true;
         Disposed?.Invoke();
         Post(payload: null);
     }
