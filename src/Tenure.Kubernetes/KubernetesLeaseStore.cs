@@ -18,7 +18,9 @@ internal sealed class KubernetesLeaseStore : ILeaseStore<LeaseSnapshot>
     {
         _context = context;
         _client = new ApiClient(context, kubernetes);
-        _leases = new Leases(_client, _client.Access.NamespaceOf(kubernetes), kubernetes.LeaseName ?? context.Name);
+        string? chosenName = context.Name == context.Family.Owner ? kubernetes.LeaseName : null;
+        string name = chosenName ?? ObjectNames.LeaseOf(context.Name);
+        _leases = new Leases(_client, _client.Access.NamespaceOf(kubernetes), name);
         _observation = new LeaseObservation(
             context.Name, context.Options.LeaseDuration, context.Options.ClockDrift, context.Runtime.Time, context.Logger);
         _stamps = new RenewalStamps(context.Runtime.Time);

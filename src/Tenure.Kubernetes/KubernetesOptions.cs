@@ -69,8 +69,8 @@ public sealed class KubernetesOptions : IServiceOptions
 
     IEnumerable<string> IServiceOptions.ProblemsOf(string election, LeaderElectionOptions options)
     {
-        if (LeaseName is null && ObjectNames.SubdomainProblem(election) is { } problem)
-            yield return $"Name: {problem}; set {nameof(LeaseName)} to use another name for the Lease.";
+        if (LeaseName is null && !OptionRules.IsUnicode(election))
+            yield return "Name: the election's name must be valid Unicode.";
         if (LeaseName is not null && options.Preference != Preference.None)
             yield return $"{nameof(LeaseName)}: do not set it together with a preference, which needs a second Lease; "
                 + "both Leases take their names from the election.";
@@ -79,8 +79,8 @@ public sealed class KubernetesOptions : IServiceOptions
     IEnumerable<string> IServiceOptions.ProblemsIfShared()
     {
         if (LeaseName is not null)
-            yield return $"{nameof(LeaseName)}: do not set it for a group, which has a Lease for each member; "
-                + "these Leases take their names from the group.";
+            yield return $"{nameof(LeaseName)}: do not set it for a group or a job set, which has a Lease for each "
+                + "member or job; these Leases take their names from the group or the jobs.";
     }
 
     private string? AccessProblem()

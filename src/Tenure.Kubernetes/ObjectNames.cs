@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace Tenure.Kubernetes;
@@ -11,6 +13,19 @@ internal static partial class ObjectNames
     private const int LongestSubdomain = 253;
 
     private const int LongestLabel = 63;
+
+    /// <summary>
+    /// Returns the election's own name if a Lease may have it, and otherwise its first words and a digest. This is a
+    /// stored format: candidates that map a name differently all lead.
+    /// </summary>
+    public static string LeaseOf(string election)
+    {
+        if (SubdomainProblem(election) is null) return election;
+        string start = election[..Math.Min(election.Length, LongestLabel)];
+        IEnumerable<string> words = Word().Matches(start).Select(word => word.Value.ToLowerInvariant());
+        string digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(election)), 0, 16);
+        return string.Join('-', [.. words, "tenure", digest]);
+    }
 
     /// <summary>Returns null if a Lease may have this name, and otherwise the broken rule.</summary>
     public static string? SubdomainProblem(string name) =>
@@ -31,4 +46,7 @@ internal static partial class ObjectNames
 
     [GeneratedRegex(@"\A[a-z0-9]([-a-z0-9]*[a-z0-9])?\z")]
     private static partial Regex Label();
+
+    [GeneratedRegex("[A-Za-z0-9]+")]
+    private static partial Regex Word();
 }

@@ -23,16 +23,21 @@ public sealed class RefusalTests(SharedApiServer shared) : ElectionTestBase, ICl
 
     [SkippableTheory]
     [MemberData(nameof(BadNames))]
-    public async Task An_election_whose_name_no_Lease_can_have_stops_the_host(string name, string expected)
+    public async Task A_LeaseName_that_no_Lease_can_have_stops_the_host(string name, string expected)
     {
         string kubeConfig = (await shared.Server).KubeConfig;
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddLeaderElection(name).UseKubernetes(kubernetes => kubernetes.KubeConfig = kubeConfig);
+        builder.Services.AddLeaderElection("work").UseKubernetes(kubernetes =>
+        {
+            kubernetes.KubeConfig = kubeConfig;
+            kubernetes.LeaseName = name;
+        });
         using IHost host = builder.Build();
 
         (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message
-            .ShouldStartWith($"Election '{name}', Kubernetes: Name: {expected}");
-        Should.Throw<OptionsValidationException>(() => KubernetesElection.Create(name, new KubernetesOptions { KubeConfig = kubeConfig }))
+            .ShouldStartWith($"Election 'work', Kubernetes: LeaseName: {expected}");
+        KubernetesOptions options = new() { KubeConfig = kubeConfig, LeaseName = name };
+        Should.Throw<OptionsValidationException>(() => KubernetesElection.Create("work", options))
             .Message.ShouldContain(expected);
     }
 

@@ -1,3 +1,5 @@
+using Tenure.Jobs;
+
 namespace Tenure.Contract;
 
 /// <summary>
@@ -64,6 +66,31 @@ public abstract class ElectionRecordContract : RecordContract
 
         foreach ((string ending, string key) in names)
             await WriteAsync(Candidate(coordinator, "a", election: Election + ending).OpenRecord(key), key, null);
+    }
+
+    [SkippableFact]
+    public async Task Jobs_of_any_name_keep_their_records_and_tokens_from_one_candidate_to_the_next()
+    {
+        LeaderElection set = await ClientAsync(0);
+        Skip.IfNot(set.HasSiblings, "The candidate was created with a backend for one election.");
+        string unicode = new('語', 200);
+        string[] tenants = ["Acme GmbH", "Acme-GmbH", unicode + "a", unicode + "b"];
+
+        await Task.WhenAll(tenants.Select(async tenant =>
+        {
+            string? version = null;
+            long lastToken = 0;
+            for (int tick = 0; tick < 2; tick++)
+            {
+                using LeaderElection job = set.OpenJob($"{Election}:{tenant}");
+                await using Leadership leadership = await CampaignAsync(job);
+                leadership.Token.Number.ShouldBeGreaterThan(lastToken);
+                lastToken = leadership.Token.Number;
+                version = await WriteAsync(job.OpenRecord("schedule"), tenant, version);
+            }
+        }));
+
+        (await set.OpenRecord("schedule").ReadAsync(default)).ShouldBeNull();
     }
 
     [SkippableFact]

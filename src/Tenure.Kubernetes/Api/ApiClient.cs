@@ -20,9 +20,7 @@ internal sealed class ApiClient : IDisposable
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _closing = new();
     private readonly ConcurrentDictionary<string, ValueTuple> _permitted = [];
-    private readonly Lock _gate = new();
-    private long _retryAfterReceivedAt;
-    private TimeSpan _retryAfter;
+    private readonly RetryAfter _retryAfter;
 
     /// <param name="options">Valid options.</param>
     public ApiClient(ElectionContext context, KubernetesOptions options)
@@ -33,7 +31,8 @@ internal sealed class ApiClient : IDisposable
         // A short lease cannot wait for the timeout. Its next renewal must already avoid a connection that hangs.
         _stallTime = context.Options.LeaseDuration / 4;
         _connections = Connections.Acquire(options, _runtime);
-        Allowance = new ConnectAllowance(_attemptTimeout, servers: 1, _time);
+        _retryAfter = context.Family.Share(() => new RetryAfter(_time));
+        Allowance = context.Family.Share(() => new ConnectAllowance(_attemptTimeout, servers: 1, _time));
         ApiErrors = new ApiErrors(Access);
     }
 
@@ -135,14 +134,7 @@ internal sealed class ApiClient : IDisposable
         ApiStatus? status = ApiStatus.Parse(content);
         TimeSpan retryAfter = response.Headers.RetryAfter?.Delta ?? TimeSpan.FromSeconds(status?.Details?.RetryAfterSeconds ?? 0);
         bool isOverloaded = response.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable;
-        if (isOverloaded && retryAfter > TimeSpan.Zero)
-        {
-            lock (_gate)
-            {
-                _retryAfter = retryAfter.AtMost(LongestWait);
-                _retryAfterReceivedAt = _time.GetTimestamp();
-            }
-        }
+        if (isOverloaded && retryAfter > TimeSpan.Zero) _retryAfter.Set(retryAfter.AtMost(LongestWait));
 
         return ApiErrors.Of(what, response.StatusCode, status, wasPermitted);
     }
@@ -152,8 +144,7 @@ internal sealed class ApiClient : IDisposable
     /// </summary>
     private async Task WaitForRetryAfterAsync(CancellationToken cancellationToken)
     {
-        TimeSpan left;
-        lock (_gate) left = _retryAfter - _time.GetElapsedTime(_retryAfterReceivedAt);
+        TimeSpan left = _retryAfter.Remaining;
         if (left <= TimeSpan.Zero) return;
         if (left > _attemptTimeout) throw ApiErrors.Throttled(left);
         await _runtime.DelayAsync(left, cancellationToken);
