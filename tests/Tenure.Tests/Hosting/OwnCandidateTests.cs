@@ -33,7 +33,7 @@ public sealed class OwnCandidateTests : IDisposable
     public async Task Each_outage_of_a_jobs_record_is_one_warning_in_the_log_of_the_host()
     {
         using LineLog log = new();
-        ScheduleJournal journal = new(_own, TimeProvider.System, log);
+        ScheduleJournal journal = new(_own, new ScheduleOptions { Expression = "@daily" }.ToPlan(_own.Options), log);
         LeaderElectionException failure = new("no route", isTransient: true);
 
         journal.RequestFailed(failure);
