@@ -12,7 +12,7 @@ public sealed class LayerTests
         ["Tenure.Store"] = [],
         ["Tenure.Wire"] = ["Google.Protobuf", "Grpc.Tools"],
         ["Tenure.Explain"] = [],
-        ["Tenure.Common"] = [],
+        ["Tenure.Common"] = ["Tenure.Protocols"],
         ["Tenure.Node"] = ["Tenure.Common", "Tenure.Raft", "Tenure.Store", AspNetCore],
         ["Tenure"] =
         [

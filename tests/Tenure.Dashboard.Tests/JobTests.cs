@@ -45,6 +45,9 @@ public sealed class JobTests(Browser browser)
 
         await open.Page.GetByLabel("Search").FillAsync("REPO");
         await Eventually.IsTrueAsync("one row is left", async _ => await open.Page.Locator("#job-rows tr").CountAsync() == 1);
+        await open.Page.ClickAsync($"{Report} a");
+        await open.ShowsAsync("#run-rows tr", "by handfailed: FormatException");
+        (await open.Page.Locator("button:visible").CountAsync()).ShouldBe(0);
     }
 
     [SkippableFact]
@@ -63,5 +66,6 @@ public sealed class JobTests(Browser browser)
 
         await open.ShowsAsync("#no-elections", "because users are enabled");
         (await http.GetStringAsync(new Uri("/dashboard/state", UriKind.Relative))).ShouldNotContain("payroll");
+        (await http.GetAsync(new Uri("/dashboard/job?name=payroll", UriKind.Relative))).IsSuccessStatusCode.ShouldBeFalse();
     }
 }

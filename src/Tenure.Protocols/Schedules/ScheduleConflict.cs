@@ -39,7 +39,9 @@ internal static class ScheduleConflict
 
     /// <summary>Returns null if the last report is so old that its replica has probably stopped.</summary>
     public static RivalState? RivalOf(ScheduleState state, long now) =>
-        state.Rival is { } rival && Math.Abs(now - rival.At) < 2 * ReportInterval ? rival : null;
+        state.Rival is { } rival && IsRecent(rival.At, now) ? rival : null;
+
+    public static bool IsRecent(long reportedAt, long now) => Math.Abs(now - reportedAt) < 2 * ReportInterval;
 }
 
 /// <summary>A replica's report that it has another schedule than the stored one.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Tenure.Dashboard;
 using Tenure.Node;
 using Tenure.Node.Peers;
 using Tenure.Server.Http;
@@ -19,7 +20,6 @@ internal sealed class DashboardPages : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ClusterReports _reports;
     private readonly DashboardView _view;
-    private readonly PageFile _page = PageFile.Load();
 
     public DashboardPages(ClusterNode node, PeerStreams streams, TimeProvider time)
     {
@@ -33,8 +33,9 @@ internal sealed class DashboardPages : IAsyncDisposable
 
     public IEnumerable<KeyValuePair<string, RequestDelegate>> All() =>
     [
-        new("/", _page.RespondAsync),
+        new("/", PageAsync),
         new("/dashboard/state", StateAsync),
+        new("/dashboard/job", JobAsync),
         new(MemberPath, MemberAsync),
     ];
 
@@ -44,19 +45,34 @@ internal sealed class DashboardPages : IAsyncDisposable
         _reports.Dispose();
     }
 
+    /// <summary>
+    /// Responds to browsers. Everybody else gets etcd's response, because some programs find out in this way what they talk
+    /// to.
+    /// </summary>
+    private static Task PageAsync(HttpContext http)
+    {
+        if (!$"{http.Request.Headers.Accept}".Contains("text/html", StringComparison.OrdinalIgnoreCase)) return http.RespondNotFoundAsync();
+        foreach ((string name, string value) in PageFile.Cluster.Headers) http.Response.Headers[name] = value;
+        http.Response.Headers.Vary = "Accept";
+        return http.RespondAsync(StatusCodes.Status200OK, PageFile.ContentType, PageFile.Cluster.Html);
+    }
+
+    private Task JobAsync(HttpContext http) => _view.FindJob($"{http.Request.Query["name"]}") is { } job
+        ? RespondAsync(http, JsonSerializer.Serialize(job, DashboardJson.Default.JobDetails))
+        : RespondAsync(http, """{"detail":"This member shows no such job."}""", StatusCodes.Status404NotFound);
+
     private async Task StateAsync(HttpContext http)
     {
-        DashboardState state = await _view.GetAsync(ElectionQuery.Read(http.Request.Query));
+        DashboardState state = await _view.GetAsync(PageQuery.Read(name => http.Request.Query[name]));
         await RespondAsync(http, JsonSerializer.Serialize(state, DashboardJson.Default.DashboardState));
     }
 
     private Task MemberAsync(HttpContext http) =>
         RespondAsync(http, JsonSerializer.Serialize(MemberReport.Of(_node, Store, _time.GetUtcNow()), DashboardJson.Default.MemberReport));
 
-    private static Task RespondAsync(HttpContext http, string json)
+    private static Task RespondAsync(HttpContext http, string json, int status = StatusCodes.Status200OK)
     {
-        http.Response.Headers.CacheControl = "no-store";
-        http.Response.Headers.XContentTypeOptions = "nosniff";
-        return http.RespondAsync(StatusCodes.Status200OK, "application/json", json);
+        foreach ((string name, string value) in PageFile.DataHeaders) http.Response.Headers[name] = value;
+        return http.RespondAsync(status, "application/json", json);
     }
 }

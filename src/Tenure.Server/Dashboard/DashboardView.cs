@@ -1,5 +1,7 @@
+using Tenure.Dashboard;
 using Tenure.Node;
 using Tenure.Node.Leases;
+using Tenure.Protocols.Groups;
 using Tenure.Store;
 
 namespace Tenure.Server.Dashboard;
@@ -9,7 +11,6 @@ internal sealed class DashboardView(ClusterNode node, StoreWatch store, ClusterR
 {
     private const int MaxLeaderships = 50;
     private const int MaxIncidents = 20;
-    private const int MaxRefused = 100;
 
     /// <summary>How many leases a page may ask the leader for. Clients that renew theirs use the same queue.</summary>
     private const int MaxLeases = 200;
@@ -17,20 +18,25 @@ internal sealed class DashboardView(ClusterNode node, StoreWatch store, ClusterR
     private readonly JobList _jobs = new();
     private readonly GroupList _groups = new();
 
-    public async ValueTask<DashboardState> GetAsync(ElectionQuery query)
+    /// <summary>Null if users are enabled. Until a quorum has responded, this member may not know that they were.</summary>
+    private StoreRoot? OpenRoot => store.Since is not null && node.Root is { Access.IsEnabled: false } open ? open : null;
+
+    public JobDetails? FindJob(string name) => OpenRoot is { } root ? _jobs.Find(root, name, time.GetUtcNow()) : null;
+
+    public async ValueTask<DashboardState> GetAsync(PageQuery query)
     {
         IReadOnlyList<MemberState> members = await reports.GetAsync();
         MemberReport[] responses = [.. members.Select(member => member.Report).OfType<MemberReport>()];
         IEnumerable<MemberReport> present =
             members.Where(member => member.Problem is null).Select(member => member.Report).OfType<MemberReport>();
-        // Until a quorum has responded, this member may not know that users were enabled.
-        StoreRoot? root = store.Since is not null && node.Root is { Access.IsEnabled: false } open ? open : null;
+        StoreRoot? root = OpenRoot;
+        (JobPage jobs, HashSet<string> onDemand) =
+            root is null ? (JobPage.Empty, []) : await _jobs.ReadAsync(root, query, time.GetUtcNow());
         (GroupPage groups, HashSet<string> groupNames) = root is null ? (GroupPage.Empty, []) : _groups.Read(root, query);
         return new DashboardState(
             $"{node.Status.Member}", time.GetUtcNow(), store.Since, [.. members.Select(ToRow)], Leaderships.Of(responses, MaxLeaderships),
-            Leaderships.LostAt(present), await ElectionsAsync(query, groupNames), Refused(responses),
-            responses.Min(report => report.WatchedSince), node.Root.Access.IsEnabled,
-            root is null ? JobPage.Empty : _jobs.Read(root, query, time.GetUtcNow()), groups);
+            Leaderships.LostAt(present), await ElectionsAsync(query, groupNames, onDemand), Refused(responses),
+            responses.Min(report => report.WatchedSince), node.Root.Access.IsEnabled, jobs, groups);
     }
 
     private static MemberRow ToRow(MemberState state)
@@ -48,13 +54,14 @@ internal sealed class DashboardView(ClusterNode node, StoreWatch store, ClusterR
             report is null ? [] : [.. report.Troubles.TakeLast(MaxIncidents)]);
     }
 
-    private async ValueTask<ElectionPage> ElectionsAsync(ElectionQuery query, HashSet<string> groups)
+    private async ValueTask<ElectionPage> ElectionsAsync(PageQuery query, HashSet<string> groups, HashSet<string> onDemand)
     {
         if (node.Root.Access.IsEnabled) return new ElectionPage(0, 0, []);
         (ElectionPage page, LeaseId[] shown) = store.Elections.Read(elections =>
         {
             Election[] found = [.. elections.Values
-                .Where(election => query.Matches(election, groups))
+                .Where(election => election.Present is not null || !onDemand.Contains(election.Name))
+                .Where(election => Matches(election, query, groups))
                 .OrderByDescending(election => election.ChangedAt).ThenBy(election => election.Name, StringComparer.Ordinal)];
             Election[] rows = found[..Math.Min(found.Length, query.Limit)];
             return (new ElectionPage(elections.Count, found.Length, [.. rows.Select(election => ToRow(election, query))]),
@@ -71,7 +78,12 @@ internal sealed class DashboardView(ClusterNode node, StoreWatch store, ClusterR
         };
     }
 
-    private static ElectionRow ToRow(Election election, ElectionQuery query) => new(
+    /// <summary>The seats of groups show only in a search, because each group lists its members itself.</summary>
+    private static bool Matches(Election election, PageQuery query, HashSet<string> groups) => query.Search is ""
+        ? SeatName.GroupOf(election.Name) is not { } group || !groups.Contains(group)
+        : query.Matches(election.Name) || query.Matches(election.Present?.Holder);
+
+    private static ElectionRow ToRow(Election election, PageQuery query) => new(
         election.Name, election.Present?.Holder, election.Present?.Token, election.Present?.Since, null, null, election.Waiting,
         query.Open.Contains(election.Name) ? [.. election.Past.Select(ToRow)] : null);
 
@@ -86,6 +98,6 @@ internal sealed class DashboardView(ClusterNode node, StoreWatch store, ClusterR
             .GroupBy(row => row.Token)
             .Select(same => same.OrderByDescending(row => row.Writes).ThenBy(row => row.Holder is null).First())
             .OrderByDescending(row => row.Last)
-            .Take(MaxRefused),
+            .Take(RefusedWriteList.Capacity),
     ];
 }

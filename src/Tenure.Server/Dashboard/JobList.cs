@@ -1,3 +1,4 @@
+using Tenure.Dashboard;
 using Tenure.Protocols.Schedules;
 using Tenure.Store;
 
@@ -9,46 +10,47 @@ internal sealed class JobList
     /// <summary>So many records are searched for jobs and groups. The page says when there are more.</summary>
     public const int MaxRecords = 10_000;
 
-    /// <summary>The condition is null if the record is damaged, or has a later format.</summary>
-    private readonly RecordIndex<JobCondition?> _conditions = new(
-        ScheduleFormat.Key,
-        value => ScheduleFormat.ReadStored(value.Span) is { } state ? JobCondition.Of(state, JobCondition.MinGrace) : null);
+    private readonly RecordIndex<Digest?> _digests = new(ScheduleFormat.Key, Summarize);
 
-    /// <summary>Returns the jobs that match the query, those with a problem first.</summary>
-    public JobPage Read(StoreRoot root, ElectionQuery query, DateTimeOffset time)
+    /// <summary>Returns the jobs that match the query, and the elections of all jobs that need no leader while idle.</summary>
+    public async Task<(JobPage Page, HashSet<string> OnDemand)> ReadAsync(StoreRoot root, PageQuery query, DateTimeOffset now)
     {
-        long now = time.ToUnixTimeMilliseconds();
-        var (jobs, isTruncated) = _conditions.Read(root);
-        var found = jobs
-            .Where(job => job.Name.Contains(query.Search, StringComparison.OrdinalIgnoreCase))
-            .Select(job => (job.Value, job.Name, Problem: ProblemOf(job.Summary, now)))
-            .OrderBy(job => job.Problem is null)
-            .ToArray();
-        return new JobPage(
-            jobs.Count,
-            found.Length,
-            isTruncated,
-            [.. found.Take(query.Limit).Select(job => ToRow(job.Name, job.Problem, ScheduleFormat.ReadStored(job.Value.Span)))]);
+        var (records, isTruncated) = _digests.Read(root);
+        JobPage page = await JobPage.OfAsync([.. Jobs(records, now)], query, job => Task.FromResult(job.ToRow()));
+        HashSet<string> onDemand = [.. records.Where(record => record.Summary is null or { IsInSet: true }).Select(record => record.Name)];
+        return (page with { IsTruncated = isTruncated }, onDemand);
     }
 
-    private static JobProblem? ProblemOf(JobCondition? condition, long now) => condition switch
+    /// <summary>Returns null if there is no such job. Error messages are left out, because the page has no login.</summary>
+    public JobDetails? Find(StoreRoot root, string name, DateTimeOffset now)
     {
-        null => JobProblem.Unreadable,
-        { } known when known.IsInFuture(now) => JobProblem.InFuture,
-        { } known when known.IsOverdue(now) => JobProblem.Overdue,
-        { IsFailing: true } => JobProblem.Failing,
-        _ => null,
-    };
+        StoredJob? job = Jobs(_digests.Read(root).Records, now).FirstOrDefault(job => job.Summary.HasName(name));
+        return job is null ? null : JobDetails.Of(job.ToRow(), job.ReadState());
+    }
 
-    private static JobRow ToRow(string name, JobProblem? problem, ScheduleState? state) => new(
-        name,
-        problem,
-        state?.Expression,
-        state?.TimeZone,
-        state?.IsPaused ?? false,
-        state is { IsPaused: false } && (state.RetryAt ?? state.Next) is { } next ? DateTimeOffset.FromUnixTimeMilliseconds(next) : null,
-        state?.Last is { } run ? ToRow(run) : null);
+    private static IEnumerable<StoredJob> Jobs(List<(string Name, Bytes Value, Digest? Summary)> records, DateTimeOffset now)
+    {
+        foreach ((_, Bytes value, Digest? digest) in records)
+        {
+            if (digest is null) continue;
+            yield return new StoredJob(digest.Job, digest.IsReadable ? digest.Job.ProblemAt(now) : JobProblem.Unreadable, value);
+        }
+    }
 
-    private static RunRow ToRow(RunState run) => new(
-        DateTimeOffset.FromUnixTimeMilliseconds(run.Started), run.Ended - run.Started, run.Status, run.Error, run.Attempt, run.Runner);
+    /// <summary>Returns null for a removed job, and for a record that is only another name of a job.</summary>
+    private static Digest? Summarize(string election, Bytes value)
+    {
+        ScheduleState? state = ScheduleFormat.ReadStored(value.Span);
+        if (state is { IsRemoved: true } or { AliasOf: not null }) return null;
+        return new Digest(JobSummary.Of(election, state, JobCondition.MinGrace), state is not null, state?.Set is not null);
+    }
+
+    private sealed record Digest(JobSummary Job, bool IsReadable, bool IsInSet);
+
+    private sealed record StoredJob(JobSummary Summary, JobProblem? Problem, Bytes Value) : ListedJob(Summary, Problem)
+    {
+        public ScheduleState? ReadState() => ScheduleFormat.ReadStored(Value.Span);
+
+        public JobRow ToRow() => JobRow.Of(this, ReadState());
+    }
 }

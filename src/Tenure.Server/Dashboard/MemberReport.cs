@@ -1,3 +1,4 @@
+using Tenure.Dashboard;
 using Tenure.Node;
 using Tenure.Node.Observation;
 using Tenure.Raft;

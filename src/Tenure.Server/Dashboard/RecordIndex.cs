@@ -6,7 +6,7 @@ namespace Tenure.Server.Dashboard;
 /// <summary>Finds the records of one kind in the store. It works only when a page is requested. Any thread may use it.</summary>
 /// <param name="key">The key that these records have in their elections.</param>
 /// <param name="summarize">Is called only after a change. The quota does not count its results, so they must be small.</param>
-internal sealed class RecordIndex<TSummary>(string key, Func<Bytes, TSummary> summarize)
+internal sealed class RecordIndex<TSummary>(string key, Func<string, Bytes, TSummary> summarize)
 {
     private readonly RangeQuery _records = new(KeyRange.Prefix(Bytes.Utf8(RecordKey.Prefix))) { Limit = JobList.MaxRecords };
     private readonly Bytes _suffix = Bytes.Utf8($":{key}");
@@ -26,7 +26,7 @@ internal sealed class RecordIndex<TSummary>(string key, Func<Bytes, TSummary> su
                 if (!_known.TryGetValue(record.Key, out var entry) || entry.Written != record.ModRevision)
                 {
                     if (RecordKey.ElectionOf(record.Key.Span, key) is not { } name) continue;
-                    entry = (name, record.ModRevision, summarize(record.Value));
+                    entry = (name, record.ModRevision, summarize(name, record.Value));
                 }
 
                 present[record.Key] = entry;

@@ -1,3 +1,4 @@
+using Tenure.Dashboard;
 using Tenure.Node;
 using Tenure.Store;
 
@@ -10,20 +11,7 @@ namespace Tenure.Server.Dashboard;
 /// </summary>
 internal sealed class RefusedWrites(ClusterNode node, TimeProvider time)
 {
-    /// <summary>How many former leaders are kept. A new one replaces the one whose last write is the longest ago.</summary>
-    private const int Capacity = 100;
-
-    private readonly Lock _gate = new();
-    private readonly Dictionary<long, RefusedWriter> _writers = [];
-
-    /// <summary>How many writes were refused.</summary>
-    public long Count { get; private set; }
-
-    /// <summary>The former leaders that tried to write, the last one first.</summary>
-    public RefusedWriter[] All()
-    {
-        lock (_gate) return [.. _writers.Values.OrderByDescending(writer => writer.Last)];
-    }
+    public RefusedWriteList List { get; } = new();
 
     /// <summary>Inspects a transaction whose comparisons failed. The node's loop calls this, so it must be quick.</summary>
     public void Inspect(TransactionCommand refused)
@@ -36,7 +24,7 @@ internal sealed class RefusedWrites(ClusterNode node, TimeProvider time)
             if (!comparison.Range.IsSingleKey || FirstWritten(refused, leader) is not { } written) continue;
             if (node.Root.Find(leader)?.CreateRevision.Value == comparison.Number) continue;
             if (ElectionNames.ElectionOf(leader) is not { } election) continue;
-            Note(election, comparison.Number, written);
+            List.Add(election, holder: null, comparison.Number, ElectionNames.TextOf(written.Span), time.GetUtcNow());
             return;
         }
     }
@@ -60,25 +48,4 @@ internal sealed class RefusedWrites(ClusterNode node, TimeProvider time)
 
         return null;
     }
-
-    private void Note(string election, long token, Bytes key)
-    {
-        DateTimeOffset now = time.GetUtcNow();
-        lock (_gate)
-        {
-            Count++;
-            if (_writers.TryGetValue(token, out RefusedWriter? known))
-            {
-                _writers[token] = known with { Last = now, Writes = known.Writes + 1 };
-                return;
-            }
-
-            if (_writers.Count == Capacity) _writers.Remove(_writers.MinBy(writer => writer.Value.Last).Key);
-            _writers[token] = new RefusedWriter(election, token, ElectionNames.TextOf(key.Span), now, now, 1);
-        }
-    }
 }
-
-/// <summary>A former leader whose writes were refused.</summary>
-/// <param name="Key">The key that its first refused write would have changed.</param>
-internal sealed record RefusedWriter(string Election, long Token, string Key, DateTimeOffset First, DateTimeOffset Last, long Writes);

@@ -1,3 +1,4 @@
+using Tenure.Dashboard;
 using Tenure.Node;
 using Tenure.Store;
 
@@ -35,12 +36,10 @@ internal sealed class StoreWatch : IAsyncDisposable
     /// <summary>The former leaders whose writes were refused, the last one first.</summary>
     public IReadOnlyList<RefusedRow> Refused()
     {
-        RefusedWriter[] writers = RefusedWrites.All();
-        return Elections.Read(elections => writers.Select(writer =>
-        {
-            string? holder = elections.GetValueOrDefault(writer.Election)?.HolderOf(writer.Token);
-            return new RefusedRow(writer.Election, holder, writer.Token, writer.Key, writer.First, writer.Last, writer.Writes);
-        }).ToArray());
+        RefusedRow[] rows = RefusedWrites.List.All();
+        return Elections.Read(elections => rows
+            .Select(row => row with { Holder = elections.GetValueOrDefault(row.Election)?.HolderOf(row.Token) })
+            .ToArray());
     }
 
     public async ValueTask DisposeAsync()

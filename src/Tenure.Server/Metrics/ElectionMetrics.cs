@@ -15,6 +15,6 @@ internal sealed class ElectionMetrics(StoreWatch store)
         text.Counter(
             "tenure_refused_writes_total",
             "How many writes the cluster has refused, because their writer no longer led.",
-            store.RefusedWrites.Count);
+            store.RefusedWrites.List.Count);
     }
 }

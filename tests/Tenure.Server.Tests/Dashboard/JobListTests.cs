@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Tenure.Protocols;
 using Tenure.Protocols.Schedules;
 using Tenure.Server.Dashboard;
+using Tenure.Server.Tests.Client;
 using Tenure.Server.Tests.Services;
 using Tenure.Wire.Protos;
 
@@ -35,6 +36,40 @@ public sealed class JobListTests : ServiceTest
     }
 
     [Fact]
+    public async Task A_renamed_job_is_listed_once_and_a_removed_one_is_not()
+    {
+        await WriteAsync("tenure-record:billing:schedule", Stored(Daily with { Name = "invoices" }));
+        await WriteAsync("tenure-record:invoices:schedule", Stored(ScheduleState.PointerTo("billing")));
+        await WriteAsync("tenure-record:gone:schedule", Stored(Daily with { Next = 0, IsRemoved = true }));
+        await WriteAsync("tenure-record:paused:schedule", Stored(Daily with { IsPaused = true }));
+
+        Rows(await JobsAsync()).ShouldBe(["invoices ", "paused "]);
+        Rows(await JobsAsync("search=billing")).ShouldBe(["invoices "]);
+        Rows(await JobsAsync("filter=paused")).ShouldBe(["paused "]);
+        Rows(await JobsAsync("offset=1")).ShouldBe(["paused "]);
+        (await ReadAsync("job?name=invoices")).GetProperty("job").GetProperty("expression").GetString().ShouldBe("@daily");
+        await Should.ThrowAsync<HttpRequestException>(() => ReadAsync("job?name=gone"));
+    }
+
+    [Fact]
+    public async Task An_idle_job_of_a_set_is_no_election_without_a_leader()
+    {
+        await WriteAsync("tenure-record:alone:schedule", Stored(Daily));
+        await WriteAsync("tenure-record:shared:schedule", Stored(Daily with { Set = "shop" }));
+        long lease = await GrantAsync();
+        await PutAsync($"alone/{lease:x}", "web-1", lease);
+        await PutAsync($"shared/{lease:x}", "web-1", lease);
+        await TestDeadline.UntilAsync("both lead", async () => (await ElectionsAsync()).Length == 2);
+
+        await RevokeAsync(lease);
+
+        await TestDeadline.UntilAsync("one is left", async () => await ElectionsAsync() is ["alone"]);
+
+        async Task<string[]> ElectionsAsync() => [.. (await ReadAsync("state"))
+            .GetProperty("elections").GetProperty("rows").EnumerateArray().Select(row => $"{row.GetProperty("name")}")];
+    }
+
+    [Fact]
     public async Task The_number_of_records_and_of_rows_is_limited()
     {
         foreach (int[] batch in Enumerable.Range(0, JobList.MaxRecords + 1).Chunk(128))
@@ -56,9 +91,11 @@ public sealed class JobListTests : ServiceTest
 
     private Task<TxnResponse> WriteAsync(string key, byte[] value) => TxnAsync(new TxnRequest { Success = { Put(key, value) } });
 
-    private async Task<JsonElement> JobsAsync(string query = "")
+    private async Task<JsonElement> JobsAsync(string query = "") => (await ReadAsync($"state?{query}")).GetProperty("jobs");
+
+    private async Task<JsonElement> ReadAsync(string path)
     {
         using HttpClient http = new();
-        return JsonElement.Parse(await http.GetStringAsync(new Uri(Server.Url, $"/dashboard/state?{query}"))).GetProperty("jobs");
+        return JsonElement.Parse(await http.GetStringAsync(new Uri(Server.Url, $"/dashboard/{path}")));
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using Tenure.Dashboard;
 
 namespace Tenure;
 
@@ -20,8 +21,11 @@ internal sealed class ElectionJournal(ElectionContext context)
     public KeyValuePair<string, object?>[] Tags { get; set; } = [];
 
     /// <summary>Where fences log their verdicts on this candidate's tokens.</summary>
-    public WriteJournal Writes =>
-        LazyInitializer.EnsureInitialized(ref field, () => new WriteJournal(context.Logger, context.Runtime, Refused));
+    public WriteJournal Writes => LazyInitializer.EnsureInitialized(
+        ref field, () => new WriteJournal(context.Logger, context.Runtime, Refused) { RefusedWrites = RefusedWrites });
+
+    /// <summary>For the dashboard. Only a host's candidate has the list, and its siblings share it.</summary>
+    public RefusedWriteList? RefusedWrites { get; set; }
 
     private StarvationLog Starvation => LazyInitializer.EnsureInitialized(ref field, () => new StarvationLog(context));
 
@@ -49,6 +53,7 @@ internal sealed class ElectionJournal(ElectionContext context)
     {
         Tags = [new(TenureDiagnostics.ElectionTag, Name)];
         _isHosted = true;
+        RefusedWrites = new RefusedWriteList();
         Instruments.HostedElections[Health] = Name;
     }
 

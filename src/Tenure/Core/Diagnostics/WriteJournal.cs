@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Tenure.Dashboard;
 
 namespace Tenure;
 
@@ -24,6 +25,8 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
     /// <summary>The token of the candidate's latest leadership.</summary>
     public FencingToken? NewestToken { get; set; }
 
+    public RefusedWriteList? RefusedWrites { get; init; }
+
     /// <param name="fence">The kind of the fence.</param>
     /// <param name="token">The token that it accepted.</param>
     public void Accepted(string fence, FencingToken token)
@@ -34,6 +37,7 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
     public void Refused(string fence, FencingToken token, FenceProblem problem, FenceStatus status)
     {
         refused?.Invoke(token, problem, status);
+        RefusedWrites?.Add(token.Scope, token.Holder, token.Number, fence, runtime.Time.GetUtcNow());
         if (_log.IsEnabled(LogLevel.Information)) Add(new Verdict(fence, status.Scope, token, problem, status.Highest));
     }
 

@@ -1,12 +1,11 @@
-
-// ---- The groups of partitions: a row for each member, with a cell for each partition that it owns. It follows dashboard.js.
+// ---- The groups of partitions: a row for each member, with a cell for each partition that it owns.
 
 const nobody = 255;
 // In a larger group the cells are too small for their numbers, which then show when the user points at a cell.
 const maxNumberedCells = 256;
 
 const seatsOf = text => Uint8Array.from(atob(text ?? ""), letter => letter.charCodeAt(0));
-const partitionCount = count => `${number.format(count)} ${count === 1 ? "partition" : "partitions"}`;
+const partitionCount = count => counted(count, "partition");
 
 function showGroups() {
   const { rows, found, total } = state.groups;
@@ -42,21 +41,23 @@ function showGroup(part, group) {
   table.hidden = rows.length === 0;
   table.ariaLabel = `Owners in ${group.name}`;
   table.classList.toggle("dense", owners.length > maxNumberedCells);
-  fill(table.tBodies[0], rows, member => member.seat, ["name", "wide", "number", "grid"], (cells, member) => {
+  fill(table.tBodies[0], rows, member => member.seat, ["name", "wide", "number", "grid", "actions"], (cells, member) => {
     const [status, statusKind] = memberStatus(member, owned.get(member.seat).length);
-    // A name may end with the member's address, which would take three lines.
-    put(cells[0], member.name.replace(/(?<=.)@[a-z][a-z0-9+.-]*:\/\/[^@]*$/, ""));
+    put(cells[0], withoutAddress(member.name));
     cells[0].title = member.seat === nobody ? "" : `${member.name} on seat ${member.seat}`;
     put(cells[1], status);
     mark(cells[1], statusKind);
     put(cells[2], number.format(owned.get(member.seat).length));
     mark(cells[3], member.hasLease ? "" : "bad");
     showCells(cells[3], owned.get(member.seat).map(partition => [partition, group.members.find(next => next.seat === successors[partition])?.name]));
+    putActions(cells[4], memberActions(group, member, owned.get(nobody)), member.name);
   });
+  putActions(part.querySelector("span.actions"), groupActions(group, owners.length), group.name);
   showGroupChanges(part, group);
 }
 
 function groupCondition(group, unowned, moving) {
+  if (group.error) return ["cannot be read", "bad"];
   if (!group.layout) return ["record is damaged, or from a later version", "bad"];
   if (!group.members.some(member => member.hasLease)) return ["no member runs", "bad"];
   if (group.members.some(member => !member.hasLease)) return ["a member has lost its lease", "warn"];

@@ -1,41 +1,48 @@
-"use strict";
-// The page asks its member once in a second and changes only what is different. Names come from users, so they only ever
-// become text nodes.
+// ---- The source for `tenure serve`: one member, which also reports on its cluster
 
-const minute = 60_000;
+const hiddenByUsers = "Not shown here, because users are enabled.";
+const noMajorityYet = "Unknown: this member has not reached a majority since its start.";
+
+const source = {
+  api: "dashboard",
+  interval: 1000,
+  timeout: 5000,
+  silence: "This member does not respond.",
+  advice: "Try the page of another member.",
+  noMessages: "Error messages are in the log of the replica that ran the job.",
+  origin: () => `Member ${nameOf(state.self)} serves this page.`,
+
+  show() {
+    showHeadline();
+    showTimeline();
+    showMembers();
+    showChanges();
+  },
+
+  showElection(cells, row) {
+    showElectionName(cells[0], row);
+    put(cells[3], row.token === null ? "" : row.remaining === null ? "?" : `${row.remaining} of ${row.granted} s`);
+    putTime(cells[4], row.since, row.token === null ? "" : `before ${moment(state.electionsSince)}`);
+    put(cells[5], row.waiting);
+  },
+
+  noElections(total) {
+    if (state.hasUsers) return hiddenByUsers;
+    if (total === 0) return state.electionsSince ? "There is none in the store." : noMajorityYet;
+    return shown.search ? "No election and no leader has this in its name."
+      : "There are only idle jobs, which need no leader, or the seats of groups, which a search shows.";
+  },
+
+  refusedNote() {
+    if (state.refused.length > 0) return "";
+    if (state.hasUsers) return hiddenByUsers;
+    if (!state.refusedSince) return noMajorityYet;
+    return `None since ${moment(state.refusedSince)}: no former leader has tried to write keys here with its old token.`;
+  },
+};
+
 // What the timeline can show, with the distance between two marks.
 const ranges = [[5, "5 min", 1], [60, "1 h", 10], [720, "12 h", 120], [4320, "3 days", 720]].map(([length, name, step]) => ({ length: length * minute, name, step: step * minute }));
-const shown = { range: null, limit: 50, allChanges: false, open: new Set(), search: "" };
-let state = null;
-let answeredAt = null;
-let timer = 0;
-let asked = 0;
-
-const byId = id => document.getElementById(id);
-
-// ---- Words
-
-const clock = new Intl.DateTimeFormat([], { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
-const hour = new Intl.DateTimeFormat([], { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
-const calendar = new Intl.DateTimeFormat([], { month: "short", day: "numeric" });
-const calendarWithYear = new Intl.DateTimeFormat([], { year: "numeric", month: "short", day: "numeric" });
-const number = new Intl.NumberFormat("en");
-
-function moment(text) {
-  const at = new Date(text);
-  const today = new Date().toDateString() === at.toDateString();
-  const day = at.getFullYear() === new Date().getFullYear() ? calendar : calendarWithYear;
-  return today ? clock.format(at) : `${day.format(at)}, ${clock.format(at)}`;
-}
-
-function span(milliseconds) {
-  const seconds = Math.abs(milliseconds) / 1000;
-  if (seconds < 1) return `${Math.round(seconds * 1000)} ms`;
-  if (seconds < 10) return `${seconds.toFixed(1)} s`;
-  if (seconds < 100) return `${Math.round(seconds)} s`;
-  if (seconds < 5400) return `${Math.round(seconds / 60)} min`;
-  return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`;
-}
 
 function size(bytes) {
   return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : bytes < 1e9 ? `${(bytes / 1e6).toFixed(1)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
@@ -69,60 +76,6 @@ function describeCause(change, before) {
   return change.trouble ? `${cause} (${name}: ${describeTrouble(change.trouble)})` : cause;
 }
 
-// ---- Changing only what is different
-
-function put(node, value) {
-  const text = String(value ?? "");
-  if (node.textContent !== text) node.textContent = text;
-}
-
-function putTime(cell, value, otherwise) {
-  const key = value ?? otherwise;
-  if (cell.dataset.value === key) return;
-  cell.dataset.value = key;
-  if (!value) return put(cell, otherwise);
-  const time = document.createElement("time");
-  time.dateTime = value;
-  time.title = new Date(value).toISOString();
-  time.textContent = moment(value);
-  cell.replaceChildren(time);
-}
-
-function mark(node, name) {
-  if (node.dataset.mark === name) return;
-  node.classList.remove("good", "warn", "bad");
-  if (name) node.classList.add(name);
-  node.dataset.mark = name;
-}
-
-// Gives the table one row for each item. A row stays the same element as long as its key is there.
-function fill(body, items, keyOf, classes, update) {
-  const rows = new Map([...body.children].map(row => [row.dataset.key, row]));
-  const focused = body.contains(document.activeElement) ? document.activeElement : null;
-  items.forEach((item, index) => {
-    const key = String(keyOf(item));
-    let row = rows.get(key);
-    rows.delete(key);
-    if (!row) {
-      row = document.createElement("tr");
-      row.dataset.key = key;
-      classes.forEach((name, column) => {
-        const cell = document.createElement(column === 0 ? "th" : "td");
-        if (column === 0) cell.scope = "row";
-        if (name) cell.className = name;
-        row.append(cell);
-      });
-    }
-    if (body.children[index] !== row) body.insertBefore(row, body.children[index] ?? null);
-    update(row.children, item, index);
-  });
-  for (const row of rows.values()) row.remove();
-  // A row that moves loses the focus.
-  if (focused?.isConnected && document.activeElement !== focused) focused.focus();
-}
-
-// ---- The parts of the page
-
 function showHeadline() {
   const { members, leaderships } = state;
   const silent = members.filter(member => member.isSilent);
@@ -132,7 +85,6 @@ function showHeadline() {
   const last = leaderships[0];
   const voters = members.filter(member => !member.isLearner);
   const spare = Math.floor((voters.length - 1) / 2) - voters.filter(member => member.isSilent).length;
-  put(byId("summary"), leader ? `${nameOf(leader)} leads the cluster` : "The cluster has no leader");
 
   const parts = [];
   if (leader && last) parts.push(`since ${moment(last.since)}`);
@@ -142,9 +94,8 @@ function showHeadline() {
     : `${silent.map(member => nameOf(member.id)).join(", ")} ${silent.length === 1 ? "does" : "do"} not respond`);
   if (!leader && silent.length > 0) parts.push(`a leader needs ${Math.floor(voters.length / 2) + 1} of ${voters.length} voters`);
   if (leader && silent.length > 0) parts.push(spare > 0 ? `${spare} more may fail` : "no other voter may fail");
-  put(byId("details"), parts.join(" · "));
-  mark(byId("headline"), !leader ? "bad" : silent.length > 0 ? "warn" : "good");
-  document.title = `${leader ? (silent.length > 0 ? "! " : "") : "✖ "}${byId("summary").textContent} – Tenure`;
+  if (leader) putHeadline(`${nameOf(leader)} leads the cluster`, parts, silent.length > 0 ? "warn" : "good");
+  else putHeadline("The cluster has no leader", parts, "bad");
 }
 
 function condition(member) {
@@ -190,81 +141,6 @@ function showChanges() {
   put(more, `Show all ${all.length}`);
 }
 
-function showRefused() {
-  const { refused, refusedSince } = state;
-  byId("refused").hidden = refused.length === 0;
-  byId("no-refused").hidden = refused.length > 0;
-  put(byId("no-refused"), state.hasUsers ? "Not shown here, because users are enabled." : refusedSince
-    ? `None since ${moment(refusedSince)}: no former leader has tried to write keys here with its old token.`
-    : "Unknown: this member has not reached a majority since its start.");
-  fill(byId("refused-rows"), refused, row => row.token, ["", "name", "name", "number", "number wide", "name wide"], (cells, row) => {
-    putTime(cells[0], row.last, "");
-    put(cells[1], row.holder ?? "unknown");
-    put(cells[2], row.election);
-    put(cells[3], number.format(row.writes));
-    put(cells[4], row.token);
-    put(cells[5], row.key);
-  });
-}
-
-function jobCondition(job) {
-  const problem = {
-    Unreadable: "record is damaged, or from a later version",
-    InFuture: "last tick lies in the future: reset the job",
-    Overdue: "overdue",
-    Failing: "failing",
-  }[job.problem];
-  return problem ? [problem, "bad"] : job.isPaused ? ["paused", "warn"] : ["good", "good"];
-}
-
-function showJobs() {
-  const { rows, found, total, isTruncated } = state.jobs;
-  byId("job-section").hidden = total === 0 && !isTruncated;
-  byId("jobs").hidden = rows.length === 0;
-  byId("no-jobs").hidden = rows.length > 0 || total === 0;
-  byId("jobs-truncated").hidden = !isTruncated;
-  fill(byId("job-rows"), rows, job => job.name, ["name", "name wide", "", "number wide", "name wide", "wide", ""], (cells, job) => {
-    const { last } = job;
-    put(cells[0], job.name);
-    put(cells[1], job.timeZone && !job.expression.startsWith("@every") ? `${job.expression} (${job.timeZone})` : job.expression);
-    putTime(cells[2], last?.started, job.problem === "Unreadable" ? "" : "none yet");
-    put(cells[3], last && last.milliseconds !== null ? span(Math.max(0, last.milliseconds)) : "");
-    put(cells[4], last && `${last.result.toLowerCase()}${last.error ? `: ${last.error}` : ""}${last.attempt > 1 ? ` (attempt ${last.attempt})` : ""}`);
-    cells[4].title = last ? `on ${last.runner}` : "";
-    mark(cells[4], { Failed: "bad", Interrupted: "warn" }[last?.result] ?? "");
-    putTime(cells[5], job.next, "");
-    const [text, kind] = jobCondition(job);
-    put(cells[6], text);
-    mark(cells[6], kind);
-  });
-  showMore(byId("more-jobs"), found, rows);
-}
-
-function showMore(button, found, rows) {
-  button.hidden = found <= rows.length;
-  put(button, `Show more of ${number.format(found)}`);
-}
-
-function showElections() {
-  const { rows, found, total } = state.elections;
-  byId("elections").hidden = rows.length === 0;
-  const none = byId("no-elections");
-  none.hidden = rows.length > 0;
-  put(none, state.hasUsers ? "Not shown here, because users are enabled." : total > 0 && shown.search ? "No election and no leader has this in its name."
-    : total > 0 ? "There are only the seats of groups. A search shows them."
-    : state.electionsSince ? "There is none in the store." : "Unknown: this member has not reached a majority since its start.");
-  fill(byId("election-rows"), rows, row => row.name, ["name", "name", "number", "number", "wide", "number wide"], (cells, row) => {
-    showElectionName(cells[0], row);
-    put(cells[1], row.token === null ? "nobody" : row.holder || "a lock’s holder");
-    mark(cells[1], row.token === null ? "warn" : "");
-    put(cells[2], row.token);
-    put(cells[3], row.token === null ? "" : row.remaining === null ? "?" : `${row.remaining} of ${row.granted} s`);
-    putTime(cells[4], row.since, row.token === null ? "" : `before ${moment(state.electionsSince)}`);
-    put(cells[5], row.waiting);
-  });
-  showMore(byId("more-elections"), found, rows);
-}
-
 function showElectionName(cell, row) {
   let button = cell.firstElementChild;
   if (!button) {
@@ -272,7 +148,7 @@ function showElectionName(cell, row) {
     button.type = "button";
     button.addEventListener("click", () => {
       if (!shown.open.delete(row.name)) shown.open.add(row.name);
-      ask();
+      refresh();
     });
     cell.append(button);
   }
@@ -319,6 +195,8 @@ function showTimeline() {
   for (const input of byId("ranges").querySelectorAll("input")) input.checked = input.value === rangeName;
 
   const width = svg.clientWidth;
+  // A job's details hide the timeline.
+  if (width === 0) return;
   const left = Math.min(140, width * 0.25);
   const perPixel = range / (width - left);
   const picture = JSON.stringify([width, range, Math.floor(now / Math.max(perPixel, 1000)), state.leaderships, lost, state.members.map(member => [member.name, member.troubles.length])]);
@@ -365,50 +243,6 @@ function showTimeline() {
   svg.replaceChildren(...parts);
 }
 
-// ---- Asking
-
-function show() {
-  showHeadline();
-  showTimeline();
-  showMembers();
-  showChanges();
-  showRefused();
-  showJobs();
-  showGroups();
-  showElections();
-  put(byId("origin"), `Member ${nameOf(state.self)} serves this page. Times are in the time zone of this browser; point at one for UTC.`);
-}
-
-// Returns null if the member does not answer.
-async function load() {
-  const query = new URLSearchParams({ limit: shown.limit, search: shown.search });
-  for (const name of shown.open) query.append("open", name);
-  try {
-    const answer = await fetch(`dashboard/state?${query}`, { signal: AbortSignal.timeout(5000) });
-    return answer.ok ? await answer.json() : null;
-  } catch {
-    return null;
-  }
-}
-
-async function ask() {
-  clearTimeout(timer);
-  const turn = ++asked;
-  const answer = await load();
-  // The user has typed or clicked since, and a newer question is under way.
-  if (turn !== asked) return;
-  timer = document.hidden ? 0 : setTimeout(ask, 1000);
-  document.body.classList.toggle("stale", !answer);
-  byId("stale").hidden = Boolean(answer);
-  if (answer) {
-    state = answer;
-    answeredAt = new Date();
-    show();
-  } else {
-    put(byId("stale"), `This member does not respond.${answeredAt ? ` You see its state as of ${clock.format(answeredAt)}.` : ""} Try the page of another member.`);
-  }
-}
-
 for (const range of ranges) {
   const label = document.createElement("label");
   const input = Object.assign(document.createElement("input"), { type: "radio", name: "range", value: range.name });
@@ -416,9 +250,5 @@ for (const range of ranges) {
   label.append(input, range.name);
   byId("ranges").append(label);
 }
-byId("search").addEventListener("input", event => { shown.search = event.target.value.trim(); shown.limit = 50; ask(); });
-for (const id of ["more-jobs", "more-groups", "more-elections"]) byId(id).addEventListener("click", () => { shown.limit = Math.min(1000, shown.limit * 4); ask(); });
 byId("more-changes").addEventListener("click", () => { shown.allChanges = true; showChanges(); });
-document.addEventListener("visibilitychange", () => { if (!document.hidden) ask(); });
 addEventListener("resize", () => { if (state) showTimeline(); });
-ask();

@@ -1,0 +1,41 @@
+namespace Tenure.Dashboard;
+
+/// <summary>One page of the list of jobs.</summary>
+/// <param name="Total">How many jobs there are in all.</param>
+/// <param name="Found">How many of them match the search and the filter.</param>
+/// <param name="Problems">How many of all jobs have a problem.</param>
+/// <param name="Running">How many of all jobs run.</param>
+/// <param name="Paused">How many of all jobs are paused.</param>
+internal sealed record JobPage(int Total, int Found, int Problems, int Running, int Paused)
+{
+    public static readonly JobPage Empty = new(0, 0, 0, 0, 0);
+
+    /// <summary>Whether there are more records than were searched.</summary>
+    public bool IsTruncated { get; init; }
+
+    public IReadOnlyList<JobRow> Rows { get; init; } = [];
+
+    /// <summary>Lists failing jobs first, then those with other problems. Only this page's rows are read.</summary>
+    public static async Task<JobPage> OfAsync<TJob>(
+        IReadOnlyList<TJob> jobs, PageQuery query, Func<TJob, Task<JobRow>> readRow)
+        where TJob : ListedJob
+    {
+        TJob[] found = [.. jobs
+            .Where(job => job.Passes(query.Filter))
+            .Where(job => query.Matches(job.Summary.Name) || query.Matches(job.Summary.Election))];
+        IEnumerable<TJob> shown = found
+            .OrderBy(job => job.Problem != JobProblem.Failing)
+            .ThenBy(job => job.Problem is null)
+            // Thousands of tenants, named JOB:TENANT, must not push the other jobs to the last page.
+            .ThenBy(job => job.Summary.Name.Contains(':', StringComparison.Ordinal))
+            .ThenBy(job => job.Summary.Name, StringComparer.Ordinal)
+            .Skip(query.Offset)
+            .Take(query.JobLimit);
+        return new(jobs.Count, found.Length, Count(JobFilter.Problems), Count(JobFilter.Running), Count(JobFilter.Paused))
+        {
+            Rows = await Task.WhenAll(shown.Select(readRow)),
+        };
+
+        int Count(JobFilter filter) => jobs.Count(job => job.Passes(filter));
+    }
+}

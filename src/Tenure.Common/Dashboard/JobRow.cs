@@ -1,0 +1,88 @@
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Dashboard;
+
+/// <summary>A job as a list shows it. Without a record, it has only its name and its problem.</summary>
+internal sealed record JobRow(string Name, JobProblem? Problem)
+{
+    /// <summary>More about the problem, for people.</summary>
+    public string? Note { get; init; }
+
+    public string? Set { get; init; }
+
+    public string? Expression { get; init; }
+
+    public string? TimeZone { get; init; }
+
+    public bool IsPaused { get; init; }
+
+    public bool IsRequested { get; init; }
+
+    public bool IsRetrying { get; init; }
+
+    /// <summary>False if the replica that responds lacks the job's code.</summary>
+    public bool IsRegistered { get; init; } = true;
+
+    /// <summary>False if the configuration of the replica that responds switches the job off.</summary>
+    public bool IsEnabled { get; init; } = true;
+
+    /// <summary>The next attempt or tick; null while the job is paused.</summary>
+    public DateTimeOffset? Next { get; init; }
+
+    public RunRow? Last { get; init; }
+
+    /// <summary>The runs of the record, the newest first.</summary>
+    public IReadOnlyList<TimelineBar> Timeline { get; init; } = [];
+
+    public static JobRow Of(ListedJob job, ScheduleState? state)
+    {
+        JobRow row = new(job.Summary.Name, job.Problem);
+        if (state is null) return row;
+        RunRow[] runs = [.. state.Runs.Select(run => RunRow.Of(run, message: null))];
+        long? next = state.IsPaused ? null : state.NextStart;
+        return row with
+        {
+            Note = job.Problem == JobProblem.Conflict && state.Rival is { } rival
+                ? $"'{rival.Runner}' has the schedule '{rival.Expression}' ({rival.TimeZone})"
+                : null,
+            Set = state.Set,
+            Expression = state.Expression,
+            TimeZone = state.TimeZone,
+            IsPaused = state.IsPaused,
+            IsRequested = state.IsRequested || state.Reruns is { Count: > 0 },
+            IsRetrying = state.RetryAt is not null,
+            Next = next is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(next.Value),
+            Last = runs.FirstOrDefault(),
+            Timeline = [.. runs.Select(run => new TimelineBar(run.Started, run.Milliseconds, run.Result))],
+        };
+    }
+}
+
+internal sealed record TimelineBar(DateTimeOffset Started, long? Milliseconds, RunStatus Result);
+
+internal sealed record RunRow(
+    DateTimeOffset Started,
+    long? Milliseconds,
+    RunStatus Result,
+    string? Error,
+    int Attempt,
+    string Runner,
+    DateTimeOffset Tick,
+    bool IsManual,
+    bool IsRerun,
+    bool IsCancelled,
+    string? Message)
+{
+    public static RunRow Of(RunState run, string? message) => new(
+        DateTimeOffset.FromUnixTimeMilliseconds(run.Started),
+        run.Ended - run.Started,
+        run.Status,
+        run.Error,
+        run.Attempt,
+        run.Runner,
+        DateTimeOffset.FromUnixTimeMilliseconds(run.Tick),
+        run.IsManual,
+        run.IsRerun,
+        run.IsCancelled,
+        message);
+}

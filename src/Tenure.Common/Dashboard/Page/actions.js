@@ -1,0 +1,126 @@
+// ---- An operator's actions. Each needs a confirmation, because the rows can move under the pointer.
+// An action has a label, a path and a body to post, a text that explains it, and perhaps a field for the user to fill.
+
+// Longer than the application waits for its store.
+const actionTimeout = 40_000;
+let openAction = null;
+let noticeTimer = 0;
+
+const canAct = () => state.isReadOnly === false;
+
+const onJob = (job, verb, label, text, values) => ({ label, text, path: `jobs/${verb}`, body: { ...jobAddress(job), ...values } });
+const onGroup = (group, verb, label, text, values) => ({ label, text, path: `groups/${verb}`, body: { name: group.name, ...values } });
+
+const runNow = job => onJob(job, "run", "Run now", job.isRetrying
+  ? "The tick that waits for its retry starts now."
+  : "The run is a tick of its own, with the present time. It does not make up for a failed tick.");
+const cancelRun = job => onJob(job, "cancel", "Cancel run", "The run in progress, or else the retry or past tick that waits, is cancelled. No further attempt follows.");
+const runAgain = (job, tick, label) => onJob(job, "run-again", label, `The tick of ${moment(tick)} runs with its own time.`, { tick });
+
+const runPastTick = (job, tick) => ({
+  ...onJob(job, "run-again", "Run a past tick", "The tick runs with its own time."),
+  field: { name: "tick", label: "The tick’s time with its offset, such as 2027-01-31T02:30:00+01:00", value: tick ?? "" },
+});
+
+function jobActions({ job, pendingReruns }) {
+  if (!job.expression) return [];
+  return [
+    runNow(job),
+    runPastTick(job, job.last?.tick),
+    job.isPaused
+      ? onJob(job, "resume", "Resume", "The schedule applies again. The ticks of the pause do not run.")
+      : onJob(job, "pause", "Pause", "No replica starts a planned tick until you resume the job. A run in progress goes on."),
+    {
+      ...onJob(job, "rename", "Rename", "The job keeps its history and its fence, and its former name goes on working."),
+      field: { name: "newName", label: "New name", value: job.name },
+    },
+    { ...onJob(job, "remove", "Remove", "The job leaves all lists. First deploy a version without its code."), closesDetails: true },
+    (isRunning(job) || job.isRetrying || pendingReruns.length > 0) && cancelRun(job),
+    job.problem === "InFuture" && onJob(job, "reset", "Reset", "The job counts from now. Ticks that a wrong clock has started will start again."),
+  ];
+}
+
+function groupActions(group, count) {
+  return [
+    group.canGrow && {
+      ...onGroup(group, "grow", "Grow", "Some keys move to new partitions, and no fence separates a key’s old partition from its new one. A group cannot shrink."),
+      field: { name: "count", label: "Number of partitions", type: "number", value: count },
+    },
+    count > 0 && {
+      ...onGroup(group, "raise-tokens", "Raise tokens", "For fences that know higher tokens than the group does. Work with a lower token restarts."),
+      field: { name: "token", label: "The fences’ highest token", pattern: "[0-9]+" },
+    },
+  ];
+}
+
+function memberActions(group, { name, seat, isDraining }, unowned) {
+  if (seat === nobody) return [];
+  const member = { member: name, seat };
+  return [
+    isDraining
+      ? onGroup(group, "resume", "Resume", `${name} takes partitions again.`, member)
+      : onGroup(group, "drain", "Drain", `${name} gives its partitions away, and takes none until you resume it.`, member),
+    group.hasReplicas && unowned.length > 0 && {
+      ...onGroup(group, "choose-owner", "Make owner", `${name} gets a partition without an owner. Confirmed data that it lacks is lost.`, member),
+      field: { name: "partition", label: "Partition", type: "number", value: unowned[0] },
+    },
+  ];
+}
+
+// A button stays the same element when its action changes, so that it keeps the focus.
+function putActions(node, candidates, subject) {
+  const actions = canAct() ? candidates.filter(Boolean) : [];
+  while (node.children.length > actions.length) node.lastChild.remove();
+  actions.forEach((action, index) => {
+    const button = node.children[index] ?? node.appendChild(create("button", { type: "button" }));
+    put(button, action.label);
+    if (subject) button.ariaLabel = `${action.label}: ${subject}`;
+    button.onclick = () => confirmAction(action);
+  });
+}
+
+function confirmAction(action) {
+  openAction = action;
+  put(byId("confirm-title"), `${action.label}: ${action.body.name}`);
+  put(byId("confirm-text"), action.text);
+  put(byId("confirm-submit"), action.label);
+  byId("confirm-submit").ariaDisabled = false;
+  byId("confirm-error").hidden = true;
+  byId("confirm-field").replaceChildren();
+  if (action.field) {
+    const { label, ...input } = action.field;
+    byId("confirm-field").appendChild(create("label")).append(label, create("input", { required: true, autocomplete: "off", ...input }));
+  }
+  byId("confirm").showModal();
+}
+
+async function submitAction(event) {
+  event.preventDefault();
+  const action = openAction;
+  const button = byId("confirm-submit");
+  if (button.ariaDisabled === "true") return;
+  button.ariaDisabled = true;
+  const { error } = await request(action.path, {
+    method: "POST",
+    headers: { "Content-Type": "application/json" },
+    body: JSON.stringify({ ...action.body, ...Object.fromEntries(new FormData(event.target)) }),
+    // With the page's own policy, some browsers would hide the request's origin.
+    referrerPolicy: "same-origin",
+    signal: AbortSignal.timeout(actionTimeout),
+  });
+
+  // The user may have closed the dialog while the request was under way.
+  if (byId("confirm").open && openAction === action) {
+    button.ariaDisabled = false;
+    if (error) return putOrHide(byId("confirm-error"), error);
+    byId("confirm").close();
+    if (action.closesDetails) location.hash = "";
+  }
+  put(byId("notice"), error ?? `“${action.label}” was accepted for ${action.body.name}.`);
+  clearTimeout(noticeTimer);
+  noticeTimer = setTimeout(() => put(byId("notice"), ""), 10_000);
+  refresh();
+}
+
+byId("confirm-form").addEventListener("submit", submitAction);
+byId("confirm-close").addEventListener("click", () => byId("confirm").close());

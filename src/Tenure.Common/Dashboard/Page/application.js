@@ -1,0 +1,42 @@
+// ---- The source for MapTenure: one replica of an application. Behind a load balancer, each response may be another's.
+
+const source = {
+  api: "api",
+  interval: 2000,
+  timeout: 15_000,
+  silence: "The application does not respond.",
+  noMessages: "To see error messages here, set KeepErrorMessages in the job’s options. They are also in the log of the replica.",
+  origin: () => `This replica is ${state.replica}.`,
+  noElections: () => "No election has this in its name.",
+
+  show() {
+    const { jobs, groups, elections, problems } = state;
+    const [summary, kind] = applicationCondition();
+    const totals = Object.entries({ job: jobs, group: groups, election: elections })
+      .map(([noun, { total }]) => total > 0 && counted(total, noun));
+    putHeadline(summary, [state.application, ...totals, state.isReadOnly && "read-only"], kind);
+    byId("election-section").hidden = elections.total === 0;
+    byId("problem-section").hidden = problems.length === 0;
+    fill(byId("problem-rows"), [...problems.keys()], index => index, ["name", "name bad"], (cells, index) => {
+      put(cells[0], problems[index].name);
+      put(cells[1], problems[index].message);
+    });
+  },
+
+  showElection(cells, row) {
+    put(cells[0], row.name);
+    put(cells[6], row.role);
+  },
+
+  refusedNote: () => `${state.refused.length === 0 ? "None on" : "These are the writes of"} this replica, ${state.replica}, `
+    + `since ${moment(state.refusedSince)}. Each replica knows only its own.`,
+};
+
+function applicationCondition() {
+  const { jobs, groups, problems } = state;
+  if (problems.some(problem => problem.kind === "service_unreachable")) return ["The store cannot be reached", "bad"];
+  if (jobs.problems > 0) return [`${counted(jobs.problems, "job")} ${jobs.problems === 1 ? "needs" : "need"} attention`, "bad"];
+  if (problems.length > 0) return [counted(problems.length, "problem"), "warn"];
+  const isDeserted = group => !group.members.some(member => member.hasLease);
+  return groups.rows.some(isDeserted) ? ["A group has no running member", "warn"] : ["No problems", "good"];
+}

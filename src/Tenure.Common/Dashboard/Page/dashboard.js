@@ -1,0 +1,102 @@
+// ---- Polling the source
+
+// Only the browser knows the page's address: a proxy may strip a prefix, and the last slash may be missing.
+const apiUrl = `${location.origin}${location.pathname.replace(/\/*$/, "/")}${source.api}`;
+let respondedAt = null;
+let timer = 0;
+let polls = 0;
+
+// A token can have more digits than a number of JavaScript.
+const keepTokens = (key, value, context) => key === "token" && value !== null ? context?.source ?? value : value;
+
+// Returns the response's value, or an error as one line.
+async function request(path, options = {}) {
+  const loginExpired = { error: "Your login has expired. Reload the page to log in again." };
+  try {
+    const response = await fetch(`${apiUrl}/${path}`, { redirect: "manual", signal: AbortSignal.timeout(source.timeout), ...options });
+    if (response.type === "opaqueredirect" || response.status === 401) return loginExpired;
+    const isJson = response.headers.get("Content-Type")?.includes("json");
+    const value = isJson ? JSON.parse(await response.text(), keepTokens) : null;
+    // Some gateways respond with their login form.
+    if (response.ok) return isJson || response.status === 204 ? { value } : loginExpired;
+    return { error: value?.detail ?? (response.status === 403 ? "You are not authorized." : `The request failed with status ${response.status}.`) };
+  } catch {
+    return { error: source.silence };
+  }
+}
+
+function requestState(job) {
+  // Above a job's details, only the headline shows.
+  const query = new URLSearchParams(job ? { limit: 1 }
+    : { limit: shown.limit, search: shown.search, filter: shown.filter, offset: shown.offset, jobLimit: pageSize });
+  for (const name of shown.open) query.append("open", name);
+  return request(`state?${query}`);
+}
+
+async function refresh() {
+  clearTimeout(timer);
+  const poll = ++polls;
+  const job = chosenJob();
+  const [overview, details] = await Promise.all([requestState(job), job && request(`job?${new URLSearchParams(job)}`)]);
+  // The user has typed or clicked since, and a newer request is under way.
+  if (poll !== polls) return;
+  if (document.hidden) return suspend();
+  timer = setTimeout(refresh, source.interval);
+  if (overview.error) return showFailure(overview.error);
+  state = overview.value;
+  respondedAt = new Date();
+  show(job, details);
+}
+
+function show(job, details) {
+  document.body.classList.remove("stale");
+  document.body.classList.toggle("can-act", canAct());
+  byId("stale").hidden = true;
+  byId("overview").hidden = Boolean(job);
+  source.show();
+  put(byId("origin"), `${source.origin()} Times are in the time zone of this browser; point at one for UTC.`);
+  if (job) return showJobDetails(job, details);
+  showJobs();
+  showGroups();
+  showElections();
+  showRefused();
+  closeJobDetails();
+}
+
+function showFailure(error) {
+  document.body.classList.add("stale");
+  putHeadline("The state is unknown", [], "bad");
+  const sentences = [error, respondedAt && `You see its state as of ${moment(respondedAt)}.`, source.advice];
+  putOrHide(byId("stale"), sentences.filter(Boolean).join(" "));
+}
+
+// A hidden tab does not poll, so its title must not go on reporting health.
+function suspend() {
+  document.body.classList.add("stale");
+  putHeadline("Loading …", [], "");
+  document.title = "Tenure";
+}
+
+function changeView(change) {
+  Object.assign(shown, change);
+  refresh();
+}
+
+byId("search").addEventListener("input", event => {
+  Object.assign(shown, { search: event.target.value.trim(), limit: pageSize, offset: 0 });
+  if (chosenJob()) location.hash = "";
+  // Each new list costs reads at the store, so the page waits for a pause in the typing.
+  polls++;
+  clearTimeout(timer);
+  timer = setTimeout(refresh, 200);
+});
+byId("filters").addEventListener("change", event => changeView({ filter: event.target.value, offset: 0 }));
+byId("previous-jobs").addEventListener("click", () => changeView({ offset: Math.max(0, shown.offset - pageSize) }));
+byId("next-jobs").addEventListener("click", () => {
+  if (shown.offset + pageSize < state.jobs.found) changeView({ offset: shown.offset + pageSize });
+});
+for (const id of ["more-groups", "more-elections"])
+  byId(id).addEventListener("click", () => changeView({ limit: Math.min(1000, shown.limit * 4) }));
+document.addEventListener("visibilitychange", () => { if (!document.hidden) refresh(); });
+addEventListener("hashchange", refresh);
+refresh();

@@ -1,0 +1,188 @@
+// ---- The list of jobs, and the details of one
+
+const maxBars = 100;
+const jobProblems = {
+  Unreadable: "record is damaged, or from a later version",
+  InFuture: "last tick lies in the future: reset the job",
+  Overdue: "overdue",
+  Failing: "failing",
+  Conflict: "replicas have different schedules",
+  Invalid: "cannot run",
+  Unreachable: "unknown",
+};
+const skipReasons = {
+  Missed: "could not start in time",
+  Paused: "the job was paused",
+  StillRunning: "the job was still running",
+  ScheduleChanged: "the schedule was changed",
+  Removed: "the job was removed",
+  RecordLost: "the store lost the job’s record",
+};
+
+const describeSkip = reason => skipReasons[reason] ?? reason;
+const jobAddress = job => job.set ? { name: job.name, set: job.set } : { name: job.name };
+const jobLink = job => `#${new URLSearchParams(jobAddress(job))}`;
+const isRunning = job => job.last?.result === "Running";
+
+// The job whose details show is in the page's address, so that it can be shared.
+function chosenJob() {
+  const job = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  return job.name ? jobAddress(job) : null;
+}
+
+function jobCondition(job) {
+  if (job.problem === "Unreadable" && job.note) return ["record cannot be read", "bad"];
+  if (job.problem) return [jobProblems[job.problem] ?? job.problem, "bad"];
+  if (job.isPaused) return ["paused", "warn"];
+  if (!job.isRegistered) return ["not on this replica", "warn"];
+  if (!job.isEnabled) return ["off on this replica", ""];
+  if (!job.expression) return ["not started yet", ""];
+  if (job.isRequested) return ["run requested", ""];
+  return job.isRetrying ? ["waits for a retry", "warn"] : ["good", "good"];
+}
+
+function scheduleOf({ expression, timeZone }) {
+  if (expression === "@never") return "only by hand";
+  return timeZone && !expression.startsWith("@every") ? `${expression} (${timeZone})` : expression;
+}
+
+// Null if the run's process has ended without a result.
+const millisecondsOf = run => run.result === "Running" ? Date.parse(state.now) - Date.parse(run.started) : run.milliseconds;
+const durationOf = run => millisecondsOf(run) === null ? "" : span(Math.max(0, millisecondsOf(run)));
+const longestOf = runs => Math.max(1, ...runs.map(millisecondsOf));
+
+function resultOf(run) {
+  if (run.result === "Running" && run.isCancelled) return ["is being cancelled", "warn"];
+  const parts = [run.result.toLowerCase(), run.error && `: ${run.error}`, run.attempt > 1 && ` (attempt ${run.attempt})`, run.message && `\n${run.message}`];
+  return [parts.filter(Boolean).join(""), { Failed: "bad", Interrupted: "warn" }[run.result] ?? ""];
+}
+
+// A bar for each run, the oldest on the left. Its height is the duration.
+function putBars(node, runs) {
+  rebuild(node, runs.map(run => [run.started, run.result, durationOf(run)]), () => {
+    if (runs.length === 0) return [];
+    const longest = longestOf(runs);
+    const succeeded = runs.filter(run => run.result === "Succeeded").length;
+    const ariaLabel = `${succeeded} of ${counted(runs.length, "run")} succeeded; the longest took ${span(longest)}`;
+    const bars = create("div", { className: "bars", role: "img", ariaLabel });
+    for (const run of runs) {
+      const bar = create("span", { className: run.result, title: `${moment(run.started)}: ${run.result.toLowerCase()} ${durationOf(run)}` });
+      bar.style.height = `${100 * millisecondsOf(run) / longest}%`;
+      bars.prepend(bar);
+    }
+    return [bars];
+  });
+}
+
+function showJobs() {
+  const { rows, found, total, isTruncated } = state.jobs;
+  // The list has shrunk, and no longer has this page.
+  if (rows.length === 0 && shown.offset > 0) return changeView({ offset: 0 });
+  byId("job-section").hidden = total === 0 && !isTruncated;
+  byId("jobs").hidden = rows.length === 0;
+  byId("no-jobs").hidden = rows.length > 0 || total === 0;
+  byId("jobs-truncated").hidden = !isTruncated;
+  for (const input of byId("filters").elements) put(input.nextElementSibling, number.format(state.jobs[input.value] ?? total));
+
+  const columns = ["name", "name wide", "", "number wide", "name wide", "wide", "wide", "", "actions wide"];
+  fill(byId("job-rows"), rows, job => job.set ? `${job.name}\n${job.set}` : job.name, columns, (cells, job) => {
+    const { last } = job;
+    rebuild(cells[0], job.name, () => [create("a", { href: jobLink(job), textContent: job.name })]);
+    put(cells[1], scheduleOf(job));
+    putTime(cells[2], last?.started, job.expression ? "none yet" : "");
+    put(cells[3], last && durationOf(last));
+    putMarked(cells[4], last ? resultOf(last) : ["", ""]);
+    cells[4].title = last ? `on ${last.runner}` : "";
+    putBars(cells[5], job.timeline);
+    putTime(cells[6], job.next, "");
+    putMarked(cells[7], jobCondition(job));
+    cells[7].title = job.note ?? "";
+    putActions(cells[8], [job.expression && (isRunning(job) ? cancelRun(job) : runNow(job))], job.name);
+  });
+
+  const end = shown.offset + rows.length;
+  byId("pager").hidden = found <= pageSize;
+  // A disabled button would lose the focus.
+  byId("previous-jobs").ariaDisabled = shown.offset === 0;
+  byId("next-jobs").ariaDisabled = end >= found;
+  put(byId("job-range"), `${number.format(shown.offset + 1)} to ${number.format(end)} of ${number.format(found)}`);
+}
+
+function showJobDetails(chosen, { value: details, error }) {
+  put(byId("job-name"), details?.job.name ?? chosen.name);
+  putOrHide(byId("job-error"), error);
+  byId("job-content").hidden = !details;
+  if (byId("job").hidden) {
+    byId("job").hidden = false;
+    scrollTo(0, 0);
+    byId("job-name").focus();
+  }
+  if (!details) return;
+  putActions(byId("job-actions"), jobActions(details));
+  showFacts(details);
+  showSkips(details);
+  showRuns(details);
+}
+
+// Gives the focus back to the link that has opened the details.
+function closeJobDetails() {
+  if (byId("job").hidden) return;
+  byId("job").hidden = true;
+  if (document.activeElement === byId("search")) return;
+  [...byId("job-rows").querySelectorAll("a")].find(link => link.textContent === byId("job-name").textContent)?.focus();
+}
+
+function showFacts({ job, lastSuccess, skipped, pendingReruns }) {
+  const facts = [
+    ["Condition", ...jobCondition(job)],
+    ["Problem", job.note, "bad"],
+    ["Schedule", scheduleOf(job)],
+    ["Next run", job.next && moment(job.next)],
+    ["Ticks to run again", pendingReruns.map(moment).join(" · ")],
+    ["Last success", job.expression && (lastSuccess ? moment(lastSuccess) : "none yet")],
+    ["Skipped", Object.entries(skipped).map(([reason, count]) => `${counted(count, "tick")}: ${describeSkip(reason)}`).join(" · ")],
+    ["Job set", job.set],
+  ].filter(([, text]) => text);
+  rebuild(byId("job-facts"), facts, () => facts.flatMap(([term, text, kind]) =>
+    [create("dt", { textContent: term }), create("dd", { textContent: text, className: `condition ${kind ?? ""}` })]));
+}
+
+function showSkips({ job, skips }) {
+  byId("job-skips").hidden = skips.length === 0;
+  fill(byId("skip-rows"), skips, skip => `${skip.first} ${skip.reason}`, ["", "wide", "number", "", "actions"], (cells, skip) => {
+    putTime(cells[0], skip.first, "");
+    putTime(cells[1], skip.last, "");
+    put(cells[2], number.format(skip.count));
+    put(cells[3], describeSkip(skip.reason));
+    putActions(cells[4], [skip.count === 1 ? runAgain(job, skip.last, "Run") : runPastTick(job, skip.first)], moment(skip.first));
+  });
+}
+
+function triggerOf(run) {
+  if (run.isRerun) return "run again";
+  return run.isManual ? "by hand" : "schedule";
+}
+
+function showRuns({ job, runs }) {
+  byId("job-runs").hidden = runs.length === 0;
+  if (runs.length === 0) return;
+  const recent = runs.slice(0, maxBars);
+  putBars(byId("job-timeline"), recent);
+  put(byId("job-scale"), `${counted(recent.length, "run")} since ${moment(recent.at(-1).started)}. `
+    + `The highest bar is ${span(longestOf(recent))}, and striped runs did not succeed.`);
+  const lacksMessages = runs.some(run => run.result === "Failed") && !runs.some(run => run.message);
+  putOrHide(byId("no-messages"), lacksMessages ? source.noMessages : "");
+
+  const newestOfTick = new Map(runs.toReversed().map(run => [run.tick, run]));
+  const columns = ["", "wide", "number wide", "name wide", "wide", "name message", "actions"];
+  fill(byId("run-rows"), runs, run => `${run.tick} ${run.attempt} ${run.started}`, columns, (cells, run) => {
+    putTime(cells[0], run.tick, "");
+    putTime(cells[1], run.started, "");
+    put(cells[2], durationOf(run));
+    put(cells[3], withoutAddress(run.runner));
+    put(cells[4], triggerOf(run));
+    putMarked(cells[5], resultOf(run));
+    const isUnfinished = newestOfTick.get(run.tick) === run && ["Failed", "Interrupted"].includes(run.result);
+    putActions(cells[6], [isUnfinished && runAgain(job, run.tick, "Run again")], moment(run.tick));
+  });
+}
