@@ -16,6 +16,8 @@ if (args is ["members", var host]) return await MemberHost.RunAsync(JsonSerializ
 if (args is ["node", var library, var own, var ports, var folder])
     return await EmbeddedMember.RunAsync(library, int.Parse(own), [.. ports.Split(',').Select(int.Parse)], folder);
 
+bool isAlone = args is ["jobs", .., "--alone"];
+if (isAlone) args = args[..^1];
 int? size = args is [.., var last] && int.TryParse(last, out int number) && number > 0 ? number : null;
 Func<Servers, CancellationToken, Task>? command = args[..^(size is null ? 0 : 1)] switch
 {
@@ -32,7 +34,8 @@ if (command is null)
 {
     Console.Error.WriteLine(
         "Usage: Tenure.Peers [TRIALS], or Tenure.Peers jobs [effects [FAULTS] | delay [TICKS] | takeover [KILLS] | idle [JOBS] "
-        + "| many [COUNT]], or Tenure.Peers crashes TENURE [TRIALS], or Tenure.Peers embedded [TRIALS], "
+        + "| burst [JOBS] | many [COUNT]] [--alone], "
+        + "or Tenure.Peers crashes TENURE [TRIALS], or Tenure.Peers embedded [TRIALS], "
         + $"or Tenure.Peers {PartitionSettings.Usage}, with positive numbers.");
     return 2;
 }
@@ -66,7 +69,7 @@ async Task CompareJobsAsync(Servers servers, IEnumerable<string> parts, Cancella
     foreach (string part in parts)
     {
         Console.Error.WriteLine($"Measuring {part}.");
-        using JobComparison comparison = new(postgres, cancellationToken);
+        using JobComparison comparison = new(postgres, isAlone, cancellationToken);
         Console.WriteLine(await JobComparison.Parts[part](comparison, size));
     }
 }

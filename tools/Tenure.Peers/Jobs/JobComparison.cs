@@ -4,12 +4,16 @@ using static Tenure.Peers.Markdown;
 namespace Tenure.Peers.Jobs;
 
 /// <summary>
-/// Compares schedulers on one PostgreSQL server. Each part returns a Markdown table, whose rows run at the same time, so
-/// that they share the machine's conditions. Ticks are whole seconds.
+/// Compares schedulers on one PostgreSQL server. Each part returns a Markdown table. Its rows run at the same time, so
+/// that they share the machine's conditions, unless each needs the whole machine. Ticks are whole seconds.
 /// </summary>
-internal sealed class JobComparison(string server, CancellationToken cancellationToken) : IDisposable
+/// <param name="isAlone">Whether to leave out the peers.</param>
+internal sealed class JobComparison(string server, bool isAlone, CancellationToken cancellationToken) : IDisposable
 {
-    private const string EachSecond = "* * * * * ?";
+    private const string OwnStatements = """
+        pg_stat_statements JOIN pg_database ON oid = dbid WHERE datname = current_database() AND query NOT LIKE '%pg_stat%'
+        """;
+
     private const int TicksPerFault = 10;
 
     /// <summary>Tenure's ticks are divided among groups, because one would need 1,000 seconds. Each peer has one group.</summary>
@@ -22,7 +26,10 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(40);
 
     private static readonly string[] IdleColumns =
-        ["startup, s", "connections", "statements/s", "WAL, KiB/s", "CPU, % of a core", "resident, MiB"];
+        ["connections", "statements/s", "WAL, KiB/s", "CPU, % of a core", "resident, MiB"];
+
+    /// <summary><see cref="Signal.Terminate"/> stands for a rolling deployment.</summary>
+    private static readonly Signal[] Faults = [Signal.Kill, Signal.Stop, Signal.Terminate, Signal.Kill, Signal.Stop];
 
     private readonly List<ReplicaGroup> _groups = [];
 
@@ -30,9 +37,10 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
     public static OrderedDictionary<string, Func<JobComparison, int?, Task<string>>> Parts { get; } = new()
     {
         ["effects"] = (comparison, size) => comparison.EffectsAsync(faults: size ?? 100),
-        ["delay"] = (comparison, size) => comparison.DelayAsync(ticks: size ?? 20),
+        ["delay"] = (comparison, size) => comparison.DelayAsync(ticks: size ?? 15),
         ["takeover"] = (comparison, size) => comparison.TakeoverAsync(kills: size ?? 3),
-        ["idle"] = (comparison, size) => comparison.IdleAsync(size is { } jobs ? [jobs] : [1, 1_000, 10_000]),
+        ["idle"] = (comparison, size) => comparison.IdleAsync(size ?? 10_000),
+        ["burst"] = (comparison, size) => comparison.BurstAsync(size ?? 1_000),
         ["many"] = (comparison, size) => comparison.ManyAsync(size ?? 1_000),
     };
 
@@ -42,6 +50,12 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
     private static string InHalfAYear => $"0 0 0 1 {DateTime.UtcNow.AddMonths(6).Month} ?";
 
     public void Dispose() => _groups.ForEach(group => group.Dispose());
+
+    private static string EverySeconds(int interval, int offset) => $"{offset}-59/{interval} * * * * ?";
+
+    private static string SecondsSinceStart(ReplicaGroup group) => $"{Stopwatch.GetElapsedTime(group.First.StartedAt).TotalSeconds:0.0}";
+
+    private static string ResidentMiB(Process process) => $"{process.WorkingSet64 >> 20:N0}";
 
     /// <summary>Returns min / median / max. NaN stands for an event that did not occur.</summary>
     private static string Summary(IEnumerable<double> values)
@@ -58,51 +72,66 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
         int groups = Math.Min(TenureGroups, (faults + 5) / 6);
         Scheduler[] schedulers =
             [.. Enumerable.Repeat(new Scheduler(Library.Tenure, true), groups), new(Library.Quartz, true), new(Library.Hangfire, true)];
-        await StartAsync(schedulers, _ => EachSecond);
+
+        // One job ticks in each second, and each is idle for long enough that a set releases its lease.
+        const int Jobs = 6;
+        Workload workload = new(Jobs, [.. Enumerable.Range(0, Jobs).Select(second => EverySeconds(Jobs, second))]);
+        await StartAsync(schedulers, replicas: 3, _ => workload);
+
         // The groups' faults come at different moments, because each restart takes CPU time.
         double[][] counts = await Task.WhenAll(_groups.Select((group, index) =>
-            CountEffectsAsync(group, Soon.AddSeconds(index), (faults + (index < groups ? index : groups - 1)) / groups)));
+            CountEffectsAsync(group, shift: index, (faults + (index < groups ? index : groups - 1)) / groups)));
         return Table(
             "Ticks by the number of their effects:",
-            ["scheduler", "ticks", "kills", "pauses", "no effect", "one effect", "more effects"],
+            ["scheduler", "ticks", "kills", "pauses", "deployments", "no effect", "half", "one effect", "more effects"],
             _groups.Zip(counts).GroupBy(row => row.First.Scheduler, row => row.Second).Select(row =>
                 Enumerable.Range(0, counts[0].Length).Select(column => $"{row.Sum(count => count[column]):N0}").Prepend($"{row.Key}")));
     }
 
-    private async Task<double[]> CountEffectsAsync(ReplicaGroup group, DateTimeOffset first, int faults)
+    private async Task<double[]> CountEffectsAsync(ReplicaGroup group, int shift, int faults)
     {
         const string Effects = """
-            (SELECT count(effects.tick) AS effects FROM generate_series($1, $2, '1 s') AS planned
+            (SELECT count(*) FILTER (WHERE half = 1) AS effects, count(*) FILTER (WHERE half = 2) AS completed
+            FROM generate_series($1, $2, '1 s') AS planned
             LEFT JOIN effects ON tick = planned GROUP BY planned) AS ticks
             """;
+        DateTimeOffset first = Soon.AddSeconds(shift);
         for (int fault = 0; fault < faults; fault++)
         {
             await group.PlanFaultAsync(
-                first.AddSeconds(fault * TicksPerFault), fault % 2 == 0 ? Signal.Kill : Signal.Stop, (FaultPoint)(fault % 3));
+                first.AddSeconds(fault * TicksPerFault), Faults[(fault + shift) % Faults.Length], (FaultPoint)(fault % 3));
         }
 
         DateTimeOffset last = first.AddSeconds((faults * TicksPerFault) - 1);
         await DelayUntilAsync(last);
         await group.WaitUntilAsync(TakeoverTimeout, $"SELECT min(effects) > 0 FROM {Effects}", first, last);
         // A scheduler that was behind may still repeat the run of its last fault, or have a paused replica.
-        await group.WaitUntilAsync(TakeoverTimeout, "SELECT max(occurred) < now() - $1 FROM faults", ReplicaGroup.Pause * 3);
+        await group.WaitUntilAsync(TakeoverTimeout, "SELECT max(occurred) < now() - $1 FROM faults", ReplicaGroup.Pause * 2);
         if (await group.QueryAsync("SELECT 1 FROM effects WHERE tick <> date_trunc('second', tick)") is not [])
             throw new InvalidOperationException($"{group.Scheduler}: an effect belongs to no planned tick.");
+        if (group.Scheduler.IsTenure)
+        {
+            double[] counts = (await group.QueryAsync("SELECT sum(token), (SELECT count(*) FROM starts) FROM tenure_election"))[0];
+            Console.Error.WriteLine($"{group.Scheduler}: {counts[0]} leaderships for {counts[1]} runs.");
+        }
+
         return (await group.QueryAsync(
             $"""
             SELECT count(*),
-                (SELECT count(occurred) FROM faults WHERE signal = $3), (SELECT count(occurred) FROM faults WHERE signal <> $3),
-                count(*) FILTER (WHERE effects = 0), count(*) FILTER (WHERE effects = 1), count(*) FILTER (WHERE effects > 1)
+                (SELECT count(occurred) FROM faults WHERE signal = $3), (SELECT count(occurred) FROM faults WHERE signal = $4),
+                (SELECT count(occurred) FROM faults WHERE signal = $5),
+                count(*) FILTER (WHERE effects = 0), count(*) FILTER (WHERE effects <> completed),
+                count(*) FILTER (WHERE effects = 1 AND completed = 1), count(*) FILTER (WHERE effects > 1)
             FROM {Effects}
             """,
-            first, last, (int)Signal.Kill))[0];
+            first, last, (int)Signal.Kill, (int)Signal.Stop, (int)Signal.Terminate))[0];
     }
 
     /// <summary>The schedulers tick in different seconds, so none delays another. Hangfire's default is to poll every 15 s.</summary>
     private async Task<string> DelayAsync(int ticks)
     {
-        Scheduler[] schedulers = [new(Library.Tenure, false), new(Library.Quartz, false), new(Library.Hangfire, true)];
-        await StartAsync(schedulers, index => $"{index}-59/{schedulers.Length} * * * * ?");
+        Scheduler[] schedulers = [.. Enum.GetValues<Library>().Select(library => new Scheduler(library, library == Library.Hangfire))];
+        await StartAsync(schedulers, replicas: 2, scheduler => new(1, EverySeconds(schedulers.Length, (int)scheduler.Library)));
         DateTimeOffset first = Soon, end = first.AddSeconds(ticks * schedulers.Length);
         await DelayUntilAsync(end.AddSeconds(1));
         const string Delays = "SELECT extract(epoch FROM started - tick) * 1000 FROM starts WHERE tick >= $1 AND tick < $2";
@@ -124,12 +153,14 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
             FROM faults LEFT JOIN starts ON starts.process <> faults.process AND started BETWEEN occurred AND occurred + $1
             WHERE occurred IS NOT NULL GROUP BY faults.tick
             """;
-        await StartAsync(Scheduler.All, _ => EachSecond);
+        IEnumerable<Scheduler> schedulers =
+            Enum.GetValues<Library>().SelectMany(library => new Scheduler[] { new(library, false), new(library, true) });
+        await StartAsync(schedulers, replicas: 2, _ => new(1, Workload.EachSecond));
         string[][] rows = await Task.WhenAll(_groups.Select(async (group, index) =>
         {
             DateTimeOffset first = Soon.AddSeconds(index);
             for (int kill = 0; kill < kills; kill++)
-                await group.PlanFaultAsync(first + (kill * TakeoverTimeout), Signal.Kill, FaultPoint.BeforeCommit);
+                await group.PlanFaultAsync(first + (kill * TakeoverTimeout), Signal.Kill, FaultPoint.InTransaction);
             await DelayUntilAsync(first + (kills * TakeoverTimeout));
             await group.WaitUntilAsync(TakeoverTimeout, "SELECT max(occurred) < now() - $1 FROM faults", TakeoverTimeout);
             List<double[]> times = await group.QueryAsync(Takeovers, TakeoverTimeout);
@@ -141,24 +172,79 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
             rows);
     }
 
-    private async Task<string> IdleAsync(int[] sizes)
+    /// <summary>The schedulers start one after the other, and are then idle together.</summary>
+    private async Task<string> IdleAsync(int jobs)
     {
-        // The largest come first, so that they have settled when the measurement begins.
-        List<(ReplicaGroup Group, int Jobs)> rows = [];
-        foreach (int jobs in sizes.Reverse())
+        const string RecordsRead = $"SELECT sum(rows) FROM {OwnStatements} AND query LIKE '%substr(content%'";
+        List<string[]> starts = [];
+        foreach (ReplicaGroup group in Add([new(Library.Tenure, false), new(Library.Quartz, false), new(Library.Hangfire, false)]))
         {
-            ReplicaGroup[] groups = Add(Scheduler.All.Where(scheduler => !scheduler.IsTuned));
-            await Task.WhenAll(groups.Select(group => group.StartAsync(replicas: 1, InHalfAYear, jobs)));
-            rows.AddRange(groups.Select(group => (group, jobs)));
+            await group.StartAsync(replicas: 1, new Workload(jobs, InHalfAYear) { HasProbe = true });
+            string first = await UntilProbeAsync(group);
+            string resident = ResidentMiB(group.First.Process);
+            double readBefore = (await group.QueryAsync(RecordsRead))[0][0];
+            await group.First.ReplaceAsync();
+
+            // Tenure reads the probe's record first. But any other job could be due too, after a missed tick.
+            if (group.Scheduler.IsTenure) await group.ExpectAsync($"SELECT ({RecordsRead}) >= {readBefore + jobs}");
+            starts.Add([$"{group.Scheduler}", first, resident, await UntilProbeAsync(group)]);
+            group.First.Send(Replica.PauseProbe);
         }
 
         await DelayUntilAsync(Soon);
+        string[][] idle = await Task.WhenAll(_groups.Select(MeasureIdleAsync));
         return Table(
-            $"One process with idle jobs, over {IdleTime.TotalSeconds} s:",
-            ["scheduler", "jobs", .. IdleColumns],
-            await Task.WhenAll(
-                rows.OrderBy(row => (row.Group.Scheduler.Library, row.Jobs))
-                    .Select(row => MeasureIdleAsync(row.Group, $"{row.Group.Scheduler}", row.Jobs))));
+            $"One process with {jobs:N0} idle jobs, over {IdleTime.TotalSeconds} s:",
+            ["scheduler", "first start, s", "resident then, MiB", "later start, s", .. IdleColumns],
+            starts.Zip(idle, Enumerable.Concat));
+
+        static async Task<string> UntilProbeAsync(ReplicaGroup group)
+        {
+            await group.ExpectAsync($"SELECT count(*) > 0 FROM starts WHERE process = {group.First.Process.Id}");
+            return SecondsSinceStart(group);
+        }
+    }
+
+    /// <summary>The schedulers run one after the other, because each takes all CPU time that it can get.</summary>
+    private async Task<string> BurstAsync(int jobs)
+    {
+        List<string[]> rows = [];
+        foreach (ReplicaGroup group in Add([new(Library.Tenure, false), new(Library.Quartz, true), new(Library.Hangfire, true)]))
+        {
+            using (group) rows.Add(await MeasureBurstAsync(group, jobs));
+        }
+
+        return Table(
+            $"{jobs:N0} jobs at one instant, on three replicas:",
+            ["scheduler", "jobs with one effect", "runs", "last effect, s", "runs of each replica", "statements for a job"],
+            rows);
+    }
+
+    private async Task<string[]> MeasureBurstAsync(ReplicaGroup group, int jobs)
+    {
+        const string Calls = $"SELECT sum(calls) FROM {OwnStatements}";
+        const string Results = """
+            SELECT count(*) FILTER (WHERE halves = 2), (SELECT count(*) FROM starts), extract(epoch FROM max(written) - $1)
+            FROM (SELECT count(*) AS halves, max(written) AS written FROM effects GROUP BY job) AS jobs
+            """;
+        DateTimeOffset due = Soon.AddSeconds(20 + (jobs / 100)), settled = due.AddSeconds(-3);
+        string cron = $"{due.Second} {due.Minute} * * * ?";
+        await group.StartAsync(replicas: 3, new Workload(jobs, cron) { Workers = 10, PoolSize = 20 });
+        if (DateTimeOffset.UtcNow > settled) throw new TimeoutException($"{group.Scheduler} was not ready for its tick.");
+        await DelayUntilAsync(settled);
+        double callsBefore = (await group.QueryAsync(Calls))[0][0];
+        await group.WaitUntilAsync(ReplicaGroup.StartTimeout, $"SELECT count(DISTINCT job) = {jobs} FROM effects");
+
+        // A second run of a job would come later.
+        await DelayUntilAsync(Soon);
+        double calls = (await group.QueryAsync(Calls))[0][0] - callsBefore;
+        double[] result = (await group.QueryAsync(Results, due))[0];
+        List<double[]> shares = await group.QueryAsync("SELECT count(*) FROM starts GROUP BY process ORDER BY 1");
+        return
+        [
+            $"{group.Scheduler}", $"{result[0]:N0}", $"{result[1]:N0}", $"{result[2]:0.0}",
+            string.Join(" / ", shares.Select(share => share[0])), $"{calls / jobs:0.0}",
+        ];
     }
 
     /// <summary>Measures only Tenure, one row after the other, so that the startup has the machine to itself.</summary>
@@ -168,31 +254,33 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
         List<string[]> rows = [];
         foreach ((string kind, string cron) in new[] { ("elections", ""), ("jobs", InHalfAYear) })
         {
-            using ReplicaGroup group = new(server, new Scheduler(Library.Tenure, IsTuned: false), cancellationToken);
-            await group.StartAsync(replicas: 1, cron, count);
-            await MeasureAsync(group, kind);
+            using ReplicaGroup group = new(server, new Scheduler(Library.RunOnSchedule, IsTuned: false), cancellationToken);
+            await group.StartAsync(replicas: 1, new Workload(count, cron));
+            string startup = SecondsSinceStart(group);
+            await MeasureAsync(group, kind, startup);
             await group.AddStandbyAsync(count);
-            await MeasureAsync(group, $"{kind}, with a standby");
+            await MeasureAsync(group, $"{kind}, with a standby", startup);
         }
 
-        return Table($"One idle host, over {IdleTime.TotalSeconds} s:", ["kind", "count", .. IdleColumns, "lost"], [.. rows]);
+        return Table($"One idle host, over {IdleTime.TotalSeconds} s:", ["kind", "count", "startup, s", .. IdleColumns, "lost"], [.. rows]);
 
-        async Task MeasureAsync(ReplicaGroup group, string label)
+        async Task MeasureAsync(ReplicaGroup group, string label, string startup)
         {
             await DelayUntilAsync(Soon);
-            rows.Add([.. await MeasureIdleAsync(group, label, count), $"{(await group.QueryAsync(Losses))[0][0]}"]);
+            string[] idle = await MeasureIdleAsync(group);
+            rows.Add([label, $"{count:N0}", startup, .. idle, $"{(await group.QueryAsync(Losses))[0][0]}"]);
         }
     }
 
-    private async Task<string[]> MeasureIdleAsync(ReplicaGroup group, string label, int jobs)
+    private async Task<string[]> MeasureIdleAsync(ReplicaGroup group)
     {
-        const string Counters = """
+        const string Counters = $"""
             SELECT sum(calls), sum(wal_bytes),
                 (SELECT count(*) FROM pg_stat_activity
                 WHERE datname = current_database() AND backend_type = 'client backend' AND application_name <> 'benchmark')
-            FROM pg_stat_statements JOIN pg_database ON oid = dbid WHERE datname = current_database() AND query NOT LIKE '%pg_stat%'
+            FROM {OwnStatements}
             """;
-        Process process = group.FirstProcess;
+        Process process = group.First.Process;
         double[] before = (await group.QueryAsync(Counters))[0];
         (TimeSpan used, long began) = (process.TotalProcessorTime, Stopwatch.GetTimestamp());
         await Task.Delay(IdleTime, cancellationToken);
@@ -201,21 +289,26 @@ internal sealed class JobComparison(string server, CancellationToken cancellatio
         process.Refresh();
         return
         [
-            label, $"{jobs:N0}", $"{group.Startup.TotalSeconds:0.0}", $"{after[2]}",
+            $"{after[2]}",
             $"{(after[0] - before[0]) / time.TotalSeconds:N1}", $"{(after[1] - before[1]) / 1024 / time.TotalSeconds:N1}",
-            $"{100 * ((process.TotalProcessorTime - used) / time):0.0}", $"{process.WorkingSet64 >> 20:N0}",
+            $"{100 * ((process.TotalProcessorTime - used) / time):0.0}", ResidentMiB(process),
         ];
     }
 
     private ReplicaGroup[] Add(IEnumerable<Scheduler> schedulers)
     {
-        ReplicaGroup[] groups = [.. schedulers.Select(scheduler => new ReplicaGroup(server, scheduler, cancellationToken))];
+        ReplicaGroup[] groups = [.. schedulers.Where(scheduler => scheduler.IsTenure || !isAlone)
+            .Select(scheduler => new ReplicaGroup(server, scheduler, cancellationToken))];
         _groups.AddRange(groups);
         return groups;
     }
 
-    private Task StartAsync(IEnumerable<Scheduler> schedulers, Func<int, string> cron) =>
-        Task.WhenAll(Add(schedulers).Select((group, index) => group.StartAsync(replicas: 2, cron(index))));
+    private Task StartAsync(IEnumerable<Scheduler> schedulers, int replicas, Func<Scheduler, Workload> workload) =>
+        Task.WhenAll(Add(schedulers).Select(async group =>
+        {
+            await group.StartAsync(replicas, workload(group.Scheduler));
+            await group.ExpectAsync("SELECT count(*) > 0 FROM effects");
+        }));
 
     private Task DelayUntilAsync(DateTimeOffset time) =>
         Task.Delay(TimeSpan.FromTicks(Math.Max(0, (time - DateTimeOffset.UtcNow).Ticks)), cancellationToken);

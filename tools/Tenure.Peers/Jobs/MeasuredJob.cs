@@ -7,12 +7,12 @@ namespace Tenure.Peers.Jobs;
 internal enum FaultPoint
 {
     BeforeTransaction,
-    BeforeCommit,
+    InTransaction,
     AfterCommit,
 }
 
 /// <summary>
-/// The job, which is the same for all libraries. It stores its start, and inserts one row as its effect. If a fault is
+/// The job, which is the same for all libraries. It stores its start, and inserts two rows as its effect. If a fault is
 /// planned for its tick, the first run of that tick sends the signal to its own process, so no fault misses its run.
 /// </summary>
 internal sealed class MeasuredJob(string connectionString)
@@ -20,7 +20,7 @@ internal sealed class MeasuredJob(string connectionString)
     public const string Tables = """
         CREATE TABLE starts (tick timestamptz, started timestamptz, process int);
         CREATE TABLE faults (tick timestamptz PRIMARY KEY, signal int, point int, occurred timestamptz, process int);
-        CREATE TABLE effects (tick timestamptz)
+        CREATE TABLE effects (tick timestamptz, job text, half int, written timestamptz DEFAULT clock_timestamp())
         """;
 
     private const string Start = """
@@ -30,31 +30,41 @@ internal sealed class MeasuredJob(string connectionString)
 
     public NpgsqlDataSource Database { get; } = NpgsqlDataSource.Create(connectionString);
 
+    /// <param name="job">The job's name.</param>
     /// <param name="tick">The planned instant.</param>
     /// <param name="transact">Calls its argument in a transaction, and commits.</param>
-    public async Task RunAsync(DateTimeOffset tick, Func<Func<DbConnection, Task>, Task> transact)
+    public async Task RunAsync(string job, DateTimeOffset tick, Func<Func<DbConnection, Task>, Task> transact)
     {
         (Signal Signal, FaultPoint Point)? fault = await StartAsync(tick, DateTimeOffset.UtcNow);
-        Reach(FaultPoint.BeforeTransaction);
+        await ReachAsync(FaultPoint.BeforeTransaction);
         await transact(async connection =>
         {
-            await using NpgsqlCommand insert = new("INSERT INTO effects VALUES ($1)", (NpgsqlConnection)connection);
-            insert.Parameters.AddWithValue(tick.ToUniversalTime());
-            await insert.ExecuteNonQueryAsync();
-            Reach(FaultPoint.BeforeCommit);
+            await InsertAsync(connection, half: 1);
+            await ReachAsync(FaultPoint.InTransaction);
+            await InsertAsync(connection, half: 2);
         });
-        Reach(FaultPoint.AfterCommit);
+        await ReachAsync(FaultPoint.AfterCommit);
 
-        void Reach(FaultPoint point)
+        async Task InsertAsync(DbConnection connection, int half)
+        {
+            await using NpgsqlCommand insert = new("INSERT INTO effects VALUES ($1, $2, $3)", (NpgsqlConnection)connection);
+            foreach (object value in (object[])[tick.ToUniversalTime(), job, half]) insert.Parameters.AddWithValue(value);
+            await insert.ExecuteNonQueryAsync();
+        }
+
+        async Task ReachAsync(FaultPoint point)
         {
             if (fault is not { } planned || planned.Point != point) return;
             fault = null;
             Console.WriteLine(planned.Signal);
-            Processes.Raise(planned.Signal);
+
+            // The benchmark begins a deployment with this replica, and the run lasts until the stop has arrived.
+            if (planned.Signal == Signal.Terminate) await Task.Delay(TimeSpan.FromSeconds(1));
+            else Processes.Raise(planned.Signal);
         }
     }
 
-    public Task RunUnfencedAsync(DateTimeOffset tick) => RunAsync(tick, async write =>
+    public Task RunUnfencedAsync(string job, DateTimeOffset tick) => RunAsync(job, tick, async write =>
     {
         await using NpgsqlConnection connection = await Database.OpenConnectionAsync();
         await using NpgsqlTransaction transaction = await connection.BeginTransactionAsync();

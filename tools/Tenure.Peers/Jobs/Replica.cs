@@ -8,9 +8,11 @@ using Quartz;
 
 namespace Tenure.Peers.Jobs;
 
-/// <summary>A process that runs jobs with one library. It prints "ready", and exits when its input is closed.</summary>
+/// <summary>A process that runs jobs with one library. It takes commands from its input, and exits when that closes.</summary>
 internal static class Replica
 {
+    public const string Ready = "ready", PauseProbe = "pause", ShutDown = "shut down";
+
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     /// <summary>The peers create their jobs by reflection.</summary>
@@ -19,48 +21,74 @@ internal static class Replica
     public static async Task<int> RunAsync(ReplicaSettings settings)
     {
         _job = new MeasuredJob(settings.ConnectionString);
-        object scheduler = settings.Scheduler.Library switch
+        Controls controls = settings.Scheduler.Library switch
         {
-            Library.Tenure => await StartTenureAsync(settings),
+            Library.Tenure or Library.RunOnSchedule => await StartTenureAsync(settings),
             Library.Quartz => await StartQuartzAsync(settings),
             _ => StartHangfire(settings),
         };
-        Console.WriteLine("ready");
-        await Task.Run(Console.In.ReadToEnd);
-        GC.KeepAlive(scheduler);
-        Processes.Raise(Signal.Kill); // The benchmark has died, and the libraries' threads would keep this process alive.
+        Console.WriteLine(Ready);
+        while (await Task.Factory.StartNew(Console.ReadLine, TaskCreationOptions.LongRunning) is { } command)
+        {
+            await (command == ShutDown ? controls.ShutDownAsync() : controls.PauseProbeAsync());
+            Console.WriteLine(command);
+            if (command == ShutDown) break;
+        }
+
+        Processes.Raise(Signal.Kill); // The libraries' threads would keep this process alive.
         return 0;
     }
 
-    private static async Task<IHost> StartTenureAsync(ReplicaSettings settings)
+    private static async Task<Controls> StartTenureAsync(ReplicaSettings settings)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        foreach (string name in settings.JobNames())
-        {
-            LeaderElectionBuilder election = builder.Services.AddLeaderElection(name).UsePostgres(settings.ConnectionString);
-            if (settings.Scheduler.IsTuned) election.Configure(options => options.LeaseDuration = 2 * Second);
-            if (settings.IdleJobs == 0)
-            {
-                await using var connection = await _job.Database.OpenConnectionAsync();
-                await new SqlFence(name).ProvisionAsync(connection);
-                election.WithSqlFence(_ => _job.Database);
-            }
-
-            if (settings.Cron.Length == 0) election.RunWhileLeader((_, _, lost) => Task.Delay(Timeout.Infinite, lost));
-            else election.RunOnSchedule(settings.Cron, RunOnceAsync, job => job.Attempts = 5);
-        }
-
+        if (settings.Scheduler.Library == Library.Tenure) await AddSetAsync(builder.Services, settings);
+        else await AddElectionsAsync(builder.Services, settings);
         IHost host = builder.Build();
         await host.StartAsync();
-        return host;
-
-        static Task RunOnceAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
-            // Without the token, which would cancel a paused leader's write before the database can refuse it.
-            _job.RunAsync(tick.Time, write => services.GetRequiredService<SqlFence>()
-                .ExecuteOnceAsync(_job.Database, leadership.Token, tick, (connection, _, _) => write(connection), default));
+        return new Controls(
+            () => host.StopAsync(),
+            () => host.Services.GetRequiredService<JobSet>().GetJob(Workload.Probe).PauseAsync());
     }
 
-    private static async Task<IScheduler> StartQuartzAsync(ReplicaSettings settings)
+    private static async Task AddSetAsync(IServiceCollection services, ReplicaSettings settings)
+    {
+        LeaderElectionBuilder jobs = services.AddJobs(
+            "shop", set => set.MaxConcurrentRuns = settings.Workload.Workers ?? set.MaxConcurrentRuns);
+        await ConnectAsync(jobs.ConfigureDefaults(Configure), settings, hasFence: true);
+        foreach ((string name, string cron) in settings.Workload.Jobs()) jobs.Add(name, cron, RunOnceAsync);
+    }
+
+    private static async Task AddElectionsAsync(IServiceCollection services, ReplicaSettings settings)
+    {
+        foreach ((string name, string cron) in settings.Workload.Jobs())
+        {
+            LeaderElectionBuilder election = services.AddLeaderElection(name);
+            await ConnectAsync(election, settings, hasFence: settings.Workload.Count == 1);
+            if (cron.Length == 0) election.RunWhileLeader((_, _, lost) => Task.Delay(Timeout.Infinite, lost));
+            else election.RunOnSchedule(cron, RunOnceAsync, Configure);
+        }
+    }
+
+    private static async Task ConnectAsync(LeaderElectionBuilder election, ReplicaSettings settings, bool hasFence)
+    {
+        election.UsePostgres(settings.ConnectionString);
+        if (settings.Scheduler.IsTuned) election.Configure(options => options.LeaseDuration = 2 * Second);
+        if (!hasFence) return;
+        election.WithSqlFence(_ => _job.Database);
+        if (!settings.IsFirst) return;
+        await using var connection = await _job.Database.OpenConnectionAsync();
+        await new SqlFence(election.Name).ProvisionAsync(connection);
+    }
+
+    private static void Configure(ScheduleOptions job) => job.Attempts = 5;
+
+    /// <summary>It ignores the token, which would cancel a paused leader's write before the database can refuse it.</summary>
+    private static Task RunOnceAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
+        _job.RunAsync(leadership.Token.Scope, tick.Time, write => services.GetRequiredService<SqlFence>()
+            .ExecuteOnceAsync(_job.Database, leadership.Token, tick, (connection, _, _) => write(connection), default));
+
+    private static async Task<Controls> StartQuartzAsync(ReplicaSettings settings)
     {
         bool isTuned = settings.Scheduler.IsTuned;
         IScheduler scheduler = await QuartzSchedulerBuilder.Create(quartz => quartz
@@ -68,26 +96,33 @@ internal static class Replica
             {
                 options.InstanceId = $"{Environment.ProcessId}";
                 if (isTuned) options.IdleWaitTime = Second;
+
+                // Its thread pool has ten workers, but by default it acquires one trigger at a time.
+                if (isTuned && settings.Workload.Workers is { } workers) options.MaxBatchSize = workers;
             })
             .UsePersistentStore(store => store.UsePostgres(settings.ConnectionString).ProvisionSchema().UseClustering(cluster =>
             {
                 if (isTuned) (cluster.CheckinInterval, cluster.CheckinMisfireThreshold) = (Second, Second);
             }))).BuildScheduler();
-        if (!await scheduler.Exists(new JobKey(settings.JobNames().First())))
+        if (settings.IsFirst)
         {
-            await scheduler.ScheduleJobs(settings.JobNames().ToDictionary(
-                name => JobBuilder.Create<QuartzJob>().WithIdentity(name).RequestRecovery().Build(),
-                IReadOnlyCollection<ITrigger> (name) =>
-                    [TriggerBuilder.Create().WithIdentity(name).WithCronSchedule(settings.Cron).Build()]));
+            await scheduler.ScheduleJobs(settings.Workload.Jobs().ToDictionary(
+                job => JobBuilder.Create<QuartzJob>().WithIdentity(job.Name).RequestRecovery().Build(),
+                IReadOnlyCollection<ITrigger> (job) =>
+                    [TriggerBuilder.Create().WithIdentity(job.Name).WithCronSchedule(job.Cron, cron => cron.InTimeZone(TimeZoneInfo.Utc)).Build()]));
         }
 
         await scheduler.Start();
-        return scheduler;
+        return new Controls(
+            async () => await scheduler.Shutdown(waitForJobsToComplete: true),
+            async () => await scheduler.DeleteJob(new JobKey(Workload.Probe)));
     }
 
-    private static BackgroundJobServer StartHangfire(ReplicaSettings settings)
+    private static Controls StartHangfire(ReplicaSettings settings)
     {
         (PostgreSqlStorageOptions options, BackgroundJobServerOptions server) = (new(), new());
+        server.WorkerCount = settings.Workload.Workers ?? server.WorkerCount;
+        server.StopTimeout = 10 * Second;
         if (settings.Scheduler.IsTuned)
         {
             server.SchedulePollingInterval = TimeSpan.FromMilliseconds(50);
@@ -100,18 +135,22 @@ internal static class Replica
         PostgreSqlStorage storage = new(new NpgsqlConnectionFactory(settings.ConnectionString, options), options);
         RecurringJobManager jobs = new(storage);
         RecurringJobOptions eachTick = new() { MisfireHandling = MisfireHandlingMode.Strict };
-        foreach (string name in settings.JobNames()) jobs.AddOrUpdate(name, () => RunHangfireJobAsync(null!), settings.Cron, eachTick);
-        return new BackgroundJobServer(server, storage);
+        foreach ((string name, string cron) in settings.IsFirst ? settings.Workload.Jobs() : [])
+            jobs.AddOrUpdate(name, () => RunHangfireJobAsync(name, null!), cron, eachTick);
+        BackgroundJobServer running = new(server, storage);
+        return new Controls(() => Task.Run(running.Dispose), () => Task.Run(() => jobs.RemoveIfExists(Workload.Probe)));
     }
 
-    public static Task RunHangfireJobAsync(PerformContext context) =>
-        _job.RunUnfencedAsync(DateTimeOffset.FromUnixTimeSeconds(context.GetJobParameter<long>("Time")));
+    public static Task RunHangfireJobAsync(string name, PerformContext context) =>
+        _job.RunUnfencedAsync(name, DateTimeOffset.FromUnixTimeSeconds(context.GetJobParameter<long>("Time")));
+
+    private sealed record Controls(Func<Task> ShutDownAsync, Func<Task> PauseProbeAsync);
 
     [DisallowConcurrentExecution]
     private sealed class QuartzJob : IJob
     {
         public async ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken = default) =>
-            await _job.RunUnfencedAsync(context.Recovering
+            await _job.RunUnfencedAsync(context.JobDetail.Key.Name, context.Recovering
                 ? DateTimeOffset.Parse(context.MergedJobDataMap.GetString(SchedulerConstants.FailedJobOriginalTriggerScheduledFireTime)!)
                 : context.ScheduledFireTimeUtc!.Value);
     }

@@ -1,51 +1,45 @@
 using System.Diagnostics;
-using System.Text.Json;
 using Npgsql;
 
 namespace Tenure.Peers.Jobs;
 
-/// <summary>Replicas of one scheduler with a database of their own. It restarts killed replicas, and resumes paused ones.</summary>
+/// <summary>Replicas of one scheduler with a database of their own.</summary>
 internal sealed class ReplicaGroup(string server, Scheduler scheduler, CancellationToken cancellationToken) : IDisposable
 {
     /// <summary>Three times the tuned schedulers' timeout, so that another replica takes over.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(6);
 
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
     private readonly string _database = $"jobs_{Guid.NewGuid():n}";
-    private readonly List<Process> _processes = [];
-    private readonly List<Task> _supervisors = [];
-    private string _settings = "";
-    private bool _isDisposed;
+    private readonly List<SupervisedReplica> _replicas = [];
+    private Workload _workload = null!;
 
     public Scheduler Scheduler => scheduler;
 
-    public Process FirstProcess => _processes[0];
-
-    /// <summary>The time from the start of the first process until all jobs were stored.</summary>
-    public TimeSpan Startup { get; private set; }
+    public SupervisedReplica First => _replicas[0];
 
     private string ConnectionString => $"{server};Database={_database}";
 
     /// <summary>The replicas start one after the other, because the first creates the tables.</summary>
-    public async Task StartAsync(int replicas, string cron, int idleJobs = 0)
+    public async Task StartAsync(int replicas, Workload workload)
     {
         await QueryAsync(server, $"CREATE DATABASE {_database}", []);
         await QueryAsync($"CREATE EXTENSION pg_stat_statements; {MeasuredJob.Tables}");
-        _settings = JsonSerializer.Serialize(new ReplicaSettings(scheduler, ConnectionString, cron, idleJobs));
-        long began = Stopwatch.GetTimestamp();
+        _workload = workload;
         for (int replica = 0; replica < replicas; replica++) await AddReplicaAsync();
+        if (!scheduler.IsTenure) return;
 
-        // Tenure's host does not wait for its campaigns. A job is stored when it has a leader.
-        if (scheduler.Library == Library.Tenure)
-        {
-            string table = cron.Length == 0 ? "tenure_election" : "tenure_election_record";
-            await ExpectAsync($"SELECT to_regclass('{table}') IS NOT NULL");
-            await ExpectAsync($"SELECT count(*) >= {idleJobs} FROM {table}");
-        }
+        // Tenure's host does not wait until its jobs are stored.
+        bool hasJobs = workload.Crons[0].Length > 0;
+        string table = hasJobs ? "tenure_election_record" : "tenure_election";
+        await ExpectAsync($"SELECT to_regclass('{table}') IS NOT NULL");
+        await ExpectAsync($"SELECT count(*) >= {workload.Jobs().Count()} FROM {table} {(hasJobs ? "WHERE key = 'schedule'" : "")}");
+    }
 
-        Startup = Stopwatch.GetElapsedTime(began);
-        if (idleJobs == 0) await ExpectAsync("SELECT count(*) > 0 FROM effects");
+    public async Task ExpectAsync(string query)
+    {
+        if (!await WaitUntilAsync(StartTimeout, query)) throw new TimeoutException($"{scheduler} did not reach: {query}");
     }
 
     /// <summary>Starts a second replica of Tenure, and waits until it has tried to take each election.</summary>
@@ -64,7 +58,7 @@ internal sealed class ReplicaGroup(string server, Scheduler scheduler, Cancellat
     /// <summary>Returns the rows of a query, with NaN for NULL. It fails if a replica has exited by itself.</summary>
     public async Task<List<double[]>> QueryAsync(string query, params object[] values)
     {
-        if (_supervisors.Find(supervisor => supervisor.IsFaulted) is { } failed) await failed;
+        if (_replicas.Find(replica => replica.Supervision.IsFaulted) is { } failed) await failed.Supervision;
         return await QueryAsync(ConnectionString, query, values);
     }
 
@@ -74,31 +68,26 @@ internal sealed class ReplicaGroup(string server, Scheduler scheduler, Cancellat
         for (long began = Stopwatch.GetTimestamp(); await QueryAsync(query, values) is not [[1]];)
         {
             if (Stopwatch.GetElapsedTime(began) > timeout) return false;
-            await Task.Delay(TimeSpan.FromMilliseconds(500), cancellationToken);
+            await Task.Delay(TimeSpan.FromMilliseconds(250), cancellationToken);
         }
 
         return true;
     }
 
-    public void Dispose()
+    public void Dispose() => _replicas.ForEach(replica => replica.Dispose());
+
+    private Task AddReplicaAsync()
     {
-        lock (_processes)
-        {
-            _isDisposed = true;
-            foreach (Process process in _processes) process.Kill();
-        }
+        string pooled = $"{ConnectionString};Maximum Pool Size={_workload.PoolSize}";
+        ReplicaSettings settings = new(scheduler, pooled, _workload, IsFirst: _replicas.Count == 0);
+        _replicas.Add(new SupervisedReplica(settings, cancellationToken) { DeploymentDue = first => _ = DeployAsync(first) });
+        return _replicas[^1].StartAsync();
     }
 
-    private async Task AddReplicaAsync()
+    /// <summary>Replaces all replicas in turn. The next query reports one that fails.</summary>
+    private async Task DeployAsync(SupervisedReplica first)
     {
-        TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _supervisors.Add(SuperviseAsync(_settings, ready));
-        await await Task.WhenAny(ready.Task, _supervisors[^1]).WaitAsync(StartTimeout, cancellationToken);
-    }
-
-    private async Task ExpectAsync(string query)
-    {
-        if (!await WaitUntilAsync(StartTimeout, query)) throw new TimeoutException($"{scheduler} did not start: {query}");
+        foreach (SupervisedReplica replica in _replicas.OrderBy(replica => replica != first)) await replica.ReplaceAsync();
     }
 
     private async Task<List<double[]>> QueryAsync(string connectionString, string query, object[] values)
@@ -117,32 +106,5 @@ internal sealed class ReplicaGroup(string server, Scheduler scheduler, Cancellat
         }
 
         return rows;
-    }
-
-    private async Task SuperviseAsync(string settings, TaskCompletionSource ready)
-    {
-        while (Start(settings) is { } process)
-        {
-            string? last = null;
-            while (await process.StandardOutput.ReadLineAsync(cancellationToken) is { } line)
-            {
-                if ((last = line) == "ready") ready.TrySetResult();
-                if (line != nameof(Signal.Stop)) continue;
-                await Task.Delay(Pause, cancellationToken);
-                Processes.Send(process.Id, Signal.Continue);
-            }
-
-            if (last != nameof(Signal.Kill) && !_isDisposed) throw new InvalidOperationException($"A replica of {scheduler} has exited.");
-        }
-    }
-
-    private Process? Start(string settings)
-    {
-        lock (_processes)
-        {
-            if (_isDisposed) return null;
-            _processes.Add(Processes.Start("dotnet", [typeof(Replica).Assembly.Location, "replica", settings]));
-            return _processes[^1];
-        }
     }
 }

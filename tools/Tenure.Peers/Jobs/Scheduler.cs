@@ -2,24 +2,53 @@ namespace Tenure.Peers.Jobs;
 
 internal enum Library
 {
+    /// <summary>A job set.</summary>
     Tenure,
     Quartz,
+
+    /// <summary>Tenure with an election for each job, which is held all the time.</summary>
+    RunOnSchedule,
     Hangfire,
 }
 
 /// <summary>One row of a table: a library with its default timeouts, or with short ones.</summary>
 internal sealed record Scheduler(Library Library, bool IsTuned)
 {
-    public static IReadOnlyList<Scheduler> All { get; } =
-        [.. Enum.GetValues<Library>().SelectMany(library => new Scheduler[] { new(library, false), new(library, true) })];
+    public bool IsTenure => Library is Library.Tenure or Library.RunOnSchedule;
 
-    public override string ToString() => $"{(Library == Library.Quartz ? "Quartz.NET" : Library)}, {(IsTuned ? "tuned" : "defaults")}";
+    private string Name => Library switch
+    {
+        Library.Quartz => "Quartz.NET",
+        Library.RunOnSchedule => "Tenure's `RunOnSchedule`",
+        _ => $"{Library}",
+    };
+
+    public override string ToString() => $"{Name}, {(IsTuned ? "tuned" : "defaults")}";
+}
+
+/// <summary>The jobs of a group of replicas.</summary>
+/// <param name="Crons">The jobs get them in turn. Each has six fields, in a spelling that all libraries accept, or is
+/// empty for an election without a job.</param>
+internal sealed record Workload(int Count, params string[] Crons)
+{
+    public const string EachSecond = "* * * * * ?";
+    public const string Probe = "probe";
+
+    /// <summary>Whether one more job, which is added last, ticks every second until the benchmark pauses it.</summary>
+    public bool HasProbe { get; init; }
+
+    /// <summary>The concurrent runs of one replica; null for the library's default.</summary>
+    public int? Workers { get; init; }
+
+    public int PoolSize { get; init; } = 100;
+
+    public IEnumerable<(string Name, string Cron)> Jobs()
+    {
+        for (int number = 0; number < Count; number++) yield return ($"job-{number}", Crons[number % Crons.Length]);
+        if (HasProbe) yield return (Probe, EachSecond);
+    }
 }
 
 /// <summary>What a replica is started with.</summary>
-/// <param name="Cron">Six fields, in a spelling that all libraries accept; empty for elections without a job.</param>
-/// <param name="IdleJobs">How many jobs to add that never run; 0 for one job that runs.</param>
-internal sealed record ReplicaSettings(Scheduler Scheduler, string ConnectionString, string Cron, int IdleJobs = 0)
-{
-    public IEnumerable<string> JobNames() => Enumerable.Range(0, Math.Max(1, IdleJobs)).Select(number => $"job-{number}");
-}
+/// <param name="IsFirst">Whether it must create the fence, or store a peer's jobs.</param>
+internal sealed record ReplicaSettings(Scheduler Scheduler, string ConnectionString, Workload Workload, bool IsFirst);
