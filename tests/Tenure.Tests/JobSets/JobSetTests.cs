@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Tenure.Tests.Hosting;
 using static Tenure.Tests.JobSets.SetReplicas;
 
 namespace Tenure.Tests.JobSets;

@@ -1,0 +1,21 @@
+using Microsoft.Extensions.Hosting;
+using Tenure.Jobs;
+
+namespace Tenure.Tests.JobSets;
+
+public sealed class JobCatalogTests
+{
+    [Fact]
+    public async Task Names_that_replicas_add_together_fill_several_pages()
+    {
+        await using SetReplicas replicas = new();
+        IHost host = await replicas.StartAsync("a", _ => { });
+        JobCatalog catalog = new(host.Services.Election("shop"));
+        string[] names = [.. Enumerable.Range(0, 1000).Select(number => $"{number}".PadRight(200, 'ü'))];
+
+        await Task.WhenAll(Task.Run(() => catalog.AddAsync(names[..700], default)), catalog.AddAsync(names[300..], default));
+        await catalog.RemoveAsync(names[200..800], default);
+
+        (await catalog.ReadNamesAsync(default)).ShouldBe([.. names[..200], .. names[800..]], ignoreOrder: true);
+    }
+}
