@@ -1,11 +1,12 @@
 using Azure;
 using Azure.Storage.Blobs;
 using Azure.Storage.Blobs.Models;
+using Azure.Storage.Blobs.Specialized;
 
 namespace Tenure;
 
 /// <summary>A blob in Azure Blob Storage. It holds an election or a <see cref="FencedObject"/>.</summary>
-public sealed class VersionedBlob : IVersionedObject
+public sealed class VersionedBlob : IVersionedObject, IListableStore
 {
     private readonly BlobClient _blob;
 
@@ -31,6 +32,16 @@ public sealed class VersionedBlob : IVersionedObject
         {
             return null;
         }
+    }
+
+    async Task<IReadOnlyList<string?>> IListableStore.ListNamesAsync(string ending, CancellationToken cancellationToken)
+    {
+        AsyncPageable<BlobHierarchyItem> items = _blob.GetParentBlobContainerClient().GetBlobsByHierarchyAsync(
+            BlobTraits.None, BlobStates.None, delimiter: "/", ObjectKey.PrefixOf(_blob.Name), cancellationToken);
+        List<string?> names = [];
+        await foreach (Page<BlobHierarchyItem> page in items.AsPages().ConfigureAwait(false))
+            names.AddRange(ObjectKey.NamesOf(page.Values.Where(item => item.IsBlob).Select(item => item.Blob.Name), ending));
+        return names;
     }
 
     /// <inheritdoc/>

@@ -32,6 +32,20 @@ internal static partial class ObjectKey
         return $"{prefix}{readable}!{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))}";
     }
 
+    /// <summary>Returns the prefix of a key. A name has no slash there.</summary>
+    public static string PrefixOf(string key) => key[..(key.LastIndexOf('/') + 1)];
+
+    /// <summary>Turns the keys of one prefix into the result of <see cref="IListableStore.ListNamesAsync"/>.</summary>
+    public static IEnumerable<string?> NamesOf(IEnumerable<string> keys, string ending)
+    {
+        foreach (string key in keys)
+        {
+            string[] parts = key[PrefixOf(key).Length..].Split('!');
+            bool mayMatch = parts[0].Length == MaxReadableLength || parts[0].EndsWith(ending, StringComparison.Ordinal);
+            if (mayMatch) yield return parts is [var plain] ? plain : null;
+        }
+    }
+
     [GeneratedRegex(@"[^A-Za-z0-9._-]|\.\z")]
     private static partial Regex Unsafe();
 

@@ -10,7 +10,7 @@ namespace Tenure.Kubernetes;
 /// is not in the election's Lease, where its writes would collide with renewals.
 /// </summary>
 /// <param name="election">The election's Lease.</param>
-internal sealed class KubernetesRecord(Leases election, string key) : IVersionedObject
+internal sealed class KubernetesRecord(Leases election, string key) : IListableRecord
 {
     private const string Annotation = "tenure/record";
 
@@ -43,6 +43,15 @@ internal sealed class KubernetesRecord(Leases election, string key) : IVersioned
             if (received == LeaseEvent.Begun) lease = await _leases.GetAsync(cancellationToken);
             if (lease?.ResourceVersion != version) return;
         }
+    }
+
+    public async Task<IReadOnlyList<string?>> ListElectionsAsync(CancellationToken cancellationToken)
+    {
+        string ending = $".tenure-record.{key}";
+        return [.. (await _leases.ListNamesAsync(cancellationToken))
+            .Where(name => name.EndsWith(ending, StringComparison.Ordinal))
+            .Select(name => name[..^ending.Length])
+            .Select(name => ObjectNames.Digest().IsMatch(name) ? null : name)];
     }
 
     /// <summary>The name is readable if Kubernetes allows it, because a Role may have to list it.</summary>

@@ -33,6 +33,25 @@ internal sealed class Leases(ApiClient client, string leaseNamespace, string nam
     public Task<LeaseObject?> GetAsync(CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, Path, body: null, IsMissing, cancellationToken);
 
+    /// <summary>Returns the names of all Leases of the namespace.</summary>
+    public async Task<List<string>> ListNamesAsync(CancellationToken cancellationToken)
+    {
+        string what = $"LIST leases in the namespace \"{leaseNamespace}\", which needs the permission list";
+        List<string> names = [];
+        string next = "";
+        do
+        {
+            string path = $"{_all}?limit=200&continue={Uri.EscapeDataString(next)}";
+            JsonObject page = await client.RequestAsync(HttpMethod.Get, path, null, what, kind, cancellationToken);
+            names.AddRange((page["items"] as JsonArray ?? []).Select(lease => Metadata(lease, "name")));
+            next = Metadata(page, "continue");
+        }
+        while (next != "");
+        return names;
+
+        static string Metadata(JsonNode? json, string field) => $"{((json as JsonObject)?["metadata"] as JsonObject)?[field]}";
+    }
+
     /// <summary>Creates the Lease. Returns null if it already exists.</summary>
     public Task<LeaseObject?> CreateAsync(LeaseObject lease, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Post, _all, lease, error => error.Code == HttpStatusCode.Conflict, cancellationToken);

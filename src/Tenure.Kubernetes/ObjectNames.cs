@@ -41,6 +41,10 @@ internal static partial class ObjectNames
             : $"'{name}' cannot name a namespace: use 1 to {LongestLabel} lower-case letters, digits and '-', with a "
                 + "letter or digit at both ends";
 
+    /// <summary>The end of the Lease of an election whose own name Kubernetes does not allow.</summary>
+    [GeneratedRegex(@"tenure-[0-9a-f]{32}\z")]
+    public static partial Regex Digest();
+
     [GeneratedRegex(@"\A[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\z")]
     private static partial Regex Subdomain();
 

@@ -6,7 +6,7 @@ namespace Tenure.Postgres;
 
 /// <summary>A record in one row. The first write creates the table, so elections alone do not need it.</summary>
 internal sealed class PostgresRecord(ElectionClient client, PostgresOptions options, string election, string key)
-    : IPollingRecord
+    : IPollingRecord, IListableRecord
 {
     private static readonly Statement FindTable =
         new("SELECT to_regclass($1) IS NOT NULL", StatementKind.Single) { SharesResult = true };
@@ -72,13 +72,22 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
         while ((await ReadAsync(table => table.ReadVersion, cancellationToken))?.Version == version);
     }
 
+    public async Task<IReadOnlyList<string?>> ListElectionsAsync(CancellationToken cancellationToken) =>
+        await QueryAsync(table => table.List, [key], row => row.GetFieldValue<string[]>(0), cancellationToken) ?? [];
+
     private static bool IsLarge(VersionedContent? found) => found?.Content.Length > RecordTable.MaxSmallContent;
 
     private static string VersionOf(NpgsqlDataReader row) => RecordVersion.Of(row.GetInt64(0));
 
     private static VersionedContent ContentOf(NpgsqlDataReader row) => new(row.GetFieldValue<byte[]>(2), RecordVersion.Of(row.GetInt64(1)));
 
-    private async Task<VersionedContent?> ReadAsync(Func<RecordTable, Statement> read, CancellationToken cancellationToken)
+    private async Task<VersionedContent?> ReadAsync(Func<RecordTable, Statement> read, CancellationToken cancellationToken) =>
+        await QueryAsync(read, [election, key], ContentOf, cancellationToken) is { Version: not "0" } found ? found : null;
+
+    /// <summary>Returns null if the table does not exist yet.</summary>
+    private async Task<T?> QueryAsync<T>(
+        Func<RecordTable, Statement> read, string[] values, Func<NpgsqlDataReader, T> parse, CancellationToken cancellationToken)
+        where T : class
     {
         RecordTable table = await LocateAsync(cancellationToken);
         // Each leader looks for a group's record. A missing table must not fill the server's log with errors.
@@ -89,11 +98,10 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
             table.WasFound = true;
         }
 
-        Request request = client.NewRequest(read(table), [election, key], ContentOf, cancellationToken);
+        Request request = client.NewRequest(read(table), values, parse, cancellationToken);
         try
         {
-            var found = (VersionedContent?)await client.ExecuteAsync(table, request);
-            return found?.Version == "0" ? null : found;
+            return (T?)await client.ExecuteAsync(table, request);
         }
         catch (LeaderElectionException exception) when (client.IsCreatedOnDemand(exception))
         {

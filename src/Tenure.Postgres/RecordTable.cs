@@ -1,7 +1,7 @@
 namespace Tenure.Postgres;
 
 /// <summary>
-/// The table of records, beside the table of elections. The parameters of all statements begin with the election and
+/// The table of records, beside the table of elections. The parameters for one record begin with the election and
 /// the key. Large contents are not read in batches, because they would keep a connection from its renewals.
 /// </summary>
 internal sealed class RecordTable(ElectionTable elections)
@@ -43,6 +43,9 @@ internal sealed class RecordTable(ElectionTable elections)
     public Statement Read => field ??= Select("content", "(SELECT $1, $2, 1)", StatementKind.Single);
 
     public Statement ReadVersion => field ??= Select("''::bytea", Batch, StatementKind.Read);
+
+    /// <summary>Returns one array of the elections that have a record. Its only parameter is the key.</summary>
+    public Statement List => new($"SELECT array(SELECT election FROM {QuotedName} WHERE key = $1)", StatementKind.Single);
 
     /// <summary>The further parameters are the content in Base64, and the channel.</summary>
     public Statement Insert => field ??= Write($"""

@@ -69,7 +69,7 @@ public sealed class RedisElectionOptions : RecordElectionOptions, IServiceOption
 
     /// <summary>Opens the record with a given name. The options are valid.</summary>
     internal RedisRecord Open(RedisConnection connection, string name, bool ownsConnection = false) =>
-        new(connection, Database ?? -1, KeyPrefix + name, WaitIfMissing, ownsConnection);
+        new(connection, Database ?? -1, KeyPrefix + name, WaitIfMissing, ownsConnection) { Prefix = KeyPrefix };
 
     private IEnumerable<string> ConnectionProblems()
     {

@@ -7,7 +7,7 @@ namespace Tenure.Redis;
 /// write publishes its version on the channel that has the key's name.
 /// </summary>
 internal sealed class RedisRecord(RedisConnection connection, int database, string key, bool waitsIfMissing, bool ownsConnection)
-    : IVersionedObject, IDisposable
+    : IVersionedObject, IListableStore, IDisposable
 {
     private const string Load = """
         local stored = redis.pcall('HMGET', KEYS[1], 'version', 'content')
@@ -29,6 +29,9 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
     private readonly RedisSubscription _changes = new(connection, RedisChannel.Literal(key));
 
     public string Name => key;
+
+    /// <summary>The part of the key before the record's name.</summary>
+    public required string Prefix { get; init; }
 
     public async Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken)
     {
@@ -55,6 +58,37 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
     public async Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
         new ServerSettings((string)(await RunAsync(ServerSettings.Script, [], cancellationToken).ConfigureAwait(false))!)
             .Check(waitsIfMissing);
+
+    /// <summary>Scans each primary, because a cluster spreads the keys over them.</summary>
+    public async Task<IReadOnlyList<string?>> ListNamesAsync(string ending, CancellationToken cancellationToken)
+    {
+        IConnectionMultiplexer redis = await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        string pattern = $"{Escape(Prefix)}*{Escape(ending)}";
+        IServer[] primaries = [.. redis.GetServers().Where(IsPrimary)];
+        if (primaries is []) throw new IOException("no primary is connected");
+        List<string> names = [];
+        foreach (IServer server in primaries)
+        {
+            IAsyncEnumerable<RedisKey> keys = server.KeysAsync(database, pattern, pageSize: 1000);
+            await foreach (RedisKey found in keys.WithCancellation(cancellationToken).ConfigureAwait(false))
+            {
+                // The client shows a key that is not UTF-8 in hexadecimal.
+                if (found.ToString().StartsWith(Prefix, StringComparison.Ordinal)) names.Add(found.ToString()[Prefix.Length..]);
+            }
+        }
+
+        return names;
+
+        // A shard that is down must fail the listing. A former primary that is down must not.
+        static bool IsPrimary(IServer server) => !server.IsReplica && server.ServerType switch
+        {
+            ServerType.Cluster => server.IsConnected || server.ClusterConfiguration?[server.EndPoint] is { Slots.Count: > 0 },
+            ServerType.Sentinel => false,
+            _ => server.IsConnected,
+        };
+
+        static string Escape(string text) => string.Concat(text.Select(c => @"\*?[".Contains(c) ? $@"\{c}" : $"{c}"));
+    }
 
     public bool IsTransient(Exception exception) => !RedisErrors.IsPermanent(exception);
 

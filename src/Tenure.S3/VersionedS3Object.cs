@@ -7,7 +7,7 @@ namespace Tenure;
 /// An object in Amazon S3, or in another store with the same API that checks <c>If-Match</c> when it writes. It holds
 /// an election or a <see cref="FencedObject"/>.
 /// </summary>
-public sealed class VersionedS3Object : IVersionedObject
+public sealed class VersionedS3Object : IVersionedObject, IListableStore
 {
     private readonly IAmazonS3 _client;
     private readonly string _bucket;
@@ -81,6 +81,20 @@ public sealed class VersionedS3Object : IVersionedObject
         || (int)rejected.StatusCode is not (301 or 400 or 401 or 403 or 404 or 405 or 501)
         || rejected.ErrorCode is "RequestTimeout" or "IncompleteBody" or "BadDigest" or "RequestTimeTooSkewed"
             or "ExpiredToken" or "TokenRefreshRequired" or "ThrottlingException" or "KMS.ThrottlingException";
+
+    async Task<IReadOnlyList<string?>> IListableStore.ListNamesAsync(string ending, CancellationToken cancellationToken)
+    {
+        ListObjectsV2Request request = new() { BucketName = _bucket, Prefix = ObjectKey.PrefixOf(_key), Delimiter = "/" };
+        List<string?> names = [];
+        do
+        {
+            ListObjectsV2Response page = await _client.ListObjectsV2Async(request, cancellationToken).ConfigureAwait(false);
+            names.AddRange(ObjectKey.NamesOf(page.S3Objects?.Select(found => found.Key) ?? [], ending));
+            request.ContinuationToken = page.NextContinuationToken;
+        }
+        while (!string.IsNullOrEmpty(request.ContinuationToken));
+        return names;
+    }
 
     /// <summary>
     /// S3 responds with 412 to another version, 404 to a deleted object, and 409 while somebody else writes or deletes it.

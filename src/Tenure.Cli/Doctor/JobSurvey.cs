@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Tenure.Cli.Clients;
 using Tenure.Etcd;
 using Tenure.Protocols.Schedules;
@@ -27,33 +26,31 @@ internal sealed class JobSurvey(MemberClient member, long now)
     /// <param name="compacted">The revision up to which the member has compacted its history; null if it does not say.</param>
     public async Task<JobSnapshot> ReadAsync(long? compacted, CancellationToken cancellationToken)
     {
-        RangeResponse records = await member.RangeAsync(
-            new RangeRequest
-            {
-                Key = ByteString.CopyFromUtf8(RecordKey.Prefix),
-                RangeEnd = ByteString.CopyFromUtf8(RecordKey.Prefix[..^1] + (char)(RecordKey.Prefix[^1] + 1)),
-                Limit = KeySurvey.MaxKeys,
-                KeysOnly = true,
-                Serializable = true,
-            },
-            cancellationToken);
-        KeyValue[] keys = [.. records.Kvs.Where(key => NameOf(key) is not null).OrderByDescending(key => key.ModRevision)];
+        KeyValue[] keys = await EtcdRecord.ListKeysAsync(ReadPageAsync, ScheduleFormat.Key)
+            .Take(KeySurvey.MaxKeys).OrderByDescending(key => key.ModRevision).ToArrayAsync(cancellationToken);
         List<(KeyValue Record, FoundJob Job)> found = [];
         foreach (KeyValue[] batch in keys.Take(MaxJobs).Chunk(JobsPerRequest))
         {
             TxnRequest read = new() { Success = { batch.Select(key => new RequestOp { RequestRange = Single(key) }) } };
             TxnResponse response = await member.CallAsync(EtcdMethods.Txn, read, TxnResponse.Parser, cancellationToken);
-            found.AddRange(response.Responses.SelectMany(each => each.ResponseRange.Kvs).Select(record => (record, Estimate(record))));
+            found.AddRange(response.Responses.SelectMany(each => each.ResponseRange.Kvs)
+                .Where(IsJob).Select(record => (record, Estimate(record))));
         }
 
         found.Sort((first, second) => second.Job.BytesPerDay.CompareTo(first.Job.BytesPerDay));
         double? keptDays = compacted > 0 && found is [(var busiest, { WritesPerDay: > 0 } job), ..]
             ? await CountVersionsAsync(busiest, compacted.Value, cancellationToken) / job.WritesPerDay
             : null;
-        return new JobSnapshot([.. found.Select(each => each.Job)], IsPartial: records.More || keys.Length > MaxJobs, keptDays);
+        return new JobSnapshot([.. found.Select(each => each.Job)], IsPartial: keys.Length > MaxJobs, keptDays);
+
+        Task<RangeResponse> ReadPageAsync(RangeRequest page) =>
+            member.RangeAsync(new RangeRequest(page) { Serializable = true }, cancellationToken);
     }
 
     private static string? NameOf(KeyValue record) => RecordKey.ElectionOf(record.Key.Span, ScheduleFormat.Key);
+
+    private static bool IsJob(KeyValue record) =>
+        ScheduleFormat.ReadStored(record.Value.Span) is null or { AliasOf: null, IsRemoved: false };
 
     private static RangeRequest Single(KeyValue record) => new() { Key = record.Key, Serializable = true };
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
 using Tenure.Cli.Backends;
+using Tenure.Cli.Schedules;
 using Tenure.Groups;
 
 namespace Tenure.Cli.Leader;
@@ -57,7 +58,8 @@ internal static class LeaderCommand
 
         // The claim of a group can outlast its last member.
         if (leader is not null && NameClaim.IsGroup(leader)) leader = null;
-        Report.Line(json, Describe(name, leader, service.Place(parsed)), Values(name, leader));
+        string? vacancy = leader is null && !json ? await ScheduleCommand.ExplainVacancyAsync(election, cancellationToken) : null;
+        Report.Line(json, vacancy ?? Describe(name, leader, service.Place(parsed)), Values(name, leader));
         return leader is null ? ExitCode.Failed : ExitCode.Done;
     }
 

@@ -34,9 +34,15 @@ internal sealed class LeaderCommandRun(Leadership leadership, GuardedCommand com
     }
 
     /// <summary>Runs one tick of a job. Afterwards, nothing of the command is left.</summary>
-    /// <param name="cancellationToken">Ends the command, at a loss or after the drain timeout.</param>
-    public Task<GuardVerdict> RunTickAsync(Tick tick, CancellationToken cancellationToken) =>
-        RunAsync([$"TENURE_TICK={Tick.Format(tick.Time)}", $"TENURE_ATTEMPT={tick.Attempt}"], () => WaitAsync(End, cancellationToken));
+    /// <param name="cancellationToken">Ends the command, at a loss, a timeout or an operator's request.</param>
+    public Task<GuardVerdict> RunTickAsync(Tick tick, CancellationToken cancellationToken) => RunAsync(
+        [
+            $"TENURE_TICK={Tick.Format(tick.Time)}",
+            $"TENURE_ATTEMPT={tick.Attempt}",
+            $"TENURE_MANUAL={(tick.IsManual ? 1 : 0)}",
+            $"TENURE_RERUN={(tick.IsRerun ? 1 : 0)}",
+        ],
+        () => WaitAsync(End, cancellationToken));
 
     /// <summary>Runs the command for one partition. Afterwards, nothing of the command is left.</summary>
     /// <param name="cancellationToken">Terminates the command. It is killed after the drain timeout, and at once after a loss.</param>

@@ -38,6 +38,8 @@ internal static class RunCommand
         It runs until it is stopped, also after a failed run or a lost leadership. The command also gets these variables:
           TENURE_TICK      the planned instant, such as 2027-01-31T01:30:00Z
           TENURE_ATTEMPT   the number of the attempt, from 1
+          TENURE_MANUAL    1 if an operator has requested the run, and otherwise 0
+          TENURE_RERUN     1 if it repeats a past tick at an operator's request, and otherwise 0
         After Ctrl-C or SIGTERM no tick starts, and the present run may finish within --drain-timeout. A second signal
         terminates the run, and a third one kills it. `tenure schedule` shows and controls the job.
 

@@ -14,13 +14,13 @@ internal static class ScheduleFlags
     public static readonly Option<string> Expression = new("--schedule")
     {
         Description = "Run the command at each tick of this schedule, until stopped: a cron expression in quotes, such as "
-            + "'30 2 * * *', with optional seconds first; a name such as @daily; or an interval such as '@every 90s'.",
+            + "'30 2 * * *', with optional seconds first; a name such as @daily or @never; or an interval such as '@every 90s'.",
         HelpName = "EXPRESSION",
     };
 
     private static readonly Option<string> Zone = new("--time-zone")
     {
-        Description = "The time zone of the cron expression, such as Europe/Berlin.",
+        Description = "The time zone of the schedule, such as Europe/Berlin.",
         HelpName = "ZONE",
         DefaultValueFactory = _ => Defaults.TimeZone,
     };
@@ -51,6 +51,34 @@ internal static class ScheduleFlags
         (int)Defaults.RetryDelay.TotalSeconds,
         "seconds");
 
+    private static readonly Option<bool> RetryUntilNextTick = new("--retry-until-next-tick")
+    {
+        Description = "Give a failed tick no further attempt once the next tick is due.",
+    };
+
+    private static readonly Option<int> Timeout = CommonOptions.Number(
+        "--timeout",
+        "How long a run may take; 0 for no limit. Then it gets SIGTERM and later SIGKILL, and has failed.",
+        0,
+        (int)TimeSpan.FromDays(30).TotalSeconds,
+        0,
+        "seconds");
+
+    private static readonly Option<bool> SkipWhileRunning = new("--skip-while-running")
+    {
+        Description = "Skip a tick that comes during a run. By default it waits for the end of the run.",
+    };
+
+    private static readonly Option<int> Jitter = CommonOptions.Number(
+        "--jitter", "The longest random delay of a tick's start.", 0, CommonOptions.MaxSeconds, 0, "seconds");
+
+    private static readonly Option<int> HistoryLength = CommonOptions.Number(
+        "--history-length",
+        "How many runs `tenure schedule --history` shows.",
+        Defaults.HistoryLength,
+        ScheduleOptions.MaxHistory,
+        Defaults.HistoryLength);
+
     private static readonly Option<int> DrainTimeout = CommonOptions.Number(
         "--drain-timeout",
         "How long a run may continue after a signal to stop, after a preferred candidate has arrived, or when its partition moves.",
@@ -61,7 +89,8 @@ internal static class ScheduleFlags
 
     public static void AddTo(Command command)
     {
-        Option[] dependent = [Zone, Missed, Attempts, RetryDelay, FormerName, Disabled, DrainTimeout];
+        Option[] dependent =
+            [Zone, Missed, Attempts, RetryDelay, RetryUntilNextTick, Timeout, SkipWhileRunning, Jitter, HistoryLength, FormerName, Disabled, DrainTimeout];
         foreach (Option option in dependent.Prepend(Expression)) command.Add(option);
         command.Validators.Add(result =>
         {
@@ -90,6 +119,11 @@ internal static class ScheduleFlags
         Missed = Enum.Parse<MissedTicks>(parsed.GetValue(Missed)!, ignoreCase: true),
         Attempts = parsed.GetValue(Attempts),
         RetryDelay = TimeSpan.FromSeconds(parsed.GetValue(RetryDelay)),
+        RetryUntilNextTick = parsed.GetValue(RetryUntilNextTick),
+        Timeout = parsed.GetValue(Timeout) is > 0 and var seconds ? TimeSpan.FromSeconds(seconds) : null,
+        SkipWhileRunning = parsed.GetValue(SkipWhileRunning),
+        Jitter = TimeSpan.FromSeconds(parsed.GetValue(Jitter)),
+        HistoryLength = parsed.GetValue(HistoryLength),
     };
 
     public static TimeSpan DrainTimeoutOf(ParseResult parsed) => TimeSpan.FromSeconds(parsed.GetValue(DrainTimeout));

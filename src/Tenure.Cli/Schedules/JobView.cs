@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Tenure.Cli.Output;
 using Tenure.Jobs;
@@ -8,9 +9,14 @@ namespace Tenure.Cli.Schedules;
 
 /// <summary>What <c>tenure schedule</c> shows of a job, as lines or as JSON.</summary>
 /// <param name="Now">By the clock of this machine.</param>
-internal sealed record JobView(string Job, JobStatus Status, LeaderInfo? Leader, DateTimeOffset Now)
+internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOffset Now)
 {
     private const int TicksShown = 5;
+
+    /// <summary>The runs to show, the newest first.</summary>
+    public IReadOnlyList<JobRun> Runs { get; init; } = Status.Runs;
+
+    public string? Set => Status.State.Set;
 
     /// <summary>No new tick starts at or before this instant.</summary>
     public DateTimeOffset Cursor => DateTimeOffset.FromUnixTimeMilliseconds(Status.State.Cursor);
@@ -22,36 +28,68 @@ internal sealed record JobView(string Job, JobStatus Status, LeaderInfo? Leader,
 
     private bool IsOverdue => Condition.IsOverdue(Now.ToUnixTimeMilliseconds());
 
+    private RivalState? Rival => ScheduleConflict.RivalOf(Status.State, Now.ToUnixTimeMilliseconds());
+
     public IEnumerable<string> Lines()
     {
-        IEnumerable<string> lines = TextTable.Of(
-        [
-            ["job", Job],
-            ["schedule", $"{Status.Expression} in {Status.TimeZone}"],
-            ["leader", Leader is null ? "nobody, so no tick starts" : $"'{Leader.CandidateId}' with token {Leader.TokenNumber}"],
-            .. States().Select(state => (string[])["state", state]),
-            ["skipped", Status.SkippedTicks == 1 ? "1 tick" : $"{Status.SkippedTicks} ticks"],
-        ]);
-        if (!Status.IsPaused) lines = [.. lines, "", .. TextTable.Of(TickRows())];
+        List<string> lines = [.. TextTable.Of([.. Facts()])];
+        if (Status.NextTick is not null) lines.AddRange(["", .. TextTable.Of(TickRows())]);
+        if (Status.Skips.Count > 0)
+            lines.AddRange(["", .. TextTable.Of([["LAST SKIPS", "UNTIL", "TICKS", "REASON"], .. Status.Skips.Select(SkipRow)])]);
         string[] head = ["LAST RUNS", "ATTEMPT", "STARTED", "DURATION", "CANDIDATE", "RESULT"];
-        return [.. lines, "", .. Status.Runs.Count == 0 ? ["no runs yet"] : TextTable.Of([head, .. Status.Runs.Select(RunRow)])];
+        return [.. lines, "", .. Runs.Count == 0 ? ["no runs yet"] : TextTable.Of([head, .. Runs.Select(RunRow)])];
     }
 
-    public JsonObject Values() => new()
+    /// <summary>The job's line in a list. It does not need the leader.</summary>
+    public string[] Row() =>
+    [
+        Status.Name,
+        Set ?? "-",
+        Status.TimeZone == Timetable.Utc ? Status.Expression : $"{Status.Expression} in {Status.TimeZone}",
+        Status.IsPaused ? "paused" : Format(Status.NextTick) ?? "-",
+        .. Runs is [var last, ..] ? (string[])[Tick.Format(last.Tick.Time), NameOf(last.Result)] : ["-", "-"],
+        string.Join(", ", Problems().DefaultIfEmpty("-")),
+    ];
+
+    /// <summary>The job's object in a list. It does not need the leader.</summary>
+    public JsonObject Summary() => new()
     {
-        ["job"] = Job,
+        ["job"] = Status.Name,
+        ["election"] = Status.Election,
+        ["set"] = Set,
         ["expression"] = Status.Expression,
         ["timeZone"] = Status.TimeZone,
-        ["leader"] = Leader?.CandidateId,
-        ["token"] = Leader?.TokenNumber,
         ["paused"] = Status.IsPaused,
-        ["overdue"] = IsOverdue,
-        ["failing"] = Condition.IsFailing,
-        ["runRequested"] = Status.IsRunRequested,
-        ["skippedTicks"] = Status.SkippedTicks,
-        ["nextAttempt"] = Status.NextAttempt is { } retry ? Tick.Format(retry) : null,
-        ["nextTicks"] = new JsonArray([.. NextTicks().Select(tick => (JsonNode)Tick.Format(tick))]),
-        ["runs"] = new JsonArray([.. Status.Runs.Select(Values)]),
+        ["problems"] = new JsonArray([.. Problems()]),
+        ["nextTick"] = Format(Status.NextTick),
+        ["lastRun"] = Runs is [var last, ..] ? Values(last) : null,
+    };
+
+    public JsonObject Values()
+    {
+        JsonObject values = Summary();
+        values["leader"] = Leader?.CandidateId;
+        values["token"] = Leader?.TokenNumber;
+        values["overdue"] = IsOverdue;
+        values["failing"] = Condition.IsFailing;
+        values["runRequested"] = Status.IsRunRequested;
+        values["skippedTicks"] = Status.SkippedTicks;
+        values["skippedByReason"] = new JsonObject(
+            Status.SkippedByReason.Select(count => KeyValuePair.Create(NameOf(count.Key), (JsonNode?)count.Value)));
+        values["skips"] = new JsonArray([.. Status.Skips.Select(Values)]);
+        values["pendingReruns"] = new JsonArray([.. Status.PendingReruns.Select(Tick.Format)]);
+        values["nextAttempt"] = Format(Status.NextAttempt);
+        values["nextTicks"] = new JsonArray([.. NextTicks().Select(Tick.Format)]);
+        values["runs"] = new JsonArray([.. Runs.Select(Values)]);
+        return values;
+    }
+
+    private static JsonObject Values(JobSkip skip) => new()
+    {
+        ["first"] = Tick.Format(skip.First),
+        ["last"] = Tick.Format(skip.Last),
+        ["count"] = skip.Count,
+        ["reason"] = NameOf(skip.Reason),
     };
 
     private static JsonObject Values(JobRun run) => new()
@@ -64,7 +102,30 @@ internal sealed record JobView(string Job, JobStatus Status, LeaderInfo? Leader,
         ["durationSeconds"] = run.Duration?.TotalSeconds,
         ["result"] = NameOf(run.Result),
         ["error"] = run.Error,
+        ["errorMessage"] = run.ErrorMessage,
+        ["rerun"] = run.Tick.IsRerun,
     };
+
+    private IEnumerable<string[]> Facts()
+    {
+        yield return ["job", Status.Name];
+        if (Status.Election != Status.Name) yield return ["election", Status.Election];
+        if (Set is not null) yield return ["set", Set];
+        yield return ["schedule", $"{Status.Expression} in {Status.TimeZone}"];
+        string nobody = Set is null ? "nobody, so no tick starts" : "nobody; a job of a set has one only around a run";
+        yield return ["leader", Leader is null ? nobody : $"'{Leader.CandidateId}' with token {Leader.TokenNumber}"];
+        foreach (string state in States()) yield return ["state", state];
+        string reasons = string.Join(", ", Status.SkippedByReason.Select(count => $"{count.Value} {InWords(count.Key)}"));
+        yield return ["skipped", Figures.Count(Status.SkippedByReason.Values.Sum(), "tick") + (reasons == "" ? "" : $": {reasons}")];
+    }
+
+    private IEnumerable<string> Problems()
+    {
+        if (IsOverdue) yield return "overdue";
+        if (Condition.IsFailing) yield return "failing";
+        if (Rival is not null) yield return "conflict";
+        if (Condition.IsInFuture(Now.ToUnixTimeMilliseconds())) yield return "clock";
+    }
 
     private IEnumerable<DateTimeOffset> NextTicks() => Status.GetNextTicks().Take(TicksShown);
 
@@ -73,15 +134,24 @@ internal sealed record JobView(string Job, JobStatus Status, LeaderInfo? Leader,
         List<string> states = [];
         if (Status.IsPaused) states.Add("paused; --resume ends the pause");
         if (IsRunning) states.Add($"running for {Length(Now - Status.Runs[0].Started)}");
+        if (IsRunning && Status.Runs[0].IsCancellationRequested) states.Add("the run is cancelled, but has not ended yet");
         if (IsOverdue && JobStatus.InstantOf(Condition.Due) is { } due)
             states.Add($"overdue by {Length(Now - due)}{(IsRunning ? ", because runs do not overlap" : "")}");
         if (Condition.IsFailing) states.Add("failing: the last run that ended has not succeeded");
-        if (Status.NextAttempt is { } retry && !Status.IsPaused)
+        if (JobStatus.InstantOf(Status.State.RetryAt) is { } retry && !Status.IsPaused)
             states.Add($"attempt {Status.Runs[0].Tick.Attempt + 1} of the last tick is due at {Tick.Format(retry)}");
         if (Status.IsRunRequested) states.Add("a run is requested");
+        states.AddRange(Status.PendingReruns.Select(tick => $"{Tick.Format(tick)} waits to run again"));
+        if (Rival is { } rival)
+        {
+            string set = rival.Set is null ? "" : $" of the set '{rival.Set}'";
+            states.Add($"conflict: '{rival.Runner}'{set} has this job with '{rival.Expression}' in {rival.TimeZone}");
+        }
+
         if (Condition.IsInFuture(Now.ToUnixTimeMilliseconds()))
             states.Add($"no tick starts until {Tick.Format(Cursor)}, because a clock was ahead; check the clocks, then use --reset");
-        return states is [] ? ["waiting for the next tick"] : states;
+        if (states is []) states.Add(Status.NextTick is null ? "runs only by hand, with --run-now" : "waiting for the next tick");
+        return states;
     }
 
     private string[][] TickRows() => Timetable.FindZone(Status.TimeZone, out _) is { } zone && zone != TimeZoneInfo.Utc
@@ -97,8 +167,19 @@ internal sealed record JobView(string Job, JobStatus Status, LeaderInfo? Leader,
         run.CandidateId,
         (run.Result == RunResult.Running && !IsRunning ? "unknown: its leadership has ended" : NameOf(run.Result))
             + (run.Error is null ? "" : $": {run.Error}")
-            + (run.IsManual ? " (manual)" : ""),
+            + (run.ErrorMessage is null ? "" : $": {run.ErrorMessage}")
+            + (run.IsManual && !run.Tick.IsRerun ? " (manual)" : "")
+            + (run.Tick.IsRerun ? " (rerun)" : ""),
     ];
+
+    private static string[] SkipRow(JobSkip skip) =>
+        [Tick.Format(skip.First), Tick.Format(skip.Last), $"{skip.Count}", InWords(skip.Reason)];
+
+    private static string? Format(DateTimeOffset? instant) => instant is { } known ? Tick.Format(known) : null;
+
+    private static string InWords(TickSkipReason reason) => RunText.Reason((SkipReason)reason);
+
+    private static string NameOf(TickSkipReason reason) => JsonNamingPolicy.CamelCase.ConvertName(reason.ToString());
 
     private static string NameOf(RunResult result) => result.ToString().ToLowerInvariant();
 

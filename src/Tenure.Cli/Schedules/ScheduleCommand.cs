@@ -1,103 +1,125 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Tenure.Cli.Backends;
 using Tenure.Cli.Leader;
 using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
+using Tenure.Jobs;
 
 namespace Tenure.Cli.Schedules;
 
-/// <summary>Shows and controls a scheduled job.</summary>
+/// <summary>Lists, shows and controls scheduled jobs.</summary>
 internal static class ScheduleCommand
 {
     private const string About = $"""
-        Show a scheduled job's next ticks and last runs, or run, pause or resume it.
+        List the scheduled jobs, or show and control one of them.
 
-        The job is one of `tenure run --schedule`, or of RunOnSchedule in a .NET program. Its name is that of its election.
-        The exit code is 2 if there is no such job, and 1 if the service does not respond.
+        A job is one of `tenure run --schedule`, or of AddJobs or RunOnSchedule in a .NET program.
+        The exit code is 2 if there is no such job or it refuses the change, and 1 if the service does not respond or a
+        job's record cannot be read.
 
         {ElectionPlace.About}
         """;
 
+    private static readonly Argument<string?> Job = new("JOB")
+    {
+        Description = "The job's name. Without it, all jobs are listed.",
+        Arity = ArgumentArity.ZeroOrOne,
+        CustomParser = result => CommonOptions.Name(result, "the job's name"),
+    };
+
+    private static readonly Option<string?> Set = new("--set")
+    {
+        Description = "List only the jobs of this set of AddJobs. It needs no permission to enumerate the store.",
+        HelpName = "NAME",
+        CustomParser = result => CommonOptions.Name(result, "--set: the name"),
+    };
+
+    private static readonly Option<bool> History = new("--history")
+    {
+        Description = "Show all runs that the job keeps, with their error messages, instead of the last 20.",
+    };
+
+    private static readonly Option<bool> Json = CommonOptions.Json();
+
     public static Command Create()
     {
-        Argument<string> election = CommonOptions.Election();
-        Option<bool> json = CommonOptions.Json();
-        (Option<bool> Flag, Change Apply)[] changes =
-        [
-            (new("--run-now") { Description = "Ask the leader to start a run, also if the job is paused. It does not wait." }, RunNowAsync),
-            (new("--pause") { Description = "Suspend the planned ticks on all replicas. A run in progress continues." }, PauseAsync),
-            (new("--resume") { Description = "End a pause. The ticks that were planned during it do not run." }, ResumeAsync),
-            (new("--reset") { Description = "Count the ticks from now, after a wrong clock has started ticks of the future." }, ResetAsync),
-        ];
-        Command command = new("schedule", About) { election, json };
-        foreach ((Option<bool> flag, _) in changes) command.Add(flag);
+        Command command = new("schedule", About) { Job, Json, Set, History };
+        foreach (Option flag in JobChanges.Flags) command.Add(flag);
         ElectionPlace.AddTo(command);
-        command.Validators.Add(result =>
-        {
-            if (changes.Where(change => result.GetResult(change.Flag) is { Implicit: false }).ToArray() is [var one, var other, ..])
-                result.AddError($"set only one of {one.Flag.Name} and {other.Flag.Name}");
-        });
-        command.SetAction((parsed, cancellationToken) => RunAsync(
-            parsed,
-            parsed.GetValue(election)!,
-            changes.FirstOrDefault(change => parsed.GetValue(change.Flag)).Apply,
-            parsed.GetValue(json),
-            cancellationToken));
+        command.Validators.Add(Validate);
+        command.SetAction((parsed, cancellationToken) => parsed.GetValue(Job) is { } name
+            ? RunAsync(parsed, name, cancellationToken)
+            : JobTable.ShowAsync(parsed, parsed.GetValue(Set), parsed.GetValue(Json), cancellationToken));
         return command;
     }
 
-    /// <summary>Changes the job, and returns what it has done, as the end of a sentence that begins with the job's name.</summary>
-    private delegate Task<string> Change(ScheduledJob job, JobView before, CancellationToken cancellationToken);
-
-    private static async Task<int> RunAsync(ParseResult parsed, string name, Change? change, bool json, CancellationToken cancellationToken)
+    /// <summary>Explains why an election of jobs has no leader. Returns null for any other election.</summary>
+    public static async Task<string?> ExplainVacancyAsync(LeaderElection election, CancellationToken cancellationToken)
     {
-        ElectionService service = ElectionPlace.Of(parsed);
-        using LeaderElection election = service.Open(parsed, name, options: null);
-        ScheduledJob job = new(election);
-        JobView view = await ReadAsync();
-        string? done = change is null ? null : await change(job, view, cancellationToken);
-
-        if (json) Report.Json((done is null ? view : await ReadAsync()).Values());
-        else foreach (string line in done is null ? view.Lines() : [$"'{name}' {done}"]) Console.WriteLine(OneLine.Of(line));
-        return ExitCode.Done;
-
-        async Task<JobView> ReadAsync()
+        string name = election.Name;
+        try
         {
-            LeaderInfo? leader = await LeaderCommand.GetLeaderAsync(election, service, parsed, cancellationToken);
-            JobStatus status = await job.GetStatusAsync(cancellationToken) ?? throw new CommandFailedException(
-                $"there is no job '{name}' {service.Place(parsed)}: " + (leader is null
-                    ? "check the name and the backend; a job exists when a replica has led it"
-                    : $"'{leader.CandidateId}' leads this election, but has stored no schedule"),
-                ExitCode.WrongUsage);
-            return new JobView(name, status, leader, TimeProvider.System.GetUtcNow());
+            return await new ScheduledJob(election).GetStatusAsync(cancellationToken) switch
+            {
+                { } job when job.Election != name =>
+                    $"'{name}' is a renamed job, whose election is '{job.Election}'; `tenure schedule {name}` shows its leader",
+                { State.Set: { } set } =>
+                    $"'{name}' is a job of the set '{set}', and has a leader only around a run; `tenure schedule {name}` shows it",
+                null when await new JobCatalog(election).ExistsAsync(cancellationToken) =>
+                    $"'{name}' is a job set; `tenure schedule --set {name}` lists its jobs",
+                _ => null,
+            };
+        }
+        catch (LeaderElectionException)
+        {
+            return null; // The user of an election needs no permission for records.
         }
     }
 
-    private static async Task<string> RunNowAsync(ScheduledJob job, JobView before, CancellationToken cancellationToken)
+    private static void Validate(CommandResult result)
     {
-        await job.RunNowAsync(cancellationToken);
-        return before.Leader is null ? "will run when a replica leads it; nobody does now"
-            : before.IsRunning ? "will run again when the present run has ended"
-            : $"will run now on '{before.Leader.CandidateId}'";
+        Option[] given = [.. JobChanges.Flags.Append(History).Where(flag => result.GetResult(flag) is { Implicit: false })];
+        bool hasName = result.GetResult(Job) is { Tokens.Count: > 0 };
+        if (given is [var one, var other, ..]) result.AddError($"set only one of {one.Name} and {other.Name}");
+        else if (given is [var flag] && !hasName) result.AddError($"{flag.Name} needs the name of a job");
+        else if (hasName && result.GetResult(Set) is not null)
+            result.AddError($"{Set.Name} is only for the list; a job's name is enough to find it");
     }
 
-    private static async Task<string> PauseAsync(ScheduledJob job, JobView before, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(ParseResult parsed, string name, CancellationToken cancellationToken)
     {
-        await job.PauseAsync(cancellationToken);
-        return (before.Status.IsPaused ? "was already paused" : "is paused") + (before.IsRunning ? "; the present run continues" : "");
+        using LeaderElection election = ElectionPlace.Of(parsed).Open(parsed, name, options: null);
+        ScheduledJob job = new(election);
+        JobView view = await ReadAsync(parsed, election, cancellationToken);
+        if (parsed.GetValue(History)) view = view with { Runs = await job.GetHistoryAsync(cancellationToken) };
+        string? done = await new JobChanges(job, view, cancellationToken).ApplyAsync(parsed);
+
+        if (!parsed.GetValue(Json))
+            foreach (string line in done is null ? view.Lines() : [$"'{name}' {done}"]) Console.WriteLine(OneLine.Of(line));
+        else if (parsed.GetValue(JobChanges.Remove)) Report.Json(new() { ["job"] = view.Status.Name, ["removed"] = true });
+        else Report.Json((done is null ? view : await ReadAsync(parsed, election, cancellationToken)).Values());
+        return ExitCode.Done;
     }
 
-    private static async Task<string> ResumeAsync(ScheduledJob job, JobView before, CancellationToken cancellationToken)
+    private static async Task<JobView> ReadAsync(ParseResult parsed, LeaderElection election, CancellationToken cancellationToken)
     {
-        await job.ResumeAsync(cancellationToken);
-        return before.Status.IsPaused ? "is resumed" : "was not paused";
-    }
+        ElectionService service = ElectionPlace.Of(parsed);
+        LeaderInfo? leader = await LeaderCommand.GetLeaderAsync(election, service, parsed, cancellationToken);
+        if (await new ScheduledJob(election).GetStatusAsync(cancellationToken) is not { } status)
+        {
+            string reason = await ExplainVacancyAsync(election, cancellationToken) ?? (leader is null
+                ? "check the name and the backend; `tenure schedule` without a name lists the jobs"
+                : $"'{leader.CandidateId}' leads this election, but has stored no schedule");
+            throw new CommandFailedException($"there is no job '{election.Name}' {service.Place(parsed)}: {reason}", ExitCode.WrongUsage);
+        }
 
-    private static async Task<string> ResetAsync(ScheduledJob job, JobView before, CancellationToken cancellationToken)
-    {
-        await job.ResetAsync(cancellationToken);
-        return before.Status.State.NeedsReset(before.Now.ToUnixTimeMilliseconds())
-            ? $"is reset; its ticks up to {Tick.Format(before.Cursor)} can start again"
-            : "needs no reset: no tick of the future has started";
+        if (status.Election != election.Name)
+        {
+            using LeaderElection original = election.OpenJob(status.Election);
+            leader = await LeaderCommand.GetLeaderAsync(original, service, parsed, cancellationToken);
+        }
+
+        return new JobView(status, leader, TimeProvider.System.GetUtcNow());
     }
 }

@@ -1,5 +1,6 @@
 using Tenure.Protocols.Schedules;
 using Tenure.Jobs;
+using Tenure.Records;
 
 namespace Tenure;
 
@@ -47,6 +48,23 @@ public sealed class ScheduledJob
     public string Name { get; }
 
     private long Now => Timetable.Now(_clock);
+
+    /// <summary>
+    /// Returns all jobs in the store of an election, also those of other applications, in the order of their names. A
+    /// job whose record cannot be used is left out, with a warning in the election's log.
+    /// </summary>
+    /// <param name="election">Any election in the store.</param>
+    /// <param name="cancellationToken">Ends the requests, of which there is one for each job.</param>
+    /// <exception cref="LeaderElectionException">The store does not respond, or cannot or may not be enumerated.</exception>
+    public static async Task<IReadOnlyList<JobStatus>> ListAsync(
+        ILeaderElection election, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(election);
+        CallerContext.Leave();
+        const string Advice = "To list one job set without enumerating the store, call JobSet.ListJobsAsync";
+        LeaderElection owner = JobHandle.CandidateOf(election) ?? throw IListableRecord.Unsupported();
+        return (await JobListing.OfStoreAsync(owner, Advice, cancellationToken)).ToStatuses(owner.Logger);
+    }
 
     /// <summary>Returns the next tick and the last runs, or null if the job is not stored yet, or was removed.</summary>
     public async Task<JobStatus?> GetStatusAsync(CancellationToken cancellationToken = default)

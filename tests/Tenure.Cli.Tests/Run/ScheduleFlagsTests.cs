@@ -29,6 +29,11 @@ public sealed class ScheduleFlagsTests
     [InlineData("run job --time-zone UTC -- true", "--time-zone works only with --schedule")]
     [InlineData("run job --attempts 3 -- true", "--attempts works only with --schedule")]
     [InlineData("schedule job --pause --resume", "set only one of --pause and --resume")]
+    [InlineData("run job --timeout 5 -- true", "--timeout works only with --schedule")]
+    [InlineData("schedule --remove", "--remove needs the name of a job")]
+    [InlineData("schedule job --set shop", "--set is only for the list")]
+    [InlineData("schedule job --rename _", "--rename: the name must have")]
+    [InlineData("schedule job --run-again 2027-01-31T02:30", "--run-again '2027-01-31T02:30': it must be a planned instant with Z")]
     public void One_line_names_the_flag_and_the_rule(string typed, string expected)
     {
         Parse(typed, out string? problem);
@@ -40,7 +45,8 @@ public sealed class ScheduleFlagsTests
     public void The_flags_become_the_options_of_the_job()
     {
         ParseResult parsed = Parse(
-            "run job --schedule 30_2_*_*_sun --time-zone Asia/Tokyo --missed none --attempts 3 --retry-delay 90 report daily",
+            "run job --schedule 30_2_*_*_sun --time-zone Asia/Tokyo --missed none --attempts 3 --retry-delay 90 "
+                + "--retry-until-next-tick --timeout 60 --jitter 5 --history-length 99 --skip-while-running report daily",
             out string? problem);
 
         problem.ShouldBeNull();
@@ -51,6 +57,11 @@ public sealed class ScheduleFlagsTests
             Missed = MissedTicks.None,
             Attempts = 3,
             RetryDelay = TimeSpan.FromSeconds(90),
+            RetryUntilNextTick = true,
+            Timeout = TimeSpan.FromMinutes(1),
+            Jitter = TimeSpan.FromSeconds(5),
+            HistoryLength = 99,
+            SkipWhileRunning = true,
         });
     }
 

@@ -24,7 +24,7 @@ public sealed class JobViewTests
         schedule  30 2 * * * in Europe/Berlin
         leader    'web-2' with token 41
         state     failing: the last run that ended has not succeeded
-        skipped   2 ticks
+        skipped   2 ticks: 2 missed
 
         NEXT TICKS            Europe/Berlin
         2027-03-27T01:30:00Z  Sat 2027-03-27 02:30:00 +01:00
@@ -73,13 +73,29 @@ public sealed class JobViewTests
         (await LinesAsync(Nightly with { TimeZone = "Mars/Olympus" }, "03-26 12:00", Leader))
             .ShouldContain("NEXT TICKS\n2027-03-27T01:30:00Z\n\n");
 
+    [Fact]
+    public async Task It_shows_skips_by_reason_a_waiting_rerun_and_a_rival()
+    {
+        ScheduleState state = RunRequests.RunAgain(Nightly, At("03-26 01:30"), At("03-26 12:00")) with
+        {
+            SkipCounts = new Dictionary<SkipReason, long> { [SkipReason.StillRunning] = 3 },
+            Rival = new("@daily", "UTC", "crm", "web-9", At("03-26 12:00"), IsAcknowledged: true),
+        };
+
+        (await LinesAsync(state, "03-26 12:00", Leader)).ShouldContain("""
+            state     2027-03-26T01:30:00Z waits to run again
+            state     conflict: 'web-9' of the set 'crm' has this job with '@daily' in UTC
+            skipped   5 ticks: 2 missed, 3 still running
+            """);
+    }
+
     private static async Task<string> LinesAsync(ScheduleState state, string now, LeaderInfo? leader)
     {
         using TempFolder folder = new();
         using LeaderElection election = LeaderElection.CreateLocal("report", new LocalOptions { Directory = folder.FullName });
         await election.OpenRecord(ScheduleFormat.Key).TryWriteAsync(ScheduleFormat.Write(state), null, CancellationToken.None);
         JobStatus status = (await new ScheduledJob(election).GetStatusAsync())!;
-        return string.Join('\n', new JobView("report", status, leader, DateTimeOffset.FromUnixTimeMilliseconds(At(now))).Lines());
+        return string.Join('\n', new JobView(status, leader, DateTimeOffset.FromUnixTimeMilliseconds(At(now))).Lines());
     }
 
     private static long At(string time) => DateTimeOffset.Parse($"2027-{time}Z", CultureInfo.InvariantCulture).ToUnixTimeMilliseconds();

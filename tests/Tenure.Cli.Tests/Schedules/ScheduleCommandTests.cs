@@ -40,6 +40,66 @@ public sealed class ScheduleCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_cancel_ends_the_command_and_its_tick_can_run_again()
+    {
+        const string Script = "echo $$ $TENURE_TICK $TENURE_MANUAL $TENURE_RERUN; [ $TENURE_RERUN = 1 ] || exec sleep 600";
+        await using ChildProcess run = _job.Start("a", Schedule.Never, Script, "--attempts", "3");
+        await _job.RunNowAsync(run);
+        string[] first = run.Output.Lines[0].Split(' ');
+
+        await _job.ScheduleAsync("--cancel");
+        await _job.RunsAsync("the run has ended", runs => runs is [{ Result: RunResult.Failed }]);
+        CommandOutput wrong = await _job.ScheduleAsync("--run-again", "2020-01-01T00:00+01:00");
+        CommandOutput again = await _job.ScheduleAsync("--run-again", first[1]);
+
+        Directory.Exists($"/proc/{first[0]}").ShouldBeFalse();
+        first[2..].ShouldBe(["1", "0"]);
+        wrong.ExitCode.ShouldBe(2);
+        wrong.ErrorText.ShouldContain("2019-12-31T23:00:00Z");
+        again.Text.ShouldBe($"'report' will run {first[1]} again now on 'a'");
+        (await run.Output.WaitForLinesAsync(2))[1].ShouldEndWith($"{first[1]} 1 1");
+    }
+
+    [Fact]
+    public async Task A_timeout_kills_a_command_that_ignores_its_termination()
+    {
+        await using ChildProcess run = _job.Start("a", "@every 1s", "trap '' TERM; echo $$ $TENURE_MANUAL; sleep 600", "--timeout", "1");
+
+        string[] first = (await run.Output.WaitForLinesAsync(2))[0].Split(' ');
+
+        Directory.Exists($"/proc/{first[0]}").ShouldBeFalse();
+        first[1].ShouldBe("0");
+        (await _job.RunsAsync())[0].Result.ShouldBe(RunResult.Failed);
+    }
+
+    [Fact]
+    public async Task A_renamed_job_keeps_its_leader_and_history_until_it_is_removed()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddLeaderElection("report", options => options.CandidateId = "web")
+            .UseLocal(_job.Folder["elections"])
+            .RunOnSchedule(Schedule.Never, (_, _, _, _) => throw new IOException("disk\n\e[2Jfull"), job => job.KeepErrorMessages = true);
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        await host.Services.GetRequiredService<ScheduledJob>().RunNowAsync();
+        await Eventually.HasAsync(
+            "the message is stored", async token => await _job.Job.GetHistoryAsync(token) is [var run] ? run.ErrorMessage : null);
+
+        await _job.ScheduleAsync("--rename", "sales");
+        CommandOutput shown = await TenureCommand.RunAsync("schedule", "sales", "--history", "--directory", _job.Folder["elections"]);
+        CommandOutput refused = await _job.ScheduleAsync("--remove");
+        await host.StopAsync();
+        CommandOutput removed = await _job.ScheduleAsync("--remove", "--json");
+
+        shown.Lines.Take(2).ShouldBe(["job       sales", "election  report"]);
+        shown.Text.ShouldContain("leader    'web'");
+        shown.Lines[^1].ShouldEndWith("failed: IOException: disk \uFFFD[2Jfull (manual)");
+        refused.ExitCode.ShouldBe(2);
+        removed.Text.ShouldBe("""{"job":"sales","removed":true}""");
+        (await _job.Job.GetStatusAsync()).ShouldBeNull();
+    }
+
+    [Fact]
     public async Task An_unknown_job_is_refused_with_its_place()
     {
         CommandOutput pause = await _job.ScheduleAsync("--pause");

@@ -59,6 +59,7 @@ internal sealed class StandInLeases
             answer = request.Verb switch
             {
                 "get" => _leases.TryGetValue(key, out JsonObject? lease) ? Answered(request, 200, lease) : Missing(request),
+                "list" => Answered(request, 200, List(request)),
                 "create" => Create(request, body!),
                 "update" => Update(request, key, body!),
                 "patch" => Patch(request, key, body!),
@@ -68,6 +69,16 @@ internal sealed class StandInLeases
         }
 
         await answer();
+    }
+
+    /// <summary>A server may return fewer items than the limit. This one returns one on each page.</summary>
+    private JsonObject List(StandInRequest request)
+    {
+        string? next = _leases.Keys.Where(key => key.StartsWith($"{request.Namespace}/", StringComparison.Ordinal))
+            .Where(key => string.CompareOrdinal(key, request.Context.Request.Query["continue"]) > 0)
+            .Min(StringComparer.Ordinal);
+        JsonArray items = next is null ? [] : [_leases[next].DeepClone()];
+        return new JsonObject { ["kind"] = "LeaseList", ["metadata"] = new JsonObject { ["continue"] = next }, ["items"] = items };
     }
 
     private Func<Task> Create(StandInRequest request, JsonObject lease)

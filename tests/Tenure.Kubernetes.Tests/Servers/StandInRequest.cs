@@ -37,6 +37,7 @@ internal sealed class StandInRequest
     public string Verb => Context.Request.Method switch
     {
         "GET" when IsWatch => "watch",
+        "GET" when IsOfLeases && Name is null => "list",
         "POST" => "create",
         "PUT" => "update",
         string other => other.ToLowerInvariant(),

@@ -134,7 +134,7 @@ public abstract class RunSuite
     }
 
     [SkippableFact]
-    public async Task A_job_runs_when_another_process_requests_it()
+    public async Task A_job_is_listed_and_runs_when_another_process_requests_it()
     {
         string[] place = await PlaceAsync();
         await using ChildProcess run = TenureCommand.Start(
@@ -145,6 +145,8 @@ public abstract class RunSuite
 
         request.Text.ShouldBe($"'{_election}' will run now on 'first'", request.ErrorText);
         (await run.Output.WaitForLinesAsync(1)).ShouldBe(["1"]);
+        CommandOutput list = await TenureCommand.RunAsync(["schedule", .. place]);
+        list.Lines.Count(line => line.StartsWith($"{_election} ", StringComparison.Ordinal)).ShouldBe(1, list.ErrorText);
     }
 
     [SkippableFact]

@@ -8,8 +8,8 @@ namespace Tenure.Consul;
 /// <summary>The connections to one agent.</summary>
 internal sealed class ConsulAgent : IDisposable
 {
-    /// <summary>Consul's values have up to 512 kB, and its responses contain them in Base64.</summary>
-    private const int MaxResponse = 1 << 20;
+    /// <summary>The longest response is the list of all elections, which Consul cannot divide into pages.</summary>
+    private const int MaxResponse = 16 << 20;
 
     /// <summary>Connections are renewed from time to time, so that a changed DNS entry takes effect.</summary>
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(5);

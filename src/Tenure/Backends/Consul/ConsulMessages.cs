@@ -46,5 +46,6 @@ internal sealed record TransactionError(string? What);
 [JsonSerializable(typeof(SessionCreated))]
 [JsonSerializable(typeof(IReadOnlyList<KeyEntry>))]
 [JsonSerializable(typeof(IReadOnlyList<TransactionStep>))]
+[JsonSerializable(typeof(IReadOnlyList<string>))]
 [JsonSerializable(typeof(TransactionOutcome))]
 internal sealed partial class ConsulMessages : JsonSerializerContext;

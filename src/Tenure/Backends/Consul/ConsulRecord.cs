@@ -7,7 +7,7 @@ namespace Tenure.Consul;
 /// its slashes encoded, so no election has such a key.
 /// </summary>
 internal sealed class ConsulRecord(ConsulClient client, ConsulOptions options, string election, string key)
-    : IVersionedObject
+    : IListableRecord
 {
     private readonly string _path =
         ElectionKey.NameOf($"{ElectionKey.NameOf(options.KeyPrefix, election)}/records/", key);
@@ -36,6 +36,9 @@ internal sealed class ConsulRecord(ConsulClient client, ConsulOptions options, s
         if ((seen.Entry?.ModifyIndex ?? 0) == RecordVersion.Parse(version))
             await ReadAsync(Math.Max(seen.Index, 1), cancellationToken);
     }
+
+    public async Task<IReadOnlyList<string?>> ListElectionsAsync(CancellationToken cancellationToken) =>
+        [.. await new ElectionKey(options.KeyPrefix, client).ListFoldersAsync(cancellationToken)];
 
     private Task<KeySnapshot> ReadAsync(ulong index, CancellationToken cancellationToken) =>
         new ElectionKey(_path, client).ReadAsync(index, options.WaitTime, cancellationToken);

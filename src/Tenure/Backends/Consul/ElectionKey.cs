@@ -62,6 +62,16 @@ internal sealed class ElectionKey(string name, ConsulClient client)
     public Task FreeAsync(string session, long offset, CancellationToken cancellationToken) =>
         client.PutAsync($"{_path}?release={session}&flags={KeyFlags.Of(offset)}", cancellationToken);
 
+    /// <summary>For the prefix of all elections: returns those with keys below them, as far as the token may read them.</summary>
+    public async Task<IEnumerable<string>> ListFoldersAsync(CancellationToken cancellationToken)
+    {
+        ConsulResponse response = await client.GetAsync($"{_path}?consistent&keys&separator=/", TimeSpan.Zero, cancellationToken);
+        if (response.Index is null) throw response.Errors.NotConsul("it has no X-Consul-Index header");
+        IReadOnlyList<string> keys = response.IsFound ? response.Read(ConsulMessages.Default.IReadOnlyListString) : [];
+        return keys.Where(key => key?.Length > name.Length && key.EndsWith('/'))
+            .Select(key => Uri.UnescapeDataString(key[name.Length..^1]));
+    }
+
     private static string Encode(string election) =>
         election is "." or ".." ? election.Replace(".", "%2E", StringComparison.Ordinal) : Uri.EscapeDataString(election);
 }

@@ -9,8 +9,11 @@ namespace Tenure.Etcd;
 /// A record in one key. Its version is the key's mod revision. The key has no slash, so it is outside the prefix of
 /// every election: etcd's recipe would take it for a candidate there, and wait for it for ever.
 /// </summary>
-internal sealed class EtcdRecord(EtcdClient client, string election, string key) : IVersionedObject
+internal sealed class EtcdRecord(EtcdClient client, string election, string key) : IListableRecord
 {
+    /// <summary>So many keys of the longest names fit into a response of 4 MiB.</summary>
+    private const int KeysPerPage = 700;
+
     public string Name => $"the etcd key {Key.ToStringUtf8()}";
 
     private ByteString Key => field ??= ByteString.CopyFromUtf8(RecordKey.Of(election, key));
@@ -38,6 +41,28 @@ internal sealed class EtcdRecord(EtcdClient client, string election, string key)
         {
             if (change.Events.Count > 0) return;
             if (change.Created && (await ReadAsync(cancellationToken))?.Version != version) return;
+        }
+    }
+
+    public async Task<IReadOnlyList<string?>> ListElectionsAsync(CancellationToken cancellationToken)
+    {
+        List<string?> elections = [];
+        await foreach (KeyValue found in ListKeysAsync(page => client.RangeAsync(page, cancellationToken), key))
+            elections.Add(RecordKey.ElectionOf(found.Key.Span, key));
+        return elections;
+    }
+
+    /// <summary>Returns the records of all elections that have this key, without their values.</summary>
+    public static async IAsyncEnumerable<KeyValue> ListKeysAsync(Func<RangeRequest, Task<RangeResponse>> read, string key)
+    {
+        ByteString end = ByteString.CopyFromUtf8(RecordKey.Prefix[..^1] + (char)(RecordKey.Prefix[^1] + 1));
+        for (ByteString from = ByteString.CopyFromUtf8(RecordKey.Prefix); ;)
+        {
+            RangeResponse page = await read(new() { Key = from, RangeEnd = end, Limit = KeysPerPage, KeysOnly = true });
+            foreach (KeyValue found in page.Kvs.Where(each => RecordKey.ElectionOf(each.Key.Span, key) is not null))
+                yield return found;
+            if (page is not { More: true, Kvs: [.., var last] }) yield break;
+            from = ByteString.CopyFrom([.. last.Key, 0]);
         }
     }
 

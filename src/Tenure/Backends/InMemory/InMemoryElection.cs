@@ -25,6 +25,9 @@ internal sealed class InMemoryElection
         _expiry = time.CreateTimer(_ => Expire(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
+    /// <summary>Null for the election of a warm-up.</summary>
+    public InMemoryElections? Service { get; init; }
+
     public ConcurrentDictionary<string, InMemoryRecord> Records { get; } = new(StringComparer.Ordinal);
 
     public int Count

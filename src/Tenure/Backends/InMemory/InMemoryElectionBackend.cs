@@ -35,7 +35,8 @@ internal sealed class InMemoryElectionBackend(InMemoryElection election, LeaderE
         }
     }
 
-    public IVersionedObject OpenRecord(string key) => election.Records.GetOrAdd(key, _ => new InMemoryRecord(key));
+    public IVersionedObject OpenRecord(string key) =>
+        election.Records.GetOrAdd(key, _ => new InMemoryRecord(key, election.Service));
 
     /// <summary>
     /// There is no connection to close, but the candidate behaves as if there were one: its leadership ends when the

@@ -72,6 +72,8 @@ public sealed class InMemoryElections(TimeProvider? timeProvider = null)
 
     internal TimeProvider Time => timeProvider ?? MachineTime.Instance;
 
+    internal IEnumerable<string> Names => _elections.Keys;
+
     internal InMemoryElection Of(string election) =>
-        _elections.GetOrAdd(election, static (_, time) => new InMemoryElection(time), Time);
+        _elections.GetOrAdd(election, static (_, all) => new InMemoryElection(all.Time) { Service = all }, this);
 }

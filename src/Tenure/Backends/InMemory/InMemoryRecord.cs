@@ -3,7 +3,7 @@ using Tenure.Records;
 namespace Tenure.InMemory;
 
 /// <summary>A record in memory. It is never deleted, so its versions simply count.</summary>
-internal sealed class InMemoryRecord(string key) : IVersionedObject
+internal sealed class InMemoryRecord(string key, InMemoryElections? service) : IListableRecord
 {
     private readonly Lock _gate = new();
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -29,6 +29,9 @@ internal sealed class InMemoryRecord(string key) : IVersionedObject
             return Task.FromResult<string?>(_stored.Version);
         }
     }
+
+    public Task<IReadOnlyList<string?>> ListElectionsAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string?>>([.. service?.Names ?? []]);
 
     public Task WaitForChangeAsync(string? version, CancellationToken cancellationToken)
     {

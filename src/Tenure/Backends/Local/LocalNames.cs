@@ -48,6 +48,19 @@ internal static class LocalNames
         return $"{encoded[..Math.Min(encoded.Length, LongestReadable)]}~{digest}.record";
     }
 
+    /// <summary>Returns the elections that have this record in one of the folders; null for each name that is cut off.</summary>
+    public static IEnumerable<string?> ElectionsOf(IEnumerable<string> folders, string key)
+    {
+        foreach (string path in folders.Where(path => path.EndsWith(".record", StringComparison.Ordinal)))
+        {
+            string folder = Path.GetFileName(path);
+            string readable = folder[..Math.Max(0, folder.LastIndexOf('~'))];
+            string election = Uri.UnescapeDataString(readable[..Math.Max(0, readable.LastIndexOf('.'))]);
+            if (Record(election, key) == folder) yield return election;
+            else if (readable.Length == LongestReadable) yield return null;
+        }
+    }
+
     public static string Claim(long number) => number.ToString($"D{NumberLength}", CultureInfo.InvariantCulture) + ClaimEnd;
 
     /// <summary>Returns the number of the claim with this file name, or 0 if it is another file.</summary>

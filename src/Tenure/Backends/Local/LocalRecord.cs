@@ -9,7 +9,7 @@ namespace Tenure.Local;
 /// finished draft to the next number, so there is no lock that a paused process could hold. The file's first line is
 /// the version, because the numbers start again after a deletion.
 /// </summary>
-internal sealed class LocalRecord(ElectionFolder election, string key, ElectionRuntime runtime) : IVersionedObject
+internal sealed class LocalRecord(ElectionFolder election, string key, ElectionRuntime runtime) : IListableRecord
 {
     /// <summary>A listing may miss files while others are created and deleted, but it must not miss all.</summary>
     private const int Kept = 4;
@@ -48,6 +48,21 @@ internal sealed class LocalRecord(ElectionFolder election, string key, ElectionR
         while (await RunAsync(() => ReadLatest().Content?.Version == version, cancellationToken))
             await watch.ChangedAsync(runtime, cancellationToken);
     }
+
+    public Task<IReadOnlyList<string?>> ListElectionsAsync(CancellationToken cancellationToken) =>
+        RunAsync<IReadOnlyList<string?>>(
+            () =>
+            {
+                try
+                {
+                    return [.. LocalNames.ElectionsOf(Directory.EnumerateDirectories(election.Directory), key)];
+                }
+                catch (DirectoryNotFoundException)
+                {
+                    return [];
+                }
+            },
+            cancellationToken);
 
     private async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellationToken)
     {

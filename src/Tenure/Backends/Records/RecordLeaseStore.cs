@@ -90,7 +90,7 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
     {
         IVersionedObject adapter = Open(StoreRecord.NameOf(_context.Name, key));
         RecordClient client = new(adapter, _settings.AttemptTimeout, _context.Runtime, _disposed.Token);
-        return new StoreRecord(client, _settings.PollInterval, _context.Runtime);
+        return new StoreRecord(client, key, _settings.PollInterval, _context.Runtime);
     }
 
     public void Dispose()

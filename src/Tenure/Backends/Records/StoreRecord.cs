@@ -1,8 +1,8 @@
 namespace Tenure.Records;
 
 /// <summary>A record of an election that is itself stored in records. Both kinds share one space of names.</summary>
-internal sealed class StoreRecord(RecordClient client, TimeSpan pollInterval, ElectionRuntime runtime)
-    : IVersionedObject
+internal sealed class StoreRecord(RecordClient client, string key, TimeSpan pollInterval, ElectionRuntime runtime)
+    : IListableRecord
 {
     public string Name => $"'{client.Name}'";
 
@@ -23,6 +23,16 @@ internal sealed class StoreRecord(RecordClient client, TimeSpan pollInterval, El
     {
         using TimeoutScope timeout = runtime.StartTimeout(pollInterval, cancellationToken);
         await client.WaitForChangeAsync(version, timeout.Token);
+    }
+
+    public async Task<IReadOnlyList<string?>> ListElectionsAsync(CancellationToken cancellationToken)
+    {
+        // A store that does not respond fails here, within the timeout of one request.
+        await client.ReadAsync(cancellationToken);
+        string ending = NameOf(election: "", key);
+        return [.. (await client.ListNamesAsync(ending, cancellationToken))
+            .Where(name => name is null || name.EndsWith(ending, StringComparison.Ordinal))
+            .Select(name => name?[..^ending.Length])];
     }
 
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>

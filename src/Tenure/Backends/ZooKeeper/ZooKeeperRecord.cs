@@ -9,7 +9,7 @@ namespace Tenure.ZooKeeper;
 /// that this child still exists.
 /// </summary>
 internal sealed class ZooKeeperRecord(
-    SessionPool pool, string path, ZooKeeperAccess access, ElectionRuntime runtime) : IVersionedObject
+    SessionPool pool, string path, ZooKeeperAccess access, ElectionRuntime runtime) : IListableRecord
 {
     private const string IdPrefix = "tenure-id-";
 
@@ -47,6 +47,16 @@ internal sealed class ZooKeeperRecord(
             ZooKeeperRequest.Exists(path, watches: true), cancellationToken, ZooKeeperCode.NoNode);
         if ((found.IsOk ? ZnodeStat.Read(found.Body).Mzxid : 0) == RecordVersion.Parse(version))
             await session.KeepAliveUntilAsync(found.Changed, cancellationToken);
+    }
+
+    public async Task<IReadOnlyList<string?>> ListElectionsAsync(CancellationToken cancellationToken)
+    {
+        ZooKeeperSession session = pool.Reader;
+        string all = ElectionPaths.Parent(ElectionPaths.Parent(path));
+        await session.CallAsync(ZooKeeperRequest.Sync, cancellationToken);
+        ZooKeeperResponse found = await session.CallAsync(
+            ZooKeeperRequest.GetChildren(all, watches: false), cancellationToken, ZooKeeperCode.NoNode);
+        return found.IsOk ? [.. found.Body.Texts().Select(name => Uri.UnescapeDataString(name))] : [];
     }
 
     /// <summary>The data is set in a step of its own, because only that step returns the version.</summary>

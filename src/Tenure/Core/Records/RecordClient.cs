@@ -10,6 +10,9 @@ namespace Tenure.Records;
 internal sealed class RecordClient(
     IVersionedObject record, TimeSpan timeout, ElectionRuntime runtime, CancellationToken disposed) : IVersionedObject
 {
+    /// <summary>A listing takes many requests.</summary>
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(1);
+
     private readonly OverdueCall _overdue = new(timeout, runtime, disposed);
 
     public string Name => record.Name;
@@ -33,6 +36,12 @@ internal sealed class RecordClient(
 
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
         CallAsync(record.CheckStoreAsync, timeout, reachesStore: false, cancellationToken);
+
+    /// <inheritdoc cref="IListableStore.ListNamesAsync"/>
+    public Task<IReadOnlyList<string?>> ListNamesAsync(string ending, CancellationToken cancellationToken) =>
+        record is IListableStore store
+            ? CallAsync(ended => store.ListNamesAsync(ending, ended), ListTimeout, reachesStore: true, cancellationToken)
+            : throw IListableRecord.Unsupported();
 
     public bool IsTransient(Exception exception) => exception is LeaderElectionException { IsTransient: true };
 

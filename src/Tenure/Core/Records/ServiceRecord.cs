@@ -73,6 +73,12 @@ internal sealed class ServiceRecord(ElectionContext context, IVersionedObject st
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
         _lifetime.RunAsync(stored.CheckStoreAsync, cancellationToken);
 
+    /// <inheritdoc cref="IListableRecord.ListElectionsAsync"/>
+    public Task<IReadOnlyList<string?>> ListElectionsAsync(CancellationToken cancellationToken) =>
+        stored is IListableRecord listable
+            ? _lifetime.RunAsync(alive => RetryAsync(listable.ListElectionsAsync, alive), cancellationToken)
+            : throw IListableRecord.Unsupported();
+
     public bool IsTransient(Exception exception) =>
         exception is LeaderElectionException failure ? failure.IsTransient : stored.IsTransient(exception);
 

@@ -100,7 +100,7 @@ internal sealed class JobHandle : IDisposable
     public void Dispose() => _sibling?.Dispose();
 
     /// <summary>The election may be a decorator, the container's or the application's.</summary>
-    private static LeaderElection? CandidateOf(ILeaderElection election) =>
+    public static LeaderElection? CandidateOf(ILeaderElection election) =>
         election as LeaderElection ?? (election.OpenRecord(ScheduleFormat.Key) as ServiceRecord)?.Owner;
 
     private LeaderElection OpenSibling(string election) => CandidateOf(_owner) is { HasSiblings: true } candidate

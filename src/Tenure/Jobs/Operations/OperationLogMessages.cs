@@ -25,4 +25,7 @@ internal static partial class OperationLogMessages
     [LoggerMessage(360, LogLevel.Warning,
         "Job '{Election}': {Conflict}. This is normal while a change is deployed. Otherwise give each job its own name")]
     private static partial void SchedulesDiffer(this ILogger logger, string election, string conflict);
+
+    [LoggerMessage(395, LogLevel.Warning, "A list leaves out {Count} jobs that cannot be read, such as '{Job}': {Error}")]
+    public static partial void JobsNotListed(this ILogger logger, int count, string job, string error);
 }

@@ -13,6 +13,10 @@ internal sealed class JobCatalog(LeaderElection set)
 {
     private readonly CatalogDocument _changes = new(set, CatalogFormat.ChangesKey);
 
+    /// <summary>Whether the set has ever had a job.</summary>
+    public async Task<bool> ExistsAsync(CancellationToken cancellationToken) =>
+        (await Page(0).ReadAsync(cancellationToken)).State is not null;
+
     /// <summary>Returns the elections of the set's jobs.</summary>
     public async Task<HashSet<string>> ReadNamesAsync(CancellationToken cancellationToken) =>
         [.. (await ReadPagesAsync(cancellationToken)).SelectMany(page => page.Names)];

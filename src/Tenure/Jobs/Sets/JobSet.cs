@@ -10,8 +10,6 @@ namespace Tenure;
 /// <remarks>The methods throw <see cref="LeaderElectionException"/> if the service cannot be reached.</remarks>
 public sealed class JobSet
 {
-    private const int MaxReads = 16;
-
     /// <summary>How many jobs without code an overview reads. It lists further ones by their names alone.</summary>
     private const int MaxUnregistered = 50;
 
@@ -60,16 +58,13 @@ public sealed class JobSet
 
     /// <summary>
     /// Returns all jobs that a replica of the set has stored and nobody has removed, sorted by name. It reads each job's record.
+    /// A job whose record cannot be used is left out, with a warning in the log.
     /// </summary>
     public async Task<IReadOnlyList<JobStatus>> ListJobsAsync(CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        HashSet<string> elections = await _catalog.ReadNamesAsync(cancellationToken);
-        elections.UnionWith(_hosted?.Dispatcher.GetJobs().Select(job => job.Election).OfType<string>() ?? []);
-        List<JobStatus?> jobs = [];
-        foreach (string[] some in elections.Chunk(MaxReads))
-            jobs.AddRange(await Task.WhenAll(some.Select(name => GetJob(name).GetStatusAsync(cancellationToken))));
-        return [.. jobs.OfType<JobStatus>().DistinctBy(job => job.Name).OrderBy(job => job.Name, StringComparer.Ordinal)];
+        IEnumerable<string> registered = _hosted?.Dispatcher.GetJobs().Select(job => job.Election).OfType<string>() ?? [];
+        return (await JobListing.OfSetAsync(_election, registered, cancellationToken)).ToStatuses(_election.Logger);
     }
 
     /// <summary>

@@ -12,7 +12,7 @@ namespace Tenure.Sql;
 /// </remarks>
 internal sealed class SqlRecord(
     string name, RecordTable table, ReservedConnection connection, SqlElectionOptions options)
-    : IVersionedObject, IDisposable
+    : IVersionedObject, IListableStore, IDisposable
 {
     private readonly string _id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 
@@ -30,6 +30,9 @@ internal sealed class SqlRecord(
     public Task<IReadOnlyList<string>> CheckStoreAsync(CancellationToken cancellationToken) =>
         Run<IReadOnlyList<string>>(
             open => table.Check(text => Command(open, text)), canRepeat: true, cancellationToken);
+
+    public Task<IReadOnlyList<string?>> ListNamesAsync(string ending, CancellationToken cancellationToken) =>
+        Run<IReadOnlyList<string?>>(open => List(open, ending), canRepeat: true, cancellationToken);
 
     public bool IsTransient(Exception exception) => exception switch
     {
@@ -59,6 +62,22 @@ internal sealed class SqlRecord(
         catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable)
         {
             return options.CreateTable ? null : throw NoTable(exception);
+        }
+    }
+
+    private List<string> List(DbConnection open, string ending)
+    {
+        try
+        {
+            using DbCommand command = Command(open, table.List, ("@pattern", $"%{ending}"));
+            using DbDataReader rows = command.ExecuteReader();
+            List<string> names = [];
+            while (rows.Read()) names.Add(table.Decode(rows.GetString(0)));
+            return names;
+        }
+        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable)
+        {
+            return options.CreateTable ? [] : throw NoTable(exception);
         }
     }
 

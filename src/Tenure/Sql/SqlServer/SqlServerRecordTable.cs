@@ -17,6 +17,8 @@ internal sealed class SqlServerRecordTable(string name) : RecordTable(SqlServerP
 
     public override string Read => $"{SqlServer.Autocommit} SELECT version, content FROM {Name} WHERE {IsRow}";
 
+    public override string List => $"{SqlServer.Autocommit} {base.List}";
+
     /// <remarks>The hints lock the missing key until the row is inserted.</remarks>
     public override string Insert => $"""
         {SqlServer.Autocommit}

@@ -1,0 +1,150 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Globalization;
+using Tenure.Cli.Parsing;
+
+namespace Tenure.Cli.Schedules;
+
+/// <summary>The options of <c>tenure schedule</c> that change a job.</summary>
+/// <remarks>Each change returns what it has done, as the end of a sentence that begins with the job's name.</remarks>
+internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationToken cancellationToken)
+{
+    public static readonly Option<bool> Remove = new("--remove")
+    {
+        Description = "Remove a job that no replica has any more from all lists, and clear its history.",
+    };
+
+    private static readonly Option<bool> RunNow = new("--run-now")
+    {
+        Description = "Ask the leader to start a run, also if the job is paused. It does not wait.",
+    };
+
+    private static readonly Option<DateTimeOffset?> RunAgain = new("--run-again")
+    {
+        Description = "Run a past tick again with its own time, such as 2027-01-31T01:30:00Z. It does not wait.",
+        HelpName = "TICK",
+        CustomParser = ParseTick,
+    };
+
+    private static readonly Option<bool> Cancel = new("--cancel")
+    {
+        Description = "Cancel the present run, or else the retry that waits. Its tick gets no further attempt.",
+    };
+
+    private static readonly Option<bool> Pause = new("--pause")
+    {
+        Description = "Suspend the planned ticks on all replicas. A run in progress continues.",
+    };
+
+    private static readonly Option<bool> Resume = new("--resume")
+    {
+        Description = "End a pause. The ticks that were planned during it do not run.",
+    };
+
+    private static readonly Option<bool> Reset = new("--reset")
+    {
+        Description = "Count the ticks from now, after a wrong clock has started ticks of the future.",
+    };
+
+    private static readonly Option<string?> Rename = new("--rename")
+    {
+        Description = "Give the job a new name. Replicas with either name share its ticks.",
+        HelpName = "NAME",
+        CustomParser = result => CommonOptions.Name(result, "--rename: the name"),
+    };
+
+    public static IEnumerable<Option> Flags => [RunNow, RunAgain, Cancel, Pause, Resume, Reset, Rename, Remove];
+
+    /// <summary>Returns null if the command line asks for no change.</summary>
+    public async Task<string?> ApplyAsync(ParseResult parsed)
+    {
+        if (parsed.GetValue(RunNow)) return await RunNowAsync();
+        if (parsed.GetValue(Cancel)) return await CancelAsync();
+        if (parsed.GetValue(Pause)) return await PauseAsync();
+        if (parsed.GetValue(Resume)) return await ResumeAsync();
+        if (parsed.GetValue(Reset)) return await ResetAsync();
+        try
+        {
+            if (parsed.GetValue(RunAgain) is { } tick) return await RunAgainAsync(tick);
+            if (parsed.GetValue(Rename) is { } name) return await RenameAsync(name);
+            return parsed.GetValue(Remove) ? await RemoveAsync() : null;
+        }
+        catch (LeaderElectionException refusal) when (!refusal.IsTransient)
+        {
+            throw new CommandFailedException(refusal.Message, ExitCode.WrongUsage);
+        }
+    }
+
+    /// <summary>A time without an offset is refused, because it could be in UTC, the job's zone or this machine's.</summary>
+    private static DateTimeOffset? ParseTick(ArgumentResult result)
+    {
+        string text = CommonOptions.Text(result);
+        string[] formats = ["yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFK"];
+        bool isTime = DateTime.TryParseExact(
+            text, formats, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out DateTime tick);
+        if (isTime && tick.Kind == DateTimeKind.Utc) return tick;
+        result.AddError($"--run-again '{text}': it must be a planned instant with Z or an offset, such as 2027-01-31T01:30:00Z");
+        return null;
+    }
+
+    private string WhenItStarts() => before switch
+    {
+        { IsRunning: true } => "when the present run has ended",
+        { Leader: { } leader } => $"now on '{leader.CandidateId}'",
+        { Set: { } set } => $"when a replica of the set '{set}' is free",
+        _ => "when a replica leads it; nobody does now",
+    };
+
+    private async Task<string> RunNowAsync()
+    {
+        await job.RunNowAsync(cancellationToken);
+        return $"will run {(before.IsRunning ? "again " : "")}{WhenItStarts()}";
+    }
+
+    private async Task<string> RunAgainAsync(DateTimeOffset tick)
+    {
+        await job.RunAgainAsync(tick, cancellationToken);
+        bool waitsForRetry = before.Status.State.RetryAt is not null && before.Status.Runs[0].Tick.Time != tick;
+        return $"will run {Tick.Format(tick)} again {(waitsForRetry ? "after the retries of its last tick" : WhenItStarts())}";
+    }
+
+    private async Task<string> CancelAsync()
+    {
+        if (!await job.CancelRunAsync(cancellationToken)) return "has no run to cancel";
+        return before.IsRunning
+            ? $"is asked to cancel its run on '{before.Leader!.CandidateId}'; that tick gets no further attempt"
+            : "will not start the attempt that was waiting";
+    }
+
+    private async Task<string> PauseAsync()
+    {
+        await job.PauseAsync(cancellationToken);
+        return (before.Status.IsPaused ? "was already paused" : "is paused") + (before.IsRunning ? "; the present run continues" : "");
+    }
+
+    private async Task<string> ResumeAsync()
+    {
+        await job.ResumeAsync(cancellationToken);
+        return before.Status.IsPaused ? "is resumed" : "was not paused";
+    }
+
+    private async Task<string> ResetAsync()
+    {
+        await job.ResetAsync(cancellationToken);
+        return before.Status.State.NeedsReset(before.Now.ToUnixTimeMilliseconds())
+            ? $"is reset; its ticks up to {Tick.Format(before.Cursor)} can start again"
+            : "needs no reset: no tick of the future has started";
+    }
+
+    private async Task<string> RenameAsync(string name)
+    {
+        await job.RenameAsync(name, cancellationToken);
+        return $"is renamed to '{name}'; both names work, and its election and fences stay '{before.Status.Election}'";
+    }
+
+    private async Task<string> RemoveAsync()
+    {
+        await job.RemoveAsync(cancellationToken);
+        return "is removed; a replica that still has the job adds it again";
+    }
+}
