@@ -3,7 +3,7 @@ using Tenure.Records;
 namespace Tenure.InMemory;
 
 /// <summary>A record in memory. It is never deleted, so its versions simply count.</summary>
-internal sealed class InMemoryRecord(string key, InMemoryElections? service) : IListableRecord
+internal sealed class InMemoryRecord(string key, InMemoryElections? service = null) : IListableRecord
 {
     private readonly Lock _gate = new();
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
