@@ -12,11 +12,11 @@ public abstract partial class SqlFenceTests<TDatabase>
     [InlineData(9999)]
     public async Task A_rerun_commits_only_a_missing_effect(int year)
     {
-        await ProvisionAsync();
+        SqlFence fence = await ProvisionAsync();
         await using DbConnection connection = await database.OpenAsync();
         await RunTicksAsync(connection, TickAt(2, year), TickAt(5, year));
         await Should.ThrowAsync<IOException>(
-            new SqlFence(Scope).ExecuteOnceAsync(connection, Token(1), Rerun(3, year), (_, _, _) => throw new IOException()));
+            fence.ExecuteOnceAsync(connection, Token(1), Rerun(3, year), (_, _, _) => throw new IOException()));
         Tick[] week = [.. Enumerable.Range(1, 6).Select(day => Rerun(day, year))];
 
         (await RunTicksAsync(connection, week)).ShouldBe([1, 3, 4, 6]);

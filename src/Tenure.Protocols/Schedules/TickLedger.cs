@@ -14,10 +14,10 @@ internal enum TickEffect
 /// <summary>How a tick has entered the ledger. The numbers are stored.</summary>
 internal enum LedgerKind
 {
-    /// <summary>It has advanced the position from that of the previous entry, so no tick between had committed.</summary>
+    /// <summary>It has advanced the previous entry's position, so no tick between them had committed.</summary>
     Advanced = 0,
 
-    /// <summary>It was found as the position. Any number of ticks may have committed before it without an entry.</summary>
+    /// <summary>It was found as the position. Other ticks may have committed before it without an entry.</summary>
     Found = 1,
 
     /// <summary>It was run again, and has left the position unchanged.</summary>

@@ -48,7 +48,7 @@ internal static class StartupChecks
                 FenceProblem.WrongScope,
                 $"Election '{election}': {fence.GetType().Name} keeps one token, but each job has its own. Use "
                 + "FenceDbContext or WithSqlFence, or register the job that needs this fence by itself, with "
-                + "AddLeaderElection and RunOnSchedule under its first name.");
+                + "AddLeaderElection and RunOnSchedule.");
         }
 
         if (await TryGetStatusAsync(election, fence, cancellationToken) is not { } status) return;
@@ -61,12 +61,11 @@ internal static class StartupChecks
         }
 
         // A test's database may outlive the tokens in memory.
-        if (status.Highest is { } highest) hosted.Services.GetService<BackendOverride>()?.LiftTokens(election, highest.Number);
-        if (hosted.Registration.LeadsOtherElections && hosted.Services.GetService<BackendOverride>() is { } backend)
-        {
-            foreach (FencingToken token in await ((IJobSetFence)fence).ListTokensAsync(cancellationToken))
-                backend.LiftTokens(token.Scope, token.Number);
-        }
+        if (hosted.Services.GetService<BackendOverride>() is not { } backend) return;
+        if (status.Highest is { } highest) backend.LiftTokens(election, highest.Number);
+        if (fence is not IJobSetFence ofJobs || hosted.Registration.HasPartitions) return;
+        foreach (FencingToken token in await ofJobs.ListTokensAsync(cancellationToken))
+            backend.LiftTokens(token.Scope, token.Number);
     }
 
     private static async Task<FenceStatus?> TryGetStatusAsync(string election, IFence fence, CancellationToken cancellationToken)

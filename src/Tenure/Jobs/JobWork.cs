@@ -53,6 +53,13 @@ internal sealed record JobWork : LeaderWork
                 + "from running the job. Give the other work an election of its own.";
         }
 
+        if (options.FormerName is not null
+            && hosted.Fences.FirstOrDefault(fence => fence is not IJobSetFence) is { } unfit)
+        {
+            return $"{unfit.GetType().Name} keeps one token, and would refuse those of '{options.FormerName}'. "
+                + "Keep the job's first name, or use FenceDbContext or WithSqlFence.";
+        }
+
         return null;
     }
 

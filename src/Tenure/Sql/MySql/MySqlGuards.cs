@@ -99,7 +99,7 @@ internal sealed class MySqlGuards : SqlGuards
     };
 
     /// <summary>Leaves the trigger if the session has shown the present token of a job of the set.</summary>
-    /// <remarks>The search may lock the rows of other jobs, so it is only for a condition, which sets no hint.</remarks>
+    /// <remarks>The search may lock the rows of other jobs, so only a condition uses it, which sets no hint.</remarks>
     private static string AcceptJob(string fences, string prefix) => $"""
         IF /*! @tenure_token */ IS NOT NULL THEN
         SET wanted = CONCAT('{prefix}', CONVERT({Hint} USING ascii));

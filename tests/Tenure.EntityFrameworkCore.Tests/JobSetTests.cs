@@ -1,0 +1,254 @@
+using System.Data.Common;
+using Dapper;
+using Microsoft.Extensions.Hosting;
+using Npgsql;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+/// <summary>Hosts whose jobs share one fence, among them the example of docs/fences/jobs.md.</summary>
+public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, SqliteDatabase sqlite)
+    : IClassFixture<PostgresDatabase>, IClassFixture<MariaDatabase>, IClassFixture<SqliteDatabase>
+{
+    private readonly string _set = $"set-{Guid.NewGuid():n}";
+    private readonly string _job = $"job-{Guid.NewGuid():n}";
+
+    [Theory]
+    [InlineData("context")]
+    [InlineData("callback")]
+    [InlineData("lock")]
+    [InlineData("fence")]
+    [InlineData("singleton")]
+    public async Task A_job_writes_until_its_own_row_has_a_later_token(string way)
+    {
+        using IHost host = await StartAsync(sqlite, async (services, _, leadership, lost) =>
+        {
+            ILeaderElection other = services.GetRequiredKeyedService<ILeaderElection>("lock");
+            await using Leadership? held = way == "lock" ? await other.CampaignAsync(lost) : null;
+            Leadership.Current.ShouldBe(leadership);
+            await WriteAsync(way, services, leadership.Token);
+            await RaiseAsync(sqlite, leadership.Token.Number + 1);
+            await Should.ThrowAsync<FenceRefusedException>(WriteAsync(way, services, leadership.Token));
+        });
+
+        (await RunAsync(JobOf(host))).Error.ShouldBeNull();
+
+        (await sqlite.ReadAsync()).ShouldBe(["seed", way]);
+    }
+
+    [Fact]
+    public async Task A_failed_tick_that_runs_again_after_a_later_one_has_one_effect()
+    {
+        int runs = 0;
+        using IHost host = await StartAsync(sqlite, (services, tick, _, lost) =>
+        {
+            if (++runs == 1) throw new FormatException();
+            Shop shop = services.GetRequiredService<Shop>();
+            return shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync(tick.Id), lost);
+        });
+        Tick monday = (await RunAsync(JobOf(host))).Tick;
+        Tick tuesday = (await RunAsync(JobOf(host))).Tick;
+
+        foreach (Tick tick in (Tick[])[monday, monday, tuesday])
+            (await RunAsync(JobOf(host), tick)).Result.ShouldBe(RunResult.Succeeded);
+
+        (await sqlite.ReadAsync()).ShouldBe(["seed", tuesday.Id, monday.Id]);
+    }
+
+    [SkippableTheory]
+    [InlineData("asynchronous")]
+    [InlineData("synchronous")]
+    [InlineData("command")]
+    [InlineData("once")]
+    public async Task The_next_tick_spares_a_request_that_got_the_jobs_session(string way)
+    {
+        string oneSession = $";ConnectionReset=false;MaximumPoolSize=1;ApplicationName={_job}";
+        using IHost host = await StartAsync(maria, async (services, tick, _, lost) =>
+        {
+            Shop shop = services.GetRequiredService<Shop>();
+            shop.Database.SetConnectionString(shop.Database.GetConnectionString() + oneSession);
+            if (way == "asynchronous") await shop.AddOrderAsync(way);
+            else if (way == "synchronous") shop.Add(new Order { Text = way }).Context.SaveChanges();
+            else if (way == "command") await shop.Orders.ExecuteDeleteAsync(lost);
+            else await shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync(way), lost);
+        });
+        (await RunAsync(JobOf(host))).Error.ShouldBeNull();
+        await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
+        Shop request = scope.ServiceProvider.GetRequiredService<Shop>();
+        request.Database.SetConnectionString(request.Database.GetConnectionString() + oneSession);
+        await request.Database.BeginTransactionAsync();
+
+        await RaiseAsync(maria, long.MaxValue);
+
+        await request.Database.CommitTransactionAsync();
+    }
+
+    [Fact]
+    public async Task A_renamed_job_keeps_its_row_in_a_database_that_outlives_the_tokens()
+    {
+        await ProvisionAsync(sqlite, _set, _job);
+        await RaiseAsync(sqlite, long.MaxValue / 2);
+        using IHost host = Leader.Build(_set, election => election
+            .FenceDbContext<Shop>()
+            .RunOnSchedule(
+                Schedule.Never,
+                (services, tick, _, lost) =>
+                {
+                    Shop shop = services.GetRequiredService<Shop>();
+                    return shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync(tick.Job), lost);
+                },
+                job => job.FormerName = _job)
+            .Services.UseInMemoryElections().AddDbContext<Shop>(options => sqlite.Configure(options)));
+        await host.StartAsync();
+
+        (await RunAsync(host.Services.GetRequiredService<ScheduledJob>())).Error.ShouldBeNull();
+
+        (await sqlite.ReadAsync()).ShouldBe(["seed", _job]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_fence_that_keeps_one_token_is_refused_at_startup(bool isSet)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        LeaderElectionBuilder jobs = isSet
+            ? builder.Services.AddJobs(_set)
+            : builder.Services.AddLeaderElection(_set)
+                .RunOnSchedule(Schedule.Never, (_, _, _, _) => Task.CompletedTask, job => job.FormerName = _job);
+        jobs.UseInMemory().WithFence(_ => new MemoryFence(_set));
+        using IHost host = builder.Build();
+
+        (await Should.ThrowAsync<Exception>(host.StartAsync())).Message.ShouldContain("MemoryFence keeps one token");
+    }
+
+    [SkippableFact]
+    public async Task Each_tenant_of_the_example_has_one_effect_in_its_own_database()
+    {
+        new ManualPage("docs/fences/jobs.md").ShouldHaveItsCodeInThisFile();
+        await postgres.ResetAsync();
+        await using Shop setup = postgres.Open();
+        string server = setup.Database.GetConnectionString()!;
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddScoped<Tenant>().AddDbContext<Shop>((services, options) =>
+            TestContext.AllowMany(options).UseNpgsql(Of(services.GetRequiredService<Tenant>().Name)));
+
+        builder.Services.AddJobs("shop")
+            .UsePostgres(server)
+            .FenceDbContext<Shop>(new() { PerTenant = true })
+            .AddForEach<Statement, TenantSchedules>("statement");
+
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        foreach (string tenant in TenantSchedules.Names)
+        {
+            ScheduledJob job = host.Services.GetRequiredService<JobSet>().GetJob($"statement:{tenant}");
+            setup.Database.SetConnectionString(Of(tenant));
+            await setup.Database.EnsureCreatedAsync();
+            JobRun withoutFence = await RunAsync(job);
+            withoutFence.Error.ShouldBe(nameof(FenceException));
+            await setup.Database.CreateFenceAsync("shop");
+
+            (await RunAsync(job, withoutFence.Tick)).Error.ShouldBeNull();
+            (await RunAsync(job, withoutFence.Tick)).Error.ShouldBeNull();
+
+            (await setup.Reports.Select(report => report.Time).SingleAsync()).ShouldBe(withoutFence.Tick.Time);
+        }
+
+        await host.StopAsync();
+
+        string Of(string? tenant) => new NpgsqlConnectionStringBuilder(server) { Database = tenant }.ToString();
+    }
+
+    private static async Task ProvisionAsync(Database database, params string[] fences)
+    {
+        await database.ResetAsync();
+        await using Shop shop = database.Open();
+        foreach (string fence in fences) await shop.Database.CreateFenceAsync(fence);
+    }
+
+    private static Task WriteAsync(string way, IServiceProvider services, FencingToken token)
+    {
+        if (way == "callback")
+        {
+            IDbContextFactory<Shop> factory = services.GetRequiredService<IDbContextFactory<Shop>>();
+            using (ExecutionContext.SuppressFlow()) return Task.Run(() => factory.CreateDbContext().AddOrderAsync(way));
+        }
+
+        Shop shop = services.GetRequiredService<Shop>();
+        if (way is "context" or "lock") return shop.AddOrderAsync(way);
+        SqlFence fence = way == "fence"
+            ? services.GetRequiredService<SqlFence>()
+            : services.GetRequiredService<Repository>().Fence;
+        return fence.ExecuteAsync(shop.Database.GetDbConnection(), token, (connection, transaction, _) =>
+            connection.ExecuteAsync("INSERT INTO orders (text) VALUES (@way)", new { way }, transaction));
+    }
+
+    /// <summary>Requests a new tick or a past one, and returns the run when it has ended.</summary>
+    private static async Task<JobRun> RunAsync(ScheduledJob job, Tick? past = null)
+    {
+        await Eventually.IsTrueAsync("the job exists", async token => await job.GetStatusAsync(token) is not null);
+        IReadOnlyList<JobRun> runs = (await job.GetStatusAsync())!.Runs;
+        int before = runs.Count;
+        await (past is null ? job.RunNowAsync() : job.RunAgainAsync(past));
+        await Eventually.IsTrueAsync("the run has ended", async token =>
+        {
+            runs = (await job.GetStatusAsync(token))!.Runs;
+            return runs.Count(run => run.Result != RunResult.Running) > before;
+        });
+        return runs[0];
+    }
+
+    private ScheduledJob JobOf(IHost host) => host.Services.GetRequiredService<JobSet>().GetJob(_job);
+
+    private async Task RaiseAsync(Database database, long number)
+    {
+        await using Shop shop = database.Open();
+        await shop.Database.OpenConnectionAsync();
+        DbConnection connection = shop.Database.GetDbConnection();
+        await new SqlFence(_job).RaiseAsync(connection, FencingToken.Create(_job, number, "next"));
+    }
+
+    private async Task<IHost> StartAsync(
+        Database database, Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> work)
+    {
+        await ProvisionAsync(database, _set);
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.UseInMemoryElections().AddSingleton<Repository>();
+        builder.Services.AddDbContextFactory<Shop>(options => database.Configure(options));
+        builder.Services.AddLeaderElection("lock").WithSqlFence(new SqlFenceOptions { PerTenant = true });
+        builder.Services.AddJobs(_set)
+            .Configure(options => options.LeaseDuration = TimeSpan.FromMinutes(5))
+            .FenceDbContext<Shop>()
+            .WithSqlFence(new SqlFenceOptions { PerTenant = true })
+            .Add(_job, Schedule.Never, work);
+        IHost host = builder.Build();
+        await host.StartAsync();
+        return host;
+    }
+
+    private sealed record Repository(SqlFence Fence);
+
+    private sealed class Tenant
+    {
+        public string? Name { get; set; }
+    }
+
+    private sealed class TenantSchedules : IScheduleSource
+    {
+        public static readonly string[] Names = [$"acme_{Guid.NewGuid():n}", $"zenith_{Guid.NewGuid():n}"];
+
+        public Task<IEnumerable<NamedSchedule>> GetSchedulesAsync(CancellationToken cancellationToken) =>
+            Task.FromResult(Names.Select(name => new NamedSchedule(name, Schedule.Never)));
+    }
+
+#pragma warning disable IDE0040 // On the page, the class is not nested.
+    sealed class Statement(Tenant tenant, IServiceProvider services) : IScheduledWork
+    {
+        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost)
+        {
+            tenant.Name = tick.ScheduleName;
+            Shop shop = services.GetRequiredService<Shop>();
+            return shop.Database.ExecuteOnceAsync(tick, async _ => shop.Add(new Report { Time = tick.Time }), lost);
+        }
+    }
+}
