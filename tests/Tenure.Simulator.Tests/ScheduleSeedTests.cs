@@ -13,8 +13,13 @@ public sealed class ScheduleSeedTests() : SeedSuite("simulator schedules", first
         "lost request", "lost response", "repeated request", "drain timeout", "expression changed",
         "fence refuses a token", "foreign token outlasted", "missed tick runs with All", "missed tick runs with Latest",
         "retry", "retry at another leader", "run interrupted", "run on request", "run outlives its leadership",
-        "start never ran", "stop between a start and its run", "stop during a run", "ticks fall into a pause",
+        "start never ran", "stop between a start and its run", "stop during a run", "ticks skipped as Paused",
         "ticks skipped with Latest", "ticks skipped with None", "deletion", "rollback", "attempt repeated after a data loss",
+        "lease on demand", "job waits for a slot", "conflict acknowledged", "old writer", "hung work given up",
+        "next tick replaces a retry", "rerun finds its effect Missing", "rerun finds its effect Unknown",
+        "rerun finds its effect Whole", "retry of a rerun", "run cancelled", "run times out", "start delayed by jitter",
+        "stop uses no attempt", "tick survives a changed expression", "ticks skipped as RecordLost",
+        "ticks skipped as ScheduleChanged", "ticks skipped as StillRunning", "work returns on cancellation",
     ];
 
     private protected override SimulationResult Run(ulong seed) => ScheduleSimulation.Run(seed);

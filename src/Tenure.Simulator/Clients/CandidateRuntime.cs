@@ -17,6 +17,11 @@ internal sealed class CandidateRuntime(SimulatedTime time, ProcessTasks tasks, R
     /// <summary>Null if the process has no fast takeover.</summary>
     public IBeaconNetwork? Sockets { get; init; }
 
+    /// <summary>Whether a line is written within its call, so that a kill leaves none waiting.</summary>
+    public bool LogsAtOnce { get; init; }
+
+    public Action<Guid>? GuidDrawn { get; set; }
+
     public override IBeaconNetwork Beacons => Sockets ?? throw new InvalidOperationException("This process has no simulated sockets.");
 
     /// <summary>A callback calls this method if it would block for a time and then continue.</summary>
@@ -26,6 +31,13 @@ internal sealed class CandidateRuntime(SimulatedTime time, ProcessTasks tasks, R
         rest();
     };
 
+    public override Guid NewGuid()
+    {
+        Guid drawn = base.NewGuid();
+        GuidDrawn?.Invoke(drawn);
+        return drawn;
+    }
+
     public override Task<T> RunBlocking<T>(Func<T> work) => Run(work);
 
     public override void StartWork(Func<Task> work) => _ = Run(work);
@@ -34,7 +46,11 @@ internal sealed class CandidateRuntime(SimulatedTime time, ProcessTasks tasks, R
 
     public override Task CancelWorkAsync(CancellationTokenSource source) => CancelAsync(source);
 
-    public override void RunLog(Action work) => _ = Run(work);
+    public override void RunLog(Action work)
+    {
+        if (LogsAtOnce) work();
+        else _ = Run(work);
+    }
 
     public override async Task CancelAsync(CancellationTokenSource source)
     {

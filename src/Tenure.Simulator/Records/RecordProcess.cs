@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.Records;
 using Tenure.Simulator.Clients;
@@ -14,14 +15,16 @@ internal abstract class RecordProcess
 
     private Leadership? _leadership;
 
-    protected RecordProcess(RecordWorld world, string name, ProcessClock clock, IReadOnlyList<int> pollMilliseconds)
+    protected RecordProcess(
+        RecordWorld world, string name, ProcessClock clock, IReadOnlyList<int> pollMilliseconds,
+        string election = ElectionName, ILogger? logger = null)
     {
         (World, Name, Clock) = (world, name, clock);
         Random = RandomStream.Of(world.Seed, name);
         Tasks = new ProcessTasks(world.Scheduler, Random) { TurnEnded = Observe };
         Time = new SimulatedTime(world.Scheduler, clock, Tasks);
         if (RandomStream.Of(world.Seed, $"option of {name}").Chance(world.Scenario.FastTakeoverPermille)) Beacon = new(world, this);
-        CandidateRuntime runtime = new(Time, Tasks, new Random((int)Random.Next())) { Sockets = Beacon };
+        Runtime = new(Time, Tasks, new Random((int)Random.Next())) { Sockets = Beacon, LogsAtOnce = logger is not null };
         LeaderElectionOptions options = new()
         {
             CandidateId = name,
@@ -37,7 +40,7 @@ internal abstract class RecordProcess
             WaitIfMissing = world.Scenario.Loss == DataLoss.Deletion && (world.HasLostData || Random.Chance(500)),
         };
         WaitsIfMissing = settings.WaitIfMissing;
-        Election = LeaderElection.Connect(new(ElectionName, options, runtime, NullLogger.Instance), Connect);
+        Election = LeaderElection.Connect(new(election, options, Runtime, logger ?? NullLogger.Instance), Connect);
         Tasks.Start(ReportFailureAsync);
 
         IElectionBackend Connect(ElectionContext context) => RecordLeaseStore.Connect(context, Open, settings);
@@ -75,6 +78,8 @@ internal abstract class RecordProcess
     protected RecordWorld World { get; }
 
     protected SimulatedTime Time { get; }
+
+    protected CandidateRuntime Runtime { get; }
 
     protected LeaderElection Election { get; }
 

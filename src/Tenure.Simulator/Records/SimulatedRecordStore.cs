@@ -1,3 +1,4 @@
+using Tenure.Protocols.Schedules;
 using Tenure.Records;
 using Tenure.Simulator.World;
 using Tenure.Takeover;
@@ -42,7 +43,9 @@ internal sealed class SimulatedRecordStore
     {
         if (name == RecordScenario.Election) return Lease;
         bool isBeacon = name.EndsWith(BeaconRecord.Key, StringComparison.Ordinal);
-        if (!isBeacon && name.StartsWith(StoreRecord.NameOf(RecordScenario.Election, ""), StringComparison.Ordinal)) return Data;
+        bool isHistory = name.Contains(HistoryFormat.HeadKey, StringComparison.Ordinal);
+        bool isOfElection = name.StartsWith(StoreRecord.NameOf(RecordScenario.Election, ""), StringComparison.Ordinal);
+        if (isOfElection && !isBeacon && !isHistory) return Data;
         return _others.TryGetValue(name, out SimulatedObject? other) ? other : _others[name] = new();
     }
 

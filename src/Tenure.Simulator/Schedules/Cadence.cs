@@ -1,3 +1,5 @@
+using Tenure.Protocols.Schedules;
+
 namespace Tenure.Simulator.Schedules;
 
 /// <summary>
@@ -14,6 +16,13 @@ internal sealed record Cadence(string Expression, long Period)
     ];
 
     public static Cadence Of(string expression) => All.Single(cadence => cadence.Expression == expression);
+
+    /// <summary>Returns the ticks that a record has neither started nor skipped, up to and including the instant.</summary>
+    public static IEnumerable<long> Waiting(ScheduleState state, long upTo)
+    {
+        IEnumerable<long> kept = state.Backlog?.Ticks.Where(tick => tick > state.Cursor && tick <= upTo) ?? [];
+        return kept.Concat(Of(state.Expression).Between(Math.Max(state.Cursor, state.Backlog?.Until ?? 0), upTo));
+    }
 
     public bool Has(long instant) => instant % Period == 0;
 

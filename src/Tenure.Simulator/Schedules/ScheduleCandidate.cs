@@ -5,15 +5,12 @@ using Tenure.Simulator.Records;
 
 namespace Tenure.Simulator.Schedules;
 
-/// <summary>A replica of the job. Like a host, it campaigns, raises the fence, and calls the library's runner.</summary>
-internal sealed class ScheduleCandidate : RecordProcess
+/// <summary>A replica of the job. Like a host, it raises the fence and calls the library's runner.</summary>
+internal abstract class ScheduleCandidate : ScheduleProcess
 {
     /// <summary>Timers count whole milliseconds.</summary>
     private static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(2);
 
-    private readonly ScheduleScenario _job;
-    private readonly ScheduleChecker _checker;
-    private readonly TickClock _ticks;
     private readonly CancellationTokenSource _stopping = new();
     private Leadership? _leadership;
     private JobRun? _run;
@@ -24,17 +21,26 @@ internal sealed class ScheduleCandidate : RecordProcess
     /// <summary>Whether all writes that the runner had chosen before the stop or the loss have been sent.</summary>
     private bool _mustNotStart;
 
-    /// <summary>When the last start was sent; null if a request has had a fault since.</summary>
+    /// <summary>When the last start was sent in the present leadership.</summary>
     private TimeSpan? _startSent;
 
-    public ScheduleCandidate(RecordWorld world, ScheduleScenario job, ScheduleChecker checker, string name, ProcessClock clock)
-        : base(world, name, clock, pollMilliseconds: [500, 2000])
+    /// <summary>When the present run began, by the process's monotonic clock.</summary>
+    private long _runBegan;
+
+    protected ScheduleCandidate(
+        RecordWorld world, ScheduleScenario job, ScheduleChecker checker, string name, ProcessClock clock, string election)
+        : base(world, checker, name, clock, election, new JobLog(world, checker.Skips))
     {
-        (_job, _checker, _ticks) = (job, checker, new TickClock(Time));
+        Job = job;
         Cadence = job.Cadence ?? Random.Pick(Cadence.All);
+        world.Narrate($"{name} starts as {GetType().Name} with {Cadence}");
     }
 
     public Cadence Cadence { get; }
+
+    protected ScheduleScenario Job { get; }
+
+    protected bool IsWorking => _run is not null;
 
     /// <summary>Shuts the process down gracefully.</summary>
     public void Stop() => Tasks.Start(() =>
@@ -52,59 +58,50 @@ internal sealed class ScheduleCandidate : RecordProcess
         leadership.HandOver();
     });
 
-    public override void OnRequest(SimulatedObject record, ReadOnlyMemory<byte> content, bool isFaulty)
-    {
-        if (record == World.Store.Data && !content.IsEmpty && _checker.Sent(content, this, _ticks.LastReading) is { Last: { } run }
-            && run.Status == RunStatus.Running)
-        {
-            _startSent = World.Scheduler.Now;
-            if (_mustNotStart) World.Report("graceful-stop", $"{Name} starts tick {ScheduleScenario.Format(run.Tick)} while it stops");
-        }
-
-        if (isFaulty) _startSent = null;
-    }
-
     public override void Observe()
     {
         base.Observe();
-        if (_run is not null && _run.Leadership.Left <= (Election.Options.LeaseDuration / 10) + Rounding) _run.WasNearLoss = true;
+        if (_run is null) return;
+        _run.WasNearLoss |= _run.Leadership.Left <= (Election.Options.LeaseDuration / 10) + Rounding;
+        _run.HasTimedOut |= Time.GetElapsedTime(_runBegan) >= Job.Timeout - Rounding;
     }
+
+    protected override void OnWrite(ScheduleWrite write)
+    {
+        if (write.State.Last is not { Status: RunStatus.Running } run || Checker.Runs.IsStored(run)) return;
+        _startSent = World.Scheduler.Now;
+        if (_mustNotStart) World.Report("graceful-stop", $"{Name} starts {RunId.Of(run)} while it stops");
+    }
+
+    /// <summary>Calls <see cref="LeadAsync"/> in each leadership of the job, until the stop.</summary>
+    protected abstract Task TakePartAsync(CancellationToken stopping);
 
     protected override async Task RunAsync()
     {
-        ScheduleOptions options = new()
-        {
-            Expression = Cadence.Expression,
-            Missed = _job.Missed,
-            Attempts = _job.Attempts,
-            RetryDelay = TimeSpan.FromMilliseconds(_job.RetryDelay),
-        };
-        ScheduleRunner runner = new(Election, options, _ticks);
         try
         {
-            while (true)
-            {
-                await using (Leadership leadership = await Election.CampaignAsync(_stopping.Token)) await LeadAsync(runner, leadership);
-                await Task.Delay(Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)), Time, _stopping.Token);
-            }
+            await TakePartAsync(_stopping.Token);
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
-            World.Narrate($"{Name} exits");
-            Kill();
+            // A campaign ends in this way.
         }
+
+        World.Narrate($"{Name} exits");
+        Kill();
     }
 
-    private async Task LeadAsync(ScheduleRunner runner, Leadership leadership)
+    protected async Task LeadAsync(Leadership leadership, ScheduleRunner runner, CancellationToken stopping)
     {
         Publish(leadership);
-        (_leadership, _startSent) = (leadership, null);
+        _leadership = leadership;
+        _startSent = null;
         leadership.Lost.Register(() => Tasks.Start(() => _mustNotStart |= _leadership == leadership));
         try
         {
-            _checker.Runs.Database.Raise(leadership.Token);
+            Checker.Runs.Database.Raise(leadership.Token);
             await runner.RunAsync(
-                leadership, (run, tick) => run.ExecuteAsync(cancelled => WorkAsync(tick, leadership, cancelled)), _stopping.Token);
+                leadership, (run, tick) => run.ExecuteAsync(token => WorkAsync(tick, leadership, token)), stopping);
         }
         catch (FenceRefusedException)
         {
@@ -112,52 +109,73 @@ internal sealed class ScheduleCandidate : RecordProcess
         }
 
         World.Narrate($"{Name} ends its leadership: {leadership.LossReason ?? LossReason.Resigned}");
-        if (_startSent > PausedUntil && leadership.Left > TimeSpan.Zero && _checker.State is { Last.Status: RunStatus.Running } state
-            && state.Token == leadership.Token.Number && !_checker.Runs.HasRun(state.Last))
+        bool couldRun = _startSent is { } sent && IsUndisturbedSince(sent) && leadership.Left > TimeSpan.Zero;
+        if (couldRun && Checker.State is { Last.Status: RunStatus.Running } state
+            && state.Token == leadership.Token.Number && !Checker.Runs.HasRun(state.Last))
         {
             World.Report("graceful-stop", $"{Name} resigns without running the tick that it has started");
         }
 
-        (_leadership, _stopped, _mustNotStart) = (null, null, _stopping.IsCancellationRequested);
+        _leadership = null;
+        _run = null;
+        _stopped = null;
+        _mustNotStart = _stopping.IsCancellationRequested;
     }
 
     private void OnStopping()
     {
         _stopped ??= Time.GetTimestamp();
+        if (_leadership is not null) Checker.Runs.StoppedTokens.Add(_leadership.Token.Number);
         if (_run is null) return;
         World.Reach("stop during a run");
-        _checker.Runs.ExpectCancellation(_run, Election.Options.DrainTimeout, "graceful-stop");
+        Checker.Runs.ExpectCancellation(_run, Election.Options.DrainTimeout, "graceful-stop");
     }
 
     private async Task WorkAsync(Tick tick, Leadership leadership, CancellationToken cancelled)
     {
-        JobRun run = _run = new(tick.Time.ToUnixTimeMilliseconds(), tick.Attempt, this, leadership, cancelled);
+        JobRun run = _run = new(Checker.Runs.Identify(tick, leadership.Token.Number), this, leadership, cancelled);
+        _runBegan = Time.GetTimestamp();
         if (_stopped is not null) World.Reach("stop between a start and its run");
-        _checker.Runs.Began(run);
-        await using CancellationTokenRegistration registration = cancelled.Register(() => CheckCancellation(run));
+        Checker.Runs.Began(run);
+
+        // Some works ignore their token, or watch the leadership instead. Some return when they are cancelled.
+        CancellationToken watched = Random.Below(10) switch
+        {
+            0 or 1 when !Job.IsDeploying => CancellationToken.None,
+            2 => leadership.Lost,
+            _ => cancelled,
+        };
         try
         {
-            // Some works ignore their token. Some fail before their transaction, and some after it.
-            CancellationToken watched = Random.Chance(200) ? CancellationToken.None : cancelled;
-            await StepAsync(watched);
-            _checker.Runs.Commit(leadership.Token, tick);
-            await StepAsync(watched);
-            run.Status = RunStatus.Succeeded;
+            await StepAsync(run, watched, cancelled);
+            Checker.Runs.Commit(run, tick);
+            await StepAsync(run, watched, cancelled);
+            run.Status = run.IsCancelled ? RunStatus.Interrupted : RunStatus.Succeeded;
+        }
+        catch (OperationCanceledException) when (Random.Chance(500))
+        {
+            World.Reach("work returns on cancellation");
+            run.Status = RunStatus.Interrupted;
         }
         finally
         {
-            if (run.Status != RunStatus.Succeeded) run.Status = RunStatus.Failed;
-            _run = null;
+            Observe();
+            if (run.Status == RunStatus.Running) run.Status = RunStatus.Failed;
+            run.WasStopped = _run == run && _stopped is not null && !run.WasNearLoss;
+            if (_run == run) _run = null;
             World.Narrate($"{run} ends: {run.Status}");
         }
     }
 
-    private async Task StepAsync(CancellationToken cancellationToken)
+    private async Task StepAsync(JobRun run, CancellationToken watched, CancellationToken cancelled)
     {
         if (World.IsCalm) return;
-        double seconds = Random.Chance(15) ? 150 : Random.Pick([0, 0.05, 0.05, 0.5, 0.5, 8]);
-        await Task.Delay(World.UntilCalm(Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(seconds))), Time, cancellationToken);
-        if (Random.Chance(_job.FailurePermille / 2)) throw new InvalidOperationException("The work has failed.");
+        double seconds = Job.IsDeploying || Random.Chance(15) ? 150 : Random.Pick([0, 0.05, 0.05, 0.5, 0.5, 8]);
+        Task step = Task.Delay(World.UntilCalm(Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(seconds))), Time, watched);
+
+        // Callbacks run in reverse order, so this one runs before the work can end.
+        await using (cancelled.Register(() => CheckCancellation(run))) await step;
+        if (Random.Chance(Job.FailurePermille / 2)) throw new InvalidOperationException("The work has failed.");
     }
 
     private void CheckCancellation(JobRun run)
@@ -165,6 +183,11 @@ internal sealed class ScheduleCandidate : RecordProcess
         Observe();
         bool isDrained = _stopped is { } stopped && Time.GetElapsedTime(stopped) >= Election.Options.DrainTimeout - Rounding;
         if (isDrained) World.Reach("drain timeout");
-        if (!isDrained && !run.WasNearLoss) World.Report("graceful-stop", $"{run} is cancelled although it could go on");
+        if (isDrained || run.WasNearLoss || run != _run) return;
+
+        run.MustFail |= _stopped is null;
+        if (run.HasTimedOut) World.Reach("run times out");
+        else if (Checker.Runs.IsCancelled(run.Id)) World.Reach("run cancelled");
+        else World.Report(_stopped is null ? "cancel" : "graceful-stop", $"{run} is cancelled although it could go on");
     }
 }

@@ -6,31 +6,30 @@ using static Tenure.Simulator.Schedules.ScheduleScenario;
 
 namespace Tenure.Simulator.Schedules;
 
-/// <summary>
-/// Checks each change of the job's record against the promises of the manual. It accounts for every planned tick that
-/// the cursor passes, and computes those ticks itself.
-/// </summary>
+/// <summary>Checks each change of the job's record against the manual, and passes it to the other checkers.</summary>
 internal sealed class ScheduleChecker
 {
-    /// <summary>A tick that is less late than this must run.</summary>
-    private const long Grace = TimeSpan.MillisecondsPerMinute;
-
     private readonly RecordWorld _world;
     private readonly ScheduleScenario _job;
+    private readonly AttemptChecker _attempts;
     private readonly Dictionary<string, ScheduleWrite> _sent = [];
 
     /// <summary>Each content of the record, with what this checker knew then.</summary>
-    private readonly List<(VersionedContent? Content, ScheduleState? State, long Resumed, long SurelyResumed)> _history = [];
-
-    /// <summary>The end of the last pause, by the operator's clock.</summary>
-    private long _resumed;
+    private readonly List<(VersionedContent? Content, long SurelyResumed)> _history = [];
 
     /// <summary>The end of the last pause, by the slowest clock of the operator and the leaders since.</summary>
     private long _surelyResumed;
 
+    private TimeSpan _lastCancellation;
+
     public ScheduleChecker(RecordWorld world, ScheduleScenario job)
     {
-        (_world, _job, Runs) = (world, job, new RunChecker(world, job));
+        _world = world;
+        _job = job;
+        Runs = new RunChecker(world, job);
+        Skips = new SkipChecker(world, job);
+        Others = new OtherJobs(world, job.OtherJobs);
+        _attempts = new AttemptChecker(world, job, Runs);
         if (job.HasMoved)
         {
             Cadence cadence = job.Cadence ?? Cadence.All[0];
@@ -44,6 +43,13 @@ internal sealed class ScheduleChecker
 
     public RunChecker Runs { get; }
 
+    public SkipChecker Skips { get; }
+
+    public OtherJobs Others { get; }
+
+    /// <summary>When the record last changed, in true time.</summary>
+    public TimeSpan LastWrite { get; private set; }
+
     /// <summary>The content of the job's record.</summary>
     public ScheduleState? State { get; private set; }
 
@@ -56,22 +62,40 @@ internal sealed class ScheduleChecker
     /// <summary>Called with the runner when a start has been stored. The runner has not received the response yet.</summary>
     public Action<ScheduleCandidate>? Started { get; set; }
 
-    /// <summary>Returns the state that a process wants to write, or null if the request is a retry.</summary>
-    public ScheduleState? Sent(ReadOnlyMemory<byte> content, ScheduleCandidate? sender, long now)
-    {
-        string version = SimulatedObject.VersionOf(content);
-        return _sent.ContainsKey(version) ? null : (_sent[version] = new(ScheduleWrite.Parse(content), sender, now)).State;
-    }
+    public void Sent(ReadOnlyMemory<byte> content, ScheduleWrite write) =>
+        _sent.Add(SimulatedObject.VersionOf(content), write);
 
     /// <summary>Deletes the job's record, or takes back some writes. All rules then apply from the state that is left.</summary>
     public void LoseData(DataLoss loss, int writes)
     {
         if (_history.Count < 2) return;
         _world.CountFault(loss == DataLoss.Deletion ? "deletion" : "rollback", "the job's record");
-        (VersionedContent? content, State, _resumed, _surelyResumed) =
-            loss == DataLoss.Deletion ? default : _history[Math.Max(0, _history.Count - 1 - writes)];
-        if (content is null) DeletedAt = _world.Scheduler.Now;
-        Runs.Restored(State?.Last);
+        var kept = loss == DataLoss.Deletion ? default : _history[Math.Max(0, _history.Count - 1 - writes)];
+        if (kept.Content is null) DeletedAt = _world.Scheduler.Now;
+        _surelyResumed = kept.SurelyResumed;
+        Replace(kept.Content);
+        Runs.Restored(State);
+    }
+
+    /// <summary>Writes the record as version 0.1.535 does. All rules then apply from the fields that are left.</summary>
+    public void DropNewFields()
+    {
+        if (_world.Store.Data.Content is not { } content) return;
+        _world.CountFault("old writer", "the job's record");
+        Replace(OldWriter.Rewrite(content, mark: new Guid(_history.Count, 1, 0, new byte[8])));
+        _history.Add((_world.Store.Data.Content, _surelyResumed));
+    }
+
+    /// <summary>Whether only fields differ that a replica may write without the lease.</summary>
+    private static bool IsAnnotation(ScheduleState before, ScheduleState after) =>
+        before.Token == after.Token && before.Last == after.Last && ScheduleFormat.Write(before)
+            .SequenceEqual(ScheduleFormat.Write(after with { Set = before.Set, Rival = before.Rival }));
+
+    private void Replace(VersionedContent? content)
+    {
+        State = content is null ? null : ScheduleWrite.Parse(content.Content);
+        LastWrite = _world.Scheduler.Now;
+        Skips.Forget();
         _world.Store.Data.Changed = null;
         _world.Store.Data.Replace(content);
         _world.Store.Data.Changed = OnWritten;
@@ -80,52 +104,65 @@ internal sealed class ScheduleChecker
     private void OnWritten()
     {
         VersionedContent content = _world.Store.Data.Content!;
-        Landed(_sent[content.Version]);
-        _history.Add((content, State, _resumed, _surelyResumed));
+        ScheduleWrite write = _sent[content.Version];
+        _world.Narrate(write.ToString());
+        ScheduleState? before = State;
+        State = write.State;
+        LastWrite = _world.Scheduler.Now;
+        if (before is null) Skips.Created(write);
+        else if (write.Sender is not ScheduleCandidate replica) OperatorWrote(before, write);
+        else if (!IsAnnotation(before, State)) LeaderWrote(before, write, replica);
+        if (State.Rival is { IsAcknowledged: true }) _world.Reach("conflict acknowledged");
+        _history.Add((content, _surelyResumed));
     }
 
-    private void Landed(ScheduleWrite write)
+    private void OperatorWrote(ScheduleState before, ScheduleWrite write)
     {
-        _world.Narrate(write.ToString());
-        (ScheduleState? before, ScheduleState after) = (State, write.State);
-        State = after;
-        if (before is null)
-        {
-            if (after.Cursor != write.Now) _world.Report("lost-tick", "a new job does not count from the moment of its creation");
-            return;
-        }
+        ScheduleState after = write.State;
+        bool resumes = before.IsPaused && !after.IsPaused;
+        if (resumes) _surelyResumed = write.Now;
+        if (after.ResumedAt != (resumes ? write.Now : before.ResumedAt))
+            _world.Report("operator", "the end of the pause is not stored as it was");
+        if (after.Cursor != before.Cursor) _world.Report("operator", "the operator has moved the cursor");
+        if (after.Last is not { IsCancelled: true } run || before.Last!.IsCancelled) return;
 
-        if (write.Sender is null)
-        {
-            if (before.IsPaused && !after.IsPaused) _resumed = _surelyResumed = write.Now;
-            if (after.Cursor != before.Cursor) _world.Report("operator", "the operator has moved the cursor");
-            return;
-        }
+        // If the cancellation is lost and then repeated, only the later one counts.
+        TimeSpan stored = _lastCancellation = _world.Scheduler.Now;
+        Runs.Cancelled(RunId.Of(run), () => run.Status == RunStatus.Running && State?.Last == run && _lastCancellation == stored);
+    }
 
-        RunState? started = (after.Last?.Tick, after.Last?.Attempt) != (before.Last?.Tick, before.Last?.Attempt) ? after.Last : null;
+    private void LeaderWrote(ScheduleState before, ScheduleWrite write, ScheduleCandidate leader)
+    {
+        ScheduleState after = write.State;
+        bool isSameRun = before.Last is not null && after.Last is not null && RunId.Of(before.Last) == RunId.Of(after.Last);
+        RunState? started = isSameRun ? null : after.Last;
         _surelyResumed = Math.Min(_surelyResumed, write.Now);
-        CheckLeader(before, write, started);
+        CheckLeader(before, write, leader, started);
         if (started is not null) CheckStart(before, started, write.Now);
-        if (after.Expression == before.Expression) CheckPassedTicks(before, write, started);
-        else CheckChange(before, write);
+        _attempts.Written(before, write, started);
+        Skips.Written(before, write, started);
 
-        if (after.Last is { } last && last != before.Last)
+        if (after.Last is { Status: not RunStatus.Running } last && last != before.Last)
         {
-            Runs.Stored(last);
+            Runs.Ended(last);
             if (last.Status == RunStatus.Succeeded) LastSuccess = _world.Scheduler.Now;
             if (last.Status == RunStatus.Interrupted) _world.Reach(Runs.HasRun(last) ? "run interrupted" : "start never ran");
         }
 
-        if (started is not null) Started?.Invoke(write.Sender);
+        if (started is null) return;
+        Runs.Started(after.Token, started);
+        Started?.Invoke(leader);
     }
 
-    private void CheckLeader(ScheduleState before, ScheduleWrite write, RunState? started)
+    private void CheckLeader(ScheduleState before, ScheduleWrite write, ScheduleCandidate sender, RunState? started)
     {
-        (ScheduleState after, ScheduleCandidate sender) = (write.State, write.Sender!);
+        ScheduleState after = write.State;
+        if (after.NextDelay > _job.Jitter) _world.Report("jitter", $"the next tick is delayed by {after.NextDelay} ms");
         if (after.Token < before.Token && before.Token != ForeignToken)
             _world.Report("stale-claim", $"{sender.Name} takes the job back from its successor");
         if (after.Token < before.Token) _world.Reach("foreign token outlasted");
-        if (after.IsPaused != before.IsPaused || (before.IsRequested && !after.IsRequested && started is null))
+        bool dropsRequest = before.IsRequested && !after.IsRequested && started is not { IsRerun: false };
+        if (after.IsPaused != before.IsPaused || dropsRequest)
             _world.Report("operator", $"{sender.Name} has undone a change of the operator");
         if (after.Cursor < before.Cursor) _world.Report("tick-order", $"{sender.Name} moves the cursor back");
         if (after.Cursor > Math.Max(write.Now, before.Cursor + 1))
@@ -141,17 +178,19 @@ internal sealed class ScheduleChecker
         string tick = $"tick {Format(run.Tick)}";
         if (before.Last is { Status: RunStatus.Running })
             _world.Report("lost-tick", $"{tick} starts, but the run before it has no result and is not reported as interrupted");
-        if (before.IsPaused && !before.IsRequested && !(run.IsManual && run.Attempt > 1))
-            _world.Report("operator", $"{tick} starts although the job is paused");
-        if (run.Attempt > 1)
+        if (run.IsRerun)
         {
-            CheckRetry(before, run, now);
+            if (State!.Reruns?.Any(rerun => rerun.Tick == run.Tick) == true)
+                _world.Report("rerun", $"{tick} runs again, and its request remains");
             return;
         }
 
+        if (before.IsPaused && !before.IsRequested && !(run.IsManual && run.Attempt > 1))
+            _world.Report("operator", $"{tick} starts although the job is paused");
+        if (run.Attempt > 1) return;
+
         if (run.Tick <= before.Cursor || run.Tick <= before.Last?.Tick || run.Tick > State!.Cursor)
             _world.Report("tick-order", $"{tick} does not start between the old and the new cursor");
-        if (before.Last is { } last) Runs.Closed(last);
         if (run.IsManual)
         {
             _world.Reach("run on request");
@@ -159,63 +198,11 @@ internal sealed class ScheduleChecker
             return;
         }
 
-        Cadence cadence = Cadence.Of(before.Expression);
-        if (run.Tick > now || !cadence.Has(run.Tick)) _world.Report("early-tick", $"{tick} starts at {Format(now)}, but is not due");
+        if (!Cadence.Waiting(before, now).Contains(run.Tick))
+            _world.Report("early-tick", $"{tick} starts at {Format(now)}, but is not due");
         if (run.Tick <= _surelyResumed) _world.Report("operator", $"{tick} starts although it fell into a pause");
-        if (run.Tick > now - Grace) return;
-        _world.Reach($"missed tick runs with {_job.Missed}");
-        if (_job.Missed == MissedTicks.None || (_job.Missed == MissedTicks.Latest && cadence.After(run.Tick) <= now))
-            _world.Report("missed-ticks", $"{tick} starts at {Format(now)}, against the policy {_job.Missed}");
-    }
-
-    private void CheckRetry(ScheduleState before, RunState run, long now)
-    {
-        string attempt = $"attempt {run.Attempt} of tick {Format(run.Tick)}";
-        if (before.Last is not { Status: not RunStatus.Succeeded } last || (last.Tick, last.Attempt + 1) != (run.Tick, run.Attempt))
-        {
-            _world.Report("tick-attempts", $"{attempt} does not follow an unsuccessful attempt {run.Attempt - 1}");
-            return;
-        }
-
-        _world.Reach(last.Runner == run.Runner ? "retry" : "retry at another leader");
-        if (run.Attempt > _job.Attempts) _world.Report("tick-attempts", $"{attempt} exceeds the limit of {_job.Attempts}");
-        // A clock that shows a time before the failure cannot measure the delay.
-        long? waited = now - last.Ended;
-        if (last.Status == RunStatus.Failed && !before.IsRequested && waited >= 0 && waited < _job.RetryDelay << (last.Attempt - 1))
-            _world.Report("early-tick", $"{attempt} starts only {waited} ms after the failure");
-    }
-
-    /// <summary>Each tick that the cursor passes has started, is counted as skipped, or fell into a pause.</summary>
-    private void CheckPassedTicks(ScheduleState before, ScheduleWrite write, RunState? started)
-    {
-        ScheduleState after = write.State;
-        long[] passed = [.. Cadence.Of(before.Expression).Between(before.Cursor, after.Cursor).Where(tick => tick != started?.Tick)];
-        long counted = after.Skipped - before.Skipped;
-        if (counted == 0 && (before.IsPaused || passed.All(tick => tick <= _resumed)))
-        {
-            if (passed.Length > 0) _world.Reach("ticks fall into a pause");
-            return;
-        }
-
-        if (counted != passed.Length)
-        {
-            _world.Report("lost-tick", $"{passed.Length} ticks after {Format(before.Cursor)} did not start, but {counted} are counted");
-            return;
-        }
-
-        _world.Reach($"ticks skipped with {_job.Missed}");
-        if (passed[^1] > write.Now - Grace || _job.Missed == MissedTicks.All || (_job.Missed == MissedTicks.Latest && started is null))
-            _world.Report("missed-ticks", $"tick {Format(passed[^1])} is skipped at {Format(write.Now)}, against the policy {_job.Missed}");
-    }
-
-    /// <summary>A new expression counts from now, or from the old one's next tick if that is due and in time.</summary>
-    private void CheckChange(ScheduleState before, ScheduleWrite write)
-    {
-        _world.Reach("expression changed");
-        long due = Cadence.Of(before.Expression).After(before.Cursor);
-        bool isDue = due <= write.Now && due > write.Now - Grace;
-        if (write.State.Skipped != before.Skipped) _world.Report("lost-tick", "a change of the expression counts ticks as skipped");
-        if (isDue && write.State.Cursor >= due) _world.Report("lost-tick", $"the ticks of the takeover from {Format(due)} are lost");
-        if (write.State.Cursor < (isDue ? due - 1 : write.Now)) _world.Report("early-tick", "the new expression counts from the past");
+        if (run.Tick != before.Next || before.NextDelay == 0 || before.IsRequested) return;
+        _world.Reach("start delayed by jitter");
+        if (now < run.Tick + before.NextDelay) _world.Report("jitter", $"{tick} starts before its announced delay");
     }
 }

@@ -25,6 +25,33 @@ internal sealed record ScheduleScenario(
     /// <summary>The token in the record of a job that has moved.</summary>
     public const long ForeignToken = long.MaxValue / 2;
 
+    /// <summary>A tick that is less late than this must not count as missed.</summary>
+    public const long Grace = TimeSpan.MillisecondsPerMinute;
+
+    /// <summary>The share of the replicas that have the job in a set.</summary>
+    public int OnDemandPermille { get; init; }
+
+    /// <summary>How many further jobs that set has.</summary>
+    public int OtherJobs { get; init; }
+
+    /// <summary>The set's limit of concurrent runs.</summary>
+    public int Slots { get; init; }
+
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>In milliseconds.</summary>
+    public int Jitter { get; init; }
+
+    public bool SkipWhileRunning { get; init; }
+
+    public bool RetryUntilNextTick { get; init; }
+
+    /// <summary>Whether version 0.1.535 also writes to the record and the database.</summary>
+    public bool HasOldWriter { get; init; }
+
+    /// <summary>Whether all runs are long, and a deployment stops each of them.</summary>
+    public bool IsDeploying { get; init; }
+
     public static ScheduleScenario Draw(RandomStream random) => new(
         random.Chance(300) ? null : random.Pick(Cadence.All),
         random.Pick([MissedTicks.Latest, MissedTicks.All, MissedTicks.None]),
@@ -34,7 +61,18 @@ internal sealed record ScheduleScenario(
         AmbushPermille: random.Pick([0, 100, 400]),
         MaxSkew: TimeSpan.FromSeconds(random.Pick([0, 3, 70])),
         HasOperator: random.Chance(500),
-        HasMoved: random.Chance(200));
+        HasMoved: random.Chance(200))
+    {
+        OnDemandPermille = random.Pick([0, 600, 1000]),
+        OtherJobs = random.Pick([0, 0, 0, 3]),
+        Slots = random.Pick([1, 1, 2]),
+        Timeout = random.Chance(300) ? TimeSpan.FromSeconds(random.Pick([0.4, 3])) : null,
+        Jitter = random.Pick([0, 0, 0, 1500, 10_000]),
+        SkipWhileRunning = random.Chance(250),
+        RetryUntilNextTick = random.Chance(300),
+        HasOldWriter = random.Chance(300),
+        IsDeploying = random.Chance(100),
+    };
 
     /// <summary>Ticks are missed only after a minute, so some runs have faults for longer than that.</summary>
     public static RecordScenario DrawStore(RandomStream random) => new(
@@ -58,4 +96,16 @@ internal sealed record ScheduleScenario(
     public static TimeSpan TimeOf(long instant) => DateTimeOffset.FromUnixTimeMilliseconds(instant) - SimulatedTime.Origin;
 
     public static string Format(long instant) => $"{TimeOf(instant).TotalSeconds:0.###}";
+
+    public ScheduleOptions OptionsFor(Cadence cadence) => new()
+    {
+        Expression = cadence.Expression,
+        Missed = Missed,
+        Attempts = Attempts,
+        RetryDelay = TimeSpan.FromMilliseconds(RetryDelay),
+        Timeout = Timeout,
+        Jitter = TimeSpan.FromMilliseconds(Jitter),
+        SkipWhileRunning = SkipWhileRunning,
+        RetryUntilNextTick = RetryUntilNextTick,
+    };
 }

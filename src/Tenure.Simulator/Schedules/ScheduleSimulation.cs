@@ -14,6 +14,9 @@ internal sealed class ScheduleSimulation
     /// <summary>A minute until the runner notices a corrected clock, and a margin for a takeover and a retry.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(80);
 
+    /// <summary>In a set, the schedule of a replica that is gone lasts until the next report has had no response.</summary>
+    private static readonly TimeSpan ConflictDelay = TimeSpan.FromSeconds(80);
+
     private static readonly TimeSpan MaxTimeToCatchUp = TimeSpan.FromMinutes(10);
 
     private static readonly string[] RunnerFaults = ["kill", "pause", "partition", "deposition", "stop", "handover"];
@@ -23,8 +26,9 @@ internal sealed class ScheduleSimulation
     private readonly ScheduleScenario _job;
     private readonly RandomStream _random;
     private readonly ScheduleChecker _checker;
-    private readonly List<ProcessClock> _clocks = [];
+    private readonly List<ScheduleProcess> _processes = [];
     private readonly RecordFleet<ScheduleCandidate> _fleet;
+    private bool _hasOtherJobs = true;
 
     private ScheduleSimulation(ulong seed, Action<string>? story)
     {
@@ -33,14 +37,16 @@ internal sealed class ScheduleSimulation
         _job = ScheduleScenario.Draw(_random);
         _world.Narrate(_job.ToString());
         _checker = new ScheduleChecker(_world, _job) { Started = Ambush };
-        _fleet = new(_world, _random, (name, clock) => new ScheduleCandidate(_world, _job, _checker, name, Add(clock)));
-        if (_job.HasOperator) _ = new ScheduleOperator(_world, _checker, Add(new ProcessClock(default)));
+        _fleet = new(_world, _random, (name, clock) => Add(CreateReplica(name, Skew(clock))));
+        if (_job.HasOperator) Add(new ScheduleOperator(_world, _checker, Skew(new ProcessClock(default))));
     }
 
     private TimeSpan Unrest => _world.Scenario.Unrest;
 
+    private IEnumerable<OnDemandReplica> SetReplicas => _fleet.Current.OfType<OnDemandReplica>();
+
     private bool HasCaughtUp =>
-        _checker.State?.Last is { Status: RunStatus.Succeeded, IsManual: false } last
+        !_hasOtherJobs && _checker.State is { Reruns: null, Last: { Status: RunStatus.Succeeded, IsManual: false } last }
         && _checker.LastSuccess > Unrest && ScheduleScenario.TimeOf(last.Tick) > Unrest;
 
     /// <param name="seed">It decides everything.</param>
@@ -55,10 +61,13 @@ internal sealed class ScheduleSimulation
             _world.Scheduler.At(time, () => Inject(_random.Pick(AllFaults), _random.Pick(_fleet.Current)));
         }
 
+        for (int left = _job.HasOldWriter ? 1 + _random.Below(12) : 0; left > 0; left--)
+            _world.Scheduler.At(_random.Between(TimeSpan.Zero, Unrest), _checker.DropNewFields);
         if (ScheduleScenario.LossOf(_world.Seed) is not DataLoss.None and var loss)
             _world.Scheduler.At(_random.Between(TimeSpan.Zero, Unrest), () => LoseData(loss));
-        _world.Scheduler.At(Unrest, () => _clocks.ForEach(clock => Set(clock, TimeSpan.Zero)));
+        _world.Scheduler.At(Unrest, () => _processes.ForEach(process => SetClock(process, TimeSpan.Zero)));
         _world.Scheduler.At(Unrest, CheckProgress);
+        _world.Scheduler.At(Unrest, CheckStarvation);
         while (_world.Observations.Violation is null && !HasCaughtUp && _world.Scheduler.RunNext(TimeSpan.MaxValue))
         {
         }
@@ -79,17 +88,36 @@ internal sealed class ScheduleSimulation
         TimeSpan cursor = _checker.State is { } state ? ScheduleScenario.TimeOf(state.Cursor) : TimeSpan.Zero;
         TimeSpan since = new[] { Unrest, _checker.LastSuccess, cursor < Unrest + (_job.MaxSkew * 2) ? cursor : Unrest }.Max();
         TimeSpan period = TimeSpan.FromMilliseconds(_fleet.Current.Max(candidate => candidate.Cadence.Period));
-        if (_world.Scheduler.Now > since + period + MaxDelay || _world.Scheduler.Now > Unrest + MaxTimeToCatchUp)
+        TimeSpan deadline = since + period + TimeSpan.FromMilliseconds(_job.Jitter) + MaxDelay;
+        if (_job.Cadence is null && _fleet.Current.All(replica => replica is OnDemandReplica)) deadline += ConflictDelay;
+        if (_world.Scheduler.Now > deadline || _world.Scheduler.Now > Unrest + MaxTimeToCatchUp)
             _world.Report("progress", $"the job has not caught up, {(_world.Scheduler.Now - Unrest).TotalSeconds:0} s after the faults");
         _world.Scheduler.After(TimeSpan.FromSeconds(1), CheckProgress);
+    }
+
+    /// <summary>The other jobs overload the set until each job has run. Only without them can the job catch up.</summary>
+    private void CheckStarvation()
+    {
+        bool isOverloaded = _job.OtherJobs > 0 && SetReplicas.Any();
+        string? waiting = _checker.Others.Waiting;
+        if (isOverloaded && (waiting is not null || _checker.LastSuccess <= Unrest))
+        {
+            if (waiting is not null && _world.Scheduler.Now > Unrest + _job.MaxSkew + MaxDelay)
+                _world.Report("starvation", $"the job {waiting} has not run since the faults");
+            _world.Scheduler.After(TimeSpan.FromSeconds(1), CheckStarvation);
+            return;
+        }
+
+        foreach (OnDemandReplica replica in SetReplicas) replica.DropOtherJobs();
+        _hasOtherJobs = false;
     }
 
     /// <summary>Faults at random times would seldom hit the moment between a stored start and its run.</summary>
     private void Ambush(ScheduleCandidate runner)
     {
-        if (!_random.Chance(_job.AmbushPermille)) return;
+        if (!_job.IsDeploying && !_random.Chance(_job.AmbushPermille)) return;
         TimeSpan delay = _random.Chance(500) ? TimeSpan.Zero : _random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(500));
-        _world.Scheduler.After(delay, () => Inject(_random.Pick(RunnerFaults), runner));
+        _world.Scheduler.After(delay, () => Inject(_job.IsDeploying ? "stop" : _random.Pick(RunnerFaults), runner));
     }
 
     private void Inject(string kind, ScheduleCandidate candidate)
@@ -101,6 +129,10 @@ internal sealed class ScheduleSimulation
                 _world.CountFault(kind, candidate.Name);
                 candidate.Stop();
                 _fleet.Replace(candidate);
+
+                // A platform may not wait for the drain.
+                if (_random.Chance(150))
+                    _world.Scheduler.After(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(5)), () => Inject("kill", candidate));
                 break;
             case "handover":
                 _world.CountFault(kind, candidate.Name);
@@ -109,7 +141,7 @@ internal sealed class ScheduleSimulation
             case "clock jump":
                 TimeSpan skew = DrawSkew();
                 _world.CountFault(kind, $"{candidate.Name}, to {skew.TotalSeconds:+0.000;-0.000} s");
-                Set(candidate.Clock, skew);
+                SetClock(candidate, skew);
                 break;
             default:
                 TimeSpan max = TimeSpan.FromSeconds(_random.Chance(150) ? 150 : 10);
@@ -118,14 +150,30 @@ internal sealed class ScheduleSimulation
         }
     }
 
-    private ProcessClock Add(ProcessClock clock)
+    private ScheduleCandidate CreateReplica(string name, ProcessClock clock) => _random.Chance(_job.OnDemandPermille)
+        ? new OnDemandReplica(_world, _job, _checker, name, clock)
+        : new PermanentReplica(_world, _job, _checker, name, clock);
+
+    private T Add<T>(T process)
+        where T : ScheduleProcess
     {
-        _clocks.Add(clock);
+        _processes.Add(process);
+        return process;
+    }
+
+    private ProcessClock Skew(ProcessClock clock)
+    {
         Set(clock, DrawSkew());
         return clock;
     }
 
     private TimeSpan DrawSkew() => _random.Chance(400) ? TimeSpan.Zero : _random.Between(TimeSpan.Zero, _job.MaxSkew * 2) - _job.MaxSkew;
+
+    private void SetClock(ScheduleProcess process, TimeSpan skew)
+    {
+        Set(process.Clock, skew);
+        process.Disturb();
+    }
 
     private void Set(ProcessClock clock, TimeSpan skew) =>
         clock.SetWall(_world.Scheduler.Now + skew - clock.ReadWall(_world.Scheduler.Now));

@@ -45,7 +45,7 @@ internal partial class ElectionRuntime(TimeProvider time, TaskScheduler tasks, R
     /// Returns a unique id. In a simulation, it is the same in each run with the same seed; that of
     /// <see cref="Guid.NewGuid"/> would differ.
     /// </summary>
-    public Guid NewGuid()
+    public virtual Guid NewGuid()
     {
         Span<byte> bytes = stackalloc byte[16];
         Random.NextBytes(bytes);

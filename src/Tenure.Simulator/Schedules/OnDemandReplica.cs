@@ -1,0 +1,101 @@
+using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
+using Tenure.Simulator.Clocks;
+using Tenure.Simulator.Records;
+
+namespace Tenure.Simulator.Schedules;
+
+/// <summary>A replica of a job set, as with <c>AddJobs</c>. The library's dispatcher decides when it leads.</summary>
+internal sealed class OnDemandReplica : ScheduleCandidate
+{
+    /// <summary>A lease may be taken this many milliseconds before a tick.</summary>
+    private const long LeadTime = 2000;
+
+    /// <summary>A poll that finds the operator's change, and the release of the lease.</summary>
+    private static readonly TimeSpan MaxIdleTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long another replica has to acknowledge a report of a conflict, in milliseconds.</summary>
+    private const long ResponseTime = 20_000;
+
+    private readonly JobDispatcher _dispatcher;
+    private int _usedSlots;
+    private bool _hasSeenOwnSchedule;
+
+    public OnDemandReplica(
+        RecordWorld world, ScheduleScenario job, ScheduleChecker checker, string name, ProcessClock clock)
+        : base(world, job, checker, name, clock, election: "set") =>
+        _dispatcher = new JobDispatcher(Election, new JobSetOptions { MaxConcurrentRuns = job.Slots }, Time);
+
+    protected override ScheduleState? Known => _dispatcher.Find(RecordScenario.Election)?.State;
+
+    private bool IsJobIdle =>
+        Checker.State is { IsRequested: false, ResumedAt: null, RetryAt: null, Reruns: null } state
+        && state.Last?.Status != RunStatus.Running && state.Expression == Cadence.Expression
+        && state.Token != ScheduleScenario.ForeignToken
+        && (state.IsPaused || Cadence.After(state.Cursor) > Now + LeadTime);
+
+    public void DropOtherJobs() => Tasks.Start(() => _dispatcher.Update(changed: [], dropped: Checker.Others.Names));
+
+    protected override Task TakePartAsync(CancellationToken stopping)
+    {
+        ScheduleOptions other = new() { Expression = OtherJobs.Expression };
+        JobDefinition[] jobs =
+        [
+            Define(RecordScenario.Election, Job.OptionsFor(Cadence)),
+            .. Checker.Others.Names.Select(name => Define(name, other)),
+        ];
+        _dispatcher.Update(jobs, dropped: []);
+        return _dispatcher.RunAsync(stopping);
+
+        JobDefinition Define(string name, ScheduleOptions options) =>
+            new(name, options, options.ToPlan(Election.Options), UseSlotAsync);
+    }
+
+    /// <summary>Replicas that took turns with their schedules would run the ticks of both.</summary>
+    protected override void OnWrite(ScheduleWrite write)
+    {
+        base.OnWrite(write);
+        if (write.Known is not { } known) return;
+        _hasSeenOwnSchedule |= known.Expression == Cadence.Expression;
+        bool isCreation = write.State.Token == 0;
+        if (!_hasSeenOwnSchedule || isCreation || write.State.Expression == known.Expression) return;
+
+        World.Reach("abandoned schedule replaced");
+        if (known.Rival is not { IsAcknowledged: false } report || write.Now < report.At + ResponseTime)
+            World.Report("schedule-conflict", $"{Name} brings its schedule back, although the other may have a replica");
+    }
+
+    private async Task UseSlotAsync(
+        LeaderElection election, Leadership leadership, ScheduleRunner runner, CancellationToken stopping)
+    {
+        if (++_usedSlots > Job.Slots) World.Report("run-limit", $"{Name} leads {_usedSlots} jobs at a time");
+        if (_dispatcher.Waiting is not null) World.Reach("job waits for a slot");
+        if (election.Name == RecordScenario.Election)
+        {
+            World.Reach("lease on demand");
+            WatchLease(leadership, began: World.Scheduler.Now, needed: World.Scheduler.Now);
+            await LeadAsync(leadership, runner, stopping);
+        }
+        else
+        {
+            await runner.RunAsync(leadership, (run, tick) => run.ExecuteAsync(token => RunOtherAsync(tick, token)), stopping);
+        }
+
+        _usedSlots--;
+    }
+
+    private Task RunOtherAsync(Tick tick, CancellationToken cancelled)
+    {
+        Checker.Others.Began(tick, Name);
+        return Task.Delay(Random.Between(TimeSpan.Zero, OtherJobs.MaxDuration), Time, cancelled);
+    }
+
+    private void WatchLease(Leadership leadership, TimeSpan began, TimeSpan needed)
+    {
+        if (leadership.Left <= TimeSpan.Zero || !IsUndisturbedSince(began)) return;
+        needed = IsJobIdle && !IsWorking ? needed.AtLeast(Checker.LastWrite) : World.Scheduler.Now;
+        if (World.Scheduler.Now - needed > MaxIdleTime)
+            World.Report("idle-lease", $"{Name} holds the lease, although nothing is due");
+        World.Scheduler.After(TimeSpan.FromSeconds(1), () => WatchLease(leadership, began, needed));
+    }
+}

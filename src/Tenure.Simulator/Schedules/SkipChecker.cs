@@ -1,0 +1,129 @@
+using Tenure.Protocols.Schedules;
+using Tenure.Simulator.Records;
+using static Tenure.Simulator.Schedules.ScheduleScenario;
+
+namespace Tenure.Simulator.Schedules;
+
+/// <summary>Checks that each planned tick starts, or is skipped with a true reason, a count and a log line.</summary>
+internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
+{
+    /// <summary>The response to a write, and several slow turns.</summary>
+    private static readonly TimeSpan LogTime = TimeSpan.FromSeconds(1);
+
+    private readonly HashSet<SkipLine> _stored = [];
+    private readonly HashSet<SkipLine> _logged = [];
+
+    /// <summary>The skips that the present leadership must log, also if the response to their write was lost.</summary>
+    private readonly List<SkipLine> _owed = [];
+
+    public void Logged(SkipLine line)
+    {
+        if (!_stored.Contains(line)) world.Report("skip-log", $"{line} is logged, but was not stored");
+        _logged.Add(line);
+    }
+
+    /// <summary>The record has lost its skips, so nobody can find them there.</summary>
+    public void Forget() => _owed.Clear();
+
+    /// <summary>A replica that remembers a lost record accounts for the ticks since, and keeps its pause.</summary>
+    public void Created(ScheduleWrite write)
+    {
+        ScheduleState state = write.State;
+        if (state.Cursor != write.Now) world.Report("lost-tick", "a new job does not count from its creation");
+        bool wasPaused = write.Known?.IsPaused == true;
+        if (wasPaused) world.Reach("pause survives a data loss");
+        if (state.IsPaused != wasPaused) world.Report("operator", $"{write.Sender.Name} changes a pause that it knew");
+
+        long[] passed = write.Known is { } known ? [.. Cadence.Waiting(known, write.Now)] : [];
+        SkipReason expected = wasPaused ? SkipReason.Paused : SkipReason.RecordLost;
+        Account(before: null, write, passed, (reason, _) => reason == expected);
+    }
+
+    public void Written(ScheduleState before, ScheduleWrite write, RunState? started)
+    {
+        ScheduleState after = write.State;
+        long horizon = Math.Max(write.Now, after.Cursor);
+        long[] waited = [.. Cadence.Waiting(before, horizon)];
+        long[] waiting = [.. Cadence.Waiting(after, horizon)];
+        if (after.Expression != before.Expression)
+            world.Reach(waiting.Length > 0 ? "tick survives a changed expression" : "expression changed");
+        if (waiting.Except(waited).Any()) world.Report("early-tick", "the new expression counts from the past");
+
+        if (before.Token != 0 && before.Token != after.Token) _owed.Clear();
+        long[] passed = [.. waited.Except(waiting).Where(tick => tick != started?.Tick)];
+        Account(before, write, passed, IsTrue);
+        if (started is { Attempt: 1, IsManual: false }) CheckNotSkipped(before, write, started.Tick);
+
+        bool IsTrue(SkipReason reason, long tick) => reason switch
+        {
+            SkipReason.Missed => tick <= write.Now - Grace
+                && (job.Missed == MissedTicks.None || (job.Missed == MissedTicks.Latest && started is not null)),
+            SkipReason.Paused => before.IsPaused || tick <= before.ResumedAt,
+            SkipReason.StillRunning => job.SkipWhileRunning
+                && before.Runs.Any(run => run.Started < tick + job.Jitter && tick < run.Ended),
+            SkipReason.ScheduleChanged => !Cadence.Of(after.Expression).Has(tick),
+            _ => false,
+        };
+    }
+
+    private void Account(ScheduleState? before, ScheduleWrite write, long[] passed, Func<SkipReason, long, bool> isTrue)
+    {
+        SkippedRange? newestOld = before?.SkippedRanges?[0];
+        SkippedRange[] ranges = [.. (write.State.SkippedRanges ?? []).TakeWhile(range => range != newestOld)];
+        foreach (SkippedRange range in ranges)
+        {
+            SkipLine line = new(range.Reason, range.First, range.Count);
+            long[] ticks = [.. passed.Where(tick => tick >= range.First && tick <= range.Last)];
+            passed = [.. passed.Except(ticks)];
+            if (ticks.Length != range.Count || ticks[0] != range.First || ticks[^1] != range.Last)
+                world.Report("lost-tick", $"{line} is stored, but {ticks.Length} ticks did not start");
+
+            bool isMissed = range.Reason == SkipReason.Missed;
+            world.Reach(isMissed ? $"ticks skipped with {job.Missed}" : $"ticks skipped as {range.Reason}");
+            if (!ticks.All(tick => isTrue(range.Reason, tick)))
+                world.Report(isMissed ? "missed-ticks" : "skip-reason", $"{line} is wrong at {Format(write.Now)}");
+            _stored.Add(line);
+            _owed.Add(line);
+        }
+
+        if (passed.Length > 0) world.Report("lost-tick", $"tick {Format(passed[0])} is neither started nor skipped");
+        foreach (SkipReason reason in Enum.GetValues<SkipReason>())
+        {
+            long counted = write.State.CountSkipped(reason) - (before?.CountSkipped(reason) ?? 0);
+            if (counted != ranges.Where(range => range.Reason == reason).Sum(range => range.Count))
+                world.Report("lost-tick", $"the count of the reason {reason} wrongly changes by {counted}");
+        }
+
+        // The first leader logs the skips of a record that was created without a lease.
+        if (write.State.Token != 0) ExpectLines(write);
+    }
+
+    private void ExpectLines(ScheduleWrite write)
+    {
+        _owed.RemoveAll(_logged.Contains);
+        foreach (SkipLine line in _owed)
+        {
+            world.Scheduler.After(LogTime, () =>
+            {
+                if (write.Sender.IsUndisturbedSince(write.SentAt) && !_logged.Contains(line))
+                    world.Report("skip-log", $"{write.Sender.Name} has not logged {line}");
+            });
+        }
+    }
+
+    private void CheckNotSkipped(ScheduleState before, ScheduleWrite write, long tick)
+    {
+        string start = $"tick {Format(tick)} starts at {Format(write.Now)}";
+        bool replacesMissed = write.State.Skipped > before.Skipped;
+        bool cameDuringRun =
+            before.Runs.Any(run => run.Started < tick && tick + job.Jitter < run.Ended && run.Ended <= write.Now);
+        if (job.SkipWhileRunning && cameDuringRun && !replacesMissed)
+            world.Report("skip-reason", $"{start}, although it came during a run");
+
+        if (tick + job.Jitter > write.Now - Grace) return;
+        world.Reach($"missed tick runs with {job.Missed}");
+        bool isLatest = !Cadence.Waiting(write.State, write.Now).Any();
+        if (job.Missed == MissedTicks.None || (job.Missed == MissedTicks.Latest && !isLatest))
+            world.Report("missed-ticks", $"{start}, against the policy {job.Missed}");
+    }
+}
