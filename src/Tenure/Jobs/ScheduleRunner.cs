@@ -58,7 +58,7 @@ internal sealed class ScheduleRunner
     public string? ScheduleName { get => _journal.ScheduleName; init => _journal.ScheduleName = value; }
 
     /// <summary>The last record that existed. It outlasts its leadership, because a store that restarts empty ends that.</summary>
-    public ScheduleState? Remembered { get; set; }
+    public ScheduleState? Remembered { get; private set; }
 
     /// <summary>Reports work that ignores its cancellation; by default the candidate's own health does.</summary>
     public ElectionHealth Health { get; init; }
@@ -113,6 +113,24 @@ internal sealed class ScheduleRunner
                     if (refusal is not null) ExceptionDispatchInfo.Throw(refusal);
                     return;
             }
+        }
+    }
+
+    /// <summary>Returns when the job is not paused. It needs no leadership: see <see cref="PauseKeeper"/>.</summary>
+    public async Task KeepPauseAsync(CancellationToken stopping)
+    {
+        while (true)
+        {
+            Versioned<ScheduleState?> seen = await _record.ReadAsync(stopping);
+            Remembered = seen.State ?? Remembered;
+            if (Remembered is not { IsPaused: true, AliasOf: null } paused) return;
+            if (seen.State is null)
+            {
+                _journal.RecordLost(paused);
+                await _record.TryWriteAsync(JobScheduler.Initial(_plan, paused, Now), expected: null, stopping);
+            }
+
+            await _record.WaitForChangeAsync(seen.Version, stopping);
         }
     }
 

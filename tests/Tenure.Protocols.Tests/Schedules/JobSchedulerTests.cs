@@ -3,7 +3,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Protocols.Tests.Schedules;
 
 /// <summary>The scheduler's decisions, for a job with a tick in each hour. The first leader claims it at minute 30.</summary>
-public sealed class JobSchedulerTests
+public sealed partial class JobSchedulerTests
 {
     private const long Minute = TimeSpan.MillisecondsPerMinute;
     private const long Hour = TimeSpan.MillisecondsPerHour;
@@ -12,6 +12,8 @@ public sealed class JobSchedulerTests
     private SchedulePlan _plan = Every(Hour);
     private ScheduleState? _record;
     private long _token;
+
+    private JobCondition Condition => JobCondition.Of(_record!, Minute);
 
     [Theory]
     [InlineData((int)MissedPolicy.Latest, 30 * Minute, new long[] { 4 }, 3)]
@@ -198,7 +200,32 @@ public sealed class JobSchedulerTests
     }
 
     private static SchedulePlan Every(long interval) =>
-        new($"{interval}", "UTC", after => ((after / interval) + 1) * interval, MissedPolicy.Latest, Minute, Attempts: 1, RetryDelay: 0);
+        new($"{interval}", "UTC", after => ((after / interval) + 1) * interval, MissedPolicy.Latest, Minute, Attempts: 1, RetryDelay: 0)
+        {
+            Parse = (expression, _) => Every(long.Parse(expression)).NextAfter,
+        };
+
+    private JobScheduler Create(SchedulePlan plan)
+    {
+        _plan = plan;
+        JobScheduler leader = Leader();
+        Work(leader, 30 * Minute);
+        return leader;
+    }
+
+    /// <summary>Carries out one write.</summary>
+    private void Step(JobScheduler scheduler, long now)
+    {
+        ScheduleState state = scheduler.Decide(_record, now, LeadershipPhase.Leading).ShouldBeOfType<ScheduleStep.Write>().State;
+        _record = ScheduleFormat.Read(ScheduleFormat.Write(state), out _).ShouldNotBeNull();
+    }
+
+    /// <summary>Carries out writes until a run starts.</summary>
+    private RunState Begin(JobScheduler scheduler, long now)
+    {
+        while (scheduler.Decide(_record, now, LeadershipPhase.Leading) is not ScheduleStep.Run) Step(scheduler, now);
+        return _record!.Last!;
+    }
 
     private JobScheduler Leader() => new(_plan, ++_token, $"leader {_token}");
 

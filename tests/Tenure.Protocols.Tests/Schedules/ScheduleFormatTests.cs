@@ -31,6 +31,13 @@ public sealed class ScheduleFormatTests
     [InlineData("web-1", "\\u001b[2J", "is damaged")]
     [InlineData("\"Failed\"", "\"Succeeded\"", "is damaged")]
     [InlineData("\"Failed\"", "9", "is damaged")]
+    [InlineData("\"token\"", "\"nextDelay\":-1,\"token\"", "is damaged")]
+    [InlineData("\"token\"", "\"reruns\":[null],\"token\"", "is damaged")]
+    [InlineData("\"token\"", "\"skippedRanges\":[null],\"token\"", "is damaged")]
+    [InlineData("\"token\"", "\"skipCounts\":{\"Paused\":-1},\"token\"", "is damaged")]
+    [InlineData("\"token\"", "\"backlog\":{\"ticks\":[2],\"until\":1},\"token\"", "is damaged")]
+    [InlineData("\"tick\"", "\"stops\":1,\"tick\"", "is damaged")]
+    [InlineData("\"tick\"", "\"isRerun\":true,\"tick\"", "is damaged")]
     public void Other_content_is_named(string part, string replacement, string expected)
     {
         Read(Format1.Replace(part, replacement, StringComparison.Ordinal), out string problem).ShouldBeNull();
@@ -60,9 +67,19 @@ public sealed class ScheduleFormatTests
     [Fact]
     public void The_longest_record_fits_into_128_KiB()
     {
+        const long Max = ScheduleFormat.MaxInstant;
         string text = new('ä', ScheduleFormat.MaxTextLength);
         ScheduleState state = Read(Format1, out _)!;
-        RunState run = state.Last! with { Runner = text + text, Error = text };
+        RunState run = state.Last! with { Runner = text + text, Error = text, IsCancelled = true, SkipsUntil = Max };
+        state = state with
+        {
+            Set = run.Runner,
+            Name = run.Runner,
+            Rival = new(text, text, run.Runner, run.Runner, Max, IsAcknowledged: false),
+            Backlog = new([.. Enumerable.Repeat(Max, Backlog.MaxTicks)], Max),
+            Reruns = [.. Enumerable.Repeat(new RerunState(Max, 1000, 10, Max, Max), RunRequests.MaxReruns + 1)],
+            SkippedRanges = [.. Enumerable.Repeat(new SkippedRange(SkipReason.ScheduleChanged, Max, Max, 1), Skips.MaxRanges)],
+        };
 
         byte[] content = ScheduleFormat.Write(state with { Expression = text, Runs = [.. Enumerable.Repeat(run, ScheduleState.MaxRuns)] });
 

@@ -89,7 +89,7 @@ public sealed class HostedJobTests
     {
         await using Replicas replicas = new();
         TaskCompletionSource finish = new();
-        replicas.Work = (_, _, lost) => FinishAsync(lost);
+        replicas.Work = (_, _, lost) => finish.Task.WaitAsync(lost);
         await replicas.StartAsync("@hourly", election: Prefer(Preference.Standby));
         replicas.Clock.Advance(Hour);
         await replicas.StartsAsync(1);
@@ -101,13 +101,6 @@ public sealed class HostedJobTests
         JobStatus ended = await replicas.StatusAsync(status => status.Runs[0].Result != RunResult.Running);
         ended.Runs[0].Result.ShouldBe(RunResult.Succeeded);
         await preferred;
-
-        async Task FinishAsync(CancellationToken lost)
-        {
-            await finish.Task;
-            await replicas.LogsAsync("lets tick");
-            lost.ThrowIfCancellationRequested();
-        }
 
         static Action<LeaderElectionBuilder> Prefer(Preference preference) =>
             election => election.Configure(options => options.Preference = preference);

@@ -14,6 +14,7 @@ internal sealed class SingleJob : IDisposable
     private readonly SchedulePlan _plan;
     private readonly JobMonitor _monitor;
     private readonly ConflictWatch _conflicts;
+    private readonly PauseKeeper _pause = new();
     private readonly bool _runsCommands;
     private LeaderElection? _first;
 
@@ -84,6 +85,7 @@ internal sealed class SingleJob : IDisposable
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         CancellationToken ended = over.Token;
         _ = _election.Runtime.Run(() => _conflicts.RunAsync(ended));
+        _ = _election.Runtime.Run(() => _pause.RunAsync(_election, ended));
         try
         {
             await campaigns();
@@ -128,6 +130,7 @@ internal sealed class SingleJob : IDisposable
         HasFoundAlias = state?.AliasOf is not null;
         if (HasFoundAlias) return;
         _monitor.Observed(state);
+        if (state is { IsPaused: true }) _pause.Paused(Runner);
         if (state is not null) _conflicts.Observed(state);
     }
 
