@@ -5,6 +5,8 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
 using Tenure.Tests.Observation;
 using static Tenure.Tests.Schedules.MonitoredJob;
 
@@ -37,6 +39,18 @@ public sealed partial class JobTelemetryTests : IAsyncLifetime
     {
         _listener.Dispose();
         await _job.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task The_jobs_of_all_tenants_share_one_series()
+    {
+        using LeaderElection tenant = (await _job.StartAsync()).Services.Election("report").OpenJob("report:acme");
+        SchedulePlan plan = new ScheduleOptions { Expression = "@daily" }.ToPlan(tenant.Options) with { Set = "shop" };
+        ScheduleJournal journal = new(tenant, plan, tenant.Logger) { ScheduleName = "acme" };
+
+        journal.Started(new(Tick: 0, 1, IsManual: false, "a", Started: 2000, null, RunStatus.Running, null), token: 1).Dispose();
+
+        Values("tenure.job.start_delay report").ShouldBe([2]);
     }
 
     [Fact]

@@ -185,6 +185,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
             Yielding = _yielding.Token,
             ScheduleName = _definition.ScheduleName,
             LastEnded = job.LastEnded,
+            Health = dispatcher.Set.Health,
         };
         try
         {
