@@ -11,10 +11,12 @@ using TenureWorker;
 var builder = Host.CreateApplicationBuilder(args);
 builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
 builder.Services.AddDbContext<ReportContext>(options => options.UseSqlite("Data Source=reports.db"));
-builder.Services.AddLeaderElection("report")
+var jobs = builder.Services.AddJobs("jobs")
     .UseLocal()
-    .FenceDbContext<ReportContext>()
-    .RunOnSchedule<Work>("30 2 * * *", job => job.Attempts = 3);
+    .FenceDbContext<ReportContext>();
+
+// Add a line for each further job. They share the backend and the fence.
+jobs.Add<Work>("report", "30 2 * * *", job => job.Attempts = 3);
 
 using IHost host = builder.Build();
 if (args is ["provision"])
@@ -24,5 +26,5 @@ if (args is ["provision"])
     return;
 }
 
-if (args is ["now"]) await host.Services.GetRequiredService<ScheduledJob>().RunNowAsync();
+if (args is ["now"]) await host.Services.GetRequiredService<JobSet>().GetJob("report").RunNowAsync();
 else await host.RunAsync();

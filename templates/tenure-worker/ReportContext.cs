@@ -6,8 +6,8 @@ internal sealed class ReportContext(DbContextOptions<ReportContext> options) : D
 {
     public DbSet<ReportRow> Reports => Set<ReportRow>();
 
-    // The database refuses every other write to this table, from any thread or program.
-    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.Entity<ReportRow>().WrittenOnlyByLeader("report");
+    // Only the runs of these jobs write this table. The database refuses every other write, from any thread or program.
+    protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.Entity<ReportRow>().WrittenOnlyByLeader("jobs");
 }
 
 internal sealed class ReportRow

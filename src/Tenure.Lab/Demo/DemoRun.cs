@@ -56,7 +56,7 @@ internal sealed class DemoRun(Chronicle chronicle, TemporaryDirectory directory)
         database,
         new UnfencedScene(new PlainRecords(_plainPath)),
         new GroupScene(Path.Combine(directory.Path, "group")),
-        new ScheduleScene(),
+        new ScheduleScene(Path.Combine(directory.Path, "pause")),
     ];
 
     /// <summary>Plays a scene to its end, or up to the first expected event that did not come.</summary>

@@ -20,9 +20,10 @@ public sealed class TemplateTests
 
         await using ChildProcess worker = ChildProcess.Start(
             "dotnet", ["bin/Debug/net10.0/worker.dll"], user.Environment, user["work/worker"]);
-        await worker.Output.WaitForAsync(line => line.Contains("T02:30:00Z", StringComparison.Ordinal), "the next tick");
+        await worker.Output.WaitForAsync(line => line.Contains("Job set 'jobs'", StringComparison.Ordinal), "the start");
         await user.TypeAsync("work/worker", "dotnet bin/Debug/net10.0/worker.dll now");
         await worker.Output.WaitForAsync(line => line.Contains("Reports so far: 1", StringComparison.Ordinal), "the report");
+        await worker.Output.WaitForAsync(line => line.Contains("T02:30:00Z", StringComparison.Ordinal), "the next tick");
     }
 
     [Fact]

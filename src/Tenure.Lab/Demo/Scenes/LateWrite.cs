@@ -20,24 +20,28 @@ internal sealed record LateWrite(WorkerProcess Sleeper, AboutToWrite Before, Lea
     public static async Task<LateWrite> StageAsync(Stage stage, bool fenced)
     {
         Acknowledged last = await stage.SeeWritingAsync(fenced);
-        WorkerProcess sleeper = stage.Worker(last.Worker);
+        return await StageAsync(stage, () => stage.Worker(last.Worker).Order(WorkerOrder.Pause));
+    }
+
+    public static async Task<LateWrite> StageAsync(Stage stage, Action requestPause)
+    {
         int from = stage.Chronicle.Position;
 
         // The worker stops itself with SIGSTOP between its check and its write. A signal from outside would hit that
         // point only by luck.
-        sleeper.Order(WorkerOrder.Pause);
-        AboutToWrite before = await stage.SeeAsync<AboutToWrite>(
-            from, pause => pause.Worker == sleeper.Name, "the leader stops before its write");
+        requestPause();
+        AboutToWrite before = await stage.SeeAsync<AboutToWrite>(from, _ => true, "the leader stops before its write");
+        WorkerProcess sleeper = stage.Worker(before.Worker);
         stage.Act(
             DemoAction.Paused,
             sleeper.Name,
             $"SIGSTOP just before record {before.N}, with {before.RemainingMs:0} ms of its lease left");
 
         Leading next = await stage.SeeAsync<Leading>(
-            from, leading => leading.Worker != sleeper.Name, "another worker leads while it sleeps");
+            from, leading => leading.Token > before.Token, "another worker leads while it sleeps");
         await stage.SeeAsync<Acknowledged>(
             from,
-            record => record.Token == next.Token && record.N >= before.N + RecordsMeanwhile - 1,
+            record => record.Token >= next.Token && record.N >= before.N + RecordsMeanwhile - 1,
             "the other one writes while it sleeps");
 
         int woken = stage.Chronicle.Position;

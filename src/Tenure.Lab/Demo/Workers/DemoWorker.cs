@@ -1,8 +1,9 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Npgsql;
 using Tenure.Cli;
 using Tenure.Cli.Clients;
 using Tenure.Cli.Processes;
-using Tenure.Jobs;
 using Tenure.Lab.Demo.Events;
 
 namespace Tenure.Lab.Demo.Workers;
@@ -21,26 +22,27 @@ internal sealed class DemoWorker
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(50);
 
     private readonly string _name;
+    private readonly string[] _endpoints;
     private readonly LeaderElection _election;
     private readonly RecordLog _fenced;
     private readonly RecordLog _plain;
     private readonly TimeProvider _time;
+    private readonly CancellationTokenSource _scheduled = new();
 
     /// <summary>Where the worker writes without a break; null if it writes on a schedule.</summary>
     private volatile RecordLog? _records;
 
+    private volatile string? _pauseFile;
     private int _isToPause;
+    private long _lastToken;
 
     public DemoWorker(string name, IEnumerable<string> endpoints, FencedRecords fenced, PlainRecords plain, TimeProvider time)
     {
-        var options = new LeaderElectionOptions
-        {
-            CandidateId = name,
-            LeaseDuration = Lease,
-            RetryDelay = TimeSpan.FromMilliseconds(500),
-        };
         _name = name;
-        _election = Elections.Open(Election, endpoints, options);
+        _endpoints = [.. endpoints];
+        LeaderElectionOptions options = new();
+        Configure(options);
+        _election = Elections.Open(Election, _endpoints, options);
         _records = _fenced = fenced;
         _plain = plain;
         _time = time;
@@ -55,30 +57,49 @@ internal sealed class DemoWorker
     {
         if (order == WorkerOrder.Pause) Volatile.Write(ref _isToPause, 1);
         if (order == WorkerOrder.Unfence) _records = _plain;
-        if (order == WorkerOrder.Schedule) _records = null;
         if (order.Split(' ', 2) is [WorkerOrder.Database, var connection])
             _records = new DatabaseRecords(NpgsqlDataSource.Create(connection));
+        if (order.Split(' ', 2) is [WorkerOrder.Schedule, var pauseFile])
+        {
+            _pauseFile = pauseFile;
+            _records = null;
+            _scheduled.Cancel();
+        }
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _scheduled.Token);
+        try
         {
-            Notify(new Campaigning(_name));
-            await using Leadership leadership = await _election.CampaignAsync(cancellationToken);
-            Notify(new Leading(_name, leadership.Token.Number, Term: 0));
-            Task lost = NotifyWhenLostAsync(leadership);
-            await LeadAsync(leadership);
-            await lost.WaitAsync(Lease, _time, cancellationToken);
+            while (true)
+            {
+                Notify(new Campaigning(_name));
+                await using Leadership leadership = await _election.CampaignAsync(over.Token);
+                Task lost = NotifyUntilLostAsync(leadership);
+                await LeadAsync(leadership);
+                await lost.WaitAsync(Lease, _time, over.Token);
+            }
         }
+        catch (OperationCanceledException) when (_scheduled.IsCancellationRequested)
+        {
+            await RunJobsAsync(cancellationToken);
+        }
+    }
+
+    private void Configure(LeaderElectionOptions options)
+    {
+        options.CandidateId = _name;
+        options.LeaseDuration = Lease;
+        options.RetryDelay = TimeSpan.FromMilliseconds(500);
     }
 
     private async Task LeadAsync(Leadership leadership)
     {
         try
         {
-            while (leadership.Remaining > TimeSpan.Zero && !leadership.Lost.IsCancellationRequested)
-                await (_records is { } records ? WriteAsync(leadership, records) : RunJobAsync(leadership));
+            while (_records is { } records && leadership.Remaining > TimeSpan.Zero && !leadership.Lost.IsCancellationRequested)
+                await WriteAsync(leadership, records);
         }
         catch (OperationCanceledException) when (leadership.Lost.IsCancellationRequested)
         {
@@ -102,19 +123,35 @@ internal sealed class DemoWorker
         }
     }
 
-    private Task RunJobAsync(Leadership leadership)
+    /// <summary>The job has the name of the election, so its tokens continue those of the earlier scenes.</summary>
+    private Task RunJobsAsync(CancellationToken cancellationToken)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Services.AddJobs("demo-jobs")
+            .Configure(Configure)
+            .UseEtcd(etcd =>
+            {
+                etcd.AttemptTimeout = Elections.AttemptTimeout(_election.Options);
+                foreach (string endpoint in _endpoints) etcd.Endpoints.Add(endpoint);
+            })
+            .Add(Election, "@every 1s", (_, tick, leadership, _) => RunTickAsync(tick, leadership));
+        return builder.Build().RunAsync(cancellationToken);
+    }
+
+    private async Task RunTickAsync(Tick tick, Leadership leadership)
     {
         FencingToken token = leadership.Token;
-        ScheduleRunner runner = new(_election, new() { Expression = "@every 1s" }, _time);
-        return runner.RunAsync(leadership, (run, tick) => run.ExecuteAsync(_ => RunTickAsync(tick)), CancellationToken.None);
-
-        async Task RunTickAsync(Tick tick)
+        if (Interlocked.Exchange(ref _lastToken, token.Number) != token.Number) _ = NotifyUntilLostAsync(leadership);
+        Notify(new TickStarted(_name, tick.Time, token.Number));
+        long n = 1 + await _fenced.TakeOverAsync(token);
+        if (_pauseFile is { } request && File.Exists(request))
         {
-            Notify(new TickStarted(_name, tick.Time, token.Number));
-            long n = 1 + await _fenced.TakeOverAsync(token);
-            StopHereIfRequested(n, leadership);
-            await AppendAsync(new Record(n, _name, token.Number, Chronicle.Seconds(_time)), _fenced, token);
+            File.Delete(request);
+            Obey(WorkerOrder.Pause);
         }
+
+        StopHereIfRequested(n, leadership);
+        await AppendAsync(new Record(n, _name, token.Number, Chronicle.Seconds(_time)), _fenced, token);
     }
 
     private async Task AppendAsync(Record record, RecordLog records, FencingToken token)
@@ -159,15 +196,19 @@ internal sealed class DemoWorker
     }
 
     /// <summary>
-    /// Reports the loss. The caller awaits this method to its end. The loss also ends the worker's work, and if that
-    /// ended this method too, nobody would report the loss.
+    /// Reports a leadership, and later its loss. That is reported in the callback, because after a resignation another
+    /// worker leads at once.
     /// </summary>
-    private async Task NotifyWhenLostAsync(Leadership leadership)
+    private Task NotifyUntilLostAsync(Leadership leadership)
     {
-        var fired = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using CancellationTokenRegistration registration = leadership.Lost.Register(fired.SetResult);
-        await fired.Task;
-        Notify(new Lost(_name, leadership.Token.Number, leadership.LossReason!.Value));
+        Notify(new Leading(_name, leadership.Token.Number, Term: 0));
+        var reported = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        leadership.Lost.Register(() =>
+        {
+            Notify(new Lost(_name, leadership.Token.Number, leadership.LossReason!.Value));
+            reported.SetResult();
+        });
+        return reported.Task;
     }
 
     private void Notify(DemoEvent happened) => Notify(happened, _time);

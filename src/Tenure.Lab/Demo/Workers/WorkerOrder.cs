@@ -12,6 +12,9 @@ internal static class WorkerOrder
     /// <summary>From now on the worker writes to the plain directory.</summary>
     public const string Unfence = "unfence";
 
-    /// <summary>From now on the worker runs a job each second, which writes one record to the fenced directory.</summary>
+    /// <summary>
+    /// From now on the worker is a replica of a job set, whose job writes one record to the fenced directory each second. A
+    /// path follows after a space. Any replica may get the next run, so a file there replaces the order <see cref="Pause"/>.
+    /// </summary>
     public const string Schedule = "schedule";
 }
