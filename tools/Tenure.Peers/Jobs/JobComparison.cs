@@ -31,6 +31,8 @@ internal sealed class JobComparison(string server, bool isAlone, CancellationTok
     /// <summary><see cref="Signal.Terminate"/> stands for a rolling deployment.</summary>
     private static readonly Signal[] Faults = [Signal.Kill, Signal.Stop, Signal.Terminate, Signal.Kill, Signal.Stop];
 
+    private static readonly Scheduler Set = new(Library.Tenure, IsTuned: false);
+
     private readonly List<ReplicaGroup> _groups = [];
 
     /// <summary>Each part gets its size, or null for the full size.</summary>
@@ -177,7 +179,8 @@ internal sealed class JobComparison(string server, bool isAlone, CancellationTok
     {
         const string RecordsRead = $"SELECT sum(rows) FROM {OwnStatements} AND query LIKE '%substr(content%'";
         List<string[]> starts = [];
-        foreach (ReplicaGroup group in Add([new(Library.Tenure, false), new(Library.Quartz, false), new(Library.Hangfire, false)]))
+        Scheduler[] schedulers = [Set, Set with { HasSource = true }, new(Library.Quartz, false), new(Library.Hangfire, false)];
+        foreach (ReplicaGroup group in Add(schedulers))
         {
             await group.StartAsync(replicas: 1, new Workload(jobs, InHalfAYear) { HasProbe = true });
             string first = await UntilProbeAsync(group);
@@ -209,7 +212,8 @@ internal sealed class JobComparison(string server, bool isAlone, CancellationTok
     private async Task<string> BurstAsync(int jobs)
     {
         List<string[]> rows = [];
-        foreach (ReplicaGroup group in Add([new(Library.Tenure, false), new(Library.Quartz, true), new(Library.Hangfire, true)]))
+        Scheduler[] schedulers = [Set, Set with { IsUnfenced = true }, new(Library.Quartz, true), new(Library.Hangfire, true)];
+        foreach (ReplicaGroup group in Add(schedulers))
         {
             using (group) rows.Add(await MeasureBurstAsync(group, jobs));
         }

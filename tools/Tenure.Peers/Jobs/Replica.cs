@@ -55,8 +55,16 @@ internal static class Replica
     {
         LeaderElectionBuilder jobs = services.AddJobs(
             "shop", set => set.MaxConcurrentRuns = settings.Workload.Workers ?? set.MaxConcurrentRuns);
-        await ConnectAsync(jobs.ConfigureDefaults(Configure), settings, hasFence: true);
-        foreach ((string name, string cron) in settings.Workload.Jobs()) jobs.Add(name, cron, RunOnceAsync);
+        await ConnectAsync(jobs.ConfigureDefaults(Configure), settings, hasFence: !settings.Scheduler.IsUnfenced);
+        List<NamedSchedule> tenants = [];
+        foreach ((string name, string cron) in settings.Workload.Jobs())
+        {
+            if (settings.Scheduler.HasSource && name != Workload.Probe) tenants.Add(new(name, cron));
+            else if (!settings.Scheduler.IsUnfenced) jobs.Add(name, cron, RunOnceAsync);
+            else jobs.Add(name, cron, (_, tick, _, _) => _job.RunUnfencedAsync(name, tick.Time));
+        }
+
+        if (tenants.Count > 0) jobs.AddForEach("tenant", (_, _) => Task.FromResult(tenants.AsEnumerable()), RunOnceAsync);
     }
 
     private static async Task AddElectionsAsync(IServiceCollection services, ReplicaSettings settings)

@@ -14,10 +14,18 @@ internal enum Library
 /// <summary>One row of a table: a library with its default timeouts, or with short ones.</summary>
 internal sealed record Scheduler(Library Library, bool IsTuned)
 {
+    /// <summary>Whether a set gets its jobs from <c>AddForEach</c>, and not from <c>Add</c>.</summary>
+    public bool HasSource { get; init; }
+
+    /// <summary>Whether a set runs the peers' job, which has a plain transaction.</summary>
+    public bool IsUnfenced { get; init; }
+
     public bool IsTenure => Library is Library.Tenure or Library.RunOnSchedule;
 
     private string Name => Library switch
     {
+        _ when HasSource => "Tenure's `AddForEach`",
+        _ when IsUnfenced => "Tenure without a fence",
         Library.Quartz => "Quartz.NET",
         Library.RunOnSchedule => "Tenure's `RunOnSchedule`",
         _ => $"{Library}",

@@ -81,7 +81,10 @@ internal sealed class SupervisedReplica(ReplicaSettings settings, CancellationTo
         {
             if (_isDisposed) return false;
             StartedAt = Stopwatch.GetTimestamp();
-            Process = Processes.Start("dotnet", [typeof(Replica).Assembly.Location, "replica", JsonSerializer.Serialize(next)]);
+
+            // This project turns the concurrent collector off, but memory must be measured with an application's default.
+            string[] command = ["dotnet", typeof(Replica).Assembly.Location, "replica", JsonSerializer.Serialize(next)];
+            Process = Processes.Start("env", ["DOTNET_gcConcurrent=1", .. command]);
             return true;
         }
     }
