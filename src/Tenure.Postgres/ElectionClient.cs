@@ -77,7 +77,7 @@ internal sealed class ElectionClient : IDisposable
     {
         try
         {
-            Statement create = new(table.Create, StatementKind.Single);
+            Statement create = new(table.Create, StatementKind.Single) { SharesResult = true };
             await ExecuteAsync(table, NewRequest(create, [], _ => true, cancellationToken));
         }
         catch (LeaderElectionException exception) when (PostgresErrors.HasState(

@@ -57,6 +57,7 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
             Request write = expected is null
                 ? client.NewRequest(table.Insert, values, VersionOf, cancellationToken)
                 : client.NewRequest(table.Update, [.. values, expected], VersionOf, cancellationToken);
+            write.IsIsolated |= content.Length > RecordTable.MaxSmallContent;
             return (string?)await client.ExecuteAsync(table, write);
         }
     }
@@ -77,7 +78,7 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
 
     private static bool IsLarge(VersionedContent? found) => found?.Content.Length > RecordTable.MaxSmallContent;
 
-    private static string VersionOf(NpgsqlDataReader row) => RecordVersion.Of(row.GetInt64(0));
+    private static string VersionOf(NpgsqlDataReader row) => RecordVersion.Of(row.GetInt64(1));
 
     private static VersionedContent ContentOf(NpgsqlDataReader row) => new(row.GetFieldValue<byte[]>(2), RecordVersion.Of(row.GetInt64(1)));
 

@@ -47,18 +47,40 @@ internal sealed class RecordTable(ElectionTable elections)
     /// <summary>Returns one array of the elections that have a record. Its only parameter is the key.</summary>
     public Statement List => new($"SELECT array(SELECT election FROM {QuotedName} WHERE key = $1)", StatementKind.Single);
 
-    /// <summary>The further parameters are the content in Base64, and the channel.</summary>
-    public Statement Insert => field ??= Write($"""
-        INSERT INTO {QuotedName} (election, key, version, content)
-        SELECT $1, $2, {Date}, decode($3, 'base64') FROM terms
-        ON CONFLICT (election, key) DO NOTHING
-        """);
+    /// <summary>
+    /// The further parameters are the content in Base64, and the channel. Of several requests for one record, only the
+    /// first can succeed. The order keeps the batches of two processes from a deadlock.
+    /// </summary>
+    public Statement Insert => field ??= new(
+        $"""
+        {Terms}, request AS MATERIALIZED (
+            SELECT DISTINCT ON (election, key) request.*
+            FROM terms, unnest($1, $2, $3, $4) WITH ORDINALITY AS request (election, key, content, channel, position)
+            ORDER BY election, key, position
+        ), written AS (
+            INSERT INTO {QuotedName} (election, key, version, content)
+            SELECT election, key, {Date}, decode(content, 'base64') FROM request
+            ON CONFLICT (election, key) DO NOTHING RETURNING election, key, version
+        )
+        SELECT position, version, pg_notify(channel, '')::text FROM written JOIN request USING (election, key)
+        """,
+        StatementKind.Single)
+    {
+        IsBatched = true,
+        AwaitsBurst = false,
+        MaxBatch = MaxBatchBytes / MaxSmallContent,
+    };
 
     /// <summary>The further parameters are those of <see cref="Insert"/>, and the expected version.</summary>
-    public Statement Update => field ??= Write($"""
-        UPDATE {QuotedName} SET version = greatest(version + 1, {Date}), content = decode($3, 'base64') FROM terms
-        WHERE election = $1 AND key = $2 AND version = $5::bigint
-        """);
+    public Statement Update => field ??= new(
+        $"""
+        {Terms}, written AS (
+            UPDATE {QuotedName} SET version = greatest(version + 1, {Date}), content = decode($3, 'base64') FROM terms
+            WHERE election = $1 AND key = $2 AND version = $5::bigint RETURNING version
+        )
+        SELECT 1 AS position, version, pg_notify($4, '')::text FROM written
+        """,
+        StatementKind.Single);
 
     /// <summary>
     /// Always returns a row; its version is 0 if there is no record. A standby may be behind, so there the statement
@@ -70,8 +92,4 @@ internal sealed class RecordTable(ElectionTable elections)
         FROM {requests} AS request (election, key, position) LEFT JOIN {QuotedName} USING (election, key)
         """,
         kind);
-
-    private Statement Write(string change) => new(
-        $"{Terms}, written AS ({change} RETURNING version) SELECT version, pg_notify($4, '')::text FROM written",
-        StatementKind.Single);
 }

@@ -203,7 +203,9 @@ internal sealed class ConnectionPool : IDisposable
     private void Fail(Slot slot, List<Request> batch, Exception failure)
     {
         bool isBroken = slot.Connection!.State != ConnectionState.Open;
-        bool mustSplit = batch.Count > 1 && MayConcernOneRequest(failure);
+        bool mayBeRowLock = batch[0].Statement.Kind == StatementKind.Single
+            && failure is PostgresException { SqlState: PostgresErrorCodes.LockNotAvailable };
+        bool mustSplit = batch.Count > 1 && (mayBeRowLock || MayConcernOneRequest(failure));
         foreach (Request request in batch) request.IsIsolated |= mustSplit;
 
         // All statements are idempotent. The server may have closed the connection while it was idle. And if the

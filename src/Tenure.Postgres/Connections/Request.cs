@@ -38,7 +38,7 @@ internal sealed class Request(Statement statement, string[] values, Func<NpgsqlD
     public long QueuedAt { get; set; }
 
     /// <summary>Whether the request must not share its statement with others.</summary>
-    public bool IsIsolated { get; set; } = statement.Kind == StatementKind.Single && !statement.SharesResult;
+    public bool IsIsolated { get; set; } = !statement.IsBatched && !statement.SharesResult;
 
     public TaskCompletionSource<object?> Response { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

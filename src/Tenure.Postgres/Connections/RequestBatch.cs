@@ -17,7 +17,7 @@ internal static class RequestBatch
     public static object?[] Execute(NpgsqlConnection connection, List<Request> requests)
     {
         Request first = requests[0];
-        bool isBatched = first.Statement.Kind != StatementKind.Single;
+        bool isBatched = first.Statement.IsBatched;
         using Activity untraced = Untraced.Start();
         using NpgsqlCommand command = new(first.Statement.Text, connection)
         {

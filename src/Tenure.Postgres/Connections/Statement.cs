@@ -9,7 +9,7 @@ internal enum StatementKind
     /// <summary>Reads rows. It is batched.</summary>
     Read,
 
-    /// <summary>Serves one request and may wait for a lock. Once it is sent, its caller waits for it even if cancelled.</summary>
+    /// <summary>May wait for a lock, so it is seldom batched. Once it is sent, its caller waits for it even if cancelled.</summary>
     Single,
 }
 
@@ -19,6 +19,8 @@ internal enum StatementKind
 /// </summary>
 internal sealed record Statement(string Text, StatementKind Kind)
 {
+    public bool IsBatched { get; init; } = Kind != StatementKind.Single;
+
     /// <summary>Whether requests for a <see cref="StatementKind.Single"/> statement share one row if their values are equal.</summary>
     public bool SharesResult { get; init; }
 
