@@ -26,9 +26,13 @@ internal sealed record JobDefinition(string Name, ScheduleOptions Options, Sched
     public SchedulePlan? PlanIn(string set, string election) =>
         Plan is null ? null : Plan with { Set = set, Election = election, Name = election == Name ? null : Name };
 
-    /// <summary>A slash would make one election part of another on etcd, and a colon would make the name ambiguous.</summary>
+    /// <summary>
+    /// A slash would make one election part of another on etcd, and a colon would make the name ambiguous. On stores
+    /// such as Redis, <c>a.record.schedule</c> is the name of the record of <c>a</c>.
+    /// </summary>
     public static string NameOf(string job, string scheduleName) => $"{job}:" + scheduleName
         .Replace("%", "%25", StringComparison.Ordinal)
         .Replace("/", "%2F", StringComparison.Ordinal)
-        .Replace(":", "%3A", StringComparison.Ordinal);
+        .Replace(":", "%3A", StringComparison.Ordinal)
+        .Replace(".record.", "%2Erecord%2E", StringComparison.Ordinal);
 }

@@ -9,7 +9,13 @@ internal sealed class CatalogChannel(LeaderElection set, JobSetJournal journal)
     /// <summary>The name with which a change of the sources is announced. No job has it.</summary>
     public const string Sources = ":";
 
+    /// <summary>So many names in one batch show that a large set is starting.</summary>
+    private const int LargeBatch = 100;
+
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Each batch reads the whole catalog, so a large set writes fewer of them.</summary>
+    private static readonly TimeSpan LargeBatchTime = TimeSpan.FromSeconds(2);
 
     private readonly JobCatalog _catalog = new(set);
     private readonly Mailbox<object> _wake = new(capacity: 1);
@@ -57,8 +63,10 @@ internal sealed class CatalogChannel(LeaderElection set, JobSetJournal journal)
         while (true)
         {
             await _wake.ReceiveAsync(OptionRules.OneDay, set.Runtime.Time, stopping);
+            TimeSpan pause;
+            lock (_gate) pause = _listings.Count < LargeBatch ? BatchTime : LargeBatchTime;
             bool isWritten = await TryWriteAsync(stopping);
-            await set.Runtime.DelayAsync(isWritten ? BatchTime : set.Options.RetryDelay, stopping);
+            await set.Runtime.DelayAsync(isWritten ? pause : set.Options.RetryDelay, stopping);
         }
     }
 
