@@ -25,9 +25,10 @@ internal sealed class HostedJobSet
 
         Dictionary<string, string> names = NamesOfOtherWork();
         List<JobDefinition> definitions = [];
+        Dictionary<JobRegistration, JobDefinition> shared = [];
         foreach (JobRegistration job in workload.Jobs.Values)
         {
-            JobDefinition definition = Define(job, workload.OptionsOf(job));
+            JobDefinition definition = DefineOrShare(job, workload, shared);
             BrokenOptionsException.ThrowIfAny(job.Name, definition.Options, ClaimNames(definition, workload, names));
             if (!definition.Options.Enabled) _disabled.Add(job.Name);
             if (job.Source is null) definitions.Add(definition);
@@ -89,6 +90,17 @@ internal sealed class HostedJobSet
         }
 
         return names;
+    }
+
+    /// <summary>Thousands of jobs that differ only in their names need one validation and one timetable.</summary>
+    private JobDefinition DefineOrShare(
+        JobRegistration job, JobSetWorkload workload, Dictionary<JobRegistration, JobDefinition> shared)
+    {
+        bool mayHaveOwnOptions = job.Configure is not null || workload.Configurations.Count > 0;
+        if (mayHaveOwnOptions) return Define(job, workload.OptionsOf(job));
+        JobRegistration key = job with { Name = "" };
+        if (shared.TryGetValue(key, out JobDefinition? alike)) return alike with { Name = job.Name };
+        return shared[key] = Define(job, workload.OptionsOf(job));
     }
 
     private JobDefinition Define(JobRegistration job, ScheduleOptions options) => new(
