@@ -66,6 +66,22 @@ public sealed class PostgresRecordTests(SharedPostgres shared) : ElectionRecordC
     }
 
     [SkippableFact]
+    public async Task Only_one_creation_of_a_record_succeeds_in_a_batch()
+    {
+        LeaderElection election = Open(_ => { });
+
+        string?[] versions = await Task.WhenAll(Enumerable.Range(0, 100).Select(
+            number => election.OpenRecord($"{number / 10}").TryWriteAsync(new[] { (byte)number }, null, default)));
+
+        versions.Count(version => version is not null).ShouldBe(10);
+        for (int key = 0; key < 10; key++)
+        {
+            VersionedContent stored = (await election.OpenRecord($"{key}").ReadAsync(default))!;
+            versions[stored.Content.Span[0]].ShouldBe(stored.Version);
+        }
+    }
+
+    [SkippableFact]
     public async Task Somebody_elses_table_is_left_alone()
     {
         await _server.AskAsync($"CREATE TABLE {Table} (election text, votes int)");
