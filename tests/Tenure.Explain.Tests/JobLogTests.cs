@@ -17,6 +17,11 @@ public sealed class JobLogTests
         "Job 'leader-report': tick 2027-01-31T02:30:00Z was interrupted in attempt 1, because 'a' reported no result, and will be retried",
         "Job 'leader-report': skipped 3 missed ticks, beginning with 2027-01-28T02:30:00Z",
         "Job 'leader-report': a request for its record failed, and will be retried: etcdserver: leader changed, lost leadership",
+        "Job set 'shop': a request for its catalog failed, and will be retried: etcdserver: leader changed, lost leadership",
+        "Job 'leader-report': had to skip 2 ticks from 2027-01-28T02:30:00Z to 2027-01-29T02:30:00Z: record lost",
+        "Job 'leader-report': the store has lost its record; the job stays paused",
+        "Job 'leader-report' was renamed, and keeps the election 'leader'",
+        "Job 'leader-report': resigning, because the leadership of 'leader' has ended",
     ];
 
     [Theory]
@@ -33,6 +38,18 @@ public sealed class JobLogTests
             .ShouldBe(["Leading leader-report ", "Interrupted leader-report ", "Interrupted leader-report a"]);
         file.HasTimes.ShouldBe(hasTimes);
         if (hasTimes) file.End.ShouldBe(file.Begin);
+    }
+
+    [Fact]
+    public void The_turns_of_a_job_set_are_no_changes_but_an_interrupted_one_is()
+    {
+        Explanation explanation = Explained.Logs(
+            ("a.log", $"12:00:00 {Starts(4)}\n12:01:00 {Starts(5)}\n12:03:00 {Starts(7)}"),
+            ("b.log", $"12:02:00 {Starts(6)}\n12:03:15 {Messages[4]}\n12:03:15 {Starts(8)}\n12:04:00 {Starts(9)}"));
+
+        explanation.Changes.ShouldHaveSingleItem().LeadershipPeriod.Number.ShouldBe(7);
+
+        static string Starts(int token) => $"{Messages[1][..^1]}{token}";
     }
 
     [Fact]

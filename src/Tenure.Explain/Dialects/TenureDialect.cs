@@ -98,7 +98,10 @@ internal static class TenureDialect
         new(Late, "This member stood still for {milliseconds} ms"),
         new(PeerRefused, "The connection to the leader {other} has closed, and its port refuses new ones"),
         .. Dialect.Routines(
-            "Job '{job}': tick ", "Job '{job}': skipped ", "': a request for its record failed",
+            "Job '{job}': tick ", "Job '{job}': skipped ", "': a request for its record failed", "Job set '{set}': ",
+            "Job '{job}': had to skip ", "': the store has lost its record; the job ", "' is disabled on this replica",
+            "' was renamed, and keeps the election '", "': resigning, because the leadership of '",
+            ". This is normal while a change is deployed", " jobs that cannot be read, such as '",
             "': before it resigns", "Group '{group}': this member owns ", "' has joined on seat ", "' gives up seat ",
             "': another candidate could lead before the work of token", "': a renewal was confirmed late",
             "': can read the current leader again", "': the store of '{record}' can lose writes: ",

@@ -75,7 +75,7 @@ internal sealed record Explanation(
         TimeSpan shutdown = Shutdown(chronicle);
         Change[] changes =
         [
-            .. periods.Where(period => period.Until is not null && !IsPrelude(period))
+            .. periods.Where(period => period is { Until: not null, HasEndedAsPlanned: false } && !IsPrelude(period))
                 .Select(period => Change(new Scene(chronicle, period)))
                 .Where(change => !IsPartOfShutdown(change, shutdown)).OrderBy(change => change.LeadershipPeriod.Until),
         ];

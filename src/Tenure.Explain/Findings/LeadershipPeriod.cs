@@ -22,6 +22,9 @@ internal sealed class LeadershipPeriod(string election, string who, LogEvent sta
     /// <summary>Whether the leadership is known only from later lines, so that its beginning is unknown.</summary>
     public bool IsImplied { get; init; }
 
+    /// <summary>Whether it was taken only for some runs of a job, so that its end needs no explanation.</summary>
+    public bool HasEndedAsPlanned { get; set; }
+
     /// <summary>The term, epoch or token; null if no line has it.</summary>
     public long? Number { get; set; }
 

@@ -34,9 +34,13 @@ internal sealed class TimelineBuilder(Chronicle chronicle)
         ILookup<(long?, string?), LogEvent> writes = chronicle.Events
             .Where(found => found.Kind is WriteAccepted or WriteRefused)
             .ToLookup(write => (write.Number, write.Number is null ? write.Who : null));
+        ILookup<string?, LogEvent> interruptions = chronicle.Of(Interrupted).ToLookup(found => found.Election);
         List<LeadershipPeriod>[] elections = [.. builder._elections.Values.Select(election => election.Periods).Where(IsElection)];
         foreach ((LeadershipPeriod period, LeadershipPeriod next) in elections.SelectMany(periods => periods.Zip(periods.Skip(1))))
         {
+            period.HasEndedAsPlanned = IsTurnOfJobSet(period, next, interruptions[period.Election]);
+            if (period.HasEndedAsPlanned) period.Signs.Clear();
+
             // Others may have led between an end and a leadership whose beginning is unknown.
             if (next.IsImplied && period.Onset is not null) continue;
             period.Next = next;
@@ -44,6 +48,22 @@ internal sealed class TimelineBuilder(Chronicle chronicle)
         }
 
         return elections;
+    }
+
+    /// <summary>
+    /// A job of a set has a new leadership for each tick, and logs only its runs. A leadership that did not end as planned
+    /// shows as a loss or an interrupted run.
+    /// </summary>
+    private static bool IsTurnOfJobSet(LeadershipPeriod period, LeadershipPeriod next, IEnumerable<LogEvent> interruptions)
+    {
+        return BeginsWithRun(period) && BeginsWithRun(next) && period.Ends.Count == 0 && !interruptions.Any(IsOfPeriod);
+
+        static bool BeginsWithRun(LeadershipPeriod some) =>
+            some.Start is { Kind: Leading, IsPlain: false, Number: not null } && !Clusters.Has(some.Election);
+
+        // A leader may report its predecessor's run at the instant at which its own one starts.
+        bool IsOfPeriod(LogEvent run) =>
+            run.Time <= next.From && (run.Time > period.From || (run.Time == period.From && run.Who == period.Who));
     }
 
     private static string? Only(Chronicle chronicle, params EventKind[] kinds) => kinds.SelectMany(chronicle.Of)

@@ -68,6 +68,8 @@ internal static class Phrases
         Findings.Outcome.NotUnderstood when explanation.Coverage.NotUnderstood == 0 => "Not understood: the leader may have changed.",
         Findings.Outcome.NotUnderstood =>
             "Not understood: the leader may have changed. The recognized lines show no change, but read those quoted below.",
+        Findings.Outcome.NoChange when explanation.Elections.Values.Any(all => all.Exists(one => one.HasEndedAsPlanned))
+            => "The leaders changed between runs, as they do in a job set. No recognized line shows another change.",
         Findings.Outcome.NoChange => "The recognized lines show no change of the leader. That does not rule one out.",
         Findings.Outcome.NoLeader when explanation.Coverage.Recognized > 0 => "No recognized line proves who led.",
         Findings.Outcome.NoLeader => "No recognized line proves who led. An application has to state it in English, "
