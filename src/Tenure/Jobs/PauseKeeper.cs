@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Threading.Channels;
 
 namespace Tenure.Jobs;
 
@@ -9,18 +8,19 @@ namespace Tenure.Jobs;
 /// </summary>
 internal sealed class PauseKeeper
 {
-    private readonly Channel<ScheduleRunner> _paused =
-        Channel.CreateBounded<ScheduleRunner>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
+    private readonly Mailbox<ScheduleRunner> _paused = new(capacity: 1);
 
     /// <summary>The runner has seen that its job is paused.</summary>
-    public void Paused(ScheduleRunner runner) => _paused.Writer.TryWrite(runner);
+    public void Paused(ScheduleRunner runner) => _paused.Post(runner);
 
     /// <summary>Ends only with the cancellation.</summary>
     public async Task RunAsync(LeaderElection election, CancellationToken stopping)
     {
         using Activity untraced = Untraced.Start();
-        await foreach (ScheduleRunner runner in _paused.Reader.ReadAllAsync(stopping))
+        while (true)
         {
+            ScheduleRunner? runner = await _paused.ReceiveAsync(OptionRules.OneDay, election.Runtime.Time, stopping);
+            if (runner is null) continue;
             try
             {
                 await runner.KeepPauseAsync(stopping);
