@@ -31,7 +31,7 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
     public string Name => key;
 
     /// <summary>The part of the key before the record's name.</summary>
-    public required string Prefix { get; init; }
+    public string Prefix { get; init; } = "";
 
     public async Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken)
     {

@@ -20,6 +20,17 @@ public sealed class RedisRunTests(SharedDeployment shared) : MixedVersionSuite, 
     }
 
     [SkippableFact]
+    public async Task A_user_who_may_not_scan_is_advised_to_list_a_set()
+    {
+        await using RedisServer server = await RedisServer.StartAsync("user default on nopass ~* &* +@all -scan -keys");
+
+        CommandOutput list = await TenureCommand.RunAsync("schedule", "--connection", $"redis://{server.Address}");
+
+        list.ExitCode.ShouldBe(1);
+        list.ErrorLines.ShouldHaveSingleItem().ShouldEndWith("add --set NAME");
+    }
+
+    [SkippableFact]
     public async Task A_URL_chooses_the_backend_with_TLS_and_a_user_and_its_password_is_never_shown()
     {
         using TestAuthority authority = new("trusted");

@@ -90,7 +90,10 @@ internal static class ScheduleFlags
     public static void AddTo(Command command)
     {
         Option[] dependent =
-            [Zone, Missed, Attempts, RetryDelay, RetryUntilNextTick, Timeout, SkipWhileRunning, Jitter, HistoryLength, FormerName, Disabled, DrainTimeout];
+        [
+            Zone, Missed, Attempts, RetryDelay, RetryUntilNextTick, Timeout, SkipWhileRunning, Jitter, HistoryLength,
+            FormerName, Disabled, DrainTimeout,
+        ];
         foreach (Option option in dependent.Prepend(Expression)) command.Add(option);
         command.Validators.Add(result =>
         {

@@ -529,6 +529,9 @@ CREATE TABLE IF NOT EXISTS the_name (
 INSERT IGNORE INTO the_name (id, name, version, content)
 VALUES (@id, CONVERT(UNHEX(@name) USING utf8mb4), @version, UNHEX(@content)); COMMIT AND NO CHAIN NO RELEASE
 
+-- MySqlRecordTable List
+SELECT CAST(name AS BINARY) FROM the_name WHERE name LIKE @pattern; COMMIT AND NO CHAIN NO RELEASE
+
 -- MySqlRecordTable Name
 the_name
 

@@ -453,6 +453,9 @@ WITH terms AS MATERIALIZED (
 SELECT $1, $2, ((extract(epoch FROM clock_timestamp()) - 1577836800) * 100000)::bigint, decode($3, 'base64') FROM terms
 ON CONFLICT (election, key) DO NOTHING RETURNING version) SELECT version, pg_notify($4, '')::text FROM written
 
+-- RecordTable List
+SELECT array(SELECT election FROM "the_schema"."the_table_record" WHERE key = $1)
+
 -- RecordTable Name
 the_table_record
 

@@ -275,6 +275,9 @@ INSERT INTO dbo.the_name (id, name, version, content) SELECT @id, @name, @versio
 WHERE NOT EXISTS (SELECT 1 FROM dbo.the_name WITH (UPDLOCK, HOLDLOCK) WHERE id = CAST(@id AS varchar(64)));
 SELECT @@ROWCOUNT
 
+-- SqlServerRecordTable List
+SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SELECT name FROM dbo.the_name WHERE name LIKE @pattern
+
 -- SqlServerRecordTable Name
 dbo.the_name
 

@@ -183,6 +183,9 @@ the_text
 -- SqliteRecordTable Insert
 INSERT OR IGNORE INTO the_name (id, name, version, content) VALUES (@id, @name, @version, @content)
 
+-- SqliteRecordTable List
+SELECT name FROM the_name WHERE name LIKE @pattern
+
 -- SqliteRecordTable Name
 the_name
 

@@ -19,7 +19,7 @@ internal abstract class RecordTable(SqlProvider provider, string name)
     /// <summary>Selects the version and the content of the row <c>@id</c>.</summary>
     public virtual string Read => $"SELECT version, content FROM {name} WHERE id = @id";
 
-    /// <summary>Selects the encoded names that are like <c>@pattern</c>.</summary>
+    /// <summary>Selects the names that are like <c>@pattern</c>, as text or as bytes of UTF-8.</summary>
     public virtual string List => $"SELECT name FROM {name} WHERE name LIKE @pattern";
 
     /// <summary>Inserts the row <c>@id</c> unless it exists.</summary>
@@ -31,8 +31,6 @@ internal abstract class RecordTable(SqlProvider provider, string name)
 
     /// <summary>Returns the value of the parameter <c>@name</c>.</summary>
     public virtual string Encode(string text) => text;
-
-    public virtual string Decode(string encoded) => encoded;
 
     /// <summary>Runs <see cref="Insert"/> or <see cref="Update"/>, and returns whether it wrote the row.</summary>
     /// <remarks>The version always changes, so a driver may count either matched or changed rows.</remarks>

@@ -72,7 +72,7 @@ internal sealed class SqlRecord(
             using DbCommand command = Command(open, table.List, ("@pattern", $"%{ending}"));
             using DbDataReader rows = command.ExecuteReader();
             List<string> names = [];
-            while (rows.Read()) names.Add(table.Decode(rows.GetString(0)));
+            while (rows.Read()) names.Add(rows[0] is byte[] utf8 ? Encoding.UTF8.GetString(utf8) : rows.GetString(0));
             return names;
         }
         catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable)

@@ -17,7 +17,8 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
 
     public override string Read => $"{base.Read}; {Commit}";
 
-    public override string List => $"SELECT HEX(name) FROM {Name} WHERE name LIKE @pattern; {Commit}";
+    /// <remarks>The connection's character set may lack letters of a name.</remarks>
+    public override string List => $"SELECT CAST(name AS BINARY) FROM {Name} WHERE name LIKE @pattern; {Commit}";
 
     /// <remarks>An error for a duplicate key would skip the commit, and leave the row locked.</remarks>
     public override string Insert => $"""
@@ -30,8 +31,6 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
         """;
 
     public override string Encode(string text) => Convert.ToHexString(Encoding.UTF8.GetBytes(text));
-
-    public override string Decode(string encoded) => Encoding.UTF8.GetString(Convert.FromHexString(encoded));
 
     /// <remarks>
     /// An administrator's account can write to a read-only replica, and would lead there while another candidate leads
