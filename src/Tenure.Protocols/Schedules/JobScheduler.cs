@@ -29,7 +29,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         long? next = plan.NextAfter(now);
         ScheduleState state = new(
             plan.Expression, plan.TimeZone, Token: 0, Cursor: now, next, Skipped: 0, RetryAt: null,
-            IsPaused: remembered?.IsPaused == true, ResumedAt: null, IsRequested: false, Runs: [], remembered?.SucceededAt)
+            IsPaused: remembered?.IsPaused == true, ResumedAt: null, IsRequested: false, Runs: [],
+            remembered?.SucceededAt)
         {
             Set = plan.Set,
             Name = plan.Name ?? remembered?.Name,
@@ -126,7 +127,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     {
         // The runner may not have seen the operator's request.
         if (state.Last!.IsCancelled) ended = ended with { IsCancelled = true };
-        if (ended.Status == RunStatus.Succeeded && !state.IsBackfill(ended)) state = state with { SucceededAt = ended.Ended };
+        if (ended.Status == RunStatus.Succeeded && !state.IsBackfill(ended))
+            state = state with { SucceededAt = ended.Ended };
         state = state.WithLast(ended);
         if (RetryAt(state, ended) is not { } retryAt) return state;
         if (!ended.IsRerun) return state with { RetryAt = retryAt };
@@ -180,7 +182,9 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         return Start(state, run with { Attempt = last.Attempt + 1, IsManual = last.IsManual, Stops = last.StopsAfter });
     }
 
-    /// <summary>A request ends a tick's jitter, because a run of its own would move the cursor past that tick.</summary>
+    /// <summary>
+    /// A request ends a tick's jitter, because a run of its own would move the cursor past that tick.
+    /// </summary>
     private long? DueTick(ScheduleState state, long now)
     {
         if (state.IsPaused || plan.TicksOf(state).NextAfter(state.Cursor) is not { } next || next > now) return null;
@@ -213,7 +217,9 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         return plan.Missed == MissedPolicy.Latest ? ticks.Latest(state.Cursor, missedUpTo) : null;
     }
 
-    /// <summary>The instant up to which all ticks should have started at the given one, in spite of their jitter.</summary>
+    /// <summary>
+    /// The instant up to which all ticks should have started at the given one, in spite of their jitter.
+    /// </summary>
     private long DueUpTo(ScheduleState state, long instant)
     {
         TickSequence ticks = plan.TicksOf(state);
@@ -223,7 +229,9 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         return StartOf(state, latest) > instant ? latest - 1 : instant;
     }
 
-    /// <summary>A stored delay never shrinks, so that replicas with different jitters agree on the next start.</summary>
+    /// <summary>
+    /// A stored delay never shrinks, so that replicas with different jitters agree on the next start.
+    /// </summary>
     private long StartOf(ScheduleState state, long tick) =>
         tick + Math.Max(plan.JitterOf(tick), tick == state.Next ? state.NextDelay : 0);
 
@@ -261,7 +269,9 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private static ScheduleState WithRun(ScheduleState state, RunState run) =>
         state with { Runs = [run, .. state.Runs.Take(ScheduleState.MaxRuns - 1)] };
 
-    /// <summary>After a reset, or a change of the jitter or the zone's rules, the next start is corrected first.</summary>
+    /// <summary>
+    /// After a reset, or a change of the jitter or the zone's rules, the next start is corrected first.
+    /// </summary>
     private ScheduleStep Idle(ScheduleState state, long now) =>
         WithNext(state) == state ? new ScheduleStep.Wait(state.NextStart) : Write(state, now);
 

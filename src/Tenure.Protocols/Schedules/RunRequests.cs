@@ -17,7 +17,8 @@ internal static class RunRequests
         if (tick > state.Cursor) return "it has not been started or skipped yet";
         if (HasRerun(state, tick) || IsRetried(state, tick)) return null;
         if (state.Last is { Status: RunStatus.Running } last && last.Tick == tick) return "it is still running";
-        if (state.IsRetryPaused) return "the pause holds back the retry of another tick; cancel that, or resume the job";
+        if (state.IsRetryPaused)
+            return "the pause holds back the retry of another tick; cancel that, or resume the job";
         return state.Reruns?.Count >= MaxReruns ? $"{MaxReruns} ticks already wait to be run again" : null;
     }
 
@@ -51,9 +52,11 @@ internal static class RunRequests
     private static bool IsLastOpen(ScheduleState state) =>
         state.RetryAt is not null || state.Last is { Status: RunStatus.Running };
 
-    private static bool IsRetried(ScheduleState state, long tick) => state.RetryAt is not null && state.Last?.Tick == tick;
+    private static bool IsRetried(ScheduleState state, long tick) =>
+        state.RetryAt is not null && state.Last?.Tick == tick;
 
-    public static bool IsQueued(ScheduleState state, long tick) => state.Reruns?.Any(rerun => rerun.Tick == tick) == true;
+    public static bool IsQueued(ScheduleState state, long tick) =>
+        state.Reruns?.Any(rerun => rerun.Tick == tick) == true;
 
     private static bool HasRerun(ScheduleState state, long tick) => IsQueued(state, tick)
         || (state.Last is { Status: RunStatus.Running, IsRerun: true, IsCancelled: false } last && last.Tick == tick);

@@ -37,7 +37,8 @@ internal static class ScheduleFormat
 
     public static byte[] Write(ScheduleState state) => state.AliasOf is { } election
         ? [.. AliasFormat, .. Encoding.UTF8.GetBytes(election)]
-        : [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(MarkReruns(state), ScheduleJson.Default.ScheduleState)];
+        : [.. ThisFormat, .. JsonSerializer.SerializeToUtf8Bytes(
+            MarkReruns(state), ScheduleJson.Default.ScheduleState)];
 
     /// <summary>Returns null if the content cannot be used. The problem then continues a sentence about the record.</summary>
     public static ScheduleState? Read(ReadOnlySpan<byte> content, out string problem)
@@ -81,14 +82,16 @@ internal static class ScheduleFormat
         IsText(state.Expression) && IsText(state.TimeZone) && state.Skipped is >= 0 and <= Skips.MaxCount
         && IsInstant(state.Cursor) && IsInstant(state.Next) && IsInstant(state.RetryAt) && IsInstant(state.ResumedAt)
         && IsInstant(state.SucceededAt) && state.Runs.Count <= ScheduleState.MaxRuns && state.Runs.All(IsValid)
-        && (state.RetryAt is null || state.Last is { Status: RunStatus.Failed or RunStatus.Interrupted, IsRerun: false })
+        && (state.RetryAt is null
+            || state.Last is { Status: RunStatus.Failed or RunStatus.Interrupted, IsRerun: false })
         && state.NextDelay is >= 0 and <= TimeSpan.MillisecondsPerDay && HasValidSkips(state)
         && IsList(state.Reruns, RunRequests.MaxReruns + 1, IsValid) && (state.Backlog is null || IsValid(state.Backlog))
         && IsName(state.Set) && IsName(state.Name) && (state.Rival is null || IsValid(state.Rival));
 
     private static bool HasValidSkips(ScheduleState state) =>
         IsList(state.SkippedRanges, Skips.MaxRanges, IsValid)
-        && state.SkipCounts?.All(count => Enum.IsDefined(count.Key) && count.Value is >= 0 and <= Skips.MaxCount) != false;
+        && state.SkipCounts?.All(
+            count => Enum.IsDefined(count.Key) && count.Value is >= 0 and <= Skips.MaxCount) != false;
 
     private static bool IsValid(SkippedRange? range) =>
         range is { Count: > 0 } && Enum.IsDefined(range.Reason) && IsInstant(range.First) && IsInstant(range.Last);
@@ -110,7 +113,8 @@ internal static class ScheduleFormat
     private static bool IsName(string? name) => name is null || (!string.IsNullOrWhiteSpace(name) && IsText(name, MaxRunnerLength));
 
     public static bool IsValid(RunState? run) =>
-        run is { Attempt: > 0 and < RerunMark, Stops: >= 0, StopsAfter: <= RunState.MaxStops } && run.Stops < run.Attempt
+        run is { Attempt: > 0 and < RerunMark, Stops: >= 0, StopsAfter: <= RunState.MaxStops }
+        && run.Stops < run.Attempt
         && IsInstant(run.SkipsUntil) && Enum.IsDefined(run.Status) && IsText(run.Runner, MaxRunnerLength)
         && IsText(run.Error ?? "") && IsInstant(run.Tick) && IsInstant(run.Started) && IsInstant(run.Ended);
 

@@ -59,7 +59,8 @@ internal sealed record SchedulePlan(
     /// <summary>The ticks of the stored schedule. If that cannot be evaluated, only its next tick is known.</summary>
     public TickSequence TicksOf(ScheduleState state)
     {
-        var nextAfter = ScheduleChange.IsNeeded(this, state) ? Parse?.Invoke(state.Expression, state.TimeZone) : NextAfter;
+        var nextAfter =
+            ScheduleChange.IsNeeded(this, state) ? Parse?.Invoke(state.Expression, state.TimeZone) : NextAfter;
         return new TickSequence(nextAfter ?? (after => state.Next > after ? state.Next : null)).With(state.Backlog);
     }
 }

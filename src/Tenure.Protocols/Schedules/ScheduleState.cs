@@ -107,9 +107,12 @@ internal sealed record ScheduleState(
     public long CountSkipped(SkipReason reason) =>
         reason == SkipReason.Missed ? Skipped : SkipCounts?.GetValueOrDefault(reason) ?? 0;
 
-    /// <summary>Whether this is the rerun of an older tick, whose result says nothing about the job's last one.</summary>
+    /// <summary>
+    /// Whether this is the rerun of an older tick, whose result says nothing about the job's last one.
+    /// </summary>
     public bool IsBackfill(RunState run) =>
-        run.IsRerun && run.Tick < Runs.FirstOrDefault(other => !other.IsRerun && other.Status != RunStatus.Running)?.Tick;
+        run.IsRerun && run.Tick < Runs.FirstOrDefault(other => !other.IsRerun
+        && other.Status != RunStatus.Running)?.Tick;
 
     public ScheduleState WithLast(RunState run) => this with { Runs = [run, .. Runs.Skip(1)] };
 

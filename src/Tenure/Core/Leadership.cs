@@ -106,7 +106,9 @@ public sealed partial class Leadership : IAsyncDisposable
         return new Watchdog(timeout, _clock.Time, () => _owner.Stall(timeout), _lost.Token);
     }
 
-    /// <summary>Called in each read of <see cref="Lost"/>. A job must know whether a handover can cut its work short.</summary>
+    /// <summary>
+    /// Called in each read of <see cref="Lost"/>. A job must know whether a handover can cut its work short.
+    /// </summary>
     internal Action? LostRead { get; set; }
 
     /// <summary>Set it before the leadership ends.</summary>

@@ -42,6 +42,8 @@ public enum TickSkipReason
     /// <summary>The job was removed at that time.</summary>
     Removed,
 
-    /// <summary>The store has lost the job's record, so it is unknown whether another replica has run the tick.</summary>
+    /// <summary>
+    /// The store has lost the job's record, so it is unknown whether another replica has run the tick.
+    /// </summary>
     RecordLost,
 }

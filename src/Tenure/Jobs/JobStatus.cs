@@ -39,7 +39,9 @@ public sealed class JobStatus
     /// <summary>How many ticks were missed and not run. More than 100,000 in a row count as 100,000.</summary>
     public long SkippedTicks => State.Skipped;
 
-    /// <summary>How many ticks were skipped, for each reason that has occurred. A pause is counted when it ends.</summary>
+    /// <summary>
+    /// How many ticks were skipped, for each reason that has occurred. A pause is counted when it ends.
+    /// </summary>
     public IReadOnlyDictionary<TickSkipReason, long> SkippedByReason => Enum.GetValues<SkipReason>()
         .Where(reason => State.CountSkipped(reason) > 0)
         .ToDictionary(reason => (TickSkipReason)reason, State.CountSkipped);
@@ -79,7 +81,9 @@ public sealed class JobStatus
     internal bool HasTick(long instant) => Parse()?.Has(instant) == true;
 
     private TickSequence? Parse() =>
-        Timetable.OfStored(Expression, TimeZone) is { } ticks ? new TickSequence(ticks.NextAfter).With(State.Backlog) : null;
+        Timetable.OfStored(Expression, TimeZone) is { } ticks
+            ? new TickSequence(ticks.NextAfter).With(State.Backlog)
+            : null;
 }
 
 /// <summary>One attempt of one tick.</summary>

@@ -29,7 +29,8 @@ internal sealed class RunScope : IDisposable
     public void Ended(RunState run, Exception? failure)
     {
         _activity?.SetTag(TenureDiagnostics.ResultTag, RunText.Result(run));
-        if (run.Status != RunStatus.Succeeded) _activity?.SetStatus(ActivityStatusCode.Error, run.Error ?? RunText.Result(run));
+        if (run.Status != RunStatus.Succeeded)
+            _activity?.SetStatus(ActivityStatusCode.Error, run.Error ?? RunText.Result(run));
         if (failure is not null) _activity?.SetTag("error.type", failure.GetType().FullName).AddException(failure);
     }
 

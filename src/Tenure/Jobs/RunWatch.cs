@@ -35,9 +35,13 @@ internal sealed class RunWatch(LeaderElection election, ScheduleDocument record,
         cancel();
     });
 
-    /// <summary>Stores that a planned stop has begun, because the platform may kill the process before the run ends.</summary>
+    /// <summary>
+    /// Stores that a planned stop has begun, because the platform may kill the process before the run ends.
+    /// </summary>
     public void MarkStopped() => _ = SendLaterAsync(cancellationToken => record.UpdateAsync(
-        seen => RunIn(seen.State) is { IsStopped: false } run ? seen.State!.WithLast(run with { IsStopped = true }) : null,
+        seen => RunIn(seen.State) is { IsStopped: false } run
+            ? seen.State!.WithLast(run with { IsStopped = true })
+            : null,
         cancellationToken));
 
     public void Dispose() => _ended.Cancel();

@@ -20,8 +20,11 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
     private KeyValuePair<string, object?>[] Tags =>
         plan.Set is null ? election.Journal.Tags : [new(TenureDiagnostics.ElectionTag, Series)];
 
-    /// <summary>The jobs of all tenants share one series, so that the number of series is fixed at the startup.</summary>
-    private string Series => ScheduleName is not null && _job.LastIndexOf(':') is > 0 and var colon ? _job[..colon] : _job;
+    /// <summary>
+    /// The jobs of all tenants share one series, so that the number of series is fixed at the startup.
+    /// </summary>
+    private string Series =>
+        ScheduleName is not null && _job.LastIndexOf(':') is > 0 and var colon ? _job[..colon] : _job;
 
     private string Next => _last switch
     {
@@ -44,7 +47,8 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
         // No leader has written a record with the token 0, so nobody has reported its skips.
         IReadOnlyList<SkippedRange>? reported = before?.Token == 0 ? null : before?.SkippedRanges;
         foreach (SkippedRange range in (state.SkippedRanges ?? []).Except(reported ?? []).Reverse()) Skipped(range);
-        if (before is { RetryAt: not null, Last: { } failed } && state is { RetryAt: null, Last: { } last } && last.IsSameRun(failed))
+        if (before is { RetryAt: not null, Last: { } failed } && state is { RetryAt: null, Last: { } last }
+            && last.IsSameRun(failed))
         {
             string reason = last.IsCancelled ? "an operator has cancelled it" : "the job goes on with its next tick";
             _log.RetryDropped(_job, RunText.Instant(last.Tick), reason);
@@ -85,7 +89,8 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
     /// <summary>Call it before <see cref="Observed"/>.</summary>
     public void RecordLost(ScheduleState remembered)
     {
-        if (_last is not null) _log.JobRecordLost(_job, remembered.IsPaused ? "remains paused" : "counts its ticks from now");
+        if (_last is not null)
+            _log.JobRecordLost(_job, remembered.IsPaused ? "remains paused" : "counts its ticks from now");
     }
 
     /// <summary>Reports work that was given up, for as long as it runs.</summary>
@@ -128,7 +133,8 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
 
         string last = RunText.Instant(range.Last);
         string reason = RunText.Reason(range.Reason);
-        if (range.Reason is SkipReason.Paused or SkipReason.StillRunning) _log.TicksOmitted(_job, range.Count, first, last, reason);
+        if (range.Reason is SkipReason.Paused or SkipReason.StillRunning)
+            _log.TicksOmitted(_job, range.Count, first, last, reason);
         else _log.TicksDropped(_job, range.Count, first, last, reason);
     }
 

@@ -46,11 +46,13 @@ internal static partial class ScheduleLogMessages
         "Election '{Election}': the transaction of tick {Tick} is skipped, because the database has committed the tick {LastTick}")]
     public static partial void TickAlreadyCommitted(this ILogger logger, string election, string tick, string lastTick);
 
-    [LoggerMessage(320, LogLevel.Information, "Job '{Election}': skipped {Count} ticks from {Tick} to {LastTick}: {Reason}")]
+    [LoggerMessage(320, LogLevel.Information,
+        "Job '{Election}': skipped {Count} ticks from {Tick} to {LastTick}: {Reason}")]
     public static partial void TicksOmitted(
         this ILogger logger, string election, long count, string tick, string lastTick, string reason);
 
-    [LoggerMessage(321, LogLevel.Warning, "Job '{Election}': had to skip {Count} ticks from {Tick} to {LastTick}: {Reason}")]
+    [LoggerMessage(321, LogLevel.Warning,
+        "Job '{Election}': had to skip {Count} ticks from {Tick} to {LastTick}: {Reason}")]
     public static partial void TicksDropped(
         this ILogger logger, string election, long count, string tick, string lastTick, string reason);
 

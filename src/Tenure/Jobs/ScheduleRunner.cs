@@ -57,13 +57,17 @@ internal sealed class ScheduleRunner
     /// <inheritdoc cref="Tick.ScheduleName"/>
     public string? ScheduleName { get => _journal.ScheduleName; init => _journal.ScheduleName = value; }
 
-    /// <summary>The last record that existed. It outlasts its leadership, because a store that restarts empty ends that.</summary>
+    /// <summary>
+    /// The last record that existed. It outlasts its leadership, because a store that restarts empty ends that.
+    /// </summary>
     public ScheduleState? Remembered { get; private set; }
 
     /// <summary>Reports work that ignores its cancellation; by default the candidate's own health does.</summary>
     public ElectionHealth Health { get; init; }
 
-    /// <summary>Whether the work is a guarded process. It always ends when it is cancelled, and reports that itself.</summary>
+    /// <summary>
+    /// Whether the work is a guarded process. It always ends when it is cancelled, and reports that itself.
+    /// </summary>
     public bool RunsCommands { get; init; }
 
     /// <summary>The last run that has ended. It outlasts its leadership, because its result may not be stored yet.</summary>
@@ -185,7 +189,8 @@ internal sealed class ScheduleRunner
 
     /// <summary>Runs the record's last run. It also returns the record as it was last read.</summary>
     private async Task<(TickResult Result, Versioned<ScheduleState?> Seen)> RunTickAsync(
-        JobScheduler scheduler, Versioned<ScheduleState?> seen, Leadership leadership, TickWork work, CancellationToken stop)
+        JobScheduler scheduler, Versioned<ScheduleState?> seen, Leadership leadership, TickWork work,
+        CancellationToken stop)
     {
         RunState run = seen.State!.Last!;
         Tick tick = Tick.Of(_election.Name, run) with { ScheduleName = ScheduleName };

@@ -142,7 +142,8 @@ public sealed class ScheduledJob
             tick ??= RunRequests.PresentTick(state);
             if (tick is null) return state;
             ScheduleState changed = RunRequests.Cancel(state, tick.Value);
-            isCancelled = changed != state || state.Runs.FirstOrDefault(run => run.Tick == tick) is { IsCancelled: true };
+            isCancelled =
+                changed != state || state.Runs.FirstOrDefault(run => run.Tick == tick) is { IsCancelled: true };
             return changed;
         }
     }

@@ -26,7 +26,9 @@ public sealed record Tick
     /// </summary>
     public DateTimeOffset Time { get; }
 
-    /// <summary>Counts the starts, from 1. After planned stops it can exceed <see cref="ScheduleOptions.Attempts"/>.</summary>
+    /// <summary>
+    /// Counts the starts, from 1. After planned stops it can exceed <see cref="ScheduleOptions.Attempts"/>.
+    /// </summary>
     public int Attempt { get; }
 
     /// <summary>Whether an operator has requested this run. It is false for a planned one.</summary>
@@ -45,7 +47,8 @@ public sealed record Tick
     public string Id => $"{Job}/{Format(Time)}";
 
     /// <summary>Ticks are equal if they have the same job, instant and attempt.</summary>
-    public bool Equals(Tick? other) => other is not null && Job == other.Job && Time == other.Time && Attempt == other.Attempt;
+    public bool Equals(Tick? other) =>
+        other is not null && Job == other.Job && Time == other.Time && Attempt == other.Attempt;
 
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Job, Time, Attempt);
@@ -54,7 +57,11 @@ public sealed record Tick
     public override string ToString() => Id;
 
     internal static Tick Of(string job, RunState run) =>
-        new(job, DateTimeOffset.FromUnixTimeMilliseconds(run.Tick), run.Attempt) { IsManual = run.IsManual, IsRerun = run.IsRerun };
+        new(job, DateTimeOffset.FromUnixTimeMilliseconds(run.Tick), run.Attempt)
+        {
+            IsManual = run.IsManual,
+            IsRerun = run.IsRerun,
+        };
 
     /// <summary>Whether a database must skip this tick. Old ticks start again after the job's store has lost data.</summary>
     /// <param name="lastCommitted">The last tick that has committed there, in milliseconds of Unix time.</param>

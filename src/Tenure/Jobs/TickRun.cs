@@ -2,7 +2,9 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
-/// <summary>Runs the work of one attempt, cancels it after a timeout or on request, and decides how it has ended.</summary>
+/// <summary>
+/// Runs the work of one attempt, cancels it after a timeout or on request, and decides how it has ended.
+/// </summary>
 internal sealed class TickRun : IDisposable
 {
     /// <summary>Even with a shorter drain timeout, cancelled work gets this time before it is given up.</summary>
@@ -49,7 +51,10 @@ internal sealed class TickRun : IDisposable
         catch (TimeoutException)
         {
             RunFailedException failure = new($"{_abortReason ?? "a cancellation"}, which the work ignored");
-            return new TickResult(RunStatus.Failed, failure.Message, new WorkOutcome.Failed(failure)) { Hung = working };
+            return new TickResult(RunStatus.Failed, failure.Message, new WorkOutcome.Failed(failure))
+            {
+                Hung = working,
+            };
         }
     }
 
@@ -68,7 +73,8 @@ internal sealed class TickRun : IDisposable
     }
 
     private ITimer StartTimeout(TimeSpan limit) =>
-        _election.Runtime.StartTimer(limit, () => Abort(FormattableString.Invariant($"a timeout of {limit.TotalSeconds} s")));
+        _election.Runtime.StartTimer(
+            limit, () => Abort(FormattableString.Invariant($"a timeout of {limit.TotalSeconds} s")));
 
     private async Task<TickResult> WorkAsync(TickWork work, Tick tick)
     {

@@ -42,7 +42,8 @@ public sealed partial class JobSchedulerTests
     [InlineData(40, (int)MissedPolicy.Latest, new long[] { 4 }, 1, 3)]
     [InlineData(40, (int)MissedPolicy.None, new long[0], 2, 3)]
     [InlineData(7, (int)MissedPolicy.All, new long[0], 0, 5)]
-    public void A_change_in_a_downtime_keeps_the_shared_ticks(int minutes, int policy, long[] hours, int missed, int dropped)
+    public void A_change_in_a_downtime_keeps_the_shared_ticks(
+        int minutes, int policy, long[] hours, int missed, int dropped)
     {
         Create(_plan);
         _plan = Every(minutes * Minute) with { TimeZone = "Etc/UTC", Missed = (MissedPolicy)policy };

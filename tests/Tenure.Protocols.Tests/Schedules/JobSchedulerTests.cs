@@ -200,7 +200,8 @@ public sealed partial class JobSchedulerTests
     }
 
     private static SchedulePlan Every(long interval) =>
-        new($"{interval}", "UTC", after => ((after / interval) + 1) * interval, MissedPolicy.Latest, Minute, Attempts: 1, RetryDelay: 0)
+        new($"{interval}", "UTC", after => ((after / interval) + 1) * interval,
+            MissedPolicy.Latest, Minute, Attempts: 1, RetryDelay: 0)
         {
             Parse = (expression, _) => Every(long.Parse(expression)).NextAfter,
         };
@@ -216,7 +217,8 @@ public sealed partial class JobSchedulerTests
     /// <summary>Carries out one write.</summary>
     private void Step(JobScheduler scheduler, long now)
     {
-        ScheduleState state = scheduler.Decide(_record, now, LeadershipPhase.Leading).ShouldBeOfType<ScheduleStep.Write>().State;
+        ScheduleState state =
+            scheduler.Decide(_record, now, LeadershipPhase.Leading).ShouldBeOfType<ScheduleStep.Write>().State;
         _record = ScheduleFormat.Read(ScheduleFormat.Write(state), out _).ShouldNotBeNull();
     }
 

@@ -78,7 +78,8 @@ public sealed class ScheduleFormatTests
             Rival = new(text, text, run.Runner, run.Runner, Max, IsAcknowledged: false),
             Backlog = new([.. Enumerable.Repeat(Max, Backlog.MaxTicks)], Max),
             Reruns = [.. Enumerable.Repeat(new RerunState(Max, 1000, 10, Max, Max), RunRequests.MaxReruns + 1)],
-            SkippedRanges = [.. Enumerable.Repeat(new SkippedRange(SkipReason.ScheduleChanged, Max, Max, 1), Skips.MaxRanges)],
+            SkippedRanges =
+                [.. Enumerable.Repeat(new SkippedRange(SkipReason.ScheduleChanged, Max, Max, 1), Skips.MaxRanges)],
         };
 
         byte[] content = ScheduleFormat.Write(state with { Expression = text, Runs = [.. Enumerable.Repeat(run, ScheduleState.MaxRuns)] });

@@ -25,8 +25,10 @@ public sealed class LocalPauseTests
 
         Directory.Delete(Directory.GetDirectories(folder.FullName, "job.schedule*").Single(), recursive: true);
 
-        await job.TakePartAsync(() => Eventually.IsTrueAsync("the pause is back", IsPausedAsync), CancellationToken.None);
+        await job.TakePartAsync(
+            () => Eventually.IsTrueAsync("the pause is back", IsPausedAsync), CancellationToken.None);
 
-        async Task<bool> IsPausedAsync(CancellationToken end) => await controls.GetStatusAsync(end) is { IsPaused: true };
+        async Task<bool> IsPausedAsync(CancellationToken end) =>
+            await controls.GetStatusAsync(end) is { IsPaused: true };
     }
 }

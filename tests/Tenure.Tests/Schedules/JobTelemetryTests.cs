@@ -48,7 +48,8 @@ public sealed partial class JobTelemetryTests : IAsyncLifetime
         SchedulePlan plan = new ScheduleOptions { Expression = "@daily" }.ToPlan(tenant.Options) with { Set = "shop" };
         ScheduleJournal journal = new(tenant, plan, tenant.Logger) { ScheduleName = "acme" };
 
-        journal.Started(new(Tick: 0, 1, IsManual: false, "a", Started: 2000, null, RunStatus.Running, null), token: 1).Dispose();
+        journal.Started(
+            new(Tick: 0, 1, IsManual: false, "a", Started: 2000, null, RunStatus.Running, null), token: 1).Dispose();
 
         Values("tenure.job.start_delay report").ShouldBe([2]);
     }

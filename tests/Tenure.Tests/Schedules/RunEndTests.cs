@@ -164,13 +164,16 @@ public sealed class RunEndTests : IAsyncLifetime
         await _replicas.AdvanceAsync(TimeSpan.Zero);
 
         _replicas.Times.ShouldBe(["01 02:00", "01 04:00"]);
-        (await _replicas.StatusAsync()).SkippedByReason.ShouldHaveSingleItem().ShouldBe(new(TickSkipReason.ScheduleChanged, 1));
+        (await _replicas.StatusAsync()).SkippedByReason.ShouldHaveSingleItem()
+            .ShouldBe(new(TickSkipReason.ScheduleChanged, 1));
         await _replicas.LogsAsync("to 2027-01-01T01:00:00Z: schedule changed");
     }
 
-    private static async Task ReturnOnAsync(CancellationToken token) => await Task.WhenAny(Task.Delay(Timeout.Infinite, token));
+    private static async Task ReturnOnAsync(CancellationToken token) =>
+        await Task.WhenAny(Task.Delay(Timeout.Infinite, token));
 
-    private static void DrainBriefly(LeaderElectionBuilder election) => election.Configure(options => options.DrainTimeout = Moment);
+    private static void DrainBriefly(LeaderElectionBuilder election) =>
+        election.Configure(options => options.DrainTimeout = Moment);
 
     private Task BeginRunAsync()
     {
