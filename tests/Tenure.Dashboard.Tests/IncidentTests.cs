@@ -70,12 +70,13 @@ public sealed class IncidentTests(Browser browser)
         await using TenureCluster cluster = await TenureCluster.StartAsync();
         await using OpenPage open = await OpenPage.OpenAsync(chromium, cluster.Members[0].ClientUrl);
         await open.ShowsAsync("#summary", "n0 leads the cluster");
-        open.MemberMayBeLost = true;
+        open.RequestsMayFail = true;
 
         await cluster.Members[0].KillAsync();
 
         await open.ShowsAsync("#stale", "This member does not respond. You see its state as of");
-        await open.ShowsAsync("#summary", "n0 leads the cluster");
+        await open.ShowsAsync("#summary", "The state is unknown");
+        await open.ShowsAsync("#member-rows tr", "n0leads");
     }
 
     private static ClusterMember Other(TenureCluster cluster, ClusterMember leader) => cluster.Members.First(member => member != leader);

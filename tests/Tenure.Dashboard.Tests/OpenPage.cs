@@ -17,8 +17,8 @@ internal sealed class OpenPage : IAsyncDisposable
         page.Console += (_, message) =>
         {
             // The browser itself reports each request that fails, and a member that a test has killed answers none.
-            bool isLostMember = MemberMayBeLost && message.Text.StartsWith("Failed to load resource", StringComparison.Ordinal);
-            if (message.Type is "error" or "warning" && !isLostMember) _complaints.Enqueue($"{message.Type}: {message.Text}");
+            bool isExpected = RequestsMayFail && message.Text.StartsWith("Failed to load resource", StringComparison.Ordinal);
+            if (message.Type is "error" or "warning" && !isExpected) _complaints.Enqueue($"{message.Type}: {message.Text}");
         };
         page.Request += (_, request) =>
         {
@@ -29,8 +29,8 @@ internal sealed class OpenPage : IAsyncDisposable
 
     public IPage Page { get; }
 
-    /// <summary>Whether the test ends the member that serves the page.</summary>
-    public bool MemberMayBeLost { get; set; }
+    /// <summary>Whether the test ends the member that serves the page, or provokes a refusal.</summary>
+    public bool RequestsMayFail { get; set; }
 
     public static async Task<OpenPage> OpenAsync(IBrowser browser, string url, BrowserNewContextOptions? options = null)
     {
@@ -52,6 +52,23 @@ internal sealed class OpenPage : IAsyncDisposable
         {
             throw new TimeoutException(
                 $"'{selector}' did not show '{text}'. The page says:\n{await Page.InnerTextAsync("body")}", exception);
+        }
+    }
+
+    /// <summary>As <see cref="ShowsAsync"/>, but makes the page poll without its usual pause.</summary>
+    public async Task PollAsync(string selector, string text)
+    {
+        try
+        {
+            await Eventually.IsTrueAsync($"'{selector}' shows '{text}'", async _ =>
+            {
+                await Page.EvaluateAsync("() => refresh()");
+                return await Page.Locator(selector).Filter(new() { HasText = text }).First.IsVisibleAsync();
+            });
+        }
+        catch (TimeoutException exception)
+        {
+            throw new TimeoutException($"{exception.Message} The page says:\n{await Page.InnerTextAsync("body")}", exception);
         }
     }
 

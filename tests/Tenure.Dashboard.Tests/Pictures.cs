@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Playwright;
+using Tenure.Dashboard.Tests.Application;
 using Tenure.Testing.Elections;
 
 namespace Tenure.Dashboard.Tests;
@@ -14,6 +15,7 @@ internal static class Pictures
     {
         Browser browser = new();
         IBrowser chromium = await browser.StartAsync();
+        await ApplicationPicture.TakeAsync(chromium, folder);
         await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(Members: 3, ElectionMs: 2000));
         using FencedKeys keys = FencedKeys.Open("billing", Candidates.Options(cluster));
         using LeaderElection first = Candidates.Create(cluster, "billing", "worker-1");
@@ -72,7 +74,7 @@ internal static class Pictures
         }
     }
 
-    private static Task PassAsync(TimeSpan time)
+    public static Task PassAsync(TimeSpan time)
     {
         long began = Stopwatch.GetTimestamp();
         return Eventually.IsTrueAsync("the time is over", () => Stopwatch.GetElapsedTime(began) >= time);

@@ -38,7 +38,8 @@ internal sealed record GroupRow(
         return new GroupRow(
             name,
             $"{state.Layout}",
-            [.. state.Members.Select(each => new GroupMemberRow(each.Seat, each.Name, each.IsDraining, hasLease(each)))],
+            [.. state.Members.Select(each =>
+                new GroupMemberRow(each.Seat, each.Name, each.IsDraining, hasLease(each)))],
             [.. state.Owners],
             state.Successors.AsSpan().ContainsAnyExcept(GroupState.Nobody) ? [.. state.Successors] : null,
             [.. state.Events.Reverse().Select(ToRow)])

@@ -18,11 +18,11 @@ internal sealed record JobPage(int Total, int Found, int Problems, int Running, 
     /// <summary>Lists failing jobs first, then those with other problems. Only this page's rows are read.</summary>
     public static async Task<JobPage> OfAsync<TJob>(
         IReadOnlyList<TJob> jobs, PageQuery query, Func<TJob, Task<JobRow>> readRow)
-        where TJob : ListedJob
+        where TJob : JobListItem
     {
         TJob[] found = [.. jobs
             .Where(job => job.Passes(query.Filter))
-            .Where(job => query.Matches(job.Summary.Name) || query.Matches(job.Summary.Election))];
+            .Where(job => query.Matches(job.Summary.Name) || query.Matches(job.Summary.Id))];
         IEnumerable<TJob> shown = found
             .OrderBy(job => job.Problem != JobProblem.Failing)
             .ThenBy(job => job.Problem is null)
@@ -31,7 +31,8 @@ internal sealed record JobPage(int Total, int Found, int Problems, int Running, 
             .ThenBy(job => job.Summary.Name, StringComparer.Ordinal)
             .Skip(query.Offset)
             .Take(query.JobLimit);
-        return new(jobs.Count, found.Length, Count(JobFilter.Problems), Count(JobFilter.Running), Count(JobFilter.Paused))
+        return new JobPage(
+            jobs.Count, found.Length, Count(JobFilter.Problems), Count(JobFilter.Running), Count(JobFilter.Paused))
         {
             Rows = await Task.WhenAll(shown.Select(readRow)),
         };

@@ -3,7 +3,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Dashboard;
 
 /// <summary>A job as a list shows it. Without a record, it has only its name and its problem.</summary>
-internal sealed record JobRow(string Name, JobProblem? Problem)
+internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
 {
     /// <summary>More about the problem, for people.</summary>
     public string? Note { get; init; }
@@ -34,9 +34,9 @@ internal sealed record JobRow(string Name, JobProblem? Problem)
     /// <summary>The runs of the record, the newest first.</summary>
     public IReadOnlyList<TimelineBar> Timeline { get; init; } = [];
 
-    public static JobRow Of(ListedJob job, ScheduleState? state)
+    public static JobRow Of(JobListItem job, ScheduleState? state)
     {
-        JobRow row = new(job.Summary.Name, job.Problem);
+        JobRow row = new(job.Summary.Name, job.Summary.Id, job.Problem);
         if (state is null) return row;
         RunRow[] runs = [.. state.Runs.Select(run => RunRow.Of(run, message: null))];
         long? next = state.IsPaused ? null : state.NextStart;

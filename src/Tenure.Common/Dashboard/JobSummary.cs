@@ -3,18 +3,19 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Dashboard;
 
 /// <summary>The little of a job's record that is needed to search, filter and sort thousands of jobs.</summary>
+/// <remarks>The id is a name of the job that an operator's rename does not change, so links use it.</remarks>
 internal sealed record JobSummary(
-    string Name, string Election, bool IsRunning, bool IsPaused, JobCondition Condition, long? RivalAt)
+    string Name, string Id, bool IsRunning, bool IsPaused, JobCondition Condition, long? RivalAt)
 {
-    public static JobSummary Of(string election, ScheduleState? state, long grace) => new(
-        state?.Name ?? election,
-        election,
+    public static JobSummary Of(string id, ScheduleState? state, long grace) => new(
+        state?.Name ?? id,
+        id,
         state?.Last?.Status == RunStatus.Running,
         state?.IsPaused == true,
         state is null ? default : JobCondition.Of(state, grace),
         state?.Rival is { IsLasting: true } rival ? rival.At : null);
 
-    public bool HasName(string name) => Name == name || Election == name;
+    public bool HasName(string name) => Name == name || Id == name;
 
     public JobProblem? ProblemAt(DateTimeOffset time)
     {
@@ -27,7 +28,7 @@ internal sealed record JobSummary(
 }
 
 /// <summary>A job in a list. Each source adds what it needs to read the whole record.</summary>
-internal abstract record ListedJob(JobSummary Summary, JobProblem? Problem)
+internal abstract record JobListItem(JobSummary Summary, JobProblem? Problem)
 {
     public bool Passes(JobFilter filter) => filter switch
     {

@@ -47,7 +47,7 @@ internal sealed class JobList
 
     private sealed record Digest(JobSummary Job, bool IsReadable, bool IsInSet);
 
-    private sealed record StoredJob(JobSummary Summary, JobProblem? Problem, Bytes Value) : ListedJob(Summary, Problem)
+    private sealed record StoredJob(JobSummary Summary, JobProblem? Problem, Bytes Value) : JobListItem(Summary, Problem)
     {
         public ScheduleState? ReadState() => ScheduleFormat.ReadStored(Value.Span);
 

@@ -124,7 +124,11 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     {
         BackendFactory connect = _connect ?? throw new NotSupportedException(
             $"Election '{Name}' also needs a backend for '{sibling.Name}'. Add it to a host with UseBackend.");
-        return new(sibling, connect(Context.ForBackendOf(sibling)), connect: connect) { DefaultWarmUp = DefaultWarmUp };
+        return new(sibling, connect(Context.ForBackendOf(sibling)), connect: connect)
+        {
+            DefaultWarmUp = DefaultWarmUp,
+            Journal = { RefusedWrites = Journal.RefusedWrites },
+        };
     }
 
     /// <summary>Makes this candidate part of a host, which reports its health and outlasts credentials that stop working.</summary>

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Tenure;
 
 /// <summary>
@@ -10,13 +12,18 @@ internal sealed class StartupGate
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private readonly TaskCompletionSource<bool> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConcurrentQueue<Action> _checks = [];
     private int _pending;
+
+    /// <summary>For a part that is configured after the container is built. An exception fails the host's startup.</summary>
+    public void AddCheck(Action check) => _checks.Enqueue(check);
 
     /// <summary>Announces an election's checks. The host announces all of them before it runs the first.</summary>
     public void Expect() => Interlocked.Increment(ref _pending);
 
     public void Pass()
     {
+        while (_checks.TryDequeue(out Action? check)) check();
         if (Interlocked.Decrement(ref _pending) == 0) _result.TrySetResult(true);
     }
 

@@ -11,11 +11,11 @@ namespace Tenure.Jobs;
 /// <param name="Grace">How late a tick may start.</param>
 internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, string? Error, long Now, long Grace)
 {
-    private const string Overdue = "job_overdue";
-    private const string Failing = "job_failing";
-    private const string InFuture = "job_in_future";
+    public const string Overdue = "job_overdue";
+    public const string Failing = "job_failing";
+    public const string InFuture = "job_in_future";
     public const string Unreadable = "job_unreadable";
-    private const string Conflict = "job_conflict";
+    public const string Conflict = "job_conflict";
 
     public static readonly string[] ProblemKinds = [Overdue, Failing, InFuture, Unreadable, Conflict];
 

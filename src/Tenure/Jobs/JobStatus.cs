@@ -126,6 +126,8 @@ public sealed class JobRun
     /// <see cref="ScheduledJob.GetHistoryAsync"/> returns them, and only with <see cref="ScheduleOptions.KeepErrorMessages"/>.
     /// </summary>
     public string? ErrorMessage { get; internal init; }
+
+    internal RunState State => _run;
 }
 
 /// <summary>How a run of a job ended.</summary>

@@ -123,8 +123,8 @@ public sealed class JobSetTests
         await using SetReplicas replicas = new();
         IHost old = await replicas.StartAsync("old", jobs => jobs.Add("job", "10 * * * *", replicas.RunAsync));
         IHost canary = await replicas.StartAsync("canary", jobs => jobs.Add("job", "20 * * * *", replicas.RunAsync));
-        await Eventually.IsTrueAsync("the old replica knows", async token =>
-            (await old.Get<JobSet>().GetOverviewAsync(token))[0].State!.Expression == "20 * * * *");
+        await Eventually.IsTrueAsync("the old replica knows", () =>
+            old.Get<JobSet>().GetOverview().First().State!.Expression == "20 * * * *");
 
         await PassAsync(minutes: 10, isAcknowledged: true);
         await PassAsync(minutes: 10, isAcknowledged: true);

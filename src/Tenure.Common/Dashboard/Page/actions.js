@@ -8,8 +8,10 @@ let noticeTimer = 0;
 
 const canAct = () => state.isReadOnly === false;
 
-const onJob = (job, verb, label, text, values) => ({ label, text, path: `jobs/${verb}`, body: { ...jobAddress(job), ...values } });
-const onGroup = (group, verb, label, text, values) => ({ label, text, path: `groups/${verb}`, body: { name: group.name, ...values } });
+const onJob = (job, verb, label, text, values) =>
+  ({ label, text, name: job.name, path: `jobs/${verb}`, body: { ...jobAddress(job), ...values } });
+const onGroup = (group, verb, label, text, values) =>
+  ({ label, text, name: group.name, path: `groups/${verb}`, body: { name: group.name, ...values } });
 
 const runNow = job => onJob(job, "run", "Run now", job.isRetrying
   ? "The tick that waits for its retry starts now."
@@ -19,8 +21,14 @@ const runAgain = (job, tick, label) => onJob(job, "run-again", label, `The tick 
 
 const runPastTick = (job, tick) => ({
   ...onJob(job, "run-again", "Run a past tick", "The tick runs with its own time."),
-  field: { name: "tick", label: "The tick’s time with its offset, such as 2027-01-31T02:30:00+01:00", value: tick ?? "" },
+  field: { name: "tick", label: "Its time, such as 2027-01-31T02:30:00+01:00", value: tick ?? "" },
 });
+
+// "Run now" would clear a failing job's problem, and leave its failed tick undone.
+function mainAction(job) {
+  if (isRunning(job)) return cancelRun(job);
+  return job.problem === "Failing" && job.last.result !== "Succeeded" ? runAgain(job, job.last.tick, "Run again") : runNow(job);
+}
 
 function jobActions({ job, pendingReruns }) {
   if (!job.expression) return [];
@@ -81,7 +89,7 @@ function putActions(node, candidates, subject) {
 
 function confirmAction(action) {
   openAction = action;
-  put(byId("confirm-title"), `${action.label}: ${action.body.name}`);
+  put(byId("confirm-title"), `${action.label}: ${action.name}`);
   put(byId("confirm-text"), action.text);
   put(byId("confirm-submit"), action.label);
   byId("confirm-submit").ariaDisabled = false;
@@ -116,7 +124,7 @@ async function submitAction(event) {
     byId("confirm").close();
     if (action.closesDetails) location.hash = "";
   }
-  put(byId("notice"), error ?? `“${action.label}” was accepted for ${action.body.name}.`);
+  put(byId("notice"), error ?? `“${action.label}” was accepted for ${action.name}.`);
   clearTimeout(noticeTimer);
   noticeTimer = setTimeout(() => put(byId("notice"), ""), 10_000);
   refresh();

@@ -35,7 +35,9 @@ const source = {
 function applicationCondition() {
   const { jobs, groups, problems } = state;
   if (problems.some(problem => problem.kind === "service_unreachable")) return ["The store cannot be reached", "bad"];
-  if (jobs.problems > 0) return [`${counted(jobs.problems, "job")} ${jobs.problems === 1 ? "needs" : "need"} attention`, "bad"];
+  // A row can be newer than the counts.
+  const count = Math.max(jobs.problems, jobs.rows.filter(job => job.problem).length);
+  if (count > 0) return [`${counted(count, "job")} ${count === 1 ? "needs" : "need"} attention`, "bad"];
   if (problems.length > 0) return [counted(problems.length, "problem"), "warn"];
   const isDeserted = group => !group.members.some(member => member.hasLease);
   return groups.rows.some(isDeserted) ? ["A group has no running member", "warn"] : ["No problems", "good"];

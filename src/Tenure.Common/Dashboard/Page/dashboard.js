@@ -12,8 +12,10 @@ const keepTokens = (key, value, context) => key === "token" && value !== null ? 
 // Returns the response's value, or an error as one line.
 async function request(path, options = {}) {
   const loginExpired = { error: "Your login has expired. Reload the page to log in again." };
+  // With this header, a cookie login responds with 401 or 403. Other logins redirect.
+  const headers = { "X-Requested-With": "XMLHttpRequest", ...options.headers };
   try {
-    const response = await fetch(`${apiUrl}/${path}`, { redirect: "manual", signal: AbortSignal.timeout(source.timeout), ...options });
+    const response = await fetch(`${apiUrl}/${path}`, { redirect: "manual", signal: AbortSignal.timeout(source.timeout), ...options, headers });
     if (response.type === "opaqueredirect" || response.status === 401) return loginExpired;
     const isJson = response.headers.get("Content-Type")?.includes("json");
     const value = isJson ? JSON.parse(await response.text(), keepTokens) : null;

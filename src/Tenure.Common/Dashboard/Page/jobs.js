@@ -20,14 +20,14 @@ const skipReasons = {
 };
 
 const describeSkip = reason => skipReasons[reason] ?? reason;
-const jobAddress = job => job.set ? { name: job.name, set: job.set } : { name: job.name };
+const jobAddress = ({ id, set }) => set ? { name: id, set } : { name: id };
 const jobLink = job => `#${new URLSearchParams(jobAddress(job))}`;
 const isRunning = job => job.last?.result === "Running";
 
 // The job whose details show is in the page's address, so that it can be shared.
 function chosenJob() {
   const job = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
-  return job.name ? jobAddress(job) : null;
+  return job.name ? jobAddress({ id: job.name, set: job.set }) : null;
 }
 
 function jobCondition(job) {
@@ -87,7 +87,7 @@ function showJobs() {
   const columns = ["name", "name wide", "", "number wide", "name wide", "wide", "wide", "", "actions wide"];
   fill(byId("job-rows"), rows, job => job.set ? `${job.name}\n${job.set}` : job.name, columns, (cells, job) => {
     const { last } = job;
-    rebuild(cells[0], job.name, () => [create("a", { href: jobLink(job), textContent: job.name })]);
+    rebuild(cells[0], job.id, () => [create("a", { href: jobLink(job), textContent: job.name })]);
     put(cells[1], scheduleOf(job));
     putTime(cells[2], last?.started, job.expression ? "none yet" : "");
     put(cells[3], last && durationOf(last));
@@ -97,7 +97,7 @@ function showJobs() {
     putTime(cells[6], job.next, "");
     putMarked(cells[7], jobCondition(job));
     cells[7].title = job.note ?? "";
-    putActions(cells[8], [job.expression && (isRunning(job) ? cancelRun(job) : runNow(job))], job.name);
+    putActions(cells[8], [job.expression && mainAction(job)], job.name);
   });
 
   const end = shown.offset + rows.length;
@@ -170,7 +170,7 @@ function showRuns({ job, runs }) {
   putBars(byId("job-timeline"), recent);
   put(byId("job-scale"), `${counted(recent.length, "run")} since ${moment(recent.at(-1).started)}. `
     + `The highest bar is ${span(longestOf(recent))}, and striped runs did not succeed.`);
-  const lacksMessages = runs.some(run => run.result === "Failed") && !runs.some(run => run.message);
+  const lacksMessages = runs.some(run => run.result === "Failed" && !run.isCancelled) && !runs.some(run => run.message);
   putOrHide(byId("no-messages"), lacksMessages ? source.noMessages : "");
 
   const newestOfTick = new Map(runs.toReversed().map(run => [run.tick, run]));

@@ -78,13 +78,16 @@ public sealed class JobSet
         await _catalog.AnnounceAsync([CatalogChannel.Sources], cancellationToken);
     }
 
-    /// <summary>Returns this host's jobs as it last saw them, and reads those that only the catalog has.</summary>
-    internal async Task<IReadOnlyList<JobOverview>> GetOverviewAsync(CancellationToken cancellationToken)
+    /// <summary>Returns this host's jobs as it last saw them. It sends nothing.</summary>
+    internal IEnumerable<JobOverview> GetOverview() => _hosted!.Dispatcher.GetJobs().Select(_hosted.Monitor.Overview);
+
+    /// <summary>Reads the jobs that only the catalog has.</summary>
+    internal async Task<IReadOnlyList<JobOverview>> ReadUnregisteredAsync(CancellationToken cancellationToken)
     {
         JobDispatcher dispatcher = _hosted!.Dispatcher;
         IEnumerable<string> others = (await _catalog.ReadNamesAsync(cancellationToken)).Where(name => dispatcher.Find(name) is null);
         JobOverview?[] unregistered = await Task.WhenAll(others.Select(ReadAsync));
-        return [.. dispatcher.GetJobs().Select(_hosted.Monitor.Overview), .. unregistered.OfType<JobOverview>()];
+        return [.. unregistered.OfType<JobOverview>()];
 
         async Task<JobOverview?> ReadAsync(string name, int index)
         {
@@ -93,7 +96,7 @@ public sealed class JobSet
             try
             {
                 JobStatus? status = await GetJob(name).GetStatusAsync(cancellationToken);
-                return status is null ? null : job with { Name = status.Name, State = status.State };
+                return status is null ? null : job with { State = status.State };
             }
             catch (LeaderElectionException exception)
             {

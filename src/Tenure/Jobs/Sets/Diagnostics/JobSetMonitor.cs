@@ -3,7 +3,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>One job in a list, from what this replica already knows.</summary>
-/// <param name="Name">The job's present name.</param>
+/// <param name="Name">The job's name in the code or the catalog. Its record may have a newer one.</param>
 /// <param name="State">The record with only its newest runs; null if it was never found.</param>
 /// <param name="IsRegistered">False if only the catalog has the job, and this replica lacks its code.</param>
 /// <param name="IsEnabled">False if this replica's configuration has turned it off.</param>
@@ -28,7 +28,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
         dispatcher.GetJobs().Where(job => job.Definition is { ScheduleName: null, Plan: not null }).Select(Report);
 
     public JobOverview Overview(SetJob job) =>
-        new(job.State?.Name ?? job.Name, job.State, IsRegistered: true, job.Definition.Options.Enabled, [.. ProblemsOf(job)]);
+        new(job.Name, job.State, IsRegistered: true, job.Definition.Options.Enabled, [.. ProblemsOf(job)]);
 
     public WorkloadStatus GetStatus()
     {

@@ -1,0 +1,86 @@
+using System.Globalization;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>
+/// The body of an operator's request. Names are not in the path, where proxies and routing would alter them.
+/// </summary>
+internal sealed record ActionRequest(
+    string? Name,
+    string? Set,
+    string? Tick,
+    string? NewName,
+    string? Member,
+    int? Seat,
+    int? Count,
+    int? Partition,
+    long? Token)
+{
+    private const int MaxBytes = 16 * 1024;
+
+    /// <summary>A time without an offset is refused, because the replica's zone need not be the user's.</summary>
+    private static readonly string[] TickFormats =
+        ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'"];
+
+    /// <exception cref="RefusalException">The request is malformed, or another site may have forged it.</exception>
+    public static async Task<ActionRequest> ReadAsync(HttpRequest request)
+    {
+        if (IsCrossOrigin(request))
+        {
+            throw new RefusalException(
+                StatusCodes.Status403Forbidden,
+                "The request comes from another origin. Behind a proxy, use HTTPS or forward the Host header.");
+        }
+
+        // No form can send this type, and another site's script needs the application's consent through CORS.
+        if (!request.HasJsonContentType())
+            throw new RefusalException(StatusCodes.Status415UnsupportedMediaType, "Send the type application/json.");
+
+        byte[] body = new byte[MaxBytes + 1];
+        int length = await request.Body.ReadAtLeastAsync(body, body.Length, throwOnEndOfStream: false);
+        if (length > MaxBytes)
+            throw new RefusalException(StatusCodes.Status413PayloadTooLarge, $"The body exceeds {MaxBytes} bytes.");
+        try
+        {
+            return JsonSerializer.Deserialize(body.AsSpan(0, length), ApplicationJson.Default.ActionRequest)
+                ?? throw Missing("name");
+        }
+        catch (JsonException exception)
+        {
+            throw RefusalException.BadRequest($"The body has invalid JSON, or a wrong field, at {exception.Path}.");
+        }
+    }
+
+    public static RefusalException Missing(string field) =>
+        RefusalException.BadRequest($"The request needs '{field}'.");
+
+    public DateTimeOffset ParseTick() => DateTimeOffset.TryParseExact(
+        Tick?.Trim(), TickFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        ? time
+        : throw RefusalException.BadRequest("'tick' must be a time with its offset, as in 2027-01-31T02:30:00+01:00.");
+
+    /// <summary>Returns the action with its arguments, for the log.</summary>
+    public string Describe(string action)
+    {
+        object?[] parts = [action, Tick, NewName, Member, Count, Partition, Token];
+        return OneLine.Of(string.Join(' ', parts.OfType<object>()));
+    }
+
+    /// <summary>
+    /// This needs no token, and so no keys that the replicas share. Other programs send neither header.
+    /// </summary>
+    private static bool IsCrossOrigin(HttpRequest request)
+    {
+        string? site = request.Headers["Sec-Fetch-Site"];
+        if (site is not null) return site != "same-origin";
+
+        // Without HTTPS, browsers send only the origin. Proxies often drop the port from the host.
+        string? origin = request.Headers.Origin;
+        if (origin is null) return false;
+        return !Uri.TryCreate(origin, UriKind.Absolute, out Uri? sender)
+            || !sender.Host.Equals(request.Host.Host, StringComparison.OrdinalIgnoreCase)
+            || sender.Port != (request.Host.Port ?? sender.Port);
+    }
+}

@@ -1,0 +1,135 @@
+using System.Collections.Concurrent;
+using Microsoft.AspNetCore.Http;
+using Tenure.Dashboard;
+using Tenure.Jobs;
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>
+/// Finds and reads a host's jobs. A set's list comes from memory, and only the rows that show are read.
+/// </summary>
+internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, ReadCache cache)
+{
+    /// <summary>Just after its start, a replica does not know yet which jobs are failing.</summary>
+    private const string Unread = "jobs_unread";
+
+    private readonly HostedElection[] _singles = [.. hosted.Where(each => JobWork.IsIn(each.Registration))];
+    private readonly HostedElection[] _sets = [.. hosted.Where(ApplicationJob.IsSet)];
+
+    public async Task<JobPage> ReadAsync(PageQuery query, Action<ProblemRow> report)
+    {
+        // It is not disposed of, because a read that has timed out may release it later.
+        SemaphoreSlim slots = new(ReadCache.MaxConcurrentReads);
+        return await JobPage.OfAsync(await ListAsync(report), query, ReadRowAsync);
+
+        async Task<JobRow> ReadRowAsync(ApplicationJob job)
+        {
+            if (job.Problem == JobProblem.Unreachable) return job.ToRow();
+            bool isWatched = job.Set is not null && !job.Summary.IsRunning;
+            TimeSpan maxAge = isWatched ? ReadCache.Lasting : ReadCache.Recent;
+            Reading<JobStatus?> record = await cache.GetAsync(job.Key, maxAge, async timeout =>
+            {
+                await slots.WaitAsync(timeout);
+                try
+                {
+                    return await job.Open().GetStatusAsync(timeout);
+                }
+                finally
+                {
+                    slots.Release();
+                }
+            });
+            return Apply(job, record, report).ToRow();
+        }
+    }
+
+    /// <summary>
+    /// Finds only listed jobs, so that nobody reaches those of another application at the same store.
+    /// </summary>
+    /// <exception cref="RefusalException">No single job has the name.</exception>
+    public async Task<ApplicationJob> FindAsync(string name, string? set)
+    {
+        ConcurrentQueue<ProblemRow> problems = [];
+        ApplicationJob[] found = [.. (await ListAsync(problems.Enqueue))
+            .Where(job => job.Summary.HasName(name) && (set is null || job.Set == set))];
+        if (found is [var only]) return only;
+        if (found.Length > 0)
+        {
+            return found.FirstOrDefault(job => job.Set == set)
+                ?? throw RefusalException.BadRequest($"Several sets have a job '{name}'. Add 'set'.");
+        }
+
+        if (problems.FirstOrDefault(problem => problem.Kind != Unread) is { } failure)
+            throw new RefusalException(StatusCodes.Status503ServiceUnavailable, failure.Message);
+        throw RefusalException.NotFound($"This application has no job '{name}'.");
+    }
+
+    public async Task<JobDetails> ReadDetailsAsync(ApplicationJob job)
+    {
+        if (job.Problem != JobProblem.Unreachable) job = job.With(await ReadRecordAsync(job, ReadCache.Live));
+        JobDetails details = JobDetails.Of(job.ToRow(), job.State);
+        if (job.State?.Last is not { } last) return details;
+
+        // A long history is many records. But a run's message is stored after its result, so a read may lack it.
+        (HostedElection, string, RunState) key = (job.Owner, job.Summary.Name, last);
+        Reading<IReadOnlyList<JobRun>> history =
+            await cache.GetAsync(key, ReadCache.Lasting, job.Open().GetHistoryAsync);
+        bool mayLackMessage = history.Value is [{ Result: RunResult.Failed, ErrorMessage: null }, ..]
+            && history.At.ToUnixTimeMilliseconds() - last.Ended < ReadCache.Recent.TotalMilliseconds;
+        if (mayLackMessage) history = await cache.GetAsync(key, ReadCache.Live, job.Open().GetHistoryAsync);
+
+        return history.Value is { } runs
+            ? details with { Runs = [.. runs.Select(run => RunRow.Of(run.State, run.ErrorMessage))] }
+            : details with { Job = details.Job with { Note = $"The history is unreadable: {history.Error!.Message}" } };
+    }
+
+    private static ApplicationJob Apply(ApplicationJob job, Reading<JobStatus?> record, Action<ProblemRow> report)
+    {
+        job = job.With(record);
+        if (job.Problem == JobProblem.Unreachable) report(ProblemRow.Unreachable(job.Owner.Name, record.Error!));
+        return job;
+    }
+
+    private Task<Reading<JobStatus?>> ReadRecordAsync(ApplicationJob job, TimeSpan maxAge) =>
+        cache.GetAsync(job.Key, maxAge, job.Open().GetStatusAsync);
+
+    private async Task<List<ApplicationJob>> ListAsync(Action<ProblemRow> report)
+    {
+        Task<ApplicationJob[]> singles = Task.WhenAll(_singles.Select(ReadSingleAsync));
+        IEnumerable<ApplicationJob>[] sets = await Task.WhenAll(_sets.Select(set => ListSetAsync(set, report)));
+        return [.. await singles, .. sets.SelectMany(jobs => jobs)];
+
+        // Each of these jobs holds a lease, whose renewals cost more than this read.
+        async Task<ApplicationJob> ReadSingleAsync(HostedElection owner)
+        {
+            ApplicationJob job = ApplicationJob.Of(owner, cache.Now);
+            return Apply(job, await ReadRecordAsync(job, ReadCache.Recent), report);
+        }
+    }
+
+    private async Task<IEnumerable<ApplicationJob>> ListSetAsync(HostedElection owner, Action<ProblemRow> report)
+    {
+        JobSet set = owner.GetService<JobSet>();
+        // An idle set may take long to notice an outage, so one small record is read to show that the store responds.
+        IVersionedObject changes = owner.Election.OpenRecord(CatalogFormat.ChangesKey);
+        var probe = await cache.GetAsync(owner, ReadCache.Live, changes.ReadAsync);
+        if (probe.Error is { } outage)
+        {
+            report(ProblemRow.Unreachable(set.Name, outage));
+            return set.GetOverview().Select(job => ToJob(job).Unknown(JobProblem.Unreachable, outage));
+        }
+
+        // Each action changes that record's version, also one on another replica.
+        var others = await cache.GetAsync((owner, probe.Value?.Version), ReadCache.Lasting, set.ReadUnregisteredAsync);
+        if (others.Error is not null)
+            report(new ProblemRow(set.Name, JobSetMonitor.CatalogFailing, others.Error.Message));
+
+        JobOverview[] own = [.. set.GetOverview()];
+        int unread = own.Count(job => job is { State: null, IsEnabled: true, Problems: [] });
+        if (unread > 0) report(new ProblemRow(set.Name, Unread, $"{unread} of its jobs have not been read yet"));
+        return own.Concat(others.Value ?? []).Select(ToJob).DistinctBy(job => job.Summary.Name);
+
+        ApplicationJob ToJob(JobOverview job) => new(owner, job, probe.At);
+    }
+}

@@ -1,0 +1,36 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Tenure.Dashboard;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>
+/// Everything that the page shows of an application. The problems and refused writes are one replica's.
+/// </summary>
+internal sealed record ApplicationState(
+    string Application,
+    string Replica,
+    DateTimeOffset Now,
+    bool IsReadOnly,
+    IReadOnlyList<ProblemRow> Problems,
+    JobPage Jobs,
+    GroupPage Groups,
+    ElectionPage Elections,
+    IReadOnlyList<RefusedRow> Refused,
+    DateTimeOffset RefusedSince);
+
+/// <summary>A problem of an election, a group or a job set. Most kinds are those of the health check.</summary>
+internal sealed record ProblemRow(string Name, string Kind, string Message)
+{
+    public static ProblemRow Unreachable(string name, Exception error) =>
+        new(name, ElectionProblem.ServiceUnreachable, OneLine.Of(error.Message));
+}
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web,
+    UseStringEnumConverter = true,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
+[JsonSerializable(typeof(ApplicationState))]
+[JsonSerializable(typeof(JobDetails))]
+[JsonSerializable(typeof(ActionRequest))]
+internal sealed partial class ApplicationJson : JsonSerializerContext;

@@ -1,0 +1,91 @@
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>
+/// Keeps a dashboard without authorization out of production. It also marks its dashboard's endpoints.
+/// </summary>
+internal sealed class DashboardAccess(IServiceProvider services, string pattern)
+{
+    private readonly ILogger _logger = services.GetRequiredService<ILogger<LeaderElection>>();
+
+    public static void Require(IEndpointConventionBuilder endpoints, IServiceProvider services, string pattern)
+    {
+        if (services.GetRequiredService<IHostEnvironment>().IsDevelopment()) return;
+        DashboardAccess access = new(services, pattern);
+        endpoints.WithMetadata(access).Finally(access.Complete);
+
+        // The policies are known only when the pipeline is built, and it is too late to add a hosted service.
+        if (services.GetService<StartupGate>() is { } gate) gate.AddCheck(access.Check);
+        else services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(access.CheckOrStop);
+    }
+
+    private static bool IsPolicy(object item) =>
+        item is IAuthorizeData or AuthorizationPolicy or IAuthorizationRequirementData;
+
+    private void Complete(EndpointBuilder endpoint)
+    {
+        IList<object> metadata = endpoint.Metadata;
+        AuthorizationPolicy? fallback = services.GetService<IOptions<AuthorizationOptions>>()?.Value.FallbackPolicy;
+        if (fallback is not null && !metadata.Any(IsPolicy))
+        {
+            // Only with the attribute does the framework refuse a request that has not passed UseAuthorization.
+            metadata.Add(new AuthorizeAttribute());
+            metadata.Add(fallback);
+        }
+
+        // The server listens for a moment before the check at the startup.
+        if (ProblemOf([.. metadata]) is { } problem)
+            endpoint.RequestDelegate = http => http.WriteProblemAsync(StatusCodes.Status403Forbidden, problem);
+    }
+
+    private string? ProblemOf(IReadOnlyList<object> metadata)
+    {
+        // What precedes this object comes from the route groups around the dashboard.
+        bool isOpenOnPurpose = metadata.SkipWhile(item => item != this).OfType<IAllowAnonymous>().Any();
+        if (isOpenOnPurpose) return null;
+        if (metadata.OfType<IAllowAnonymous>().Any())
+        {
+            return $"MapTenure(\"{pattern}\") is in a route group with AllowAnonymous, which overrides every "
+                + "authorization policy. Map it outside that group.";
+        }
+
+        return metadata.Any(IsPolicy)
+            ? null
+            : $"MapTenure(\"{pattern}\") needs an authorization policy outside the environment Development. Add "
+                + ".RequireAuthorization(policy), or .AllowAnonymous() if something else keeps others away from it.";
+    }
+
+    private void Check()
+    {
+        EndpointMetadataCollection? metadata = services.GetRequiredService<EndpointDataSource>().Endpoints
+            .Select(endpoint => endpoint.Metadata)
+            .FirstOrDefault(each => each.Contains(this));
+        if (metadata is null) return;
+        if (ProblemOf(metadata) is { } problem)
+            throw new BrokenOptionsException(pattern, typeof(TenureDashboardOptions), [problem]);
+        if (metadata.GetMetadata<IAllowAnonymous>() is not null) _logger.DashboardOpen(pattern);
+    }
+
+    /// <summary>For a host without work. It logs the exception of this callback, but would keep running.</summary>
+    private void CheckOrStop()
+    {
+        try
+        {
+            Check();
+        }
+        catch (BrokenOptionsException)
+        {
+            Environment.ExitCode = 1;
+            services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Tenure.AspNetCore;
+
+namespace Tenure;
+
+/// <summary>Adds the dashboard to an application.</summary>
+public static class DashboardEndpointRouteBuilderExtensions
+{
+    /// <summary>
+    /// Serves a page with this application's jobs, groups and elections and an operator's actions, and a JSON API below
+    /// it. Outside the environment Development, the host does not start unless an authorization policy covers them.
+    /// </summary>
+    /// <param name="endpoints">The application, or a group of its routes.</param>
+    /// <param name="pattern">The page's path.</param>
+    /// <param name="configure">Sets the options.</param>
+    /// <returns>The page and its API, on which to call <c>RequireAuthorization</c>.</returns>
+    public static IEndpointConventionBuilder MapTenure(
+        this IEndpointRouteBuilder endpoints,
+        [StringSyntax("Route")] string pattern = "/tenure",
+        Action<TenureDashboardOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(endpoints);
+        TenureDashboardOptions options = new();
+        configure?.Invoke(options);
+
+        RouteGroupBuilder group = endpoints.MapGroup(pattern).ExcludeFromDescription();
+        DashboardAccess.Require(group, endpoints.ServiceProvider, pattern);
+        new DashboardEndpoints(endpoints.ServiceProvider, options.ReadOnly).MapTo(group);
+        return group;
+    }
+}

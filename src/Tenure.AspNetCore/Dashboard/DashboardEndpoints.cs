@@ -1,0 +1,113 @@
+using System.Security.Claims;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Tenure.Dashboard;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>The page and its API as HTTP. They use neither the application's JSON options nor reflection.</summary>
+internal sealed class DashboardEndpoints(IServiceProvider services, bool isReadOnly)
+{
+    private static readonly TimeSpan ActionTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly ILogger _logger = services.GetRequiredService<ILogger<LeaderElection>>();
+    private readonly ApplicationView _view = new(services, isReadOnly);
+
+    private delegate Task Change(string name, string verb, ActionRequest request, CancellationToken timeout);
+
+    public void MapTo(IEndpointRouteBuilder group)
+    {
+        group.MapGet("", PageAsync);
+        group.MapGet("api/state", Api(StateAsync));
+        group.MapGet("api/job", Api(JobAsync));
+        group.MapPost("api/jobs/{verb}", Api(http => ActAsync(http, ChangeJobAsync)));
+        group.MapPost("api/groups/{verb}", Api(http => ActAsync(http, ChangeGroupAsync)));
+    }
+
+    private static Task PageAsync(HttpContext http)
+    {
+        foreach ((string name, string value) in PageFile.Application.Headers) http.Response.Headers[name] = value;
+        http.Response.ContentType = PageFile.ContentType;
+        return http.Response.WriteAsync(PageFile.Application.Html);
+    }
+
+    private static RequestDelegate Api(RequestDelegate respond) => async http =>
+    {
+        foreach ((string name, string value) in PageFile.DataHeaders) http.Response.Headers[name] = value;
+        try
+        {
+            await respond(http);
+        }
+        catch (RefusalException refusal)
+        {
+            await http.WriteProblemAsync(refusal.Status, refusal.Message);
+        }
+    };
+
+    private static string NameOf(ClaimsPrincipal user)
+    {
+        Claim? id =
+            user.FindFirst("preferred_username") ?? user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub");
+        string unknown = user.Identity?.IsAuthenticated == true ? "unnamed" : "anonymous";
+        return OneLine.Of(user.Identity?.Name ?? id?.Value ?? unknown);
+    }
+
+    private async Task StateAsync(HttpContext http)
+    {
+        ApplicationState state = await _view.ReadAsync(PageQuery.Read(name => http.Request.Query[name]));
+        await http.Response.WriteAsJsonAsync(state, ApplicationJson.Default.ApplicationState);
+    }
+
+    private async Task JobAsync(HttpContext http)
+    {
+        string name = (string?)http.Request.Query["name"] ?? throw ActionRequest.Missing("name");
+        ApplicationJob job = await _view.Jobs.FindAsync(name, http.Request.Query["set"]);
+        JobDetails details = await _view.Jobs.ReadDetailsAsync(job);
+        await http.Response.WriteAsJsonAsync(details, ApplicationJson.Default.JobDetails);
+    }
+
+    private async Task ChangeJobAsync(string name, string verb, ActionRequest request, CancellationToken timeout)
+    {
+        ApplicationJob job = await _view.Jobs.FindAsync(name, request.Set);
+        await OperatorActions.ApplyAsync(job.Open(), verb, request, timeout);
+    }
+
+    private Task ChangeGroupAsync(string name, string verb, ActionRequest request, CancellationToken timeout)
+    {
+        PartitionGroup group = services.GetKeyedService<PartitionGroup>(name)
+            ?? throw RefusalException.NotFound($"This application has no group '{name}'.");
+        return OperatorActions.ApplyAsync(group, verb, request, timeout);
+    }
+
+    private async Task ActAsync(HttpContext http, Change change)
+    {
+        if (isReadOnly) throw new RefusalException(StatusCodes.Status403Forbidden, "This dashboard is read-only.");
+        ActionRequest request = await ActionRequest.ReadAsync(http.Request);
+        string name = request.Name ?? throw ActionRequest.Missing("name");
+        string verb = $"{http.Request.RouteValues["verb"]}";
+        string user = NameOf(http.User);
+        string action = request.Describe(verb);
+        string subject = OneLine.Of(name);
+
+        // An action can have several writes, so it goes on if its user closes the page.
+        using CancellationTokenSource timeout = new(ActionTimeout);
+        try
+        {
+            await change(name, verb, request, timeout.Token).WaitAsync(timeout.Token);
+        }
+        catch (Exception exception)
+        {
+            RefusalException? refusal = RefusalException.Of(exception);
+            _logger.DashboardActionFailed(user, action, subject, (refusal ?? exception).Message);
+            if (refusal is null) throw;
+            throw refusal;
+        }
+
+        _logger.DashboardAction(user, action, subject);
+        _view.Cache.Clear();
+        http.Response.StatusCode = StatusCodes.Status204NoContent;
+    }
+}

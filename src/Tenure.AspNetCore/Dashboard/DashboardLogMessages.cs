@@ -1,0 +1,19 @@
+using Microsoft.Extensions.Logging;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>The log events of the dashboard. Their ids, names and fields never change.</summary>
+internal static partial class DashboardLogMessages
+{
+    [LoggerMessage(385, LogLevel.Information, "Dashboard: '{User}' requested {Action} for '{Name}'")]
+    public static partial void DashboardAction(this ILogger logger, string user, string action, string name);
+
+    [LoggerMessage(386, LogLevel.Warning,
+        "Dashboard: '{User}' requested {Action} for '{Name}', which failed: {Failure}")]
+    public static partial void DashboardActionFailed(
+        this ILogger logger, string user, string action, string name, string failure);
+
+    [LoggerMessage(387, LogLevel.Warning,
+        "Dashboard: '{Path}' allows anonymous users, so everybody who can reach it can use it")]
+    public static partial void DashboardOpen(this ILogger logger, string path);
+}

@@ -1,0 +1,61 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Playwright;
+
+namespace Tenure.Dashboard.Tests.Application;
+
+/// <summary>Runs the jobs of a shop on three replicas, and takes the picture for the README.</summary>
+internal static class ApplicationPicture
+{
+    private const int Rounds = 20;
+
+    private static readonly (string Name, string Expression, string Zone)[] Schedules =
+    [
+        ("invoices", "30 2 * * *", "Europe/Berlin"),
+        ("import-orders", "@every 5m", "UTC"),
+        ("newsletter", "0 9 * * mon", "UTC"),
+        ("reindex", Schedule.Never, "UTC"),
+        ("statement:acme", "0 6 1 * *", "America/Denver"),
+        ("statement:globex", "0 6 1 * *", "Asia/Tokyo"),
+    ];
+
+    public static async Task TakeAsync(IBrowser chromium, string folder)
+    {
+        InMemoryElections store = new();
+        int round = 0;
+        await using Replica first = await Replica.StartAsync(Add);
+        await using Replica second = await Replica.StartAsync(Add, name: "web-2");
+        await using Replica third = await Replica.StartAsync(Add, name: "web-3");
+        while (++round <= Rounds) await Task.WhenAll(Schedules.Select(job => RunAsync(first.Jobs.GetJob(job.Name), round)));
+        await first.Jobs.GetJob("newsletter").PauseAsync();
+
+        await using OpenPage open = await OpenPage.OpenAsync(
+            chromium, first.Url, new() { ViewportSize = new() { Width = 1280, Height = 700 }, TimezoneId = "Europe/Berlin" });
+        await open.ShowsAsync("#filters", "Paused 1");
+        await open.ShowsAsync("#summary", "1 job needs attention");
+        await open.Page.ScreenshotAsync(new() { Path = Path.Combine(folder, "dashboard-application.png"), FullPage = true });
+
+        void Add(WebApplicationBuilder builder)
+        {
+            LeaderElectionBuilder jobs = builder.Services.UseInMemoryElections(store).AddJobs("shop");
+            foreach (var (name, expression, zone) in Schedules)
+                jobs.Add(name, expression, (_, _, _, _) => WorkAsync(name, round), job => job.TimeZone = zone);
+            builder.Services.AddLeaderElection("outbox").RunWhileLeader((_, _, lost) => Task.Delay(Timeout.Infinite, lost));
+            builder.Services.AddLeaderElection("orders").RunForEachPartition(24, (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost));
+        }
+    }
+
+    private static async Task WorkAsync(string job, int round)
+    {
+        bool fails = (job, round) is ("invoices", >= Rounds - 1) or ("import-orders", 8);
+        await Pictures.PassAsync(TimeSpan.FromMilliseconds(fails ? 1200 : Random.Shared.Next(300, 800)));
+        if (fails) throw new TimeoutException();
+    }
+
+    private static async Task RunAsync(ScheduledJob job, int round)
+    {
+        await job.RunNowAsync();
+        await Eventually.IsTrueAsync(
+            "the run has ended", async token => (await job.GetStatusAsync(token))!.Runs.Count(run => run.Duration is not null) >= round);
+    }
+}

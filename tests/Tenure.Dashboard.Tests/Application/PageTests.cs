@@ -1,0 +1,210 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Playwright;
+using Yarp.ReverseProxy.Forwarder;
+
+namespace Tenure.Dashboard.Tests.Application;
+
+/// <summary>The dashboard of an application in a browser.</summary>
+[Collection(nameof(Browser))]
+public sealed class PageTests(Browser browser)
+{
+    private const string Markup = "<img src=x onerror=\"document.title='owned'\">";
+    private const string Hostile = $"../a%2F:{Markup}?&+é";
+    private const string LeapDay = "0 0 29 2 *";
+
+    [SkippableFact]
+    public async Task A_failed_night_is_run_again_through_a_proxy_before_three_replicas()
+    {
+        IBrowser chromium = await browser.StartAsync();
+        InMemoryElections store = new();
+        ConcurrentQueue<DateTimeOffset> ticks = [];
+        await using Replica a = await StartAsync("web-1"), b = await StartAsync("web-2"), c = await StartAsync("web-3");
+        await using Replica proxy = await StartProxyAsync(a, b, c);
+        DateTimeOffset night = new(2024, 2, 29, 0, 0, 0, TimeSpan.Zero);
+        await using OpenPage open = await OpenPage.OpenAsync(chromium, $"{proxy.App.Urls.Single()}/edge/tenure/");
+        open.RequestsMayFail = true;
+        await a.Jobs.GetJob(Hostile).RunAgainAsync(night);
+
+        await open.PollAsync("#summary", "1 job needs attention");
+        await open.PollAsync("#job-rows button", "Run again");
+        await open.Page.GetByRole(AriaRole.Link, new() { Name = Hostile }).PressAsync("Enter");
+        await open.PollAsync("#run-rows td.bad", Markup);
+        await ShouldBeAccessibleAsync(open);
+        await open.Page.Locator("#run-rows button").PressAsync("Enter");
+        await open.Page.Keyboard.PressAsync("Tab");
+        await open.Page.Keyboard.PressAsync("Enter");
+        await open.PollAsync("#run-rows tr", "run againsucceeded");
+        await open.PollAsync("#summary", "No problems");
+        ticks.ShouldBe([night, night]);
+
+        await ActAsync(open, "Rename", "invoices");
+        await open.PollAsync("#job-name", "invoices");
+        await ActAsync(open, "Remove");
+        await open.ShowsAsync("#confirm-error", "cannot be removed, because this application has registered it");
+        (await open.Page.Locator("main img").CountAsync()).ShouldBe(0);
+        a.Log.Concat(b.Log).Concat(c.Log).ShouldContain($"Dashboard: 'ada' requested run-again 2024-02-29T00:00:00+00:00 for '{Hostile}'");
+
+        Task<Replica> StartAsync(string name) => Replica.StartAsync(
+            builder => builder.Services.UseInMemoryElections(store).AddJobs("shop")
+                .Add(Hostile, LeapDay, (_, tick, _, _) => FailOnce(tick), job => job.KeepErrorMessages = true),
+            name: name);
+
+        Task FailOnce(Tick tick)
+        {
+            ticks.Enqueue(tick.Time);
+            return ticks.Count == 1 ? throw new FormatException(Markup) : Task.CompletedTask;
+        }
+    }
+
+    [SkippableFact]
+    public async Task Ten_thousand_jobs_are_paged_filtered_and_searched_with_few_reads()
+    {
+        IBrowser chromium = await browser.StartAsync();
+        CountingStore store = new();
+        IEnumerable<NamedSchedule> tenants = Enumerable.Range(0, 10_000)
+            .Select(number => new NamedSchedule($"t{number:0000}", number == 5000 ? "<b>" : LeapDay));
+        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddJobs("shop")
+            .UseRecords((_, name) => store.Open(name))
+            .AddForEach("statement", (_, _) => Task.FromResult(tenants), (_, _, _, _) => throw new FormatException()));
+        await Eventually.IsTrueAsync("the jobs are stored", () => store.Writes >= 10_000);
+        await replica.Jobs.GetJob("statement", "t9000").RunNowAsync();
+        await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
+
+        await open.PollAsync("#job-rows tr:first-child", "statement:t9000");
+        await open.ShowsAsync("#job-rows tr:nth-child(2)", "statement:t5000cannot run");
+        await open.Page.ClickAsync("#next-jobs");
+        await open.ShowsAsync("#job-range", "51 to 100 of 10,000");
+        await open.ShowsAsync("#job-rows tr:first-child", "statement:t0048");
+        await open.Page.GetByRole(AriaRole.Radio, new() { Name = "Problems 2" }).CheckAsync();
+        await open.ShowsAsync("#job-rows tr:last-child", "statement:t5000");
+        await open.Page.GetByLabel("Search").FillAsync("T900");
+        await open.Page.ClickAsync("#job-rows tr:only-child a");
+        await open.ShowsAsync("#no-messages", "set KeepErrorMessages");
+
+        int before = store.Reads;
+        Stopwatch time = Stopwatch.StartNew();
+        for (int viewer = 0; viewer < 5; viewer++) await replica.GetAsync("state?offset=7000");
+        // Besides one read for each row, the set and the page poll a few records each second.
+        (store.Reads - before).ShouldBeInRange(50, 70 + (int)(10 * time.Elapsed.TotalSeconds));
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task An_operator_controls_a_group_and_a_job_with_an_election_of_its_own()
+    {
+        IBrowser chromium = await browser.StartAsync();
+        InMemoryElections store = new();
+        await using Replica a = await Replica.StartAsync(Add), b = await Replica.StartAsync(Add, name: "web-2");
+        await using OpenPage open = await OpenPage.OpenAsync(chromium, a.Url);
+
+        await open.PollAsync(".owners tr", "web-2active2");
+        await ActAsync(open, "Drain: web-2");
+        await ActAsync(open, "Grow: orders", "6");
+        await open.PollAsync(".owners tr", "web-1active6");
+        await ActAsync(open, "Resume: web-2");
+        await open.PollAsync(".owners tr", "web-2active3");
+        await open.PollAsync("#election-rows tr", "reportweb-");
+        await open.ShowsAsync("#no-refused", "None on this replica, web-1");
+        await ShouldBeAccessibleAsync(open);
+
+        await open.Page.ClickAsync("#job-rows a");
+        await ActAsync(open, "Run now");
+        await open.PollAsync("#run-rows tr", "running");
+        await ActAsync(open, "Cancel run");
+        await open.PollAsync("#run-rows td.bad", "a cancellation by an operator");
+
+        void Add(WebApplicationBuilder builder)
+        {
+            builder.Services.UseInMemoryElections(store).AddLeaderElection("report")
+                .RunOnSchedule(LeapDay, (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost));
+            builder.Services.AddLeaderElection("orders")
+                .RunForEachPartition(4, (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost), group => group.SettleTime = TimeSpan.Zero);
+        }
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task A_skipped_tick_has_its_reason_and_can_be_run()
+    {
+        IBrowser chromium = await browser.StartAsync();
+        await using Replica replica = await Replica.StartAsync(
+            builder => builder.Services.AddJobs("shop").UseInMemory().Add("sync", "@every 1s", Replica.Succeed));
+        await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
+        await open.Page.ClickAsync("#job-rows a");
+
+        await ActAsync(open, "Pause");
+        await open.PollAsync("#job-facts", "paused");
+        Stopwatch pause = Stopwatch.StartNew();
+        await Eventually.IsTrueAsync("two ticks have passed", () => pause.Elapsed.TotalSeconds > 2);
+        await ActAsync(open, "Resume");
+
+        await open.PollAsync("#job-facts", "ticks: the job was paused");
+        await open.Page.ClickAsync("#skip-rows button");
+        await open.Page.ClickAsync("#confirm-submit");
+        await open.PollAsync("#run-rows tr", "run againsucceeded");
+    }
+
+    [SkippableFact]
+    public async Task An_expired_login_and_a_store_that_is_down_replace_the_last_state()
+    {
+        IBrowser chromium = await browser.StartAsync();
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        await using Replica replica = await Replica.StartAsync(
+            builder => builder.Services.AddJobs("shop").UsePostgres(server.ConnectionString).Add("report", LeapDay, Replica.Succeed),
+            app => app.MapTenure("/tenure", page => page.ReadOnly = true).RequireAuthorization());
+        await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
+        await open.PollAsync("#job-rows td.good", "good");
+        (await open.Page.Locator("button:visible").CountAsync()).ShouldBe(0);
+
+        open.RequestsMayFail = true;
+        replica.Role = null;
+        await open.PollAsync("#stale", "Your login has expired");
+        (await open.Page.TitleAsync()).ShouldStartWith("✖ The state is unknown");
+        replica.Role = "operator";
+
+        await TestRun.Choose<Func<Task>>(server.KillAsync, inLongRun: server.PauseAsync)();
+        await open.PollAsync("#summary", "The store cannot be reached");
+        await open.PollAsync("#job-rows tr", "reportunknown");
+        await TestRun.Choose<Func<Task>>(server.ServeAsync, inLongRun: server.ResumeAsync)();
+        await open.PollAsync("#job-rows td.good", "good");
+    }
+
+    private static async Task ActAsync(OpenPage open, string button, string? value = null)
+    {
+        await open.Page.Locator(".actions").GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
+        if (value is not null) await open.Page.FillAsync("#confirm input", value);
+        await open.Page.ClickAsync("#confirm-submit");
+    }
+
+    private static async Task ShouldBeAccessibleAsync(OpenPage open)
+    {
+        (await open.Page.EvaluateAsync<string[]>(AccessTests.FindFaults)).ShouldBeEmpty();
+        foreach (ColorScheme scheme in (ColorScheme[])[ColorScheme.Light, ColorScheme.Dark])
+        {
+            await open.Page.EmulateMediaAsync(new() { ColorScheme = scheme });
+            (await open.Page.EvaluateAsync<string[]>(AccessTests.FindFaint)).ShouldBeEmpty();
+        }
+
+        await open.Page.SetViewportSizeAsync(360, 740);
+        (await open.Page.EvaluateAsync<int>("() => document.documentElement.scrollWidth")).ShouldBeLessThanOrEqualTo(360);
+    }
+
+    /// <summary>Strips the prefix <c>/edge</c>, replaces the host, and sends each request to the next replica.</summary>
+    private static Task<Replica> StartProxyAsync(params Replica[] replicas)
+    {
+        int requests = 0;
+        return Replica.StartAsync(
+            builder => builder.Services.AddHttpForwarder().AddSingleton(_ => new HttpMessageInvoker(new SocketsHttpHandler())),
+            app => app.Map("/edge/{**rest}", ForwardAsync));
+
+        async Task ForwardAsync(HttpContext http, string rest, IHttpForwarder forwarder, HttpMessageInvoker client)
+        {
+            http.Request.Path = $"/{rest}";
+            await forwarder.SendAsync(http, replicas[Interlocked.Increment(ref requests) % replicas.Length].App.Urls.Single(), client);
+        }
+    }
+}
