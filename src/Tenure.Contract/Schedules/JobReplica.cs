@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Contract;
 
-/// <summary>The hosted services of one replica that calls <c>RunOnSchedule</c>, with the coordinator's candidate.</summary>
+/// <summary>The hosted services of one replica of a job or a job set, with the coordinator's candidate.</summary>
 internal sealed class JobReplica : ILoggerProvider, ILogger
 {
     private readonly ServiceProvider _services;

@@ -5,10 +5,10 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Tenure.Contract;
 
 /// <summary>
-/// The contract of <c>RunOnSchedule</c>. Inherit it if your backend offers records. The ticks follow a manual clock, and
-/// leaders resign, so the tests wait only for the service. If it is polled, choose a short interval.
+/// The contract of <c>RunOnSchedule</c> and <c>AddJobs</c>. Inherit it if your backend offers records. The ticks follow
+/// a manual clock, and leaders resign, so the tests wait only for the service. If it is polled, choose a short interval.
 /// </summary>
-public abstract class ScheduleContract : ElectionTestBase
+public abstract partial class ScheduleContract : ElectionTestBase
 {
     private const string Hourly = "0 * * * *";
 
