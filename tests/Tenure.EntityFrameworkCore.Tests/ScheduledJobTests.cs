@@ -87,6 +87,38 @@ public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase 
             sqlite.Configure(options.AddInterceptors(new FailingCommit(isCommitted: true)), retry: isByStrategy);
     }
 
+    [Fact]
+    public async Task A_renamed_job_is_fenced_under_its_first_name_and_keeps_the_cause_of_an_error()
+    {
+        await ProvisionAsync(sqlite, _job);
+        using IHost host = Leader.Build(_job, election => election
+            .FenceDbContext<Shop>()
+            .RunOnSchedule(Schedule.Never, RunAsync, job =>
+            {
+                job.FormerName = $"first-{_job}";
+                job.KeepErrorMessages = true;
+            })
+            .Services.AddDbContext<Shop>(options => sqlite.Configure(options)));
+        ScheduledJob job = host.Services.GetRequiredService<ScheduledJob>();
+
+        await job.RunNowAsync();
+        await host.StartAsync();
+        string message = await Eventually.HasAsync(
+            "the message", async token => await job.GetHistoryAsync(token) is [var run] ? run.ErrorMessage : null);
+        await host.StopAsync();
+
+        message.ShouldContain("UNIQUE constraint failed");
+        (await sqlite.ReadAsync()).ShouldBe(["seed", $"first-{_job}"]);
+
+        static async Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+        {
+            Shop shop = services.GetRequiredService<Shop>();
+            await shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync(leadership.Token.Scope), lost);
+            shop.Entry(await shop.Orders.FirstAsync(lost)).State = EntityState.Added;
+            await shop.SaveChangesAsync(lost);
+        }
+    }
+
     private static async Task ProvisionAsync(Database database, string job)
     {
         await database.ResetAsync();

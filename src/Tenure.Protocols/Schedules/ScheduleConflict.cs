@@ -28,7 +28,8 @@ internal static class ScheduleConflict
         RivalState? last = state.Rival;
         if (last is not null && Math.Abs(now - last.At) < ReportInterval) return null;
 
-        bool continues = last?.Runner == runner || RivalOf(state, now) is not null;
+        // The jobs of a source are reported only before their ticks, which may be days apart.
+        bool continues = (plan.Set is not null && last?.Runner == runner) || RivalOf(state, now) is not null;
         long? since = continues ? last!.Since ?? last.At : null;
         return state with { Rival = new(plan.Expression, plan.TimeZone, plan.Set, runner, now, IsAcknowledged: false, since) };
     }

@@ -34,11 +34,22 @@ internal sealed class Replicas(string start = "2027-01-01T00:00:00Z") : IAsyncDi
         string expression, Action<ScheduleOptions>? configure = null, Action<LeaderElectionBuilder>? election = null)
     {
         int candidates = Elections.CountCandidates("job");
+        IHost host = Build("job", expression, configure, election);
+        await host.StartAsync();
+        await Eventually.IsTrueAsync("the host campaigns", () => Elections.CountCandidates("job") > candidates);
+        await StatusAsync(status => candidates > 0 || status.Expression == expression);
+        return host;
+    }
+
+    /// <summary>Adds a host that has not started, whose job may have another name.</summary>
+    public IHost Build(
+        string name, string expression, Action<ScheduleOptions>? configure, Action<LeaderElectionBuilder>? election = null)
+    {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(Log);
         builder.Services.AddSingleton<TimeProvider>(Clock).UseInMemoryElections(Elections);
         LeaderElectionBuilder job = builder.Services
-            .AddLeaderElection("job", options =>
+            .AddLeaderElection(name, options =>
             {
                 options.CandidateId = $"replica-{_hosts.Count}-{Guid.NewGuid():n}";
                 options.LeaseDuration = TimeSpan.FromSeconds(30);
@@ -48,9 +59,6 @@ internal sealed class Replicas(string start = "2027-01-01T00:00:00Z") : IAsyncDi
         election?.Invoke(job);
         IHost host = builder.Build();
         _hosts.Add(host);
-        await host.StartAsync();
-        await Eventually.IsTrueAsync("the host campaigns", () => Elections.CountCandidates("job") > candidates);
-        await StatusAsync(status => candidates > 0 || status.Expression == expression);
         return host;
     }
 

@@ -1,0 +1,50 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Tenure.Manual.Tests;
+
+/// <summary>Runs the examples of docs/library/operating-jobs.md unchanged.</summary>
+public sealed class OperatingJobsPageTests
+{
+    [Fact]
+    public void The_examples_are_the_code_of_tests() => new ManualPage("docs/library/operating-jobs.md").ShouldHaveItsCodeIn(
+        "tests/Tenure.Manual.Tests/OperatingJobsPageTests.cs", "tests/Tenure.Manual.Tests/SchedulesPageTests.cs");
+
+    [Fact]
+    public async Task A_failed_night_of_a_renamed_job_is_in_the_history_and_runs_again()
+    {
+        FakeTimeProvider clock = new();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        LeaderElectionBuilder jobs = builder.Services.AddSingleton<TimeProvider>(clock).UseInMemoryElections().AddJobs("shop");
+        jobs.ConfigureDefaults(job =>
+        {
+            job.HistoryLength = 365;   // up to 1,000
+            job.KeepErrorMessages = true;
+        });
+        jobs.Add<Invoices>("invoices", "30 2 * * *", job => job.FormerName = "billing");
+        using IHost app = builder.Build();
+        await app.StartAsync();
+        await app.Services.AdvanceJobsAsync(TimeSpan.FromDays(30), clock.Advance);
+
+        JobSet shop = app.Services.GetRequiredService<JobSet>();
+        foreach (JobStatus status in await shop.ListJobsAsync())
+        {
+            if (status.Runs is [{ Result: RunResult.Failed } last, ..])
+                await shop.GetJob(status.Name).RunAgainAsync(last.Tick);
+        }
+
+        await app.Services.AdvanceJobsAsync(TimeSpan.Zero, clock.Advance);
+        await app.StopAsync();
+        IReadOnlyList<JobRun> runs = await shop.GetJob("invoices").GetHistoryAsync();
+        (runs[0].Tick.Id, runs[0].Result).ShouldBe(("billing/2000-01-30T02:30:00Z", RunResult.Succeeded));
+        runs.Count(run => run.ErrorMessage == "no prices").ShouldBe(30);
+        (await shop.ListJobsAsync()).ShouldHaveSingleItem().Name.ShouldBe("invoices");
+    }
+
+    internal sealed class Invoices : IScheduledWork
+    {
+        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+            tick.IsRerun ? Task.CompletedTask : throw new IOException("no prices");
+    }
+}
