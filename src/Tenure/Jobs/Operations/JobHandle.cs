@@ -88,8 +88,9 @@ internal sealed class JobHandle : IDisposable
     public async Task UseCatalogAsync(Func<JobCatalog, Task> use)
     {
         if (State?.Set is not { } set) return;
-        using LeaderElection election = OpenSibling(set);
-        await use(new JobCatalog(election));
+        LeaderElection? own = _owner.Name == set ? CandidateOf(_owner) : null;
+        using LeaderElection? opened = own is null ? OpenSibling(set) : null;
+        await use(new JobCatalog(own ?? opened!));
     }
 
     /// <summary>Leaves out a leader that has died, which some stores show until the next campaign.</summary>
