@@ -20,6 +20,7 @@ public sealed class ScheduleSeedTests() : SeedSuite("simulator schedules", first
         "rerun finds its effect Whole", "retry of a rerun", "run cancelled", "run times out", "start delayed by jitter",
         "stop uses no attempt", "tick survives a changed expression", "ticks skipped as RecordLost",
         "ticks skipped as ScheduleChanged", "ticks skipped as StillRunning", "work returns on cancellation",
+        "abandoned schedule replaced",
     ];
 
     private protected override SimulationResult Run(ulong seed) => ScheduleSimulation.Run(seed);

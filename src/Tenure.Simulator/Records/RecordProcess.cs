@@ -24,7 +24,11 @@ internal abstract class RecordProcess
         Tasks = new ProcessTasks(world.Scheduler, Random) { TurnEnded = Observe };
         Time = new SimulatedTime(world.Scheduler, clock, Tasks);
         if (RandomStream.Of(world.Seed, $"option of {name}").Chance(world.Scenario.FastTakeoverPermille)) Beacon = new(world, this);
-        Runtime = new(Time, Tasks, new Random((int)Random.Next())) { Sockets = Beacon, LogsAtOnce = logger is not null };
+        Runtime = new(Time, Tasks, new Random((int)Random.Next()))
+        {
+            Sockets = Beacon,
+            LogsAtOnce = logger is not null,
+        };
         LeaderElectionOptions options = new()
         {
             CandidateId = name,

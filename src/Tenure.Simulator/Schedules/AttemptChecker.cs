@@ -39,7 +39,8 @@ internal sealed class AttemptChecker(RecordWorld world, ScheduleScenario job, Ru
         bool mayBeFree = ended.Status == RunStatus.Interrupted && job.Attempts > 1 && ended.Stops < MaxFreeStops;
         bool isKnownStop = before.Last!.IsStopped || (ended.Ended is not null && runs.WasStopped(id));
         if (isKnownStop && ended.Stops == MaxFreeStops) world.Reach("free stops used up");
-        if (mayBeFree && isKnownStop && !ended.IsStopped) world.Report("planned-stop", $"the stop of {id} uses an attempt");
+        if (mayBeFree && isKnownStop && !ended.IsStopped)
+            world.Report("planned-stop", $"the stop of {id} uses an attempt");
         if (!ended.IsStopped) return;
 
         world.Reach("stop uses no attempt");

@@ -17,7 +17,7 @@ internal sealed record Cadence(string Expression, long Period)
 
     public static Cadence Of(string expression) => All.Single(cadence => cadence.Expression == expression);
 
-    /// <summary>Returns the ticks that a record has neither started nor skipped, up to and including the instant.</summary>
+    /// <summary>The ticks that a record has neither started nor skipped, up to and including the instant.</summary>
     public static IEnumerable<long> Waiting(ScheduleState state, long upTo)
     {
         IEnumerable<long> kept = state.Backlog?.Ticks.Where(tick => tick > state.Cursor && tick <= upTo) ?? [];

@@ -36,6 +36,12 @@ internal sealed class OnDemandReplica : ScheduleCandidate
 
     public void DropOtherJobs() => Tasks.Start(() => _dispatcher.Update(changed: [], dropped: Checker.Others.Names));
 
+    public override void Observe()
+    {
+        base.Observe();
+        _hasSeenOwnSchedule = _hasSeenOwnSchedule || Known?.Expression == Cadence.Expression;
+    }
+
     protected override Task TakePartAsync(CancellationToken stopping)
     {
         ScheduleOptions other = new() { Expression = OtherJobs.Expression };
@@ -56,13 +62,12 @@ internal sealed class OnDemandReplica : ScheduleCandidate
     {
         base.OnWrite(write);
         if (write.Known is not { } known) return;
-        _hasSeenOwnSchedule |= known.Expression == Cadence.Expression;
         bool isCreation = write.State.Token == 0;
         if (!_hasSeenOwnSchedule || isCreation || write.State.Expression == known.Expression) return;
 
         World.Reach("abandoned schedule replaced");
         if (known.Rival is not { IsAcknowledged: false } report || write.Now < report.At + ResponseTime)
-            World.Report("schedule-conflict", $"{Name} brings its schedule back, although the other may have a replica");
+            World.Report("schedule-conflict", $"{Name} brings its schedule back, but the other may have a replica");
     }
 
     private async Task UseSlotAsync(
@@ -78,7 +83,8 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         }
         else
         {
-            await runner.RunAsync(leadership, (run, tick) => run.ExecuteAsync(token => RunOtherAsync(tick, token)), stopping);
+            await runner.RunAsync(
+                leadership, (run, tick) => run.ExecuteAsync(token => RunOtherAsync(tick, token)), stopping);
         }
 
         _usedSlots--;

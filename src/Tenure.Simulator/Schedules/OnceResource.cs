@@ -2,7 +2,7 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Simulator.Schedules;
 
-/// <summary>A model of the user's database with <c>BeginOnceAsync</c>. It stores a fence, a position and a ledger.</summary>
+/// <summary>A model of the user's database with <c>BeginOnceAsync</c>: a fence, a position and a ledger.</summary>
 internal sealed class OnceResource
 {
     private readonly List<long> _effects = [];

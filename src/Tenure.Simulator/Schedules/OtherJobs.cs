@@ -20,7 +20,7 @@ internal sealed class OtherJobs(RecordWorld world, int count)
     public void Began(Tick tick, string runner)
     {
         world.Narrate($"{tick} begins on {runner}");
-        if (!_ticks.Add(tick.Id)) world.Report("tick-attempts", $"{tick} has one attempt, but starts again on {runner}");
+        if (!_ticks.Add(tick.Id)) world.Report("tick-attempts", $"{tick} starts again on {runner}");
         if (world.IsCalm) _served.Add(tick.Job);
     }
 }

@@ -40,14 +40,15 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
     public RunId Identify(Tick tick, long token)
     {
         long time = tick.Time.ToUnixTimeMilliseconds();
-        if (_starts.FindLast(start => start.Token == token && Matches(start.Run)).Run is { } stored) return RunId.Of(stored);
+        if (_starts.FindLast(start => start.Token == token && Matches(start.Run)).Run is { } stored)
+            return RunId.Of(stored);
 
         RunId unknown = new(time, tick.Attempt, RerunStart: null);
         world.Report("tick-attempts", $"{unknown} runs, but its leadership has stored no such start");
         return unknown;
 
-        bool Matches(RunState run) =>
-            run.Tick == time && run.Attempt == tick.Attempt && run.IsManual == tick.IsManual && run.IsRerun == tick.IsRerun;
+        bool Matches(RunState run) => run.Tick == time && run.Attempt == tick.Attempt
+            && run.IsManual == tick.IsManual && run.IsRerun == tick.IsRerun;
     }
 
     public void Began(JobRun run)
@@ -131,7 +132,8 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
         bool isTrue = stored.Status switch
         {
             RunStatus.Succeeded => calls.Exists(run => run.Status == RunStatus.Succeeded),
-            RunStatus.Failed => IsCancelled(id) || calls.Exists(run => run.Status == RunStatus.Failed || run.HasTimedOut),
+            RunStatus.Failed =>
+                IsCancelled(id) || calls.Exists(run => run.Status == RunStatus.Failed || run.HasTimedOut),
             _ => stored.Ended is null || _forgotten.Contains(id) || !calls.Exists(run => run.MustFail),
         };
         if (!isTrue) world.Report("run-result", $"{id} is stored as {stored.Status}, which it is not");
@@ -139,7 +141,8 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
         if (stored.Status == RunStatus.Failed && calls.Exists(run => run.IsActive)) world.Reach("hung work given up");
 
         // The database remembers a later tick that the record has lost, and skips all before it.
-        bool isOvertaken = !id.IsRerun && _forgotten.Any(lost => lost.Tick > id.Tick && Database.EffectsOf(lost.Tick) > 0);
+        bool isOvertaken =
+            !id.IsRerun && _forgotten.Any(lost => lost.Tick > id.Tick && Database.EffectsOf(lost.Tick) > 0);
         if (stored.Status == RunStatus.Succeeded && Database.EffectsOf(id.Tick) == 0 && !isOvertaken)
             world.Report("one-effect", $"{id} has succeeded without an effect");
     }

@@ -28,7 +28,8 @@ internal abstract class ScheduleCandidate : ScheduleProcess
     private long _runBegan;
 
     protected ScheduleCandidate(
-        RecordWorld world, ScheduleScenario job, ScheduleChecker checker, string name, ProcessClock clock, string election)
+        RecordWorld world, ScheduleScenario job, ScheduleChecker checker, string name, ProcessClock clock,
+        string election)
         : base(world, checker, name, clock, election, new JobLog(world, checker.Skips))
     {
         Job = job;
@@ -141,7 +142,8 @@ internal abstract class ScheduleCandidate : ScheduleProcess
         // Some works ignore their token, or watch the leadership instead. Some return when they are cancelled.
         CancellationToken watched = Random.Below(10) switch
         {
-            0 or 1 when !Job.IsDeploying => CancellationToken.None,
+            < 8 when Job.IsDeploying => leadership.Lost,
+            0 or 1 => CancellationToken.None,
             2 => leadership.Lost,
             _ => cancelled,
         };
@@ -171,7 +173,8 @@ internal abstract class ScheduleCandidate : ScheduleProcess
     {
         if (World.IsCalm) return;
         double seconds = Job.IsDeploying || Random.Chance(15) ? 150 : Random.Pick([0, 0.05, 0.05, 0.5, 0.5, 8]);
-        Task step = Task.Delay(World.UntilCalm(Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(seconds))), Time, watched);
+        TimeSpan duration = World.UntilCalm(Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(seconds)));
+        Task step = Task.Delay(duration, Time, watched);
 
         // Callbacks run in reverse order, so this one runs before the work can end.
         await using (cancelled.Register(() => CheckCancellation(run))) await step;

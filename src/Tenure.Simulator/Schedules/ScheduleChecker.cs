@@ -77,7 +77,7 @@ internal sealed class ScheduleChecker
         Runs.Restored(State);
     }
 
-    /// <summary>Writes the record as version 0.1.535 does. All rules then apply from the fields that are left.</summary>
+    /// <summary>Writes the record as version 0.1.535 does. All rules then apply from what is left.</summary>
     public void DropNewFields()
     {
         if (_world.Store.Data.Content is not { } content) return;
@@ -128,13 +128,15 @@ internal sealed class ScheduleChecker
 
         // If the cancellation is lost and then repeated, only the later one counts.
         TimeSpan stored = _lastCancellation = _world.Scheduler.Now;
-        Runs.Cancelled(RunId.Of(run), () => run.Status == RunStatus.Running && State?.Last == run && _lastCancellation == stored);
+        Runs.Cancelled(
+            RunId.Of(run), () => run.Status == RunStatus.Running && State?.Last == run && _lastCancellation == stored);
     }
 
     private void LeaderWrote(ScheduleState before, ScheduleWrite write, ScheduleCandidate leader)
     {
         ScheduleState after = write.State;
-        bool isSameRun = before.Last is not null && after.Last is not null && RunId.Of(before.Last) == RunId.Of(after.Last);
+        bool isSameRun =
+            before.Last is not null && after.Last is not null && RunId.Of(before.Last) == RunId.Of(after.Last);
         RunState? started = isSameRun ? null : after.Last;
         _surelyResumed = Math.Min(_surelyResumed, write.Now);
         CheckLeader(before, write, leader, started);

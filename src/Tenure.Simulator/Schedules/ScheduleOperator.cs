@@ -25,7 +25,8 @@ internal sealed class ScheduleOperator(RecordWorld world, ScheduleChecker checke
     {
         Func<CancellationToken, Task>[] commands =
         [
-            Job.PauseAsync, Job.ResumeAsync, Job.ResumeAsync, Job.RunNowAsync, RunAgainAsync, RunAgainAsync, CancelAsync,
+            Job.PauseAsync, Job.ResumeAsync, Job.ResumeAsync, Job.RunNowAsync,
+            RunAgainAsync, RunAgainAsync, CancelAsync,
         ];
         while (true)
         {

@@ -43,7 +43,8 @@ internal abstract class ScheduleProcess : RecordProcess
         string header = Convert.ToBase64String(content.Span[..RecordHeader.Length(content.Span)!.Value]);
         bool isRetry = !_decisions.Remove(header, out var decision);
         if (isRetry) return;
-        ScheduleWrite write = new(ScheduleWrite.Parse(content), this, decision.Now, decision.Known, World.Scheduler.Now);
+        ScheduleWrite write =
+            new(ScheduleWrite.Parse(content), this, decision.Now, decision.Known, World.Scheduler.Now);
         Checker.Sent(content, write);
         OnWrite(write);
     }

@@ -14,11 +14,12 @@ internal sealed class ScheduleSimulation
     /// <summary>A minute until the runner notices a corrected clock, and a margin for a takeover and a retry.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(80);
 
-    /// <summary>In a set, the schedule of a replica that is gone lasts until the next report has had no response.</summary>
+    /// <summary>In a set, the schedule of a replica that is gone lasts until a report has had no response.</summary>
     private static readonly TimeSpan ConflictDelay = TimeSpan.FromSeconds(80);
 
     private static readonly TimeSpan MaxTimeToCatchUp = TimeSpan.FromMinutes(10);
 
+    private static readonly string[] PlannedStops = ["stop", "handover", "handover"];
     private static readonly string[] RunnerFaults = ["kill", "pause", "partition", "deposition", "stop", "handover"];
     private static readonly string[] AllFaults = [.. RunnerFaults, "outage", "clock jump", "clock jump"];
 
@@ -46,7 +47,8 @@ internal sealed class ScheduleSimulation
     private IEnumerable<OnDemandReplica> SetReplicas => _fleet.Current.OfType<OnDemandReplica>();
 
     private bool HasCaughtUp =>
-        !_hasOtherJobs && _checker.State is { Reruns: null, Last: { Status: RunStatus.Succeeded, IsManual: false } last }
+        !_hasOtherJobs
+        && _checker.State is { Reruns: null, Last: { Status: RunStatus.Succeeded, IsManual: false } last }
         && _checker.LastSuccess > Unrest && ScheduleScenario.TimeOf(last.Tick) > Unrest;
 
     /// <param name="seed">It decides everything.</param>
@@ -63,6 +65,8 @@ internal sealed class ScheduleSimulation
 
         for (int left = _job.HasOldWriter ? 1 + _random.Below(12) : 0; left > 0; left--)
             _world.Scheduler.At(_random.Between(TimeSpan.Zero, Unrest), _checker.DropNewFields);
+        if (_job.Cadence is null && _random.Chance(600))
+            _world.Scheduler.At(_random.Between(Unrest / 2, Unrest), ScaleIn);
         if (ScheduleScenario.LossOf(_world.Seed) is not DataLoss.None and var loss)
             _world.Scheduler.At(_random.Between(TimeSpan.Zero, Unrest), () => LoseData(loss));
         _world.Scheduler.At(Unrest, () => _processes.ForEach(process => SetClock(process, TimeSpan.Zero)));
@@ -82,6 +86,15 @@ internal sealed class ScheduleSimulation
         if (_random.Chance(500)) Inject("deposition", _random.Pick(_fleet.Current));
     }
 
+    /// <summary>Leaves the stored schedule without its replica. A successor would replace it at once.</summary>
+    private void ScaleIn()
+    {
+        string? stored = _checker.State?.Expression;
+        if (_fleet.Current.FirstOrDefault(replica => replica.Cadence.Expression == stored) is not { } owner) return;
+        _fleet.Remove(owner);
+        Inject(_random.Pick(["kill", "stop"]), owner);
+    }
+
     /// <summary>A clock that was ahead has moved the cursor into the future, and the job rightly waits until then.</summary>
     private void CheckProgress()
     {
@@ -89,13 +102,14 @@ internal sealed class ScheduleSimulation
         TimeSpan since = new[] { Unrest, _checker.LastSuccess, cursor < Unrest + (_job.MaxSkew * 2) ? cursor : Unrest }.Max();
         TimeSpan period = TimeSpan.FromMilliseconds(_fleet.Current.Max(candidate => candidate.Cadence.Period));
         TimeSpan deadline = since + period + TimeSpan.FromMilliseconds(_job.Jitter) + MaxDelay;
-        if (_job.Cadence is null && _fleet.Current.All(replica => replica is OnDemandReplica)) deadline += ConflictDelay;
+        if (_job.Cadence is null && _fleet.Current.All(replica => replica is OnDemandReplica))
+            deadline += ConflictDelay;
         if (_world.Scheduler.Now > deadline || _world.Scheduler.Now > Unrest + MaxTimeToCatchUp)
             _world.Report("progress", $"the job has not caught up, {(_world.Scheduler.Now - Unrest).TotalSeconds:0} s after the faults");
         _world.Scheduler.After(TimeSpan.FromSeconds(1), CheckProgress);
     }
 
-    /// <summary>The other jobs overload the set until each job has run. Only without them can the job catch up.</summary>
+    /// <summary>The other jobs overload the set until each job has run. Only then can the job catch up.</summary>
     private void CheckStarvation()
     {
         bool isOverloaded = _job.OtherJobs > 0 && SetReplicas.Any();
@@ -117,7 +131,7 @@ internal sealed class ScheduleSimulation
     {
         if (!_job.IsDeploying && !_random.Chance(_job.AmbushPermille)) return;
         TimeSpan delay = _random.Chance(500) ? TimeSpan.Zero : _random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(500));
-        _world.Scheduler.After(delay, () => Inject(_job.IsDeploying ? "stop" : _random.Pick(RunnerFaults), runner));
+        _world.Scheduler.After(delay, () => Inject(_random.Pick(_job.IsDeploying ? PlannedStops : RunnerFaults), runner));
     }
 
     private void Inject(string kind, ScheduleCandidate candidate)
@@ -131,8 +145,9 @@ internal sealed class ScheduleSimulation
                 _fleet.Replace(candidate);
 
                 // A platform may not wait for the drain.
-                if (_random.Chance(150))
-                    _world.Scheduler.After(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(5)), () => Inject("kill", candidate));
+                if (!_random.Chance(150)) break;
+                TimeSpan allowed = _random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(5));
+                _world.Scheduler.After(allowed, () => Inject("kill", candidate));
                 break;
             case "handover":
                 _world.CountFault(kind, candidate.Name);
