@@ -64,10 +64,8 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
     {
         IConnectionMultiplexer redis = await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
         string pattern = $"{Escape(Prefix)}*{Escape(ending)}";
-        IServer[] primaries = [.. redis.GetServers().Where(IsPrimary)];
-        if (primaries is []) throw new IOException("no primary is connected");
         List<string> names = [];
-        foreach (IServer server in primaries)
+        foreach (IServer server in PrimariesOf(redis))
         {
             IAsyncEnumerable<RedisKey> keys = server.KeysAsync(database, pattern, pageSize: 1000);
             await foreach (RedisKey found in keys.WithCancellation(cancellationToken).ConfigureAwait(false))
@@ -79,14 +77,6 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
 
         return names;
 
-        // A shard that is down must fail the listing. A former primary that is down must not.
-        static bool IsPrimary(IServer server) => !server.IsReplica && server.ServerType switch
-        {
-            ServerType.Cluster => server.IsConnected || server.ClusterConfiguration?[server.EndPoint] is { Slots.Count: > 0 },
-            ServerType.Sentinel => false,
-            _ => server.IsConnected,
-        };
-
         static string Escape(string text) => string.Concat(text.Select(c => @"\*?[".Contains(c) ? $@"\{c}" : $"{c}"));
     }
 
@@ -95,6 +85,20 @@ internal sealed class RedisRecord(RedisConnection connection, int database, stri
     public void Dispose()
     {
         if (ownsConnection) connection.Dispose();
+    }
+
+    /// <summary>A shard that is down must fail a listing. A former primary that is down must not.</summary>
+    private static IServer[] PrimariesOf(IConnectionMultiplexer redis)
+    {
+        IServer[] primaries = Array.FindAll(
+            redis.GetServers(), server => server is { IsConnected: true, IsReplica: false, ServerType: not ServerType.Sentinel });
+        if (primaries is []) throw new IOException("no primary is connected");
+        IEnumerable<ClusterNode> shards = primaries.SelectMany(server => server.ClusterConfiguration?.Nodes ?? [])
+            .Where(node => node.Slots.Count > 0);
+        HashSet<string> connected = [.. shards.Where(node => node.IsMyself).Select(node => node.NodeId)];
+        return shards.FirstOrDefault(node => !connected.Contains(node.NodeId)) is { } missing
+            ? throw new IOException($"the shard at {missing.EndPoint} is not connected")
+            : primaries;
     }
 
     /// <summary>
