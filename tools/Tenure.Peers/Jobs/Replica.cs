@@ -117,7 +117,8 @@ internal static class Replica
             await scheduler.ScheduleJobs(settings.Workload.Jobs().ToDictionary(
                 job => JobBuilder.Create<QuartzJob>().WithIdentity(job.Name).RequestRecovery().Build(),
                 IReadOnlyCollection<ITrigger> (job) =>
-                    [TriggerBuilder.Create().WithIdentity(job.Name).WithCronSchedule(job.Cron, cron => cron.InTimeZone(TimeZoneInfo.Utc)).Build()]));
+                    [TriggerBuilder.Create().WithIdentity(job.Name)
+                        .WithCronSchedule(job.Cron, cron => cron.InTimeZone(TimeZoneInfo.Utc)).Build()]));
         }
 
         await scheduler.Start();
