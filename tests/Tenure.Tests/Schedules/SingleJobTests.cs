@@ -1,7 +1,5 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
-using Tenure.Tests.Hosting;
 
 namespace Tenure.Tests.Schedules;
 
