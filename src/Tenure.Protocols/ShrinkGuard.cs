@@ -16,9 +16,9 @@ internal sealed class ShrinkGuard
     public bool Accepts(IReadOnlyCollection<string> present, IEnumerable<string> read)
     {
         HashSet<string> names = [.. read];
-        bool hasLostMost = present.Count(name => !names.Contains(name)) * 2 > present.Count;
+        bool hasShrunk = present.Count(name => !names.Contains(name)) * 2 > present.Count;
         _reads = _suspect?.SetEquals(names) == true ? _reads + 1 : 1;
-        _suspect = hasLostMost && _reads < EqualReads ? names : null;
+        _suspect = hasShrunk && _reads < EqualReads ? names : null;
         return _suspect is null;
     }
 }

@@ -48,5 +48,6 @@ internal static class CatalogFormat
         return isNumber && sequence < long.MaxValue / 2 && lines.All(IsName) ? new CatalogState(sequence, lines[1..]) : null;
     }
 
-    private static bool IsName(string line) => line.Length <= MaxNameLength && !string.IsNullOrWhiteSpace(line) && !line.Any(char.IsControl);
+    private static bool IsName(string line) =>
+        line.Length <= MaxNameLength && !string.IsNullOrWhiteSpace(line) && !line.Any(char.IsControl);
 }

@@ -105,7 +105,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (ended.Status != RunStatus.Failed) return ended.Started;
 
         long retryAt = ended.Ended!.Value + plan.DelayAfter(ended.UsedAttempts);
-        return GivesWay(state, ended, retryAt) ? null : retryAt;
+        return IsSuperseded(state, ended, retryAt) ? null : retryAt;
     }
 
     /// <summary>The write changes the record's version, so no write of a former leader can follow it.</summary>
@@ -138,7 +138,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     }
 
     /// <summary>Whether a later tick is due at this instant, and replaces the retry of a failed run.</summary>
-    private bool GivesWay(ScheduleState state, RunState ended, long instant)
+    private bool IsSuperseded(ScheduleState state, RunState ended, long instant)
     {
         if (!plan.RetryUntilNextTick || state.IsPaused || ended is not { Status: RunStatus.Failed, IsRerun: false })
             return false;
@@ -172,7 +172,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep Retry(ScheduleState state, RunState last, long retryAt, long now)
     {
         if (state.IsRetryPaused) return Idle(state, now);
-        if (!state.IsRequested && GivesWay(state, last, now)) return Write(state with { RetryAt = null }, now);
+        if (!state.IsRequested && IsSuperseded(state, last, now)) return Write(state with { RetryAt = null }, now);
 
         // A clock that is behind the one of the last attempt must not lengthen the delay.
         bool isClockBehind = now < (last.Ended ?? last.Started);

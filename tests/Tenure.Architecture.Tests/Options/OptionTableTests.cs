@@ -12,6 +12,7 @@ public sealed class OptionTableTests
         "LeaderEndpointOptions",
         "SqlFenceOptions",
         "SqlGuardOptions",
+        "TenureDashboardOptions",
     ];
 
     private static readonly string[] WithoutRow =

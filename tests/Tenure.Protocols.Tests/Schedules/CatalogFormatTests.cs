@@ -45,7 +45,7 @@ public sealed class CatalogFormatTests
     }
 
     [Fact]
-    public void A_reader_that_has_missed_changes_is_told_so()
+    public void A_reader_that_has_missed_changes_gets_no_partial_list()
     {
         CatalogState seen = new(100, ["a"]);
         CatalogState full = seen.WithChanges([.. Enumerable.Repeat("b", CatalogState.MaxChanges)]);

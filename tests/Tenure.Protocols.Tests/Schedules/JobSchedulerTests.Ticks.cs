@@ -112,7 +112,7 @@ public sealed partial class JobSchedulerTests
     }
 
     [Fact]
-    public void Retries_give_way_to_the_next_tick_also_after_a_downtime()
+    public void Retries_end_at_the_next_tick_also_after_a_downtime()
     {
         JobScheduler leader = Create(_plan with { Attempts = 9, RetryDelay = 25 * Minute, RetryUntilNextTick = true });
 

@@ -59,5 +59,6 @@ public sealed class JobSetRegistrationTests
     }
 
     private static IConfigurationSection Section(params (string Key, string Value)[] values) => new ConfigurationBuilder()
-        .AddInMemoryCollection(values.Select(each => KeyValuePair.Create($"Jobs:{each.Key}", (string?)each.Value))).Build().GetSection("Jobs");
+        .AddInMemoryCollection(values.Select(each => KeyValuePair.Create($"Jobs:{each.Key}", (string?)each.Value)))
+        .Build().GetSection("Jobs");
 }

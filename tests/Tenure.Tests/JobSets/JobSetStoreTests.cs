@@ -22,15 +22,15 @@ public sealed class JobSetStoreTests
         using IHost host = await StartAsync([.. Enumerable.Range(0, count).Select(number => $"{number}")], _ => { });
 
         // The first periods may still have requests of the start.
-        await Eventually.IsTrueAsync("three leases pass with at most two requests a second", async token =>
+        await Eventually.IsTrueAsync("three leases pass with at most two requests a second", async _ =>
         {
             int before = Volatile.Read(ref _requests);
             DateTimeOffset end = _clock.GetUtcNow().AddSeconds(Seconds);
-            while (_clock.GetUtcNow() < end)
+            await Eventually.IsTrueAsync("the period is over", () =>
             {
                 _clock.Advance(TimeSpan.FromSeconds(1));
-                await Task.Delay(TimeSpan.FromMilliseconds(10), token);
-            }
+                return _clock.GetUtcNow() >= end;
+            });
 
             // With fewer requests, the set has not kept up with the clock.
             return Volatile.Read(ref _requests) - before is >= Seconds / 2 and <= Seconds * 2;

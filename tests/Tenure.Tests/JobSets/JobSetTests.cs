@@ -14,7 +14,8 @@ public sealed class JobSetTests
     {
         await using SetReplicas replicas = new();
         await replicas.StartAsync("old", jobs => jobs.Add("sync", "@hourly", replicas.RunAsync));
-        await replicas.StartAsync("new", jobs => jobs.Add("sync", "@hourly", replicas.RunAsync).Add("report", "30 2 * * *", replicas.RunAsync));
+        await replicas.StartAsync(
+            "new", jobs => jobs.Add("sync", "@hourly", replicas.RunAsync).Add("report", "30 2 * * *", replicas.RunAsync));
 
         await replicas.AdvanceAsync(Hour * 3);
 
@@ -67,7 +68,7 @@ public sealed class JobSetTests
     public async Task A_standby_continues_the_tick_of_a_replica_that_stops()
     {
         await using SetReplicas replicas = new();
-        replicas.Work = (tick, lost) => Task.Delay(tick.Attempt == 1 ? Timeout.Infinite : 0, lost);
+        replicas.Work = (tick, lost) => tick.Attempt == 1 ? Task.Delay(Timeout.Infinite, lost) : Task.CompletedTask;
         IHost first = await replicas.StartAsync("old", Add);
         replicas.Clock.Advance(Hour);
         await replicas.StartsAsync(1);
@@ -97,7 +98,8 @@ public sealed class JobSetTests
         await set.StopAsync();
         await replicas.AdvanceAsync(Hour);
 
-        replicas.Started.Select(run => $"{run.Tick.Time.Hour} {run.Replica}").ShouldBe(["1 before", "2 before", "3 set", "4 after", "5 after"]);
+        replicas.Started.Select(run => $"{run.Tick.Time.Hour} {run.Replica}")
+            .ShouldBe(["1 before", "2 before", "3 set", "4 after", "5 after"]);
     }
 
     [Fact]
@@ -105,7 +107,8 @@ public sealed class JobSetTests
     {
         await using SetReplicas replicas = new();
         IHost old = await replicas.StartAsync("old", jobs => jobs.Add("billing", "@hourly", replicas.RunAsync));
-        IHost renamed = await replicas.StartAsync("new", jobs => jobs.Add("invoices", "@hourly", replicas.RunAsync, job => job.FormerName = "billing"));
+        IHost renamed = await replicas.StartAsync(
+            "new", jobs => jobs.Add("invoices", "@hourly", replicas.RunAsync, job => job.FormerName = "billing"));
         await replicas.AdvanceAsync(Hour);
         await Task.WhenAll(old.StopAsync(), renamed.StopAsync());
         IHost later = await replicas.StartAsync("later", jobs => jobs.Add("invoices", "@hourly", replicas.RunAsync));
@@ -118,7 +121,7 @@ public sealed class JobSetTests
     }
 
     [Fact]
-    public async Task The_newest_schedule_applies_while_its_replica_lives_and_both_sides_are_told()
+    public async Task The_newest_schedule_applies_while_its_replica_lives_and_both_sides_report_it()
     {
         await using SetReplicas replicas = new();
         IHost old = await replicas.StartAsync("old", jobs => jobs.Add("job", "10 * * * *", replicas.RunAsync));
@@ -144,7 +147,8 @@ public sealed class JobSetTests
         {
             replicas.Clock.Advance(TimeSpan.FromMinutes(minutes));
             long now = replicas.Clock.GetUtcNow().ToUnixTimeMilliseconds();
-            return replicas.StatusAsync("job", job => job.State.Rival is { } rival && rival.At == now && rival.IsAcknowledged == isAcknowledged);
+            return replicas.StatusAsync(
+                "job", job => job.State.Rival is { } rival && rival.At == now && rival.IsAcknowledged == isAcknowledged);
         }
     }
 
@@ -176,7 +180,8 @@ public sealed class JobSetTests
     public async Task A_damaged_record_stops_its_job_alone_until_it_is_repaired()
     {
         await using SetReplicas replicas = new();
-        IHost host = await replicas.StartAsync("a", jobs => jobs.Add("bad", "@hourly", replicas.RunAsync).Add("good", "@hourly", replicas.RunAsync));
+        IHost host = await replicas.StartAsync(
+            "a", jobs => jobs.Add("bad", "@hourly", replicas.RunAsync).Add("good", "@hourly", replicas.RunAsync));
         using LeaderElection election = Jobs.JobCandidates.OpenJob(host.Services.Election("shop"), "bad");
         IVersionedObject record = election.OpenRecord("schedule");
         VersionedContent intact = (await record.ReadAsync(default))!;

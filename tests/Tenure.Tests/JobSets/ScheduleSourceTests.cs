@@ -23,7 +23,8 @@ public sealed class ScheduleSourceTests
 
         replicas.Ticks.ShouldBe(["bill:a%2Fb 01:00", "bill:a%2Fb 02:00", "bill:acme 02:00", "bill:acme 03:30", "bill:new 04:00"]);
         replicas.Started.First().Tick.ScheduleName.ShouldBe("a/b");
-        await Eventually.IsTrueAsync("the job is removed", async token => await replicas.Jobs.GetJob("bill", "a/b").GetStatusAsync(token) is null);
+        await Eventually.IsTrueAsync("the job is removed", async token =>
+            await replicas.Jobs.GetJob("bill", "a/b").GetStatusAsync(token) is null);
         (await replicas.Jobs.ListJobsAsync()).Select(job => job.Name).ShouldBe(["bill:acme", "bill:new"]);
     }
 

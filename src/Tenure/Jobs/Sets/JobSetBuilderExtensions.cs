@@ -130,7 +130,8 @@ public static class JobSetBuilderExtensions
         JobSetWorkload workload = new();
         builder.AddOptions(configure);
         builder.Services
-            .AddKeyedSingleton(builder.Name, (provider, name) => new HostedJobSet(provider.GetRequiredKeyedService<HostedElection>(name), workload))
+            .AddKeyedSingleton(builder.Name, (provider, name) =>
+                new HostedJobSet(provider.GetRequiredKeyedService<HostedElection>(name), workload))
             .AddKeyedSingleton(builder.Name, (provider, name) => new JobSet(provider.GetRequiredKeyedService<HostedJobSet>(name)));
         builder.Services.TryAddSingleton(provider => AmbiguousService.Single<JobSet>(provider, "job sets", set => set.Name));
         return builder.Run(workload);
@@ -140,7 +141,11 @@ public static class JobSetBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         if (builder.Services.IsReadOnly)
-            throw new InvalidOperationException($"Job set '{builder.Name}': the host has been built. For jobs that change later, use AddForEach.");
+        {
+            throw new InvalidOperationException(
+                $"Job set '{builder.Name}': the host has been built. For jobs that change later, use AddForEach.");
+        }
+
         return builder.Registration.Workload as JobSetWorkload
             ?? throw new InvalidOperationException($"'{builder.Name}' is not a job set. Call AddJobs instead of AddLeaderElection.");
     }
@@ -152,7 +157,7 @@ public static class JobSetBuilderExtensions
         int maxLength = job.Source is null ? JobDefinition.MaxNameLength : MaxSourceNameLength;
         FencingToken.ThrowIfNotName(name, nameof(name));
         if (name.Length > maxLength || !OptionRules.IsUnicode(name))
-            throw new ArgumentException($"Job set '{set}': this job's name may have {maxLength} characters of valid Unicode.", nameof(name));
+            throw new ArgumentException($"Job set '{set}': the name may have {maxLength} characters of valid Unicode.", nameof(name));
         if (jobs.Count == JobSetOptions.MaxJobs)
             throw new InvalidOperationException($"Job set '{set}' may have {JobSetOptions.MaxJobs} jobs. Add the others to a second set.");
         if (!jobs.TryAdd(name, job)) throw new ArgumentException($"Job set '{set}': the job '{name}' was added before.", nameof(name));

@@ -1,6 +1,6 @@
 namespace Tenure;
 
-/// <summary>How a replica runs the jobs of <c>AddJobs</c>. The lease and the drain timeout are in <see cref="LeaderElectionOptions"/>.</summary>
+/// <summary>How a replica runs the jobs of <c>AddJobs</c>. Their lease is in <see cref="LeaderElectionOptions"/>.</summary>
 public sealed class JobSetOptions : IOptionTable
 {
     /// <summary>The jobs of one set, including those of its sources.</summary>

@@ -103,7 +103,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
             await PrepareAsync(record, over.Token);
             if (!record.NeedsLease) return null;
             Task<Leadership> campaign = record.Candidate.CampaignAsync(over.Token).AsTask();
-            standby = StandByAsync(record, over.Token);
+            standby = WatchAsStandbyAsync(record, over.Token);
             await Task.WhenAny(campaign, standby);
             over.Cancel();
             await standby.SuppressThrowing();
@@ -134,7 +134,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
     }
 
     /// <summary>Runs beside the campaign, and returns when that is no longer needed.</summary>
-    private async Task StandByAsync(JobRecord record, CancellationToken over)
+    private async Task WatchAsStandbyAsync(JobRecord record, CancellationToken over)
     {
         if (_hasSlot) await WaitForRivalAsync(record.Candidate, over);
         ReleaseSlot();

@@ -8,7 +8,10 @@ namespace Tenure.Jobs;
 /// <param name="Configure">Sets its other options.</param>
 /// <param name="Work">Runs one tick.</param>
 internal sealed record JobRegistration(
-    string Name, string Expression, Action<ScheduleOptions>? Configure, Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> Work)
+    string Name,
+    string Expression,
+    Action<ScheduleOptions>? Configure,
+    Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> Work)
 {
     /// <summary>Returns why the job could never run in this host, or null.</summary>
     public Func<HostedElection, string?>? Problem { get; init; }
