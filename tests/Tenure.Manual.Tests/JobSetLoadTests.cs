@@ -1,0 +1,65 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
+using Npgsql;
+
+namespace Tenure.Manual.Tests;
+
+/// <summary>What docs/library/jobs.md says about where a job runs, on a real PostgreSQL.</summary>
+public sealed class JobSetLoadTests
+{
+    private const int Jobs = 130;
+    private const int SlotsOfThreeReplicas = 30;
+
+    private readonly FakeTimeProvider _clock = new(DateTimeOffset.Parse("2026-01-05T23:59:30Z"));
+    private readonly TaskCompletionSource _finish = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _started;
+
+    [SkippableFact]
+    public async Task More_jobs_at_midnight_than_the_server_has_connections_run_once_and_on_all_replicas()
+    {
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        await using NpgsqlDataSource database = NpgsqlDataSource.Create(server.ConnectionString);
+        await server.AskAsync("CREATE TABLE effect (job text, replica text)");
+        await using (NpgsqlConnection connection = await database.OpenConnectionAsync())
+            await new SqlFence("shop").ProvisionAsync(connection);
+        using IHost a = await StartAsync("a", server, database);
+        using IHost b = await StartAsync("b", server, database);
+        using IHost c = await StartAsync("c", server, database);
+
+        _clock.Advance(TimeSpan.FromSeconds(30));
+        await Eventually.IsTrueAsync("all slots are in use", () => Volatile.Read(ref _started) == SlotsOfThreeReplicas);
+        _finish.SetResult();
+        await a.Services.AdvanceJobsAsync(TimeSpan.Zero, _clock.Advance);
+        await Task.WhenAll(a.StopAsync(), b.StopAsync(), c.StopAsync());
+
+        (await server.AskAsync("SELECT concat_ws(' ', count(*), count(DISTINCT job), count(DISTINCT replica)) FROM effect"))
+            .ShouldBe($"{Jobs} {Jobs} 3");
+    }
+
+    private async Task<IHost> StartAsync(string id, PostgresServer server, NpgsqlDataSource database)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        LeaderElectionBuilder jobs = builder.Services.AddSingleton<TimeProvider>(_clock).AddJobs("shop")
+            .Configure(options => options.CandidateId = id)
+            .Configure(options => options.LeaseDuration = Eventually.Deadline)
+            .UsePostgres(server.ConnectionString)
+            .WithSqlFence(_ => database);
+        for (int number = 0; number < Jobs; number++) jobs.Add($"tenant-{number}", "@daily", RunAsync);
+        IHost host = builder.Build();
+        await host.StartAsync();
+        await host.Services.AdvanceJobsAsync(TimeSpan.Zero, _clock.Advance);
+        return host;
+
+        Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
+            services.GetRequiredService<SqlFence>().ExecuteOnceAsync(database, leadership.Token, tick, async (connection, _, token) =>
+            {
+                Interlocked.Increment(ref _started);
+                await _finish.Task.WaitAsync(token);
+                await using NpgsqlCommand insert = new("INSERT INTO effect VALUES ($1, $2)", (NpgsqlConnection)connection);
+                insert.Parameters.AddWithValue(tick.Job);
+                insert.Parameters.AddWithValue(id);
+                await insert.ExecuteNonQueryAsync(token);
+            }, lost);
+    }
+}
