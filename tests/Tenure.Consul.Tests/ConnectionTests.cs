@@ -42,7 +42,8 @@ public sealed class ConnectionTests(ConnectionTests.SecureConsul secure) : Elect
     public async Task A_connection_that_is_reset_at_once_is_a_transient_failure()
     {
         using ResettingServer server = new();
-        using ConsulClient client = new(new() { Addresses = { server.Url } }, "key", ElectionRuntime.Of(TimeProvider.System), shared: null);
+        using ConsulClient client = new(new() { Addresses = { server.Url } }, "key",
+            ElectionContext.Create("work", new LeaderElectionOptions(), timeProvider: null, loggerFactory: null), shared: null);
 
         (await Should.ThrowAsync<LeaderElectionException>(client.PutAsync("/v1/txn", default))).IsTransient.ShouldBeTrue();
     }
