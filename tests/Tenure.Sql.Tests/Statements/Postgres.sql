@@ -449,9 +449,16 @@ WITH terms AS MATERIALIZED (
         set_config('synchronous_commit',
             CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on'
             ELSE current_setting('synchronous_commit') END, true)
-), written AS (INSERT INTO "the_schema"."the_table_record" (election, key, version, content)
-SELECT $1, $2, ((extract(epoch FROM clock_timestamp()) - 1577836800) * 100000)::bigint, decode($3, 'base64') FROM terms
-ON CONFLICT (election, key) DO NOTHING RETURNING version) SELECT version, pg_notify($4, '')::text FROM written
+), request AS MATERIALIZED (
+    SELECT DISTINCT ON (election, key) request.*
+    FROM terms, unnest($1, $2, $3, $4) WITH ORDINALITY AS request (election, key, content, channel, position)
+    ORDER BY election, key, position
+), written AS (
+    INSERT INTO "the_schema"."the_table_record" (election, key, version, content)
+    SELECT election, key, ((extract(epoch FROM clock_timestamp()) - 1577836800) * 100000)::bigint, decode(content, 'base64') FROM request
+    ON CONFLICT (election, key) DO NOTHING RETURNING election, key, version
+)
+SELECT position, version, pg_notify(channel, '')::text FROM written JOIN request USING (election, key)
 
 -- RecordTable List
 SELECT array(SELECT election FROM "the_schema"."the_table_record" WHERE key = $1)
@@ -465,6 +472,10 @@ the_table_record
 -- RecordTable Read
 SELECT request.position, coalesce(version, 0), coalesce(content, ''), CASE WHEN pg_is_in_recovery() THEN txid_current() END
 FROM (SELECT $1, $2, 1) AS request (election, key, position) LEFT JOIN "the_schema"."the_table_record" USING (election, key)
+
+-- RecordTable ReadSmall
+SELECT request.position, coalesce(version, 0), coalesce(substr(content, 1, 8193), ''), CASE WHEN pg_is_in_recovery() THEN txid_current() END
+FROM unnest($1, $2) WITH ORDINALITY AS request (election, key, position) LEFT JOIN "the_schema"."the_table_record" USING (election, key)
 
 -- RecordTable ReadVersion
 SELECT request.position, coalesce(version, 0), coalesce(''::bytea, ''), CASE WHEN pg_is_in_recovery() THEN txid_current() END
@@ -482,8 +493,11 @@ WITH terms AS MATERIALIZED (
         set_config('synchronous_commit',
             CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on'
             ELSE current_setting('synchronous_commit') END, true)
-), written AS (UPDATE "the_schema"."the_table_record" SET version = greatest(version + 1, ((extract(epoch FROM clock_timestamp()) - 1577836800) * 100000)::bigint), content = decode($3, 'base64') FROM terms
-WHERE election = $1 AND key = $2 AND version = $5::bigint RETURNING version) SELECT version, pg_notify($4, '')::text FROM written
+), written AS (
+    UPDATE "the_schema"."the_table_record" SET version = greatest(version + 1, ((extract(epoch FROM clock_timestamp()) - 1577836800) * 100000)::bigint), content = decode($3, 'base64') FROM terms
+    WHERE election = $1 AND key = $2 AND version = $5::bigint RETURNING version
+)
+SELECT 1 AS position, version, pg_notify($4, '')::text FROM written
 
 -- TableLocator (literal)
 WITH existing AS (
