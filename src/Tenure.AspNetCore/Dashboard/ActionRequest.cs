@@ -27,13 +27,6 @@ internal sealed record ActionRequest(
     /// <exception cref="RefusalException">The request is malformed, or another site may have forged it.</exception>
     public static async Task<ActionRequest> ReadAsync(HttpRequest request)
     {
-        if (IsCrossOrigin(request))
-        {
-            throw new RefusalException(
-                StatusCodes.Status403Forbidden,
-                "The request comes from another origin. Behind a proxy, use HTTPS or forward the Host header.");
-        }
-
         // No form can send this type, and another site's script needs the application's consent through CORS.
         if (!request.HasJsonContentType())
             throw new RefusalException(StatusCodes.Status415UnsupportedMediaType, "Send the type application/json.");
@@ -66,21 +59,5 @@ internal sealed record ActionRequest(
     {
         object?[] parts = [action, Tick, NewName, Member, Count, Partition, Token];
         return OneLine.Of(string.Join(' ', parts.OfType<object>()));
-    }
-
-    /// <summary>
-    /// This needs no token, and so no keys that the replicas share. Other programs send neither header.
-    /// </summary>
-    private static bool IsCrossOrigin(HttpRequest request)
-    {
-        string? site = request.Headers["Sec-Fetch-Site"];
-        if (site is not null) return site != "same-origin";
-
-        // Without HTTPS, browsers send only the origin. Proxies often drop the port from the host.
-        string? origin = request.Headers.Origin;
-        if (origin is null) return false;
-        return !Uri.TryCreate(origin, UriKind.Absolute, out Uri? sender)
-            || !sender.Host.Equals(request.Host.Host, StringComparison.OrdinalIgnoreCase)
-            || sender.Port != (request.Host.Port ?? sender.Port);
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.Routing;
 using Tenure.AspNetCore;
 
@@ -27,6 +28,8 @@ public static class DashboardEndpointRouteBuilderExtensions
         configure?.Invoke(options);
 
         RouteGroupBuilder group = endpoints.MapGroup(pattern).ExcludeFromDescription();
+        // The output cache ignores a response's Cache-Control.
+        group.WithMetadata(new OutputCacheAttribute { NoStore = true });
         DashboardAccess.Require(group, endpoints.ServiceProvider, pattern);
         new DashboardEndpoints(endpoints.ServiceProvider, options.ReadOnly).MapTo(group);
         return group;

@@ -39,6 +39,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, bool isReadO
         foreach ((string name, string value) in PageFile.DataHeaders) http.Response.Headers[name] = value;
         try
         {
+            SameOrigin.Require(http.Request);
             await respond(http);
         }
         catch (RefusalException refusal)

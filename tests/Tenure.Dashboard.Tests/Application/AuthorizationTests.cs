@@ -101,6 +101,52 @@ public sealed class AuthorizationTests
         page.Headers.GetValues("Content-Security-Policy").Single().ShouldMatch("^default-src 'none';.*frame-ancestors 'none'$");
     }
 
+    [Fact]
+    public async Task The_applications_CORS_policy_lets_no_other_site_read()
+    {
+        await using Replica replica = await Replica.StartAsync(
+            builder =>
+            {
+                AddJob(builder);
+                builder.Services.AddCors();
+            },
+            app =>
+            {
+                app.UseCors(cors => cors.SetIsOriginAllowed(_ => true).AllowCredentials());
+                app.MapTenure().RequireAuthorization();
+            });
+
+        // A link on another site has no origin, and that site cannot read the response.
+        replica.Http.DefaultRequestHeaders.Add("Sec-Fetch-Site", "cross-site");
+        (await StatusAsync(replica, "/api/state")).ShouldBe(HttpStatusCode.OK);
+
+        replica.Http.DefaultRequestHeaders.Add("Origin", "http://other.example");
+        (await StatusAsync(replica, "/api/state")).ShouldBe(HttpStatusCode.Forbidden);
+        (await StatusAsync(replica, "/api/job?name=report")).ShouldBe(HttpStatusCode.Forbidden);
+    }
+
+    [Fact]
+    public async Task The_applications_output_cache_keeps_no_response()
+    {
+        await using Replica replica = await Replica.StartAsync(
+            builder =>
+            {
+                AddJob(builder);
+                builder.Services.AddOutputCache(cache => cache.AddBasePolicy(all => all.Expire(TimeSpan.FromHours(1))));
+            },
+            app =>
+            {
+                app.UseOutputCache();
+                app.MapTenure().AllowAnonymous();
+            });
+        replica.Role = null;
+        await replica.GetAsync("job?name=report");
+
+        (await replica.PostAsync("jobs/pause", Report)).ShouldBe("204");
+
+        (await replica.GetAsync("job?name=report")).GetProperty("job").GetProperty("isPaused").GetBoolean().ShouldBeTrue();
+    }
+
     private static void AddJob(WebApplicationBuilder builder) =>
         builder.Services.AddJobs("shop").UseInMemory().Add("report", Schedule.Never, Replica.Succeed);
 
