@@ -23,6 +23,17 @@ public sealed partial class DependencyTests
     }
 
     [Fact]
+    public async Task A_pooled_context_causes_no_warning()
+    {
+        await using Leader leader = await Leader.StartAsync(database, election =>
+            election.FenceDbContext<Shop>().Services.AddDbContextPool<Shop>(options => database.Configure(options)));
+
+        leader.WorkServices.GetRequiredService<Shop>();
+
+        leader.Warnings.ShouldBeEmpty();
+    }
+
+    [Fact]
     public async Task A_pooled_context_is_fenced_in_a_list_that_has_a_singleton()
     {
         await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().Services

@@ -109,8 +109,9 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         key is null ? scope.GetService(type) : scope.GetKeyedService(type, key);
 
     /// <summary>Many singletons of .NET, EF Core and Tenure take a provider, and none of them writes the application's data.</summary>
-    private static bool IsInfrastructure(Type type) =>
-        type.Assembly == typeof(WorkServices).Assembly || type.Namespace?.Split('.')[0] is "System" or "Microsoft" or "Npgsql";
+    private bool IsInfrastructure(Type type) =>
+        type.Assembly == typeof(WorkServices).Assembly || type.Namespace?.Split('.')[0] is "System" or "Microsoft" or "Npgsql"
+        || election.Bindings.Any(binding => binding.GetType().Assembly == type.Assembly);
 
     private bool NeedsConstruction(ServiceNode node)
     {
