@@ -108,7 +108,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
 
     private async Task<IDbContextTransaction> BeginInContextAsync(CancellationToken cancellationToken)
     {
-        leader.State.MarkedBy = leader;
+        leader.OnMarking();
         leader.State.StartingTransaction = this;
         try
         {

@@ -59,22 +59,27 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
     [InlineData("synchronous")]
     [InlineData("command")]
     [InlineData("once")]
-    public async Task The_next_tick_spares_a_request_that_got_the_jobs_session(string way)
+    [InlineData("left open")]
+    [InlineData("left open", true)]
+    public async Task The_next_tick_spares_a_request_that_got_the_jobs_session(string way, bool isPooled = false)
     {
-        string oneSession = $";ConnectionReset=false;MaximumPoolSize=1;ApplicationName={_job}";
+        await maria.ResetAsync();
+        await using Shop setup = maria.Open();
+        string oneSession = $"{setup.Database.GetConnectionString()};ConnectionReset=false;MaximumPoolSize=1;ApplicationName={_job}";
         using IHost host = await StartAsync(maria, async (services, tick, _, lost) =>
         {
             Shop shop = services.GetRequiredService<Shop>();
-            shop.Database.SetConnectionString(shop.Database.GetConnectionString() + oneSession);
+            shop.Database.SetConnectionString(oneSession);
+            if (way == "left open") await shop.Database.OpenConnectionAsync(lost);
             if (way == "asynchronous") await shop.AddOrderAsync(way);
             else if (way == "synchronous") shop.Add(new Order { Text = way }).Context.SaveChanges();
             else if (way == "command") await shop.Orders.ExecuteDeleteAsync(lost);
             else await shop.Database.ExecuteOnceAsync(tick, _ => shop.AddOrderAsync(way), lost);
-        });
+        }, isPooled);
         (await RunAsync(JobOf(host))).Error.ShouldBeNull();
         await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
         Shop request = scope.ServiceProvider.GetRequiredService<Shop>();
-        request.Database.SetConnectionString(request.Database.GetConnectionString() + oneSession);
+        request.Database.SetConnectionString(oneSession);
         await request.Database.BeginTransactionAsync();
 
         await RaiseAsync(maria, long.MaxValue);
@@ -209,12 +214,13 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
     }
 
     private async Task<IHost> StartAsync(
-        Database database, Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> work)
+        Database database, Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> work, bool isPooled = false)
     {
         await ProvisionAsync(database, _set);
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.UseInMemoryElections().AddSingleton<Repository>();
-        builder.Services.AddDbContextFactory<Shop>(options => database.Configure(options));
+        if (isPooled) builder.Services.AddDbContextPool<Shop>(options => database.Configure(options));
+        else builder.Services.AddDbContextFactory<Shop>(options => database.Configure(options));
         builder.Services.AddLeaderElection("lock").WithSqlFence(new SqlFenceOptions { PerTenant = true });
         builder.Services.AddJobs(_set)
             .Configure(options => options.LeaseDuration = TimeSpan.FromMinutes(5))

@@ -1,7 +1,9 @@
 using System.Data.Common;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
 using IsolationLevel = System.Data.IsolationLevel;
 
 namespace Tenure.EntityFrameworkCore;
@@ -64,7 +66,7 @@ internal sealed partial class LeaderContext(
         DbConnection connection, IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken)
     {
         using IDisposable entry = leadership.Enter();
-        state.MarkedBy = this;
+        OnMarking();
         try
         {
             return await fence.BeginAndWatchAsync(connection, Token, level, kind, IsHeld, cancellationToken);
@@ -78,8 +80,15 @@ internal sealed partial class LeaderContext(
     public async Task CheckAsync(IDbContextTransaction transaction, CancellationToken cancellationToken)
     {
         using IDisposable entry = leadership.Enter();
-        state.MarkedBy = this;
+        OnMarking();
         await fence.CheckAndWatchAsync(transaction.GetDbTransaction(), Token, IsHeld, cancellationToken);
+    }
+
+    /// <summary>Call this before the token is shown on the connection.</summary>
+    public void OnMarking()
+    {
+        state.MarkedBy = this;
+        if (Token.RegisteredAs is not null) context.GetInfrastructure().GetService<MarkCleanup>()?.State = state;
     }
 
     /// <inheritdoc cref="FenceRow.UnmarkAsync"/>

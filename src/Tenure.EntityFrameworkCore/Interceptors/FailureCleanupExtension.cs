@@ -12,7 +12,11 @@ internal sealed class FailureCleanupExtension : IDbContextOptionsExtension
 {
     public DbContextOptionsExtensionInfo Info => field ??= new ExtensionInfo(this, "FenceDbContext");
 
-    public void ApplyServices(IServiceCollection services) => services.AddSingleton<IInterceptor>(new FailureCleanup());
+    public void ApplyServices(IServiceCollection services)
+    {
+        services.AddSingleton<IInterceptor>(new FailureCleanup());
+        MarkCleanup.AddTo(services);
+    }
 
     public void Validate(IDbContextOptions options)
     {

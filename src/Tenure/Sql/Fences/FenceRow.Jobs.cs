@@ -20,6 +20,7 @@ internal sealed partial class FenceRow
     /// </summary>
     public async Task UnmarkAsync(FencingToken token)
     {
+        CallerContext.Leave();
         if (token.RegisteredAs is null || table.Unmark is not { } statement) return;
         try
         {
