@@ -91,6 +91,28 @@ public abstract partial class ScheduleContract
         }
     }
 
+    [SkippableFact]
+    public async Task A_job_of_a_set_starts_after_its_jitter_times_out_and_is_retried_only_until_its_next_tick()
+    {
+        await StartSetAsync("a", jobs => jobs.Add(Election, Hourly, Noted("a", (_, lost) => Task.Delay(Deadline, lost)), job =>
+        {
+            job.Jitter = TimeSpan.FromMinutes(10);
+            job.Timeout = TimeSpan.FromMilliseconds(100);
+            job.Attempts = 2;
+            job.RetryDelay = TimeSpan.FromHours(1);
+            job.RetryUntilNextTick = true;
+        }));
+        JobStatus first = await IdleUntilAsync(1);
+
+        _clock.MoveTo(At(1).AddMilliseconds(first.State.NextDelay));
+        JobStatus second = await IdleUntilAsync(2);
+
+        // One delay in 600,000 is zero.
+        (first.State.NextDelay + second.State.NextDelay).ShouldBePositive();
+        second.Runs.ShouldHaveSingleItem().Error.ShouldStartWith("a timeout of 0.1 s");
+        StartedHours.ShouldBe([1]);
+    }
+
     private Task StartsAsync(int count) => UntilAsync($"{count} starts", () => Task.FromResult(_starts.Count >= count));
 
     private Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> Noted(
