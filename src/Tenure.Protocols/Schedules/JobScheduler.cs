@@ -33,6 +33,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             remembered?.SucceededAt)
         {
             Set = plan.Set,
+            HasFixedName = plan.HasFixedName,
             Name = plan.Name ?? remembered?.Name,
             NextDelay = next is null ? 0 : plan.JitterOf(next.Value),
         };
@@ -117,6 +118,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             state = Finish(state, WithStatus(abandoned, RunStatus.Interrupted));
         if (state.IsRemoved) state = Skips.UpTo(plan, state, DueUpTo(state, now - plan.Grace), SkipReason.Removed);
         if (ScheduleChange.IsNeeded(plan, state)) state = ScheduleChange.Apply(plan, state, now);
+        state = state with { HasFixedName = plan.HasFixedName };
         return state with { Token = token, Set = plan.Set ?? state.Set, Name = state.Name ?? plan.Name, IsRemoved = false };
     }
 

@@ -38,7 +38,12 @@ internal static class RunRequests
     public static ScheduleState Cancel(ScheduleState state, long tick)
     {
         if (IsLastOpen(state) && state.Last is { IsCancelled: false } last && last.Tick == tick)
-            return state.WithLast(last with { IsCancelled = true }) with { RetryAt = null };
+        {
+            // While a retry waits, a request stands for that retry, and must not become a run of its own.
+            bool isRequested = state is { IsRequested: true, RetryAt: null };
+            return state.WithLast(last with { IsCancelled = true }) with { RetryAt = null, IsRequested = isRequested };
+        }
+
         return WithoutRerun(state, tick);
     }
 

@@ -29,6 +29,9 @@ internal sealed record SchedulePlan(
     /// <inheritdoc cref="ScheduleState.Name"/>
     public string? Name { get; init; }
 
+    /// <inheritdoc cref="ScheduleState.HasFixedName"/>
+    public bool HasFixedName { get; init; }
+
     /// <summary>Whether a failed tick gets no further attempt once the next one is due.</summary>
     public bool RetryUntilNextTick { get; init; }
 

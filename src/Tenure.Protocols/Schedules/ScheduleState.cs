@@ -49,6 +49,10 @@ internal sealed record ScheduleState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRemoved { get; init; }
 
+    /// <summary>Whether the last leader has a fence that could not serve the job under another name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasFixedName { get; init; }
+
     /// <summary>The last replica that has reported another schedule for this name.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public RivalState? Rival { get; init; }

@@ -165,13 +165,13 @@ public sealed class ScheduledJob
     /// keeps its election, its fence and the <see cref="Tick.Id"/> of its ticks.
     /// </summary>
     /// <exception cref="ArgumentException">The text cannot be a name.</exception>
-    /// <exception cref="LeaderElectionException">Another job has or had that name.</exception>
+    /// <exception cref="LeaderElectionException">Another job has or had that name, or the job's fence allows only one.</exception>
     public async Task RenameAsync(string newName, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
         FencingToken.ThrowIfNotName(newName, nameof(newName));
         // An alias cannot be taken back, so none is written for a job that does not exist.
-        await ChangeAsync(state => state, cancellationToken);
+        await ChangeAsync(state => state.HasFixedName ? throw FixedName() : state, cancellationToken);
         using JobHandle job = await JobAlias.OpenAsync(_owner, newName, formerName: Name, cancellationToken);
         await job.ChangeAsync(state => state?.Rename(newName), cancellationToken);
     }
@@ -217,6 +217,11 @@ public sealed class ScheduledJob
 
     private LeaderElectionException NotFound() => new(
         $"Job '{Name}' does not exist: no replica has led it yet, or it was removed. Check the name, and start a replica",
+        isTransient: false);
+
+    private LeaderElectionException FixedName() => new(
+        $"Job '{Name}' cannot be renamed, because its fence would stop it under another name. "
+        + "Only FenceDbContext and WithSqlFence can fence a renamed job",
         isTransient: false);
 
     private LeaderElectionException InUse(string reason) => new(

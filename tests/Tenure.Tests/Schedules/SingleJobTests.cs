@@ -47,6 +47,48 @@ public sealed class SingleJobTests : IAsyncLifetime
         _replicas.Times.ShouldBe(["01 01:00", "01 02:00"]);
     }
 
+    [Fact]
+    public async Task A_job_whose_fence_keeps_one_token_is_not_renamed()
+    {
+        IHost host = await _replicas.StartAsync("@hourly", election: job => job.WithFence(_ => new PlainFence()));
+        ScheduledJob outside = new(host.Services.Election("job"));
+
+        (await Should.ThrowAsync<LeaderElectionException>(outside.RenameAsync("new"))).Message.ShouldContain("its fence");
+
+        await _replicas.StartAsync("@hourly");
+        await host.StopAsync();
+        await _replicas.AdvanceAsync(Hour);
+        await _replicas.Job.RenameAsync("new");
+    }
+
+    [Fact]
+    public async Task A_renamed_job_explains_a_fence_that_keeps_one_token()
+    {
+        await _replicas.StartAsync("@hourly");
+        await _replicas.Job.RenameAsync("new");
+
+        await _replicas.Build("new", "@hourly", configure: null, job => job.WithFence(_ => new PlainFence())).StartAsync();
+
+        await Eventually.IsTrueAsync("the log has the advice", () =>
+            _replicas.Log.Lines.Any(line => line.Trace?.Message.Contains("Keep the job's first name") == true));
+    }
+
+    [Fact]
+    public async Task A_retry_that_is_requested_and_then_cancelled_starts_no_other_run()
+    {
+        _replicas.Work = (_, _, _) => throw new IOException();
+        IHost host = await _replicas.StartAsync("@hourly", job => job.Attempts = 2);
+        await _replicas.AdvanceAsync(Hour);
+        await host.StopAsync();
+
+        await _replicas.Job.RunAgainAsync(_replicas.Started[0]);
+        (await _replicas.Job.CancelRunAsync()).ShouldBeTrue();
+        await _replicas.StartAsync("@hourly");
+        await _replicas.AdvanceAsync(Hour / 2);
+
+        _replicas.Started.Count.ShouldBe(1);
+    }
+
     [Theory]
     [InlineData("job", null)]
     [InlineData("new", "job")]
@@ -121,4 +163,11 @@ public sealed class SingleJobTests : IAsyncLifetime
         _replicas.Clock.Advance(TimeSpan.FromSeconds(31));
         return condition();
     });
+
+    private sealed class PlainFence : IFence
+    {
+        public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken) => throw new IOException();
+    }
 }

@@ -26,6 +26,8 @@ internal sealed class HostedJobRun(
     private async Task LeadFirstElectionAsync(Leadership outer, CancellationToken stopping)
     {
         LeaderElection first = _job.Candidate;
+        if (JobWork.ProblemOfRename(hosted, first.Name) is { } problem)
+            throw new LeaderElectionException($"Job '{hosted.Name}' was renamed, but {problem}", isTransient: false);
         await using Leadership leadership = await first.CampaignAsync(stopping);
         leadership.Token.RegisteredAs = hosted.Name;
 

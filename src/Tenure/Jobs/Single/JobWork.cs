@@ -41,8 +41,18 @@ internal sealed record JobWork : LeaderWork
             new HostedJobRun(HostedElection.Find(services, name)!, work).RunAsync(services, leadership, stopping);
     }
 
-    private static Task CampaignAsync(HostedElection hosted, Func<Task> campaigns, CancellationToken stopping) =>
-        hosted.GetService<SingleJob>().TakePartAsync(campaigns, stopping);
+    /// <summary>Returns why this host's job cannot run in the election of its first name, or null.</summary>
+    public static string? ProblemOfRename(HostedElection hosted, string firstName) => FindSingleTokenFence(hosted) is { } unfit
+        ? $"{unfit.GetType().Name} keeps one token, and would refuse those of '{firstName}'. "
+            + "Keep the job's first name, or use FenceDbContext or WithSqlFence."
+        : null;
+
+    private static Task CampaignAsync(HostedElection hosted, Func<Task> campaigns, CancellationToken stopping)
+    {
+        SingleJob job = hosted.GetService<SingleJob>();
+        if (FindSingleTokenFence(hosted) is not null) job.ForbidRename();
+        return job.TakePartAsync(campaigns, stopping);
+    }
 
     private static string? ProblemOfOptions(HostedElection hosted)
     {
@@ -53,15 +63,10 @@ internal sealed record JobWork : LeaderWork
                 + "from running the job. Give the other work an election of its own.";
         }
 
-        if (options.FormerName is not null
-            && hosted.Fences.FirstOrDefault(fence => fence is not IJobSetFence) is { } unfit)
-        {
-            return $"{unfit.GetType().Name} keeps one token, and would refuse those of '{options.FormerName}'. "
-                + "Keep the job's first name, or use FenceDbContext or WithSqlFence.";
-        }
-
-        return null;
+        return options.FormerName is { } former ? ProblemOfRename(hosted, former) : null;
     }
+
+    private static IFence? FindSingleTokenFence(HostedElection hosted) => hosted.Fences.FirstOrDefault(fence => fence is not IJobSetFence);
 
     private static void AddServices(IServiceCollection services, string name)
     {

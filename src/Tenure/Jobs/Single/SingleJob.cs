@@ -11,11 +11,11 @@ internal sealed class SingleJob : IDisposable
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
     private readonly ILogger _backgroundLog;
-    private readonly SchedulePlan _plan;
     private readonly JobMonitor _monitor;
     private readonly ConflictWatch _conflicts;
     private readonly PauseKeeper _pause = new();
     private readonly bool _runsCommands;
+    private SchedulePlan _plan;
     private LeaderElection? _first;
 
     /// <param name="election">The candidate with the job's name.</param>
@@ -71,6 +71,13 @@ internal sealed class SingleJob : IDisposable
     {
         SchedulePlan plan = PlanIn(_options.FormerName ?? _election.Name);
         return new ScheduledJob(_election, _election.Name, _clock, () => IsEnabled ? plan : null);
+    }
+
+    /// <summary>Makes its leaders store <see cref="ScheduleState.HasFixedName"/>. Call it before the campaigns.</summary>
+    public void ForbidRename()
+    {
+        _plan = _plan with { HasFixedName = true };
+        Runner = CreateRunner();
     }
 
     /// <summary>Runs the campaigns, unless the job is disabled. It ends only with an exception.</summary>
