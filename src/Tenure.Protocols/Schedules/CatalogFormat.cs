@@ -40,7 +40,7 @@ internal static class CatalogFormat
         problem = "has a format that this version does not know, and was not changed; upgrade Tenure";
         if (!content.StartsWith(ThisFormat)) return null;
 
-        problem = "is damaged, and was not changed; delete it, and the replicas write it again";
+        problem = "is damaged, and was not changed; delete it, and a replica writes it again at its next start";
         ReadOnlySpan<byte> body = content[ThisFormat.Length..];
         if (!Utf8.IsValid(body) || !body.EndsWith("\n\n"u8)) return null;
         string[] lines = Encoding.UTF8.GetString(body[..^2]).Split('\n');

@@ -44,8 +44,9 @@ internal abstract class ListPoller<T>(
         {
             while (true)
             {
-                if (await TryReadAsync(over)) await _refreshes.ReceiveAsync(interval, runtime.Time, over);
-                else await backoff.PauseAsync(over);
+                bool hasFailed = !await TryReadAsync(over);
+                await _refreshes.ReceiveAsync(hasFailed ? backoff.NextPause() : interval, runtime.Time, over);
+                if (hasFailed) backoff.Begin();
             }
         }
         catch (OperationCanceledException)

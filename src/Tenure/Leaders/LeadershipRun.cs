@@ -17,6 +17,9 @@ internal sealed class LeadershipRun(
     private readonly long _began = election.Runtime.Time.GetTimestamp();
     private TimeSpan _grace;
 
+    /// <summary>Limits the lines about a failure that many short leaderships share. Without it, each one is logged.</summary>
+    public FailureLog? SharedFailures { get; init; }
+
     string IDrainPolicy.OverdueMessage => $"the work of token {TokenNumber} was cancelled, but is still running";
 
     private long TokenNumber => leadership.Token.Number;
@@ -78,7 +81,7 @@ internal sealed class LeadershipRun(
     {
         bool isUnexplained = StillLeads && refusal.Problem != FenceProblem.LeaseEnded;
         string advice = isUnexplained ? " " + ElectionJournal.RefusalAdvice(_election.Name, refusal.Status) : "";
-        Log(log => log.WorkRefused(
+        Log(log => (isUnexplained ? Limited(log, refusal) : log).WorkRefused(
             _election.Name, refusal.Presented.Number, refusal.Highest?.Number, refusal.Message + advice));
         if (!isUnexplained) return;
         _election.Journal.Refused(refusal.Presented, refusal.Problem, refusal.Status);
@@ -94,8 +97,11 @@ internal sealed class LeadershipRun(
             leadership.Cause = new EndCause("work_failed");
         }
 
-        Log(log => log.WorkThrew(_election.Name, TokenNumber, exception));
+        Log(log => Limited(log, exception).WorkThrew(_election.Name, TokenNumber, exception));
     }
+
+    private ILogger Limited(ILogger log, Exception failure) =>
+        SharedFailures?.For(failure.Message.Replace($"'{_election.Name}'", "", StringComparison.Ordinal)) ?? log;
 
     /// <summary>Writes at once, so that the line is not lost if the process exits next.</summary>
     private void Log(Action<ILogger> write)

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
+using Tenure.Tests.Hosting;
 using Tenure.Tests.Records;
 
 namespace Tenure.Tests.JobSets;
@@ -11,6 +13,7 @@ public sealed class JobSetStoreTests
 {
     private readonly ConcurrentDictionary<string, StandInRecord> _records = [];
     private readonly FakeTimeProvider _clock = new(DateTimeOffset.Parse("2027-01-01T00:10:00Z"));
+    private readonly LineLog _log = new();
     private int _requests;
 
     [Theory]
@@ -54,9 +57,34 @@ public sealed class JobSetStoreTests
         await host.StopAsync();
     }
 
+    [Fact]
+    public async Task A_store_that_loses_all_records_is_logged_and_a_pause_remains()
+    {
+        using IHost host = await StartAsync(["a"], _ => { });
+        JobSet set = host.Get<JobSet>();
+        await set.GetJob("statement", "a").PauseAsync();
+        await PassUntilAsync("the replica knows of the pause", () => set.GetOverview().Single().State!.IsPaused);
+
+        foreach (StandInRecord record in _records.Values) record.Text = null;
+
+        await PassUntilAsync("the job is restored and listed", () =>
+            _records.Values.Any(record => record.Text?.Contains("\"isPaused\":true") == true)
+            && _records.Values.Any(record => record.Text?.Contains("jobs 1\n0\nstatement:a") == true));
+        await Eventually.IsTrueAsync("the loss is logged", () =>
+            _log.Lines.Any(line => line is { Level: LogLevel.Warning } && line.Text.Contains("has lost its record")));
+        await host.StopAsync();
+    }
+
+    private Task PassUntilAsync(string expectation, Func<bool> condition) => Eventually.IsTrueAsync(expectation, () =>
+    {
+        _clock.Advance(TimeSpan.FromMilliseconds(500));
+        return condition();
+    });
+
     private async Task<IHost> StartAsync(string[] tenants, Action<Tick> run)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Logging.AddProvider(_log);
         builder.Services.AddSingleton(ElectionRuntime.Of(_clock)).AddHealthChecks().AddJobs("shop");
         builder.Services.AddJobs("shop")
             .UseRecords((_, name) => _records.GetOrAdd(name, _ => NewRecord()))

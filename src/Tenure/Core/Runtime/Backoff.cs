@@ -23,11 +23,17 @@ internal sealed class Backoff(TimeSpan maxPause, ElectionRuntime runtime)
     /// <summary>Waits for a random time between half of the present interval and all of it.</summary>
     public async Task PauseAsync(CancellationToken cancellationToken)
     {
+        await runtime.DelayAsync(NextPause(), cancellationToken);
+        Begin();
+    }
+
+    /// <summary>Returns the pause for a caller that waits by itself, and then calls <see cref="Begin"/>.</summary>
+    public TimeSpan NextPause()
+    {
         if (runtime.Time.GetElapsedTime(_resumed) > maxPause) Reset();
         TimeSpan pause = _next * (0.5 + (runtime.Random.NextDouble() / 2));
         _next = (_next * 2).AtMost(maxPause);
-        await runtime.DelayAsync(pause, cancellationToken);
-        _resumed = runtime.Time.GetTimestamp();
+        return pause;
     }
 
     /// <summary>Starts to measure how long the next attempt goes well. The time before this call was only waiting.</summary>

@@ -11,7 +11,7 @@ internal sealed class RunScope : IDisposable
         LoggerMessage.DefineScope<string, string, int>("Job '{Job}': tick {Tick}, attempt {Attempt}");
 
     private readonly Activity? _activity;
-    private readonly IDisposable? _logScope;
+    private IDisposable? _logScope;
 
     public RunScope(LeaderElection election, string job, ILogger logger, RunState run, long token)
     {
@@ -23,7 +23,7 @@ internal sealed class RunScope : IDisposable
             .SetTag(TenureDiagnostics.TokenTag, token)
             .SetTag(TenureDiagnostics.TickTag, tick)
             .SetTag(TenureDiagnostics.AttemptTag, run.Attempt);
-        _logScope = BeginLogScope(logger, job, tick, run.Attempt);
+        UseLog(() => _logScope = BeginLogScope(logger, job, tick, run.Attempt));
     }
 
     public void Ended(RunState run, Exception? failure)
@@ -36,7 +36,19 @@ internal sealed class RunScope : IDisposable
 
     public void Dispose()
     {
-        _logScope?.Dispose();
+        UseLog(() => _logScope?.Dispose());
         _activity?.Dispose();
+    }
+
+    private static void UseLog(Action use)
+    {
+        try
+        {
+            use();
+        }
+        catch (Exception)
+        {
+            // The tick is stored as started, so a log provider that fails would lose it.
+        }
     }
 }

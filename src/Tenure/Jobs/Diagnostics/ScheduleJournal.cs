@@ -89,9 +89,10 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
     /// <summary>Call it before <see cref="Observed"/>.</summary>
     public void RecordLost(ScheduleState remembered)
     {
-        if (_last is not null)
-            _log.JobRecordLost(_job, remembered.IsPaused ? "remains paused" : "counts its ticks from now");
+        if (_last is not null) _log.JobRecordLost(_job, OutlookAfterLoss(remembered));
     }
+
+    public static string OutlookAfterLoss(ScheduleState remembered) => remembered.IsPaused ? "remains paused" : "counts its ticks from now";
 
     /// <summary>Reports work that was given up, for as long as it runs.</summary>
     public async Task ReportHungAsync(RunState run, Task work, ElectionHealth health)

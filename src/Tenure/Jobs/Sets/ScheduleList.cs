@@ -37,6 +37,9 @@ internal sealed class ScheduleList(
 
     private ElectionContext Context => dispatcher.Set.Context;
 
+    /// <summary>Each source has its own, so that a read of another one does not count as its recovery.</summary>
+    private FailureLog Failures => field ??= new(template.Name, Context.Log, Context.Runtime.Time);
+
     /// <summary>Returns after a read that begins after the call, with its failure or null.</summary>
     public Task<Exception?> ReadNowAsync()
     {
@@ -59,7 +62,7 @@ internal sealed class ScheduleList(
 
     protected override void OnRead(NamedSchedule[] items)
     {
-        Context.Failures.Recovered(nameof(JobSetLogMessages.SourceFailed));
+        Failures.Recovered();
         Dictionary<string, ScheduleKey?> listed = new(items.Length);
         int ignored = 0;
         foreach (NamedSchedule? item in items)
@@ -87,7 +90,7 @@ internal sealed class ScheduleList(
 
     protected override void OnFailed(Exception exception)
     {
-        Context.Failures.For($"{template.Name}: {exception.Message}").SourceFailed(Context.Name, template.Name, exception);
+        Failures.For($"{template.Name}: {exception.Message}").SourceFailed(Context.Name, template.Name, exception);
         _problem = $"failed with {exception.GetType().Name}";
         _read!.SetResult(exception);
     }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
@@ -22,6 +23,13 @@ internal sealed class JobSetJournal(LeaderElection set)
         return hasCampaigned
             ? new(ElectionProblem.ServiceUnreachable, reason)
             : new(JobSetMonitor.Unreadable, $"the job's record cannot be used: {reason}");
+    }
+
+    /// <summary>A store usually loses all records at once, so that is logged for one job of each outlook.</summary>
+    public void RecordLost(string job, ScheduleState remembered)
+    {
+        string outlook = ScheduleJournal.OutlookAfterLoss(remembered);
+        Failures.For(outlook).JobRecordLost(job, outlook);
     }
 
     public void CatalogFailed(LeaderElectionException exception)

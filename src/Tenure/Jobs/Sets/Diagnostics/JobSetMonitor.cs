@@ -23,6 +23,8 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
 
     public IEnumerable<string> ProblemKinds => [.. JobReport.ProblemKinds, Invalid, SourceFailing, CatalogFailing];
 
+    private long Grace => (long)ScheduleRunner.GraceOf(dispatcher.Set.Options).TotalMilliseconds;
+
     /// <summary>The jobs of a source have no gauges, because each would be a time series.</summary>
     public IEnumerable<JobReport> Reports() =>
         dispatcher.GetJobs().Where(job => job.Definition is { ScheduleName: null, Plan: not null }).Select(Report);
@@ -47,7 +49,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
         List<string> details = [];
         if (unread > 0) details.Add($"{unread} have not been read yet");
         if (dispatcher.Waiting is not null) details.Add($"further jobs wait, because of {nameof(JobSetOptions.MaxConcurrentRuns)}");
-        return new WorkloadStatus([.. ofJobs, .. ofSources])
+        return new WorkloadStatus([.. ProblemsOfSet(), .. ofJobs, .. ofSources])
         {
             Role = $"runs {running} of {jobs.Length} jobs",
             Details = details,
@@ -65,6 +67,20 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
         return string.Join("; ", problems.Length > MaxNamed ? first.Append($"likewise {problems.Length - MaxNamed} more") : first);
     }
 
+    /// <summary>A set that does not run reads no record, so none of its jobs would ever show as overdue.</summary>
+    private IEnumerable<ElectionProblem> ProblemsOfSet()
+    {
+        if (dispatcher.StoppedSince is { } since && dispatcher.Now - since > Grace)
+            yield return new(ElectionProblem.WorkFailing, "the set has not started on this replica, or has stopped");
+    }
+
+    /// <summary>The record does not show how long a request has waited.</summary>
+    private bool HasLateRequest(SetJob job)
+    {
+        bool waits = job.State is { Last: not { Status: RunStatus.Running } } and ({ IsRequested: true } or { Reruns: not null });
+        return waits && job.Visit?.Candidate is null && job.AsOf - job.DueAt > Grace && dispatcher.Waiting is not null;
+    }
+
     private IEnumerable<ElectionProblem> ProblemsOf(SetJob job)
     {
         JobDefinition definition = job.Definition;
@@ -72,6 +88,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
         if (definition.Plan is null) return [];
 
         IEnumerable<ElectionProblem> problems = Report(job).Problems();
+        if (HasLateRequest(job)) problems = problems.Append(new(JobReport.Overdue, "a requested run waits for a free slot"));
         if (job.Failure is { } failure) problems = problems.Prepend(failure);
         if (job.Visit?.Candidate is { } candidate) problems = problems.Concat(candidate.Health.OwnProblems);
         return problems.DistinctBy(problem => problem.Kind);
@@ -80,8 +97,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
     private JobReport Report(SetJob job)
     {
         long now = dispatcher.Now;
-        long grace = (long)ScheduleRunner.GraceOf(dispatcher.Set.Options).TotalMilliseconds;
         bool isCurrent = job.Visit?.Candidate?.Health.Leadership is not null;
-        return new JobReport(job.Name, job.State, isCurrent ? now : job.AsOf, Error: null, now, grace) { Plan = job.Rules?.Plan };
+        return new JobReport(job.Name, job.State, isCurrent ? now : job.AsOf, Error: null, now, Grace) { Plan = job.Rules?.Plan };
     }
 }

@@ -33,6 +33,7 @@ internal sealed class JobDispatcher
     private readonly OrderedDictionary<string, SetJob> _failed = [];
     private readonly Agenda<SetJob> _agenda;
     private int _reads;
+    private long? _stoppedSince;
 
     /// <param name="set">The candidate with the set's name. It never campaigns.</param>
     /// <param name="options">Valid options.</param>
@@ -42,6 +43,7 @@ internal sealed class JobDispatcher
     {
         Set = set;
         Clock = clock;
+        _stoppedSince = Now;
         Journal = new JobSetJournal(set);
         Catalog = new CatalogChannel(set, Journal);
         _agenda = new Agenda<SetJob>(options.MaxConcurrentRuns, (ulong)set.Runtime.Random.NextInt64());
@@ -59,6 +61,15 @@ internal sealed class JobDispatcher
     public Action? SourcesChanged { get; set; }
 
     public long Now => Timetable.Now(Clock);
+
+    /// <summary>Since when it has not started yet, or has ended; null while it runs.</summary>
+    public long? StoppedSince
+    {
+        get
+        {
+            lock (_gate) return _stoppedSince;
+        }
+    }
 
     /// <summary>A job that should have started, and waits for a slot.</summary>
     public SetJob? Waiting
@@ -127,6 +138,7 @@ internal sealed class JobDispatcher
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using Activity untraced = Untraced.Start();
         CancellationToken token = over.Token;
+        lock (_gate) _stoppedSince = null;
         Task[] loops = [Catalog.WatchAsync(OnAnnounced, token), Catalog.WriteAsync(token), DispatchAsync(token), SweepAsync(token)];
         Task first = await Task.WhenAny(loops);
         await Runtime.CancelAsync(over);
@@ -135,6 +147,8 @@ internal sealed class JobDispatcher
         Task[] visits;
         lock (_gate) visits = [.. _visits.Values];
         await Task.WhenAll(visits);
+        long ended = Now;
+        lock (_gate) _stoppedSince = ended;
         if (!stopping.IsCancellationRequested) await first;
     });
 
@@ -261,15 +275,21 @@ internal sealed class JobDispatcher
             lock (_gate)
             {
                 Retry(RetriesPerInterval);
+                ReadLate(overdue);
                 if (sinceRead < MinSweepInterval || sinceRead * _jobs.Count < Set.Options.LeaseDuration) continue;
                 sinceRead = TimeSpan.Zero;
                 if (_unswept.Count == 0) Array.ForEach(GetJobs(), _unswept.Enqueue);
                 if (_unswept.TryDequeue(out SetJob? next) && !next.IsDropped) RequestRead(next);
-
-                // Only a read shows whether another replica has had a slot for it.
-                if (_agenda.FindWaiting(overdue) is { } late) RequestRead(late);
             }
         }
+    }
+
+    /// <summary>Only a read shows whether another replica has had a slot for a job. The late ones are read in turn.</summary>
+    private void ReadLate(long overdue)
+    {
+        if (_agenda.FindWaiting(overdue) is null) return;
+        IEnumerable<SetJob> late = _jobs.Values.Where(job => job is { Visit: null, Failure: null } && job.DueAt <= overdue);
+        if (late.MinBy(job => job.AsOf) is { } next) RequestRead(next);
     }
 
     private void Retry(int count)

@@ -122,13 +122,19 @@ internal sealed class JobRecord(JobDispatcher dispatcher, SetJob job, JobDefinit
     private ScheduleState? Correct(Versioned<ScheduleState?> seen, bool isStandby)
     {
         _version = seen.Version;
-        if (seen.State is not { } state) return job.Rules is null ? null : JobScheduler.Initial(job.Rules.Plan, job.State, dispatcher.Now);
+        if (seen.State is not { } state) return job.Rules is null ? null : Create(job.Rules.Plan);
         if (state.AliasOf is not null) throw new LeaderElectionException("the job has just been renamed", isTransient: true);
 
         string? unclaimed = state.Token == 0 ? seen.Version : null;
         if (job.Unclaimed.Version != unclaimed) job.Unclaimed = (unclaimed, Set.Runtime.Time.GetTimestamp());
         Observe(state);
         return job.Rules?.Correct(state, isStandby, dispatcher.Now);
+    }
+
+    private ScheduleState Create(SchedulePlan plan)
+    {
+        if (job.State is { } lost) dispatcher.Journal.RecordLost(job.Name, lost);
+        return JobScheduler.Initial(plan, job.State, dispatcher.Now);
     }
 
     private async Task AnnounceAsync(string set, CancellationToken cancellationToken)

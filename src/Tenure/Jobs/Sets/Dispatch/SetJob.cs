@@ -36,6 +36,9 @@ internal sealed class SetJob(JobDefinition definition)
     /// <summary>The job's place in the agenda. It keeps it while it waits for a slot, however often it is read.</summary>
     public long? WakeAt { get; set; }
 
+    /// <summary>When the job should start, by its place in the agenda.</summary>
+    public long? DueAt => WakeAt + OnDemandRules.LeadTime;
+
     /// <summary>Why the last visit has failed.</summary>
     public ElectionProblem? Failure { get; set; }
 

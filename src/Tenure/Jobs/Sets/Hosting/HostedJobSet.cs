@@ -45,11 +45,13 @@ internal sealed class HostedJobSet
 
     public JobSetMonitor Monitor { get; }
 
+    private ElectionContext Context => _hosted.Election.Context;
+
     public async Task RunAsync(CancellationToken stopping)
     {
-        _hosted.Logger.JobSetStarted(
+        Context.Log.JobSetStarted(
             _hosted.Name, _hosted.Election.Options.CandidateId, Dispatcher.GetJobs().Length, _sources.Count, _options.MaxConcurrentRuns);
-        foreach (string job in _disabled) _hosted.Logger.SetJobDisabled(_hosted.Name, job);
+        foreach (string job in _disabled) Context.Log.SetJobDisabled(_hosted.Name, job);
         foreach (ScheduleList source in _sources) source.Start(stopping);
         await using CancellationTokenRegistration stopped = stopping.Register(() => _stopped.TrySetResult());
         await Dispatcher.RunAsync(stopping);
@@ -116,7 +118,7 @@ internal sealed class HostedJobSet
             {
                 Drains = true,
             };
-            await new LeadershipRun(_hosted, election, leadership, [ticks], stopping).RunAsync();
+            await new LeadershipRun(_hosted, election, leadership, [ticks], stopping) { SharedFailures = Context.Failures }.RunAsync();
         });
 
     private async Task<IEnumerable<NamedSchedule>> ReadAsync(JobRegistration job, CancellationToken cancellationToken)
