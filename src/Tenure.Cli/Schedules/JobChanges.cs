@@ -11,7 +11,7 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
 {
     public static readonly Option<bool> Remove = new("--remove")
     {
-        Description = "Remove a job that no replica has any more from all lists, and clear its history.",
+        Description = "Remove a job that no replica has any more from all lists.",
     };
 
     private static readonly Option<bool> RunNow = new("--run-now")

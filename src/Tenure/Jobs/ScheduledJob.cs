@@ -177,8 +177,8 @@ public sealed class ScheduledJob
     }
 
     /// <summary>
-    /// Removes a job whose code is gone from all lists, and clears its history. A replica that still has the job adds
-    /// it again, and no tick starts twice.
+    /// Removes a job whose code is gone from all lists. A replica that still has the job adds it again, and no tick
+    /// starts twice. The history is cleared too; for a job of a set, only if it is overdue.
     /// </summary>
     /// <exception cref="LeaderElectionException">This host has the job, or a replica leads it.</exception>
     public async Task RemoveAsync(CancellationToken cancellationToken = default)
@@ -189,10 +189,13 @@ public sealed class ScheduledJob
         if (job.State is null) throw NotFound();
         if (await job.GetLivingLeaderAsync(cancellationToken) is { } leader) throw InUse($"'{leader.CandidateId}' leads it");
 
+        // An idle job of a set has no leader, so only a tick that nobody has run shows that no replica has it.
+        bool isProvenUnused = job.State.Set is null || JobCondition.Of(job.State, JobCondition.MinGrace).IsOverdue(Now);
+
         // In this order, a replica that sees the mark and adds the job again has the last word in the catalog.
         await job.UseCatalogAsync(catalog => catalog.RemoveAsync([job.Name], cancellationToken));
         await job.ChangeAsync(state => state?.Remove(), cancellationToken);
-        await new JobHistory(job.Election).ClearAsync(cancellationToken);
+        if (isProvenUnused) await new JobHistory(job.Election).ClearAsync(cancellationToken);
     }
 
     private Task<JobHandle> ReadAsync(CancellationToken cancellationToken) =>
