@@ -111,6 +111,9 @@ public sealed partial class Leadership : IAsyncDisposable
     /// </summary>
     internal Action? LostRead { get; set; }
 
+    /// <summary>Since when no user's code has run, if the holder knows. A late resignation then proves no overlap.</summary>
+    internal MonotonicTime? IdleSince { get; set; }
+
     /// <summary>Set it before the leadership ends.</summary>
     internal EndCause? Cause { get; set; }
 

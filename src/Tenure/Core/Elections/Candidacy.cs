@@ -124,7 +124,8 @@ internal sealed class Candidacy : ILeadershipOwner
         using Activity? activity = _journal.Begin("tenure.release")?.SetTag(TenureDiagnostics.TokenTag, leadership.Token.Number);
         Step(_holder.Resign);
         bool isDrained = await IsDrainedAsync(leadership);
-        if (!isDrained || leadership.LossReason.IsTakenAway() || _clock.Now > _deadline + _options.Terms.Margin)
+        MonotonicTime workEnded = leadership.IdleSince ?? _clock.Now;
+        if (!isDrained || leadership.LossReason.IsTakenAway() || workEnded > _deadline + _options.Terms.Margin)
             _journal.Overlapped(leadership.Token.Number, leadership.LossReason);
         _journal.Writes.LogCounts();
         if (!isDrained) return;

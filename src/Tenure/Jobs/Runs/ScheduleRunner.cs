@@ -92,13 +92,16 @@ internal sealed class ScheduleRunner
         };
         Versioned<ScheduleState?>? seen = null;
         Exception? refusal = null;
+        MarkIdle(leadership);
         while (true)
         {
             (ScheduleStep step, seen) = await SettleAsync(scheduler, seen, leadership, stop.Token);
             switch (step)
             {
                 case ScheduleStep.Run:
+                    leadership.IdleSince = null;
                     (TickResult result, seen) = await RunTickAsync(scheduler, seen!, leadership, work, stop.Token);
+                    if (result.Hung is null) MarkIdle(leadership);
                     // The host explains a refused token, and resigns. The result is stored first.
                     if (result.Outcome is WorkOutcome.Refused) refusal = result.Outcome.Thrown;
                     // Only under a new token do the fences refuse the writes of work that still runs.
@@ -176,6 +179,12 @@ internal sealed class ScheduleRunner
         {
             return (new ScheduleStep.Stop(), null);
         }
+    }
+
+    /// <summary>Only in a set is the job certain to be its leadership's only work.</summary>
+    private void MarkIdle(Leadership leadership)
+    {
+        if (_plan.Set is not null) leadership.IdleSince = _election.Runtime.Clock.Now;
     }
 
     private void Observe(ScheduleState? state, Leadership leadership)
