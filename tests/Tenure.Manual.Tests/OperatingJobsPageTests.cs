@@ -30,8 +30,8 @@ public sealed class OperatingJobsPageTests
         JobSet shop = app.Services.GetRequiredService<JobSet>();
         foreach (JobStatus status in await shop.ListJobsAsync())
         {
-            if (status.Runs is [{ Result: RunResult.Failed } last, ..])
-                await shop.GetJob(status.Name).RunAgainAsync(last.Tick);
+            if (status.FailedTicks is [var newest, ..])
+                await shop.GetJob(status.Name).RunAgainAsync(newest);
         }
 
         await app.Services.AdvanceJobsAsync(TimeSpan.Zero, clock.Advance);

@@ -12,6 +12,7 @@ internal static class OperatorActions
             "run" => job.RunNowAsync(timeout),
             "run-again" => job.RunAgainAsync(request.ParseTick(), timeout),
             "cancel" => CancelAsync(job, timeout),
+            "dismiss" => job.DismissFailuresAsync(timeout),
             "pause" => job.PauseAsync(timeout),
             "resume" => job.ResumeAsync(timeout),
             "reset" => job.ResetAsync(timeout),

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
 
 namespace Tenure.Cli.Schedules;
@@ -31,6 +32,11 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
         Description = "Cancel the present run, or else the retry that waits. Its tick gets no further attempt.",
     };
 
+    private static readonly Option<bool> Dismiss = new("--dismiss")
+    {
+        Description = "Stop reporting the ticks that have failed so far. They stay undone.",
+    };
+
     private static readonly Option<bool> Pause = new("--pause")
     {
         Description = "Suspend the planned ticks on all replicas. A run in progress continues.",
@@ -53,13 +59,14 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
         CustomParser = result => CommonOptions.Name(result, "--rename: the name"),
     };
 
-    public static IEnumerable<Option> Flags => [RunNow, RunAgain, Cancel, Pause, Resume, Reset, Rename, Remove];
+    public static IEnumerable<Option> Flags => [RunNow, RunAgain, Cancel, Dismiss, Pause, Resume, Reset, Rename, Remove];
 
     /// <summary>Returns null if the command line asks for no change.</summary>
     public async Task<string?> ApplyAsync(ParseResult parsed)
     {
         if (parsed.GetValue(RunNow)) return await RunNowAsync();
         if (parsed.GetValue(Cancel)) return await CancelAsync();
+        if (parsed.GetValue(Dismiss)) return await DismissAsync();
         if (parsed.GetValue(Pause)) return await PauseAsync();
         if (parsed.GetValue(Resume)) return await ResumeAsync();
         if (parsed.GetValue(Reset)) return await ResetAsync();
@@ -91,7 +98,7 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
     {
         { IsRunning: true } => "when the present run has ended",
         { Leader: { } leader } => $"now on '{leader.CandidateId}'",
-        { Set: { } set } => $"when a replica of the set '{set}' is free",
+        { Set: { } set } => $"when a replica of the set '{set}' has the job and is free",
         _ => "when a replica leads it; nobody does now",
     };
 
@@ -114,6 +121,12 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
         return before.IsRunning
             ? $"is asked to cancel its run on '{before.Leader!.CandidateId}'; that tick gets no further attempt"
             : "will not start the attempt that was waiting";
+    }
+
+    private async Task<string> DismissAsync()
+    {
+        await job.DismissFailuresAsync(cancellationToken);
+        return $"no longer reports its {Figures.Count(before.Status.FailedTicks.Count, "failed tick")}";
     }
 
     private async Task<string> PauseAsync()

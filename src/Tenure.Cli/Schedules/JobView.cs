@@ -34,6 +34,8 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     {
         List<string> lines = [.. TextTable.Of([.. Facts()])];
         if (Status.NextTick is not null) lines.AddRange(["", .. TextTable.Of(TickRows())]);
+        if (Status.FailedTicks.Count > 0)
+            lines.AddRange(["", "FAILED TICKS, for --run-again or --dismiss", .. Status.FailedTicks.Select(Tick.Format)]);
         if (Status.Skips.Count > 0)
             lines.AddRange(["", .. TextTable.Of([["LAST SKIPS", "UNTIL", "TICKS", "REASON"], .. Status.Skips.Select(SkipRow)])]);
         string[] head = ["LAST RUNS", "ATTEMPT", "STARTED", "DURATION", "CANDIDATE", "RESULT"];
@@ -77,6 +79,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         values["skippedByReason"] = new JsonObject(
             Status.SkippedByReason.Select(count => KeyValuePair.Create(NameOf(count.Key), (JsonNode?)count.Value)));
         values["skips"] = new JsonArray([.. Status.Skips.Select(Values)]);
+        values["failedTicks"] = new JsonArray([.. Status.FailedTicks.Select(Tick.Format)]);
         values["pendingReruns"] = new JsonArray([.. Status.PendingReruns.Select(Tick.Format)]);
         values["nextAttempt"] = Format(Status.NextAttempt);
         values["nextTicks"] = new JsonArray([.. NextTicks().Select(Tick.Format)]);
@@ -123,6 +126,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     {
         if (IsOverdue) yield return "overdue";
         if (Condition.IsFailing) yield return "failing";
+        else if (Status.FailedTicks.Count > 0) yield return "failed-ticks";
         if (Rival is not null) yield return "conflict";
         if (Condition.IsInFuture(Now.ToUnixTimeMilliseconds())) yield return "clock";
     }

@@ -3,7 +3,7 @@ namespace Tenure.Dashboard;
 /// <summary>One page of the list of jobs.</summary>
 /// <param name="Total">How many jobs there are in all.</param>
 /// <param name="Found">How many of them match the search and the filter.</param>
-/// <param name="Problems">How many of all jobs have a problem.</param>
+/// <param name="Problems">How many of all jobs have a problem, or failed ticks.</param>
 /// <param name="Running">How many of all jobs run.</param>
 /// <param name="Paused">How many of all jobs are paused.</param>
 internal sealed record JobPage(int Total, int Found, int Problems, int Running, int Paused)
@@ -26,6 +26,7 @@ internal sealed record JobPage(int Total, int Found, int Problems, int Running, 
         IEnumerable<TJob> shown = found
             .OrderBy(job => job.Problem != JobProblem.Failing)
             .ThenBy(job => job.Problem is null)
+            .ThenBy(job => job.Summary.FailedTicks == 0)
             // Thousands of tenants, named JOB:TENANT, must not push the other jobs to the last page.
             .ThenBy(job => job.Summary.Name.Contains(':', StringComparison.Ordinal))
             .ThenBy(job => job.Summary.Name, StringComparer.Ordinal)

@@ -29,6 +29,9 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
     /// <summary>The next attempt or tick; null while the job is paused.</summary>
     public DateTimeOffset? Next { get; init; }
 
+    /// <summary>The ticks that wait for an operator, the newest first.</summary>
+    public IReadOnlyList<DateTimeOffset> FailedTicks { get; init; } = [];
+
     public RunRow? Last { get; init; }
 
     /// <summary>The runs of the record, the newest first.</summary>
@@ -52,6 +55,7 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
             IsRequested = state.IsRequested || state.Reruns is { Count: > 0 },
             IsRetrying = state.RetryAt is not null,
             Next = next is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(next.Value),
+            FailedTicks = [.. (state.FailedTicks ?? []).Select(DateTimeOffset.FromUnixTimeMilliseconds)],
             Last = runs.FirstOrDefault(),
             Timeline = [.. runs.Select(run => new TimelineBar(run.Started, run.Milliseconds, run.Result))],
         };

@@ -5,7 +5,7 @@ namespace Tenure.Dashboard;
 /// <summary>The little of a job's record that is needed to search, filter and sort thousands of jobs.</summary>
 /// <remarks>The id is a name of the job that an operator's rename does not change, so links use it.</remarks>
 internal sealed record JobSummary(
-    string Name, string Id, bool IsRunning, bool IsPaused, JobCondition Condition, long? RivalAt)
+    string Name, string Id, bool IsRunning, bool IsPaused, JobCondition Condition, long? RivalAt, int FailedTicks)
 {
     public static JobSummary Of(string id, ScheduleState? state, long grace) => new(
         state?.Name ?? id,
@@ -13,7 +13,8 @@ internal sealed record JobSummary(
         state?.Last?.Status == RunStatus.Running,
         state?.IsPaused == true,
         state is null ? default : JobCondition.Of(state, grace),
-        state?.Rival is { IsLasting: true } rival ? rival.At : null);
+        state?.Rival is { IsLasting: true } rival ? rival.At : null,
+        state?.FailedTicks?.Count ?? 0);
 
     public bool HasName(string name) => Name == name || Id == name;
 
@@ -32,7 +33,7 @@ internal abstract record JobListItem(JobSummary Summary, JobProblem? Problem)
 {
     public bool Passes(JobFilter filter) => filter switch
     {
-        JobFilter.Problems => Problem is not null,
+        JobFilter.Problems => Problem is not null || Summary.FailedTicks > 0,
         JobFilter.Running => Summary.IsRunning,
         JobFilter.Paused => Summary.IsPaused,
         _ => true,

@@ -43,7 +43,8 @@ internal readonly record struct JobCondition(long? Due, long Cursor, bool IsFail
     private static bool HasFailed(ScheduleState state, long grace)
     {
         RunState? running = state.Last is { Status: RunStatus.Running, IsRerun: false } last ? last : null;
-        RunState[] failures = [.. state.Runs.Where(Counts).TakeWhile(run => run.Status != RunStatus.Succeeded)];
+        IEnumerable<RunState> undismissed = state.Runs.TakeWhile(run => !run.IsDismissed);
+        RunState[] failures = [.. undismissed.Where(Counts).TakeWhile(run => run.Status != RunStatus.Succeeded)];
         if (failures is not [var failed, ..]) return false;
 
         // For a frequent job, the next tick is as good as another attempt.

@@ -38,6 +38,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             NextDelay = next is null ? 0 : plan.JitterOf(next.Value),
         };
         if (remembered is null) return state;
+        state = state with { FailedTicks = remembered.FailedTicks };
 
         // Another replica may have started the remembered ticks, retries and requests, so none of them starts here.
         SkipReason reason = remembered.IsPaused ? SkipReason.Paused : SkipReason.RecordLost;
@@ -132,7 +133,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (ended.Status == RunStatus.Succeeded && !state.IsBackfill(ended))
             state = state with { SucceededAt = ended.Ended };
         state = state.WithLast(ended);
-        if (RetryAt(state, ended) is not { } retryAt) return state;
+        if (RetryAt(state, ended) is not { } retryAt) return FailedTicks.Settle(state, ended);
         if (!ended.IsRerun) return state with { RetryAt = retryAt };
 
         RerunState retry = new(ended.Tick, ended.Attempt + 1, ended.StopsAfter, ended.Ended ?? ended.Started, retryAt);
@@ -174,7 +175,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep Retry(ScheduleState state, RunState last, long retryAt, long now)
     {
         if (state.IsRetryPaused) return Idle(state, now);
-        if (!state.IsRequested && IsSuperseded(state, last, now)) return Write(state with { RetryAt = null }, now);
+        if (!state.IsRequested && IsSuperseded(state, last, now))
+            return Write(FailedTicks.Settle(state, last) with { RetryAt = null }, now);
 
         // A clock that is behind the one of the last attempt must not lengthen the delay.
         bool isClockBehind = now < (last.Ended ?? last.Started);

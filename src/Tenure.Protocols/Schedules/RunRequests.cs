@@ -11,7 +11,7 @@ internal static class RunRequests
     /// <param name="isKnown">Whether the schedule or the longer history has this tick.</param>
     public static string? RerunProblem(ScheduleState state, long tick, bool isKnown)
     {
-        bool isRecorded = state.Runs.Any(run => run.Tick == tick)
+        bool isRecorded = state.Runs.Any(run => run.Tick == tick) || state.FailedTicks?.Contains(tick) == true
             || state.SkippedRanges?.Any(range => range.First == tick || range.Last == tick) == true;
         if (!isKnown && !isRecorded) return "it is not a tick of this job; give the planned instant, not the start";
         if (tick > state.Cursor) return "it has not been started or skipped yet";

@@ -86,6 +86,7 @@ internal static class ScheduleFormat
             || state.Last is { Status: RunStatus.Failed or RunStatus.Interrupted, IsRerun: false })
         && state.NextDelay is >= 0 and <= TimeSpan.MillisecondsPerDay && HasValidSkips(state)
         && IsList(state.Reruns, RunRequests.MaxReruns + 1, IsValid) && (state.Backlog is null || IsValid(state.Backlog))
+        && IsList(state.FailedTicks, FailedTicks.MaxCount, tick => IsInstant(tick))
         && IsName(state.Set) && IsName(state.Name) && (state.Rival is null || IsValid(state.Rival));
 
     private static bool HasValidSkips(ScheduleState state) =>

@@ -77,6 +77,10 @@ internal sealed record ScheduleState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<RerunState>? Reruns { get; init; }
 
+    /// <summary>See <see cref="Schedules.FailedTicks"/>. The newest is first.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<long>? FailedTicks { get; init; }
+
     [JsonIgnore]
     public RunState? Last => Runs.Count > 0 ? Runs[0] : null;
 
@@ -160,6 +164,10 @@ internal sealed record RunState(
     /// <summary>Whether a planned stop interrupts this run, so that it uses no attempt.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStopped { get; init; }
+
+    /// <summary>Whether an operator has dismissed the failures up to this run.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDismissed { get; init; }
 
     /// <summary>How many earlier starts of this tick have used no attempt.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -49,6 +49,12 @@ public sealed class JobStatus
     /// <summary>The last ten ranges of skipped ticks, the newest first.</summary>
     public IReadOnlyList<JobSkip> Skips => [.. (State.SkippedRanges ?? []).Select(range => new JobSkip(range))];
 
+    /// <summary>
+    /// The last 100 ticks whose attempts have all failed, the newest first. A tick stays here until it succeeds after
+    /// <c>RunAgainAsync</c>, or until <see cref="ScheduledJob.DismissFailuresAsync"/>.
+    /// </summary>
+    public IReadOnlyList<DateTimeOffset> FailedTicks => [.. (State.FailedTicks ?? []).Select(DateTimeOffset.FromUnixTimeMilliseconds)];
+
     /// <summary>The past ticks that wait to be run again.</summary>
     public IReadOnlyList<DateTimeOffset> PendingReruns =>
         [.. (State.Reruns ?? []).Select(rerun => DateTimeOffset.FromUnixTimeMilliseconds(rerun.Tick))];

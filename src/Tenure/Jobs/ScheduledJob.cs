@@ -148,6 +148,11 @@ public sealed class ScheduledJob
         }
     }
 
+    /// <summary>
+    /// Empties <see cref="JobStatus.FailedTicks"/>, and ends the health check's report of the failures so far. The history stays.
+    /// </summary>
+    public Task DismissFailuresAsync(CancellationToken cancellationToken = default) => ChangeAsync(FailedTicks.Dismiss, cancellationToken);
+
     /// <summary>Suspends the planned ticks on all replicas, also over restarts. A run in progress goes on.</summary>
     public Task PauseAsync(CancellationToken cancellationToken = default) => ChangeAsync(state => state.Pause(), cancellationToken);
 

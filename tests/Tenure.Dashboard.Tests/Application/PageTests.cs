@@ -33,13 +33,16 @@ public sealed class PageTests(Browser browser)
         await open.PollAsync("#job-rows button", "Run again");
         await open.Page.GetByRole(AriaRole.Link, new() { Name = Hostile }).PressAsync("Enter");
         await open.PollAsync("#run-rows td.bad", Markup);
+        await a.Jobs.GetJob(Hostile).RunNowAsync();
+        await open.PollAsync("#job-facts", "1 failed tick");
+        await open.PollAsync("#summary", "1 job needs attention");
         await ShouldBeAccessibleAsync(open);
-        await open.Page.Locator("#run-rows button").PressAsync("Enter");
+        await open.Page.Locator("#failure-rows button").PressAsync("Enter");
         await open.Page.Keyboard.PressAsync("Tab");
         await open.Page.Keyboard.PressAsync("Enter");
         await open.PollAsync("#run-rows tr", "run againsucceeded");
         await open.PollAsync("#summary", "No problems");
-        ticks.ShouldBe([night, night]);
+        ticks.Select(tick => tick == night).ShouldBe([true, false, true]);
 
         await ActAsync(open, "Rename", "invoices");
         await open.PollAsync("#job-name", "invoices");
@@ -75,7 +78,8 @@ public sealed class PageTests(Browser browser)
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
 
         await open.PollAsync("#job-rows tr:first-child", "statement:t9000");
-        await open.ShowsAsync("#job-rows tr:nth-child(2)", "statement:t5000cannot run");
+        await open.ShowsAsync("#job-rows tr:nth-child(2)", "statement:t5000Expression: '<b>'");
+        await open.ShowsAsync("#job-rows tr:nth-child(2)", "cannot run");
         await open.Page.ClickAsync("#next-jobs");
         await open.ShowsAsync("#job-range", "51 to 100 of 10,000");
         await open.ShowsAsync("#job-rows tr:first-child", "statement:t0048");
@@ -84,6 +88,8 @@ public sealed class PageTests(Browser browser)
         await open.Page.GetByLabel("Search").FillAsync("T900");
         await open.Page.ClickAsync("#job-rows tr:only-child a");
         await open.ShowsAsync("#no-messages", "set KeepErrorMessages");
+        await ActAsync(open, "Dismiss failures");
+        await open.PollAsync("#summary", "1 job needs attention");
 
         int before = store.Reads;
         Stopwatch time = Stopwatch.StartNew();

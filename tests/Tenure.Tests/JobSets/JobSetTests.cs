@@ -36,7 +36,7 @@ public sealed class JobSetTests
 
         replicas.Clock.Advance(Hour);
         await replicas.StartsAsync(12);
-        foreach (IHost host in hosts) await ReportsAsync(host, "runs 4 of 36 jobs; further jobs wait");
+        foreach (IHost host in hosts) await ReportsAsync(host, "36 jobs, 4 running here; further jobs wait");
         replicas.Started.CountBy(run => run.Replica).Select(count => count.Value).ShouldBe([4, 4, 4]);
         finish.SetResult();
         await replicas.AdvanceAsync(TimeSpan.Zero);

@@ -39,7 +39,7 @@ public sealed class ScheduleSourceTests
         _schedules = [new("a", "@daily"), new("b", "@daily")];
         await replicas.Jobs.RefreshAsync();
 
-        (await ReportsAsync(other, "of 2 jobs")).Status.ShouldBe(HealthStatus.Healthy);
+        (await ReportsAsync(other, ": 2 jobs")).Status.ShouldBe(HealthStatus.Healthy);
     }
 
     [Fact]

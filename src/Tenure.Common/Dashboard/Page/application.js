@@ -36,7 +36,7 @@ function applicationCondition() {
   const { jobs, groups, problems } = state;
   if (problems.some(problem => problem.kind === "service_unreachable")) return ["The store cannot be reached", "bad"];
   // A row can be newer than the counts.
-  const count = Math.max(jobs.problems, jobs.rows.filter(job => job.problem).length);
+  const count = Math.max(jobs.problems, jobs.rows.filter(job => job.problem || job.failedTicks.length > 0).length);
   if (count > 0) return [`${counted(count, "job")} ${count === 1 ? "needs" : "need"} attention`, "bad"];
   if (problems.length > 0) return [counted(problems.length, "problem"), "warn"];
   const isDeserted = group => !group.members.some(member => member.hasLease);

@@ -30,10 +30,16 @@ function chosenJob() {
   return job.name ? jobAddress({ id: job.name, set: job.set }) : null;
 }
 
+// This replica does not run the job, and no other has started its last tick within a minute.
+const isAbandoned = job =>
+  !(job.isRegistered && job.isEnabled) && !isRunning(job) && Date.parse(state.now) - Date.parse(job.next) > 60_000;
+
 function jobCondition(job) {
   if (job.problem === "Unreadable" && job.note) return ["record cannot be read", "bad"];
   if (job.problem) return [jobProblems[job.problem] ?? job.problem, "bad"];
+  if (job.failedTicks.length > 0) return [`${job.isPaused ? "paused, " : ""}${counted(job.failedTicks.length, "failed tick")}`, "bad"];
   if (job.isPaused) return ["paused", "warn"];
+  if (isAbandoned(job)) return [job.isRegistered ? "off, and no replica runs it" : "no replica runs it", "warn"];
   if (!job.isRegistered) return ["not on this replica", "warn"];
   if (!job.isEnabled) return ["off on this replica", ""];
   if (!job.expression) return ["not started yet", ""];
@@ -91,7 +97,8 @@ function showJobs() {
     put(cells[1], scheduleOf(job));
     putTime(cells[2], last?.started, job.expression ? "none yet" : "");
     put(cells[3], last && durationOf(last));
-    putMarked(cells[4], last ? resultOf(last) : ["", ""]);
+    if (job.problem === "Invalid") putMarked(cells[4], [job.note, "bad"]);
+    else putMarked(cells[4], last ? resultOf(last) : ["", ""]);
     cells[4].title = last ? `on ${last.runner}` : "";
     putBars(cells[5], job.timeline);
     putTime(cells[6], job.next, "");
@@ -120,6 +127,7 @@ function showJobDetails(chosen, { value: details, error }) {
   if (!details) return;
   putActions(byId("job-actions"), jobActions(details));
   showFacts(details);
+  showFailedTicks(details);
   showSkips(details);
   showRuns(details);
 }
@@ -145,6 +153,14 @@ function showFacts({ job, lastSuccess, skipped, pendingReruns }) {
   ].filter(([, text]) => text);
   rebuild(byId("job-facts"), facts, () => facts.flatMap(([term, text, kind]) =>
     [create("dt", { textContent: term }), create("dd", { textContent: text, className: `condition ${kind ?? ""}` })]));
+}
+
+function showFailedTicks({ job }) {
+  byId("job-failures").hidden = job.failedTicks.length === 0;
+  fill(byId("failure-rows"), job.failedTicks, tick => tick, ["", "actions"], (cells, tick) => {
+    putTime(cells[0], tick, "");
+    putActions(cells[1], [runAgain(job, tick, "Run again")], moment(tick));
+  });
 }
 
 function showSkips({ job, skips }) {

@@ -46,14 +46,16 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
 
         int running = jobs.Count(RunsHere);
         int unread = jobs.Count(job => job is { State: null, Definition.Plan: not null });
+        int failedTicks = jobs.Sum(job => job.State?.FailedTicks?.Count ?? 0);
         List<string> details = [];
+        if (failedTicks > 0) details.Add($"failed ticks to run again or dismiss: {failedTicks}");
         if (unread > 0) details.Add($"{unread} have not been read yet");
         if (dispatcher.Waiting is not null) details.Add($"further jobs wait, because of {nameof(JobSetOptions.MaxConcurrentRuns)}");
         return new WorkloadStatus([.. ProblemsOfSet(), .. ofJobs, .. ofSources])
         {
-            Role = $"runs {running} of {jobs.Length} jobs",
+            Role = $"{jobs.Length} jobs, {running} running here",
             Details = details,
-            Data = [("jobs", jobs.Length), ("running", running), ("unread", unread)],
+            Data = [("jobs", jobs.Length), ("running", running), ("unread", unread), ("failedTicks", failedTicks)],
         };
     }
 

@@ -54,7 +54,7 @@ internal sealed class SetJob(JobDefinition definition)
 
     public void Remember(ScheduleState state, long now)
     {
-        int needed = state.Runs.TakeWhile(run => run.Status != RunStatus.Succeeded).Count() + 1;
+        int needed = state.Runs.TakeWhile(run => run.IsRerun || run.Status != RunStatus.Succeeded).Count() + 1;
         AsOf ??= now;
         State = needed < state.Runs.Count ? state with { Runs = [.. state.Runs.Take(needed)] } : state;
         AsOf = now;

@@ -1,0 +1,30 @@
+namespace Tenure.Protocols.Schedules;
+
+/// <summary>
+/// Keeps the ticks that have used up their attempts, until they succeed in a rerun or an operator dismisses them. Otherwise
+/// the next success would hide a failed night.
+/// </summary>
+internal static class FailedTicks
+{
+    /// <summary>Beyond this, the oldest is dropped.</summary>
+    public const int MaxCount = 100;
+
+    /// <summary>The run is the last attempt of its tick. An operator who has cancelled it needs no reminder.</summary>
+    public static ScheduleState Settle(ScheduleState state, RunState ended)
+    {
+        bool hasSucceeded = ended.Status == RunStatus.Succeeded;
+        if (ended.IsCancelled && !hasSucceeded) return state;
+
+        IEnumerable<long> others = (state.FailedTicks ?? []).Where(tick => tick != ended.Tick);
+        long[] ticks = [.. (hasSucceeded ? others : others.Append(ended.Tick)).OrderDescending().Take(MaxCount)];
+        return state with { FailedTicks = ticks.Length > 0 ? ticks : null };
+    }
+
+    /// <summary>The runs that have ended so far also stop making the job fail.</summary>
+    public static ScheduleState Dismiss(ScheduleState state)
+    {
+        RunState? newest = state.Runs.FirstOrDefault(run => run.Status != RunStatus.Running);
+        RunState[] runs = [.. state.Runs.Select(run => run == newest ? run with { IsDismissed = true } : run)];
+        return state with { FailedTicks = null, Runs = runs };
+    }
+}
