@@ -57,7 +57,8 @@ internal sealed class DashboardAccess(IServiceProvider services, string pattern)
                 + "authorization policy. Map it outside that group.";
         }
 
-        return metadata.Any(IsPolicy)
+        // A policy without the attribute would be ignored if UseAuthorization precedes UseRouting.
+        return metadata.OfType<IAuthorizeData>().Any()
             ? null
             : $"MapTenure(\"{pattern}\") needs an authorization policy outside the environment Development. Add "
                 + ".RequireAuthorization(policy), or .AllowAnonymous() if something else keeps others away from it.";

@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -50,6 +51,15 @@ public sealed class AuthorizationTests
 
         await ShouldRefuseAsync(grouped, role: null);
         await ShouldRefuseAsync(fallback, "customer");
+    }
+
+    [Fact]
+    public async Task A_policy_that_the_framework_may_ignore_does_not_count()
+    {
+        AuthorizationPolicy policy = new AuthorizationPolicyBuilder().RequireRole("operator").Build();
+
+        (await Should.ThrowAsync<OptionsValidationException>(() => Replica.StartAsync(AddJob, app => app.MapTenure().WithMetadata(policy))))
+            .Message.ShouldContain("RequireAuthorization");
     }
 
     [Fact]
