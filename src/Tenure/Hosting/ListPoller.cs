@@ -39,13 +39,15 @@ internal abstract class ListPoller<T>(
 
     private async Task PollAsync(CancellationToken over)
     {
+        // The source's own libraries log each failure, EF Core with two stack traces.
+        TimeSpan minPause = (interval / 10).AtMost(Backoff.DefaultMaxPause);
         Backoff backoff = new(interval, runtime);
         try
         {
             while (true)
             {
                 bool hasFailed = !await TryReadAsync(over);
-                await _refreshes.ReceiveAsync(hasFailed ? backoff.NextPause() : interval, runtime.Time, over);
+                await _refreshes.ReceiveAsync(hasFailed ? backoff.NextPause().AtLeast(minPause) : interval, runtime.Time, over);
                 if (hasFailed) backoff.Begin();
             }
         }
