@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Tenure.InMemory;
 using Tenure.Tests.Hosting;
 
@@ -51,6 +52,28 @@ public sealed class OutageLogTests : IDisposable
 
         IEnumerable<LogLevel> LevelsOf(string name) =>
             _log.Lines.Where(line => line.Trace is IOException && Has(line.Text, name)).Select(line => line.Level);
+    }
+
+    [Fact]
+    public async Task A_job_of_a_set_whose_run_ended_before_its_lease_reports_no_overlap()
+    {
+        FakeTimeProvider clock = new();
+        _builder.Services.AddSingleton(ElectionRuntime.Of(clock)).AddJobs("outage")
+            .UseRecords((_, key) => new StandIn(_records.GetOrAdd(key, _ => new InMemoryRecord(key)), () => _isDown))
+            .Add("job", Schedule.Never, (_, _, _, _) => Task.FromResult(_isDown = true));
+        using IHost host = _builder.Build();
+        await host.Get<ScheduledJob>().RunNowAsync();
+        await host.StartAsync();
+        await Eventually.IsTrueAsync("the run ends", () => _log.Lines.Any(line => Has(line.Text, "succeeded")));
+
+        await Eventually.IsTrueAsync("the leadership ends", () =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(1));
+            return _log.Lines.Any(line => Has(line.Text, "a request for job 'job' failed"));
+        });
+        await host.StopAsync();
+
+        _log.Lines.ShouldNotContain(line => Has(line.Text, "another candidate could lead"));
     }
 
     private static bool Has(string line, string text) => line.Contains(text, StringComparison.Ordinal);
