@@ -95,19 +95,23 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         ["reason"] = NameOf(skip.Reason),
     };
 
-    private static JsonObject Values(JobRun run) => new()
+    private static JsonObject Values(JobRun run)
     {
-        ["tick"] = Tick.Format(run.Tick.Time),
-        ["attempt"] = run.Tick.Attempt,
-        ["manual"] = run.IsManual,
-        ["candidate"] = run.CandidateId,
-        ["started"] = Tick.Format(run.Started),
-        ["durationSeconds"] = run.Duration?.TotalSeconds,
-        ["result"] = NameOf(run.Result),
-        ["error"] = run.Error,
-        ["errorMessage"] = run.ErrorMessage,
-        ["rerun"] = run.Tick.IsRerun,
-    };
+        JsonObject values = new()
+        {
+            ["tick"] = Tick.Format(run.Tick.Time),
+            ["attempt"] = run.Tick.Attempt,
+            ["manual"] = run.IsManual,
+            ["candidate"] = run.CandidateId,
+            ["started"] = Tick.Format(run.Started),
+            ["durationSeconds"] = run.Duration?.TotalSeconds,
+            ["result"] = NameOf(run.Result),
+            ["error"] = run.Error,
+        };
+        if (run.ErrorMessage is not null) values["errorMessage"] = run.ErrorMessage;
+        if (run.Tick.IsRerun) values["rerun"] = true;
+        return values;
+    }
 
     private IEnumerable<string[]> Facts()
     {
