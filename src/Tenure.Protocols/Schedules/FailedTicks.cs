@@ -16,8 +16,15 @@ internal static class FailedTicks
         if (ended.IsCancelled && !hasSucceeded) return state;
 
         IEnumerable<long> others = (state.FailedTicks ?? []).Where(tick => tick != ended.Tick);
-        long[] ticks = [.. (hasSucceeded ? others : others.Append(ended.Tick)).OrderDescending().Take(MaxCount)];
-        return state with { FailedTicks = ticks.Length > 0 ? ticks : null };
+        return With(state, hasSucceeded ? others : others.Append(ended.Tick));
+    }
+
+    /// <summary>A tick that was running or waiting when the store lost the record gets no further attempt, and no result.</summary>
+    public static ScheduleState AfterLoss(ScheduleState created, ScheduleState remembered)
+    {
+        List<long> ticks = [.. remembered.FailedTicks ?? [], .. (remembered.Reruns ?? []).Select(rerun => rerun.Tick)];
+        if (RunRequests.PresentTick(remembered) is { } open) ticks.Add(open);
+        return With(created, ticks.Distinct());
     }
 
     /// <summary>The runs that have ended so far also stop making the job fail.</summary>
@@ -26,5 +33,11 @@ internal static class FailedTicks
         RunState? newest = state.Runs.FirstOrDefault(run => run.Status != RunStatus.Running);
         RunState[] runs = [.. state.Runs.Select(run => run == newest ? run with { IsDismissed = true } : run)];
         return state with { FailedTicks = null, Runs = runs };
+    }
+
+    private static ScheduleState With(ScheduleState state, IEnumerable<long> ticks)
+    {
+        long[] newest = [.. ticks.OrderDescending().Take(MaxCount)];
+        return state with { FailedTicks = newest.Length > 0 ? newest : null };
     }
 }

@@ -38,7 +38,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             NextDelay = next is null ? 0 : plan.JitterOf(next.Value),
         };
         if (remembered is null) return state;
-        state = state with { FailedTicks = remembered.FailedTicks };
+        state = FailedTicks.AfterLoss(state, remembered);
 
         // Another replica may have started the remembered ticks, retries and requests, so none of them starts here.
         SkipReason reason = remembered.IsPaused ? SkipReason.Paused : SkipReason.RecordLost;

@@ -112,6 +112,17 @@ public sealed partial class JobSchedulerTests
     }
 
     [Fact]
+    public void A_tick_that_runs_when_its_record_is_lost_is_listed_as_failed()
+    {
+        Create(_plan);
+        RunState running = new(Hour, Attempt: 1, IsManual: false, "a", Started: Hour, Ended: null, RunStatus.Running, Error: null);
+
+        ScheduleState restored = JobScheduler.Initial(_plan, _record! with { Cursor = Hour, Runs = [running] }, Hour + Minute);
+
+        restored.FailedTicks.ShouldBe([Hour]);
+    }
+
+    [Fact]
     public void Retries_end_at_the_next_tick_also_after_a_downtime()
     {
         JobScheduler leader = Create(_plan with { Attempts = 9, RetryDelay = 25 * Minute, RetryUntilNextTick = true });
