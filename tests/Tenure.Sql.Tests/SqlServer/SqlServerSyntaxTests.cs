@@ -36,8 +36,9 @@ public sealed class SqlServerSyntaxTests
     {
         SqlServerRecordTable table = new(name);
 
-        foreach (string statement in Statements(table))
+        foreach (string statement in Statements(table).Except([table.List]))
             ShouldParse(statement, "@id", "@name", "@version", "@content", "@expected");
+        ShouldParse(table.List, "@pattern");
         ShouldParse(table.Read, "@id");
         Should.Throw<OperationCanceledException>(() => table.Check(statement =>
         {
