@@ -210,6 +210,10 @@ SELECT format,number,token,num_nulls(set_config('tenure.token',@token,true),pg_a
 SELECT format, number, token, num_nulls(CASE WHEN number <= @number THEN pg_advisory_lock_shared(hashtext(fence.tableoid || '.' || fence.scope), (@number % 2147483647)::integer) END)
 FROM the_name AS fence WHERE scope = @scope FOR SHARE
 
+-- PostgresFenceTable MarkedSessions
+SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 AND pid IS NOT NULL
+    AND classid = (SELECT hashtext(fence.tableoid || '.' || fence.scope)::oid FROM the_name AS fence WHERE fence.scope = @scope)
+
 -- PostgresFenceTable Name
 the_name
 

@@ -147,8 +147,11 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         ListAsync(table.Holders, token, cancellationToken);
 
     /// <summary>Lists the sessions of older leaders that can write outside a fenced transaction.</summary>
-    public Task<List<long>> StragglersAsync(FencingToken token, CancellationToken cancellationToken) =>
-        ListAsync(table.Stragglers, token, cancellationToken);
+    public async Task<List<long>> StragglersAsync(FencingToken token, CancellationToken cancellationToken)
+    {
+        bool hasNone = table.MarkedSessions is { } marked && await ListAsync(marked, token, cancellationToken) is [];
+        return hasNone ? [] : await ListAsync(table.Stragglers, token, cancellationToken);
+    }
 
     /// <summary>Lists those of them that can be ended at once.</summary>
     public Task<List<long>> IdleStragglersAsync(FencingToken token, CancellationToken cancellationToken) =>

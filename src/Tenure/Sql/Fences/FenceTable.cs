@@ -128,7 +128,10 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// <summary>Lists the sessions of other leaders whose mark outlasts their transactions, so that they can still write.</summary>
     public virtual string? Stragglers => null;
 
-    /// <summary>Lists those of them that can be ended at once.</summary>
+    /// <summary>Lists the <see cref="Stragglers"/> and perhaps other sessions, if that is much cheaper.</summary>
+    public virtual string? MarkedSessions => null;
+
+    /// <summary>Lists those stragglers that can be ended at once.</summary>
     public virtual string? IdleStragglers => Stragglers;
 
     /// <summary>What a user needs to end the sessions of other users.</summary>

@@ -94,6 +94,12 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
         GROUP BY holder.pid HAVING bool_and(holder.objid <> {SessionNumber}::oid)
         """;
 
+    /// <remarks>Planning the check of the rights takes as long as all other statements of a tick.</remarks>
+    public override string MarkedSessions => $"""
+        SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 AND pid IS NOT NULL
+            AND classid = (SELECT {SessionKey}::oid FROM {Name} AS fence WHERE fence.scope = @scope)
+        """;
+
     public override string RightToEnd => "the role pg_signal_backend";
 
     /// <remarks>A prepared transaction has no session that somebody could end.</remarks>
