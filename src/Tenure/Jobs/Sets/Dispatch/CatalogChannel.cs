@@ -12,6 +12,8 @@ internal sealed class CatalogChannel(LeaderElection set, JobSetJournal journal)
     /// <summary>So many names in one batch show that a large set is starting.</summary>
     private const int LargeBatch = 100;
 
+    private const int ManyNames = 50;
+
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Each batch reads the whole catalog, so a large set writes fewer of them.</summary>
@@ -65,8 +67,22 @@ internal sealed class CatalogChannel(LeaderElection set, JobSetJournal journal)
             await _wake.ReceiveAsync(OptionRules.OneDay, set.Runtime.Time, stopping);
             TimeSpan pause;
             lock (_gate) pause = _listings.Count < LargeBatch ? BatchTime : LargeBatchTime;
+            await CollectListingsAsync(stopping);
             bool isWritten = await TryWriteAsync(stopping);
             await set.Runtime.DelayAsync(isWritten ? pause : set.Options.RetryDelay, stopping);
+        }
+    }
+
+    /// <summary>Each write reads all pages, so it waits while a start keeps adding many names and nothing is urgent.</summary>
+    private async Task CollectListingsAsync(CancellationToken stopping)
+    {
+        for (int known = 0; ; await set.Runtime.DelayAsync(BatchTime, stopping))
+        {
+            lock (_gate)
+            {
+                if (_changes.Count > 0 || _listings.Count < known + ManyNames) return;
+                known = _listings.Count;
+            }
         }
     }
 

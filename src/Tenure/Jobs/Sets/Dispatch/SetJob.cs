@@ -54,6 +54,10 @@ internal sealed class SetJob(JobDefinition definition)
 
     public void Remember(ScheduleState state, long now)
     {
+        // Thousands of records have the same texts, so they share those of the plan.
+        if (Rules?.Plan is { } plan && (state.Expression, state.TimeZone, state.Set) == (plan.Expression, plan.TimeZone, plan.Set))
+            state = state with { Expression = plan.Expression, TimeZone = plan.TimeZone, Set = plan.Set };
+
         int needed = state.Runs.TakeWhile(run => run.IsRerun || run.Status != RunStatus.Succeeded).Count() + 1;
         AsOf ??= now;
         State = needed < state.Runs.Count ? state with { Runs = [.. state.Runs.Take(needed)] } : state;
