@@ -12,13 +12,21 @@ public sealed class RecoveryTests(SharedPostgres shared) : PostgresTestBase(shar
     [SkippableFact]
     public async Task Connecting_may_take_longer_than_an_attempt_and_counts_against_the_lease()
     {
+        // The first renewal is due when the connection opens. It must not extend the lease before the test reads it.
+        await (await CampaignAsync(NewCandidate())).DisposeAsync();
+        await SqlAsync("""
+            CREATE FUNCTION busy() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE lock_not_available; END';
+            CREATE TRIGGER busy BEFORE UPDATE ON tenure_election FOR EACH ROW
+            WHEN (NEW.token = OLD.token AND NEW.expires > OLD.expires) EXECUTE FUNCTION busy()
+            """);
         long start = Stopwatch.GetTimestamp();
         LeaderElection candidate = NewCandidate(
-            postgres => postgres.ConnectionString += ";Options=-c post_auth_delay=2", options => options.LeaseDuration = Deadline);
+            postgres => postgres.ConnectionString += ";Options=-c post_auth_delay=2",
+            options => (options.LeaseDuration, options.RenewInterval) = (Deadline, TimeSpan.FromSeconds(1)));
 
         await using Leadership leadership = await CampaignAsync(candidate);
 
-        leadership.Remaining.ShouldBeLessThan(Deadline - TimeSpan.FromSeconds(2));
+        leadership.Remaining.ShouldBeInRange(TimeSpan.FromTicks(1), Deadline - TimeSpan.FromSeconds(2));
         Stopwatch.GetElapsedTime(start).ShouldBeGreaterThan(TimeSpan.FromSeconds(2));
     }
 
