@@ -29,6 +29,8 @@ public sealed class JobTests(Browser browser)
         await open.ShowsAsync(Report, "failed: FormatException");
         await open.ShowsAsync($"{Report} td.bad", "failing");
         await jobs["report"].PauseAsync();
+        await open.ShowsAsync($"{Report} td.bad", "paused, 1 failed tick");
+        await jobs["report"].DismissFailuresAsync();
         await open.ShowsAsync($"{Report} td.warn", "paused");
 
         await open.ShowsAsync("#job-rows tr:first-child", "record is damaged");
