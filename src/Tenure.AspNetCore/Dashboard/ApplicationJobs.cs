@@ -128,6 +128,15 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
         JobOverview[] own = [.. set.GetOverview()];
         int unread = own.Count(job => job is { State: null, IsEnabled: true, Problems: [] });
         if (unread > 0) report(new ProblemRow(set.Name, Unread, $"{unread} of its jobs have not been read yet"));
+        if (others.Value?.Count(job => job is { State: null, Problems: [] }) is > 0 and var uncounted)
+        {
+            report(new ProblemRow(
+                set.Name,
+                Unread,
+                $"this replica does not run {others.Value.Count} of its jobs, and the problems of {uncounted} of them are "
+                + "neither counted nor filtered; use the page of a replica that runs them, or tenure schedule"));
+        }
+
         return own.Concat(others.Value ?? []).Select(ToJob).DistinctBy(job => job.Summary.Name);
 
         ApplicationJob ToJob(JobOverview job) => new(owner, job, probe.At);

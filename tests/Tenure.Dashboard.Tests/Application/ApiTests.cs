@@ -40,6 +40,23 @@ public sealed class ApiTests
     }
 
     [Fact]
+    public async Task A_replica_without_the_code_of_many_jobs_says_that_it_cannot_count_their_problems()
+    {
+        InMemoryElections store = new();
+        await using Replica worker = await Replica.StartAsync(builder => AddJobs(builder, count: 53));
+        await using Replica web = await Replica.StartAsync(builder => AddJobs(builder, count: 0));
+        await Eventually.IsTrueAsync("all are stored", async token => (await web.Jobs.ListJobsAsync(token)).Count == 53);
+
+        (await web.GetAsync("state")).GetProperty("problems").GetRawText().ShouldContain("the problems of 3 of them");
+
+        void AddJobs(WebApplicationBuilder builder, int count)
+        {
+            LeaderElectionBuilder jobs = builder.Services.UseInMemoryElections(store).AddJobs("shop");
+            for (int job = 0; job < count; job++) jobs.Add($"job-{job}", Schedule.Never, Replica.Succeed);
+        }
+    }
+
+    [Fact]
     public async Task A_job_whose_code_is_gone_is_removed_and_that_of_another_application_is_out_of_reach()
     {
         InMemoryElections store = new();
