@@ -104,8 +104,8 @@ internal sealed record RoundTrips(TimeSpan Median, TimeSpan Slowest, int Count)
     }
 }
 
-/// <param name="Count">How many keys there are.</param>
-/// <param name="First">The first keys in their order, without values.</param>
+/// <param name="Count">How many keys there are, besides the records of jobs and groups.</param>
+/// <param name="First">The first of them, without values.</param>
 /// <param name="HotKeys">The keys with the most writes; missing if there are too many keys to sort.</param>
 /// <param name="WritesPerSecond">How fast the first of these keys was written while it was watched.</param>
 internal sealed record KeySnapshot(

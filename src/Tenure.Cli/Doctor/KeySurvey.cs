@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Tenure.Cli.Clients;
 using Tenure.Cli.Output;
+using Tenure.Wire.Etcd;
 using Tenure.Wire.Protos;
 
 namespace Tenure.Cli.Doctor;
@@ -29,13 +30,17 @@ internal sealed class KeySurvey(MemberClient member, StatusResponse status)
 
     public async Task<KeySnapshot> ReadAsync(CancellationToken cancellationToken)
     {
-        RangeRequest page = new() { Key = All, RangeEnd = All, Limit = MaxKeys, KeysOnly = true, Serializable = true };
-        // etcd 3.7 serves this from its index, which knows no leases, unless it needs the values. Without an order, it
-        // sorts only this page.
-        page.SortTarget = RangeRequest.Types.SortTarget.Value;
-        RangeResponse first = await member.RangeAsync(page, cancellationToken);
-        if (first.Count > MaxSortedKeys)
-            return Unsorted($"there are {first.Count} keys; sorting more than {MaxSortedKeys} would be a load for the member");
+        // Records are no candidates, and those of a large job set would use up the limit.
+        ByteString recordsStart = ByteString.CopyFromUtf8(RecordKey.Prefix);
+        ByteString recordsEnd = ByteString.CopyFromUtf8(RecordKey.End);
+        RangeResponse before = await ReadPageAsync(All, recordsStart, MaxKeys, cancellationToken);
+        RangeResponse records = await ReadPageAsync(recordsStart, recordsEnd, limit: 0, cancellationToken);
+        RangeResponse after = await ReadPageAsync(recordsEnd, All, MaxKeys - before.Kvs.Count, cancellationToken);
+        long count = before.Count + after.Count;
+        long total = count + records.Count;
+        KeyValue[] first = [.. before.Kvs, .. after.Kvs];
+        if (total > MaxSortedKeys)
+            return Unsorted($"there are {total} keys; sorting more than {MaxSortedKeys} would be a load for the member");
         if (status.DbSizeInUse > MaxSortedBytes)
             return Unsorted($"there are {Figures.Size(status.DbSizeInUse)} of data; "
                 + $"reading more than {Figures.Size(MaxSortedBytes)} would be a load for the member");
@@ -50,10 +55,10 @@ internal sealed class KeySurvey(MemberClient member, StatusResponse status)
             Serializable = true,
         };
         RangeResponse sorted = await member.RangeAsync(question, cancellationToken);
-        return new KeySnapshot(first.Count, first.Kvs, Reading<IReadOnlyList<KeyValue>>.Found(sorted.Kvs), WritesPerSecond: 0);
+        return new KeySnapshot(count, first, Reading<IReadOnlyList<KeyValue>>.Found(sorted.Kvs), WritesPerSecond: 0);
 
         KeySnapshot Unsorted(string reason) =>
-            new(first.Count, first.Kvs, Reading<IReadOnlyList<KeyValue>>.Missing(reason), WritesPerSecond: 0);
+            new(count, first, Reading<IReadOnlyList<KeyValue>>.Missing(reason), WritesPerSecond: 0);
     }
 
     /// <summary>Reads the most-written key again, to see how fast it is written.</summary>
@@ -66,5 +71,16 @@ internal sealed class KeySurvey(MemberClient member, StatusResponse status)
         return now.Kvs is [var same] && same.CreateRevision == hottest.CreateRevision
             ? before with { WritesPerSecond = (same.Version - hottest.Version) / since.TotalSeconds }
             : before;
+    }
+
+    private Task<RangeResponse> ReadPageAsync(
+        ByteString start, ByteString end, int limit, CancellationToken cancellationToken)
+    {
+        RangeRequest page = new() { Key = start, RangeEnd = end, Limit = limit, KeysOnly = true, Serializable = true };
+        page.CountOnly = limit == 0;
+        // etcd 3.7 serves this from its index, which knows no leases, unless it needs the values. Without an order, it
+        // sorts only this page.
+        page.SortTarget = RangeRequest.Types.SortTarget.Value;
+        return member.RangeAsync(page, cancellationToken);
     }
 }

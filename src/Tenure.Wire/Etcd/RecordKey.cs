@@ -7,6 +7,9 @@ internal static class RecordKey
 {
     public const string Prefix = "tenure-record:";
 
+    /// <summary>The first key after all records.</summary>
+    public const string End = "tenure-record;";
+
     /// <summary>A name has at most 512 characters, and each of them takes up to nine when it is escaped.</summary>
     private const int MaxEscapedLength = 512 * 9;
 

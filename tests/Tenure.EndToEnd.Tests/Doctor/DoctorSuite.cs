@@ -84,6 +84,27 @@ public abstract class DoctorSuite(SharedCluster server)
         found.Of("voters").ShouldBe(["danger: there is 1 voter, so the cluster stops when that one stops"]);
     }
 
+    [SkippableTheory]
+    [InlineData("tenure-record:", "broken: the key 'weekly/")]
+    [InlineData("users:", "unknown: only the first 10000 of 10002 keys")]
+    public async Task Only_other_keys_than_records_limit_the_search_for_elections(string prefix, string expected)
+    {
+        await using EtcdCompatibleCluster cluster = await server.StartAsync(new ClusterOptions());
+        using EtcdClient client = Connect(cluster);
+        IEnumerable<RequestOp> puts = Enumerable.Range(0, 10_000)
+            .Select(job => new RequestOp { RequestPut = new() { Key = ByteString.CopyFromUtf8($"{prefix}{job}:x") } });
+        await Task.WhenAll(puts.Chunk(125).Select(batch => client.TxnAsync(new() { Success = { batch } }, default)));
+        long lease = (await client.LeaseGrantAsync(new LeaseGrantRequest { TTL = 600 }, CancellationToken.None)).ID;
+        await PutAsync(client, $"nightly/{lease:x}");
+        await PutAsync(client, $"weekly/{lease:x}");
+
+        string[] found = (await Findings.AskAsync(cluster.Endpoints)).Of("elections");
+
+        found.Length.ShouldBe(2);
+        found[0].ShouldStartWith("broken: the key 'nightly/");
+        found[1].ShouldStartWith(expected);
+    }
+
     [SkippableFact]
     public async Task Only_with_write_are_writes_measured_and_no_key_is_left()
     {

@@ -55,7 +55,7 @@ internal sealed class EtcdRecord(EtcdClient client, string election, string key)
     /// <summary>Returns the records of all elections that have this key, without their values.</summary>
     public static async IAsyncEnumerable<KeyValue> ListKeysAsync(Func<RangeRequest, Task<RangeResponse>> read, string key)
     {
-        ByteString end = ByteString.CopyFromUtf8(RecordKey.Prefix[..^1] + (char)(RecordKey.Prefix[^1] + 1));
+        ByteString end = ByteString.CopyFromUtf8(RecordKey.End);
         for (ByteString from = ByteString.CopyFromUtf8(RecordKey.Prefix); ;)
         {
             RangeResponse page = await read(new() { Key = from, RangeEnd = end, Limit = KeysPerPage, KeysOnly = true });
