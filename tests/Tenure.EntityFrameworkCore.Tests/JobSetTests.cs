@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Dapper;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
 
@@ -85,6 +86,53 @@ public sealed class JobSetTests(PostgresDatabase postgres, MariaDatabase maria, 
         await RaiseAsync(maria, long.MaxValue);
 
         await request.Database.CommitTransactionAsync();
+    }
+
+    [SkippableTheory]
+    [InlineData("begin", false, true)]
+    [InlineData("once", false, true)]
+    [InlineData("check", false, true)]
+    [InlineData("check in a fenced context", false, false)]
+    [InlineData("begin", true, false)]
+    public async Task A_job_may_not_commit_by_itself_where_its_next_tick_would_end_a_request(
+        string way, bool poolResets, bool isRefused)
+    {
+        await maria.ResetAsync();
+        await using Shop request = maria.Open();
+        string oneSession = request.Database.GetConnectionString()
+            + $";ConnectionReset={poolResets};MaximumPoolSize=1;ApplicationName={_job}";
+        using IHost host = await StartAsync(maria, async (services, tick, leadership, lost) =>
+        {
+            SqlFence fence = services.GetRequiredKeyedService<SqlFence>(_set);
+            bool isFenced = way == "check in a fenced context";
+            await using Shop shop = isFenced ? services.GetRequiredService<Shop>() : maria.Open();
+            shop.Database.SetConnectionString(oneSession);
+            await shop.Database.OpenConnectionAsync(lost);
+            DbConnection connection = shop.Database.GetDbConnection();
+            DbTransaction? transaction = way switch
+            {
+                "begin" => await fence.BeginTransactionAsync(connection, leadership.Token, lost),
+                "once" => await fence.BeginOnceAsync(connection, leadership.Token, tick, lost),
+                _ => null,
+            };
+            if (transaction is not null)
+            {
+                await transaction.CommitAsync(lost);
+                return;
+            }
+
+            await using IDbContextTransaction borrowed = await shop.Database.BeginTransactionAsync(lost);
+            await fence.CheckAsync(borrowed.GetDbTransaction(), leadership.Token, lost);
+            await borrowed.CommitAsync(lost);
+        });
+        JobRun run = await RunAsync(JobOf(host));
+        request.Database.SetConnectionString(oneSession);
+        await request.Database.BeginTransactionAsync();
+
+        await RaiseAsync(maria, long.MaxValue);
+
+        await request.Database.CommitTransactionAsync();
+        run.Error.ShouldBe(isRefused ? nameof(NotSupportedException) : null);
     }
 
     [Fact]

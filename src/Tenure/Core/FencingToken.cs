@@ -59,6 +59,9 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
     /// <summary>The registration whose fences apply, if its name is not the scope. It is set before the first raise.</summary>
     internal string? RegisteredAs { get; set; }
 
+    /// <summary>Whether a job of a set has it, whose next tick usually raises the fences again.</summary>
+    internal bool IsOfJobSet { get; set; }
+
     /// <summary>The leadership of this token, if a host runs its work. A fence may keep the token for much longer.</summary>
     internal WeakReference<Leadership>? Hosted { get; set; }
 

@@ -33,6 +33,16 @@ internal sealed partial class FenceRow
         }
     }
 
+    /// <summary>Precedes a transaction that the caller commits, after which nobody calls <see cref="UnmarkAsync"/>.</summary>
+    public void ThrowIfMarksWouldStay(FencingToken token)
+    {
+        if (!token.IsOfJobSet || !table.PoolKeepsMarks) return;
+        throw new NotSupportedException(
+            $"The next tick of the job '{scope}' would terminate this connection, even while a request uses it. Write with "
+            + $"{nameof(SqlFence.ExecuteAsync)} or {nameof(SqlFence.ExecuteOnceAsync)}. "
+            + $"To commit by yourself, {Provider.FindPoolFix(connection)}");
+    }
+
     /// <exception cref="FenceException">The job has no rows yet, and the set has no fence.</exception>
     private async Task<FenceStatus> ReadOrAddJobAsync(CancellationToken cancellationToken)
     {

@@ -113,7 +113,7 @@ internal sealed class ReopenCheck
         if (row.Table.MarkSession is null) return;
         ReopenCheck? known = Find(row.Connection);
         // A fenced context knows better who uses its connection than an application's additional CheckAsync.
-        if (isHeld is null && known?._transaction == transaction && known._isHeld?.Invoke() == true) return;
+        if (isHeld is null && IsOfContext(row.Connection, transaction)) return;
         // Only a new transaction of its own shows that the application is done with the one that it has lost.
         if (kind == TransactionKind.Implicit && known?.MayContinueLostTransaction == true) return;
         Stop(row.Connection);
@@ -121,6 +121,10 @@ internal sealed class ReopenCheck
         Checks.AddOrUpdate(row.Connection, check);
         row.Connection.StateChange += check.OnStateChange;
     }
+
+    /// <summary>Whether a fenced context has begun or checked this transaction.</summary>
+    public static bool IsOfContext(DbConnection connection, DbTransaction transaction) =>
+        Find(connection) is { } known && known._transaction == transaction && known._isHeld?.Invoke() == true;
 
     public static void Stop(DbConnection connection)
     {

@@ -88,6 +88,7 @@ public sealed partial class SqlFence
     {
         CallerContext.Leave();
         FenceRow row = Row(connection, token);
+        row.ThrowIfMarksWouldStay(token);
         DbTransaction? transaction = await new TickClaim(this, row, token, tick).BeginAsync(isolationLevel, cancellationToken);
         if (transaction is not null) ReopenCheck.Watch(transaction, row, token, TransactionKind.Explicit, isHeld: null);
         return transaction;

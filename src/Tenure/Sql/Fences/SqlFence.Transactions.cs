@@ -59,6 +59,7 @@ public sealed partial class SqlFence
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(token);
         FenceRow row = Row(connection, token);
+        if (isHeld is null) row.ThrowIfMarksWouldStay(token);
         DbTransaction transaction = await BeginAsync(row, token, isolationLevel, cancellationToken);
         ReopenCheck.Watch(transaction, row, token, kind, isHeld);
         return transaction;
@@ -72,8 +73,11 @@ public sealed partial class SqlFence
         ArgumentNullException.ThrowIfNull(token);
         DbConnection connection = transaction.Connection ?? throw new InvalidOperationException("The transaction has already ended.");
         FenceRow row = Row(connection, token, transaction);
+        FencedTransaction? owner = FencedTransaction.On(connection);
+        bool isOfContext = isHeld is not null || ReopenCheck.IsOfContext(connection, transaction);
+        if (owner is null && !isOfContext) row.ThrowIfMarksWouldStay(token);
         // This comes first, because the next leader may end the session while it is being checked.
-        if (FencedTransaction.On(connection) is { } owner) await owner.ThrowIfEndedAsync(transaction);
+        if (owner is not null) await owner.ThrowIfEndedAsync(transaction);
         else ReopenCheck.Watch(transaction, Row(connection, token), token, TransactionKind.Borrowed, isHeld);
         if (!await row.LockAsync(transaction, token, cancellationToken)) throw NotRaised(token);
         await Raiser(token).EndStragglersAsync(row, token, began: null, cancellationToken);
