@@ -27,6 +27,20 @@ internal static class FailedTicks
         return With(created, ticks.Distinct());
     }
 
+    /// <summary>Version 0.1.535 lists no tick, and drops the list. This adds those that the last runs still show.</summary>
+    public static ScheduleState Recover(ScheduleState state)
+    {
+        long? retried = state.RetryAt is null ? null : state.Last!.Tick;
+        IEnumerable<long> failed = state.Runs
+            .TakeWhile(run => !run.IsDismissed)
+            .Where(run => !run.IsRerun || run.Status == RunStatus.Succeeded)
+            .DistinctBy(run => run.Tick)
+            .Where(run => run.Status is RunStatus.Failed or RunStatus.Interrupted)
+            .Where(run => !run.IsCancelled && run.Tick != retried)
+            .Select(run => run.Tick);
+        return With(state, failed.Union(state.FailedTicks ?? []));
+    }
+
     /// <summary>The runs that have ended so far also stop making the job fail.</summary>
     public static ScheduleState Dismiss(ScheduleState state)
     {

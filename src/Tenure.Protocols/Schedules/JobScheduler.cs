@@ -119,7 +119,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             state = Finish(state, WithStatus(abandoned, RunStatus.Interrupted));
         if (state.IsRemoved) state = Skips.UpTo(plan, state, DueUpTo(state, now - plan.Grace), SkipReason.Removed);
         if (ScheduleChange.IsNeeded(plan, state)) state = ScheduleChange.Apply(plan, state, now);
-        state = state with { HasFixedName = plan.HasFixedName };
+        state = FailedTicks.Recover(state) with { HasFixedName = plan.HasFixedName };
         return state with { Token = token, Set = plan.Set ?? state.Set, Name = state.Name ?? plan.Name, IsRemoved = false };
     }
 

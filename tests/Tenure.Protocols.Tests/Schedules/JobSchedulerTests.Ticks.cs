@@ -123,6 +123,30 @@ public sealed partial class JobSchedulerTests
     }
 
     [Fact]
+    public void A_new_leader_lists_the_failed_ticks_that_an_older_version_has_left_out()
+    {
+        JobScheduler leader = Create(_plan with { Attempts = 2, RetryDelay = Minute });
+        Attempt(Hour, RunStatus.Failed, RunStatus.Failed);
+        _record = FailedTicks.Dismiss(_record!);
+        Attempt(2 * Hour, RunStatus.Failed, RunStatus.Failed);
+        Attempt(3 * Hour, RunStatus.Failed, RunStatus.Succeeded);
+        Attempt(4 * Hour, RunStatus.Failed);
+        _record = RunRequests.Cancel(_record, 4 * Hour);
+        Attempt(5 * Hour, RunStatus.Failed);
+        _record.FailedTicks.ShouldBe([2 * Hour]);
+        _record = _record with { FailedTicks = null };
+
+        Work(Leader(), 5 * Hour);
+
+        _record.FailedTicks.ShouldBe([2 * Hour]);
+
+        void Attempt(long tick, params RunStatus[] results)
+        {
+            foreach ((int index, RunStatus result) in results.Index()) Work(leader, tick + (index * Minute), result);
+        }
+    }
+
+    [Fact]
     public void Retries_end_at_the_next_tick_also_after_a_downtime()
     {
         JobScheduler leader = Create(_plan with { Attempts = 9, RetryDelay = 25 * Minute, RetryUntilNextTick = true });

@@ -71,8 +71,11 @@ public sealed class ScheduleFormatTests
         string text = new('ä', ScheduleFormat.MaxTextLength);
         ScheduleState state = Read(Format1, out _)!;
         RunState run = state.Last! with { Runner = text + text, Error = text, IsCancelled = true, SkipsUntil = Max };
+        run = run with { Tick = Max, Started = Max, Ended = Max, IsStopped = true, IsDismissed = true };
         state = state with
         {
+            TimeZone = text,
+            FailedTicks = [.. Enumerable.Repeat(Max, FailedTicks.MaxCount)],
             Set = run.Runner,
             Name = run.Runner,
             Rival = new(text, text, run.Runner, run.Runner, Max, IsAcknowledged: false),
