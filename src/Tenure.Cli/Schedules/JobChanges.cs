@@ -126,7 +126,8 @@ internal sealed class JobChanges(ScheduledJob job, JobView before, CancellationT
     private async Task<string> DismissAsync()
     {
         await job.DismissFailuresAsync(cancellationToken);
-        return $"no longer reports its {Figures.Count(before.Status.FailedTicks.Count, "failed tick")}";
+        int count = before.Status.FailedTicks.Count;
+        return $"no longer reports its {(count > 0 ? Figures.Count(count, "failed tick") : "earlier failures")}";
     }
 
     private async Task<string> PauseAsync()

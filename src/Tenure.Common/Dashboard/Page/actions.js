@@ -16,13 +16,21 @@ const onGroup = (group, verb, label, text, values) =>
 const runNow = job => onJob(job, "run", "Run now", job.isRetrying
   ? "The tick that waits for its retry starts now."
   : "The run is a tick of its own, with the present time, unless a planned tick starts first. It does not make up for a failed tick.");
-const cancelRun = job => onJob(job, "cancel", "Cancel run", "The run in progress, or else the retry or past tick that waits, is cancelled. No further attempt follows.");
+const cancelRun = job => onJob(job, "cancel", "Cancel run",
+  "The run in progress, or else the retry or past tick that waits, is cancelled. No further attempt follows, "
+  + "and it is not added to the failed ticks.");
 const runAgain = (job, tick, label) => onJob(job, "run-again", label, `The tick of ${moment(tick)} runs with its own time.`, { tick });
 
 const runPastTick = (job, tick) => ({
-  ...onJob(job, "run-again", "Run a past tick", "The tick runs with its own time. If ExecuteOnceAsync has committed it, that transaction is skipped."),
+  ...onJob(job, "run-again", "Run a past tick",
+    "The tick runs with its own time. If ExecuteOnceAsync has committed it, that transaction is skipped. "
+    + "Anything else happens again, also what another scheduler did before this job existed."),
   field: { name: "tick", label: "Its time, such as 2027-01-31T02:30:00+01:00", value: tick ?? "" },
 });
+
+const dismissFailures = job => onJob(job, "dismiss", "Dismiss failures",
+  "The failed ticks stay undone, and are no longer reported. The history keeps them."
+  + (job.failedTicks.length > 1 ? ` This applies to all ${job.failedTicks.length}, since ${moment(job.failedTicks.at(-1))}.` : ""));
 
 // "Run now" would clear a failing job's problem, and leave its failed tick undone.
 function mainAction(job) {
@@ -45,8 +53,7 @@ function jobActions({ job, pendingReruns }) {
     },
     { ...onJob(job, "remove", "Remove", "The job leaves all lists. First deploy a version without its code."), closesDetails: true },
     (isRunning(job) || job.isRetrying || pendingReruns.length > 0) && cancelRun(job),
-    (job.failedTicks.length > 0 || job.problem === "Failing")
-      && onJob(job, "dismiss", "Dismiss failures", "The failed ticks stay undone, and are no longer reported. The history keeps them."),
+    (job.failedTicks.length > 0 || job.problem === "Failing") && dismissFailures(job),
     job.problem === "InFuture" && onJob(job, "reset", "Reset", "The job counts from now. Ticks that a wrong clock has started will start again."),
   ];
 }
