@@ -20,11 +20,15 @@ internal static class FailedTicks
     }
 
     /// <summary>A tick that was running or waiting when the store lost the record gets no further attempt, and no result.</summary>
-    public static ScheduleState AfterLoss(ScheduleState created, ScheduleState remembered)
+    public static ScheduleState AfterLoss(ScheduleState created, ScheduleState remembered) => With(created, FailedOrOpen(remembered));
+
+    /// <summary>The ticks that stay undone if the job is removed now. A run in progress goes on, so it does not count.</summary>
+    public static long[] UndoneAtRemoval(ScheduleState state, long now)
     {
-        List<long> ticks = [.. remembered.FailedTicks ?? [], .. (remembered.Reruns ?? []).Select(rerun => rerun.Tick)];
-        if (RunRequests.PresentTick(remembered) is { } open) ticks.Add(open);
-        return With(created, ticks.Distinct());
+        HashSet<long> ticks = FailedOrOpen(state);
+        if (state.Last is { Status: RunStatus.Running } running) ticks.Remove(running.Tick);
+        if (state is { IsPaused: false, Next: { } next } && next < now) ticks.Add(next);
+        return [.. ticks.Order()];
     }
 
     /// <summary>Version 0.1.535 lists no tick, and drops the list. This adds those that the last runs still show.</summary>
@@ -47,6 +51,13 @@ internal static class FailedTicks
         RunState? newest = state.Runs.FirstOrDefault(run => run.Status != RunStatus.Running);
         RunState[] runs = [.. state.Runs.Select(run => run == newest ? run with { IsDismissed = true } : run)];
         return state with { FailedTicks = null, Runs = runs };
+    }
+
+    private static HashSet<long> FailedOrOpen(ScheduleState state)
+    {
+        HashSet<long> ticks = [.. state.FailedTicks ?? [], .. (state.Reruns ?? []).Select(rerun => rerun.Tick)];
+        if (RunRequests.PresentTick(state) is { } open) ticks.Add(open);
+        return ticks;
     }
 
     private static ScheduleState With(ScheduleState state, IEnumerable<long> ticks)

@@ -29,6 +29,21 @@ public sealed class ScheduleSourceTests
     }
 
     [Fact]
+    public async Task A_name_that_leaves_with_a_failed_tick_is_logged()
+    {
+        await using SetReplicas replicas = new();
+        replicas.Work = (_, _) => throw new IOException();
+        _schedules = [new("a", "@daily"), new("b", "@hourly")];
+        await StartAsync(replicas);
+        await replicas.AdvanceAsync(Hour);
+
+        _schedules = [new("a", "@daily")];
+        await replicas.Jobs.RefreshAsync();
+
+        await replicas.LogsAsync("job 'bill:b' has left its source, so 1 failed or waiting ticks stay undone");
+    }
+
+    [Fact]
     public async Task One_refresh_reaches_all_replicas()
     {
         await using SetReplicas replicas = new();

@@ -68,4 +68,8 @@ internal static partial class JobSetLogMessages
 
     [LoggerMessage(347, LogLevel.Information, "Job set '{Election}': job '{Job}' is not enabled on this replica")]
     public static partial void SetJobDisabled(this ILogger logger, string election, string job);
+
+    [LoggerMessage(348, LogLevel.Warning,
+        "Job set '{Election}': job '{Job}' has left its source, so {Count} failed or waiting ticks stay undone; the oldest is {Tick}")]
+    public static partial void TicksAbandoned(this ILogger logger, string election, string job, int count, string tick);
 }

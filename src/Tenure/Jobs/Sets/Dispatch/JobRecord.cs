@@ -101,8 +101,11 @@ internal sealed class JobRecord(JobDispatcher dispatcher, SetJob job, JobDefinit
         job.Rules = null;
         job.RulesFor = null;
         dispatcher.Catalog.SetListed(Candidate.Name, isListed: false);
+        ScheduleState? removed = null;
         await _document!.UpdateAsync(
-            seen => seen.State is { IsRemoved: false } state ? state with { IsRemoved = true } : null, cancellationToken);
+            seen => removed = seen.State is { IsRemoved: false } state ? state with { IsRemoved = true } : null, cancellationToken);
+        if (removed is not null && FailedTicks.UndoneAtRemoval(removed, dispatcher.Now) is [var oldest, ..] undone)
+            Set.Context.Log.TicksAbandoned(Set.Name, job.Name, undone.Length, RunText.Instant(oldest));
     }
 
     private async Task CorrectAsync(Versioned<ScheduleState?> seen, bool isStandby, CancellationToken cancellationToken)
