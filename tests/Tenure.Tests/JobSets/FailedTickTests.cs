@@ -18,7 +18,7 @@ public sealed class FailedTickTests
         await replicas.AdvanceAsync(Hour * 3);
         DateTimeOffset first = (await job.GetStatusAsync())!.FailedTicks.ShouldHaveSingleItem();
         await replicas.AdvanceAsync(Hour / 2);
-        await ReportsAsync(host, "failed ticks to run again or dismiss: 2");
+        await ReportsAsync(host, "failed ticks to run again or dismiss: 2 ('job': 2)");
 
         await job.RunAgainAsync(first);
         (await ReportsAsync(host, "failed ticks to run again or dismiss: 1")).Status.ShouldBe(HealthStatus.Degraded);

@@ -4,9 +4,11 @@ using System.Diagnostics.Metrics;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
+using Tenure.Tests.JobSets;
 using Tenure.Tests.Observation;
 using static Tenure.Tests.Schedules.MonitoredJob;
 
@@ -89,10 +91,29 @@ public sealed partial class JobTelemetryTests : IAsyncLifetime
         Gauge("tenure.job.last_success.timestamp report")!.Value.ShouldBe(FirstTick.AddDays(1).ToUnixTimeSeconds(), tolerance: 59);
         Gauge("tenure.job.last_run.timestamp report")!.Value.ShouldBe(FirstTick.AddDays(22).ToUnixTimeSeconds(), tolerance: 59);
         Gauge("tenure.job.next_tick.timestamp report").ShouldBe(FirstTick.AddDays(23).ToUnixTimeSeconds());
+        await Eventually.IsTrueAsync("the failed ticks are counted", () => Gauge("tenure.job.failed_ticks report") == 22);
         Gauge("tenure.election.problems report job_failing").ShouldBe(1);
         Gauge("tenure.election.problems report job_overdue").ShouldBe(0);
         await _job.Job.PauseAsync();
         await Eventually.IsTrueAsync("no tick is planned", () => Gauge("tenure.job.next_tick.timestamp report") is null);
+    }
+
+    [Fact]
+    public async Task The_failed_ticks_of_all_tenants_are_counted_after_a_success_and_on_a_new_replica()
+    {
+        await using SetReplicas replicas = new();
+        replicas.Work = (tick, _) => tick.Time.Hour == 1 ? throw new IOException() : Task.CompletedTask;
+        IEnumerable<NamedSchedule> tenants = [new("a", "@hourly"), new("b", "@hourly")];
+        IHost first = await replicas.StartAsync("first", Add);
+        await replicas.AdvanceAsync(SetReplicas.Hour * 2);
+        await first.StopAsync();
+        await replicas.StartAsync("second", Add);
+
+        await Eventually.IsTrueAsync("both are counted", () => Gauge("tenure.job.failed_ticks bill") == 2);
+        await replicas.Jobs.GetJob("bill", "a").DismissFailuresAsync();
+        await Eventually.IsTrueAsync("one is left", () => Gauge("tenure.job.failed_ticks bill") == 1);
+
+        void Add(LeaderElectionBuilder jobs) => jobs.AddForEach("bill", (_, _) => Task.FromResult(tenants), replicas.RunAsync);
     }
 
     /// <summary>For Prometheus, OpenTelemetry replaces the dots in a name, and appends its unit.</summary>
@@ -104,7 +125,7 @@ public sealed partial class JobTelemetryTests : IAsyncLifetime
 
         _instruments.ShouldAllBe(instrument => manual.Contains($"| `{instrument.Name}` |", StringComparison.Ordinal));
         SelectedMetric().Matches(manual).Select(match => match.Value).Distinct().Where(exported.Contains)
-            .ShouldBe(["tenure_job_last_success_timestamp_seconds", "tenure_election_problems"]);
+            .ShouldBe(["tenure_job_last_success_timestamp_seconds", "tenure_election_problems", "tenure_job_failed_ticks"]);
     }
 
     [Fact]

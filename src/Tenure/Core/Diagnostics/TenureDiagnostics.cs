@@ -96,6 +96,9 @@ public static partial class TenureDiagnostics
     /// <summary>Gauge, seconds of Unix time: a job's next planned tick. It has no value while the job is paused.</summary>
     public const string JobNextTick = "tenure.job.next_tick.timestamp";
 
+    /// <summary>A gauge of a job's failed ticks that were neither run again with success nor dismissed.</summary>
+    public const string JobFailedTicks = "tenure.job.failed_ticks";
+
     /// <summary>A gauge of the members of a group.</summary>
     public const string GroupMembers = "tenure.group.members";
 

@@ -16,6 +16,8 @@ internal sealed class JobInstruments
         Gauge(TenureDiagnostics.JobLastRun, "When a job's last run started, in Unix time.", job => job.State?.Last?.Started);
         Gauge(TenureDiagnostics.JobLastSuccess, "When a job's last successful run ended, in Unix time.", job => job.LastSuccess);
         Gauge(TenureDiagnostics.JobNextTick, "A job's next planned tick, in Unix time.", job => job.NextTick);
+        meter.CreateObservableGauge(
+            TenureDiagnostics.JobFailedTicks, CountFailedTicks, "{tick}", "Failed ticks that were neither run again nor dismissed.");
 
         // Several hosts in one process can have the same job.
         void Gauge(string name, string description, Func<JobReport, long?> instantOf) => meter.CreateObservableGauge(
@@ -23,9 +25,7 @@ internal sealed class JobInstruments
             () => from job in Reports().GroupBy(report => report.Job)
                   let instant = instantOf(job.MaxBy(report => report.AsOf)!)
                   where instant is not null
-                  select new Measurement<double>(
-                      instant.Value / 1000.0,
-                      KeyValuePair.Create(TenureDiagnostics.ElectionTag, (object?)job.Key)),
+                  select new Measurement<double>(instant.Value / 1000.0, TagOf(job.Key)),
             "s",
             description);
     }
@@ -40,7 +40,27 @@ internal sealed class JobInstruments
 
     public Counter<long> SkippedTicks { get; }
 
+    /// <summary>The jobs of all tenants share one series, so that the number of series is fixed at the startup.</summary>
+    public static string SeriesOf(string job, string? scheduleName) =>
+        scheduleName is not null && job.LastIndexOf(':') is > 0 and var colon ? job[..colon] : job;
+
+    private static IEnumerable<Measurement<long>> CountFailedTicks()
+    {
+        IEnumerable<KeyValuePair<string, int>> ofSingleJobs =
+            from report in SingleJobs()
+            where report.State is not null
+            select KeyValuePair.Create(report.Job, report.State!.FailedTicks?.Count ?? 0);
+        IEnumerable<KeyValuePair<string, int>> ofSets =
+            Instruments.Default.Monitors<JobSetMonitor>().SelectMany(set => set.CountFailedTicks());
+        return from count in ofSingleJobs.Concat(ofSets)
+               group count.Value by count.Key into series
+               select new Measurement<long>(series.Max(), TagOf(series.Key));
+    }
+
+    private static KeyValuePair<string, object?> TagOf(string job) => new(TenureDiagnostics.ElectionTag, job);
+
+    private static IEnumerable<JobReport> SingleJobs() => Instruments.Default.Monitors<JobMonitor>().Select(monitor => monitor.Report());
+
     private static IEnumerable<JobReport> Reports() =>
-        Instruments.Default.Monitors<JobMonitor>().Select(monitor => monitor.Report())
-            .Concat(Instruments.Default.Monitors<JobSetMonitor>().SelectMany(monitor => monitor.Reports()));
+        SingleJobs().Concat(Instruments.Default.Monitors<JobSetMonitor>().SelectMany(monitor => monitor.Reports()));
 }

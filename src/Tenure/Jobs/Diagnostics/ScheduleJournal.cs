@@ -20,11 +20,7 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
     private KeyValuePair<string, object?>[] Tags =>
         plan.Set is null ? election.Journal.Tags : [new(TenureDiagnostics.ElectionTag, Series)];
 
-    /// <summary>
-    /// The jobs of all tenants share one series, so that the number of series is fixed at the startup.
-    /// </summary>
-    private string Series =>
-        ScheduleName is not null && _job.LastIndexOf(':') is > 0 and var colon ? _job[..colon] : _job;
+    private string Series => JobInstruments.SeriesOf(_job, ScheduleName);
 
     private string Next => _last switch
     {

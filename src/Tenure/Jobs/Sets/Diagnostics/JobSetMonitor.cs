@@ -25,9 +25,14 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
 
     private long Grace => (long)ScheduleRunner.GraceOf(dispatcher.Set.Options).TotalMilliseconds;
 
-    /// <summary>The jobs of a source have no gauges, because each would be a time series.</summary>
+    /// <summary>The jobs of a source have no timestamps, because each would be a time series.</summary>
     public IEnumerable<JobReport> Reports() =>
         dispatcher.GetJobs().Where(job => job.Definition is { ScheduleName: null, Plan: not null }).Select(Report);
+
+    /// <summary>Returns the number for each time series. A set that has stopped no longer knows it.</summary>
+    public IEnumerable<KeyValuePair<string, int>> CountFailedTicks() => dispatcher.GetJobs()
+        .Where(job => job.State is not null && dispatcher.StoppedSince is null)
+        .AggregateBy(job => JobInstruments.SeriesOf(job.Name, job.Definition.ScheduleName), 0, (sum, job) => sum + FailedTicksOf(job));
 
     public JobOverview Overview(SetJob job) =>
         new(job.Name, job.State, IsRegistered: true, job.Definition.Options.Enabled, [.. ProblemsOf(job)]);
@@ -46,9 +51,10 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
 
         int running = jobs.Count(RunsHere);
         int unread = jobs.Count(job => job is { State: null, Definition.Plan: not null });
-        int failedTicks = jobs.Sum(job => job.State?.FailedTicks?.Count ?? 0);
+        int failedTicks = jobs.Sum(FailedTicksOf);
+        string failedJobs = Summarize([.. jobs.Where(job => FailedTicksOf(job) > 0).Select(job => (job.Name, $"{FailedTicksOf(job)}"))]);
         List<string> details = [];
-        if (failedTicks > 0) details.Add($"failed ticks to run again or dismiss: {failedTicks}");
+        if (failedTicks > 0) details.Add($"failed ticks to run again or dismiss: {failedTicks} ({failedJobs})");
         if (unread > 0) details.Add($"{unread} have not been read yet");
         if (dispatcher.Waiting is not null) details.Add($"further jobs wait, because of {nameof(JobSetOptions.MaxConcurrentRuns)}");
         return new WorkloadStatus([.. ProblemsOfSet(), .. ofJobs, .. ofSources])
@@ -58,6 +64,8 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
             Data = [("jobs", jobs.Length), ("running", running), ("unread", unread), ("failedTicks", failedTicks)],
         };
     }
+
+    private static int FailedTicksOf(SetJob job) => job.State?.FailedTicks?.Count ?? 0;
 
     private static bool RunsHere(SetJob job) =>
         job.State is { Last.Status: RunStatus.Running } state && job.Visit?.Candidate?.Health.LastToken == state.Token;
