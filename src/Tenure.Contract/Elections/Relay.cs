@@ -67,7 +67,8 @@ public sealed class Relay : IDisposable
 
     /// <summary>
     /// Holds back all responses from this one on, counted from 1 over all connections. The task completes when that
-    /// response arrives at the relay, so the server has executed the request.
+    /// response arrives at the relay, so the server has executed the request. If it has already passed, the hold begins
+    /// with the next one.
     /// </summary>
     public Task HoldFromAsync(int answer)
     {
@@ -126,7 +127,8 @@ public sealed class Relay : IDisposable
         {
             lock (_gate)
             {
-                if (++_responses == _heldFrom)
+                _responses++;
+                if (_heldFrom > 0 && _responses >= _heldFrom)
                 {
                     _responsesPass = Held(_responsesPass);
                     _heldFromHasCome.TrySetResult();
