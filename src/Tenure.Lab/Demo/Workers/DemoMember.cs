@@ -16,8 +16,8 @@ internal sealed class DemoMember(string name, IEnumerable<string> endpoints, Gro
 
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>One write at a time. A process that stops in another partition's write would keep that directory locked.</summary>
-    private readonly SemaphoreSlim _writing = new(1);
+    /// <summary>One access at a time. A process that stops while it uses another partition's directory would keep it locked.</summary>
+    private readonly SemaphoreSlim _access = new(1);
 
     private int _isToPause;
 
@@ -43,7 +43,7 @@ internal sealed class DemoMember(string name, IEnumerable<string> endpoints, Gro
         DemoWorker.Notify(new PartitionStarted(name, partition.Number, token.Number), time);
         try
         {
-            for (long n = 1 + await records.TakeOverAsync(token); ; n++)
+            for (long n = 1 + await TakeOverAsync(records, leadership); ; n++)
             {
                 await AppendAsync(partition, new Record(n, name, token.Number, Chronicle.Seconds(time)), records, leadership);
                 await Task.Delay(Pace, time, leadership.Lost);
@@ -55,9 +55,22 @@ internal sealed class DemoMember(string name, IEnumerable<string> endpoints, Gro
         }
     }
 
+    private async Task<long> TakeOverAsync(FencedRecords records, Leadership leadership)
+    {
+        await _access.WaitAsync(leadership.Lost);
+        try
+        {
+            return await records.TakeOverAsync(leadership.Token);
+        }
+        finally
+        {
+            _access.Release();
+        }
+    }
+
     private async Task AppendAsync(Partition partition, Record record, FencedRecords records, Leadership leadership)
     {
-        await _writing.WaitAsync(leadership.Lost);
+        await _access.WaitAsync(leadership.Lost);
         try
         {
             if (leadership.Remaining is not { Ticks: > 0 } remaining) throw new OperationCanceledException(leadership.Lost);
@@ -77,7 +90,7 @@ internal sealed class DemoMember(string name, IEnumerable<string> endpoints, Gro
         }
         finally
         {
-            _writing.Release();
+            _access.Release();
         }
     }
 }
