@@ -2,15 +2,14 @@ using Tenure.Protocols.Groups;
 
 namespace Tenure.Groups;
 
-/// <summary>The partitions whose work runs in one membership. It raises their fences in batches.</summary>
+/// <summary>The partitions whose work runs in one membership.</summary>
 /// <param name="runner">The member.</param>
 /// <param name="seat">The leadership of the member's seat.</param>
 /// <param name="claim">The group's claim to its name.</param>
 /// <param name="wake">Called when the member's loop has something to do.</param>
 internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameClaim claim, Action wake)
 {
-    private const int MaxBatch = 1000;
-
+    private readonly RunStarter _starter = new(runner, seat, claim);
     private readonly Lock _gate = new();
     private readonly Dictionary<WorkKey, PartitionRun> _runs = [];
     private List<(WorkKey Key, WorkResult Result)> _ended = [];
@@ -54,13 +53,7 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
             }
         }
 
-        if (started.Count > 0) runner.Election.Runtime.StartWork(StartAsync);
-
-        // One batch after the other, because each takes a connection.
-        async Task StartAsync()
-        {
-            foreach (PartitionRun[] batch in started.Chunk(MaxBatch)) await RaiseAndStartAsync(batch);
-        }
+        _starter.RaiseAndStart(started);
     }
 
     /// <summary>Cancels all work. Nothing starts afterwards.</summary>
@@ -104,35 +97,4 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
         StopReason.Taken => LossReason.Removed,
         _ => LossReason.Resigned,
     };
-
-    private async Task RaiseAndStartAsync(PartitionRun[] batch)
-    {
-        try
-        {
-            long leadersBelow = await claim.ConfirmAsync(seat.Lost);
-            foreach (PartitionRun run in batch) run.Leadership.Token.OtherKindBelow = leadersBelow;
-            foreach (IGroupFence fence in runner.Work.Fences)
-            {
-                IReadOnlyList<FenceRefusedException> refusals = await RaiseAsync(fence, batch);
-                ILookup<string, PartitionRun> runs = batch.ToLookup(run => run.Leadership.Token.Scope);
-                foreach (FenceRefusedException refusal in refusals)
-                {
-                    foreach (PartitionRun run in runs[refusal.Presented.Scope]) run.Fail(WorkOutcome.Of(refusal));
-                }
-            }
-
-            foreach (PartitionRun run in batch) run.Start();
-        }
-        catch (Exception exception)
-        {
-            if (batch.Any(run => run.Leadership.LossReason is null)) runner.Journal.RaiseFailed(batch.Length, exception);
-            foreach (PartitionRun run in batch) run.Fail(failure: null);
-        }
-    }
-
-    private async Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(IGroupFence fence, PartitionRun[] batch)
-    {
-        FencingToken[] tokens = [.. batch.Where(run => run.Leadership.LossReason is null).Select(run => run.Leadership.Token)];
-        return tokens.Length == 0 ? [] : await FenceRaise.RaiseAsync(fence, tokens, runner.Election.Runtime, seat.Lost);
-    }
 }
