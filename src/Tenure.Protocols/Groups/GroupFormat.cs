@@ -1,7 +1,4 @@
-using System.Buffers.Binary;
 using System.Collections.Immutable;
-using System.Numerics;
-using System.Runtime.InteropServices;
 using System.Text;
 
 namespace Tenure.Protocols.Groups;
@@ -26,56 +23,42 @@ internal static class GroupFormat
 
     public static byte[] Write(GroupState state)
     {
-        List<byte> bytes = new((2 * state.Layout.Count) + 1024);
-        bytes.AddRange(ThisFormat);
-        Number((int)state.Layout.Kind, 1);
-        Number(state.Layout.Count, 2);
-        Number(state.Layout.Hash, 1);
-        Number(state.FormerCounts.Length, 1);
-        foreach (int count in state.FormerCounts) Number(count, 2);
-        Number(state.Version, 8);
-        Number(state.RestartThreshold, 8);
-        Number(state.Members.Length, 1);
+        RecordWriter writer = new(ThisFormat, (2 * state.Layout.Count) + 1024);
+        writer.Number((int)state.Layout.Kind, 1);
+        writer.Number(state.Layout.Count, 2);
+        writer.Number(state.Layout.Hash, 1);
+        writer.Number(state.FormerCounts.Length, 1);
+        foreach (int count in state.FormerCounts) writer.Number(count, 2);
+        writer.Number(state.Version, 8);
+        writer.Number(state.RestartThreshold, 8);
+        writer.Number(state.Members.Length, 1);
         foreach (MemberState member in state.Members)
         {
-            Number(member.Seat, 1);
-            Number(member.Token, 8);
-            Text(member.Name);
-            bytes.AddRange(member.Replica.ToByteArray(bigEndian: true));
-            Number(member.IsDraining ? 1 : 0, 1);
+            writer.Number(member.Seat, 1);
+            writer.Number(member.Token, 8);
+            writer.Text(member.Name);
+            writer.Bytes(member.Replica.ToByteArray(bigEndian: true));
+            writer.Number(member.IsDraining ? 1 : 0, 1);
         }
 
-        bytes.AddRange(state.Owners.AsSpan());
-        bytes.AddRange(state.Successors.AsSpan());
+        writer.Bytes(state.Owners.AsSpan());
+        writer.Bytes(state.Successors.AsSpan());
         foreach (ImmutableArray<Guid> set in state.InSync)
         {
-            Number(set.Length, 1);
-            foreach (Guid replica in set) bytes.AddRange(replica.ToByteArray(bigEndian: true));
+            writer.Number(set.Length, 1);
+            foreach (Guid replica in set) writer.Bytes(replica.ToByteArray(bigEndian: true));
         }
 
-        Number(state.Events.Length, 1);
+        writer.Number(state.Events.Length, 1);
         foreach (GroupEvent change in state.Events)
         {
-            Number(change.At, 8);
-            Number((int)change.Kind, 1);
-            Text(change.Member);
-            Number(change.Partitions, 4);
+            writer.Number(change.At, 8);
+            writer.Number((int)change.Kind, 1);
+            writer.Text(change.Member);
+            writer.Number(change.Partitions, 4);
         }
 
-        Number(Checksum(CollectionsMarshal.AsSpan(bytes)), 4);
-        return [.. bytes];
-
-        void Number(long value, int length)
-        {
-            for (int shift = 8 * (length - 1); shift >= 0; shift -= 8) bytes.Add((byte)(value >> shift));
-        }
-
-        void Text(string text)
-        {
-            byte[] encoded = Encoding.UTF8.GetBytes(text);
-            bytes.Add(checked((byte)encoded.Length));
-            bytes.AddRange(encoded);
-        }
+        return writer.Finish();
     }
 
     /// <summary>Returns null if the content cannot be used. The problem then continues a sentence about the record.</summary>
@@ -84,9 +67,7 @@ internal static class GroupFormat
         problem = !content.StartsWith(AnyFormat) ? "is not the record of a group, and was not changed; use another name for the group"
             : !content.StartsWith(ThisFormat) ? "has a format that this version does not know, and was not changed; upgrade Tenure"
             : "is damaged, and was not changed; restore it, or run `tenure partitions` with --reset";
-        if (!content.StartsWith(ThisFormat) || content.Length < ThisFormat.Length + 4) return null;
-        if (Checksum(content[..^4]) != BinaryPrimitives.ReadUInt32BigEndian(content[^4..])) return null;
-        Reader reader = new(content[ThisFormat.Length..^4]);
+        RecordReader reader = new(content, ThisFormat);
         GroupState state = ReadFields(ref reader);
         return reader.IsComplete && IsValid(state) ? state : null;
     }
@@ -100,7 +81,7 @@ internal static class GroupFormat
     public static bool IsMemberName(string name) =>
         Encoding.UTF8.GetByteCount(name) <= GroupLayout.MaxMemberNameBytes && !name.Any(char.IsControl);
 
-    private static GroupState ReadFields(ref Reader reader)
+    private static GroupState ReadFields(ref RecordReader reader)
     {
         GroupLayout layout = new((GroupKind)reader.Byte(), (int)reader.Number(2), reader.Byte());
         int[] formerCounts = new int[reader.Byte()];
@@ -108,13 +89,13 @@ internal static class GroupFormat
         (long version, long restartThreshold) = (reader.Number(8), reader.Number(8));
         var members = new MemberState[reader.Byte()];
         for (int i = 0; i < members.Length; i++)
-            members[i] = new(reader.Byte(), reader.Number(8), reader.Text(), reader.Replica(), reader.Byte() != 0);
+            members[i] = new(reader.Byte(), reader.Number(8), reader.Text(), reader.Id(), reader.Byte() != 0);
         ImmutableArray<byte> owners = [.. reader.Take(layout.Count)], successors = [.. reader.Take(layout.Count)];
         var inSync = new ImmutableArray<Guid>[layout.Kind == GroupKind.Replicas ? owners.Length : 0];
         for (int i = 0; i < inSync.Length; i++)
         {
             var set = new Guid[reader.Byte()];
-            for (int j = 0; j < set.Length; j++) set[j] = reader.Replica();
+            for (int j = 0; j < set.Length; j++) set[j] = reader.Id();
             inSync[i] = [.. set];
         }
 
@@ -147,44 +128,5 @@ internal static class GroupFormat
             && state.InSync.All(set => set.Length <= GroupLayout.MaxInSync)
             && state.Events.Length <= GroupLayout.MaxEvents
             && state.Events.All(change => change is { At: >= 0 and <= MaxDate, Partitions: >= 0 } && IsMemberName(change.Member));
-    }
-
-    private static uint Checksum(ReadOnlySpan<byte> bytes)
-    {
-        uint crc = uint.MaxValue;
-        for (; bytes.Length >= 8; bytes = bytes[8..]) crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
-        foreach (byte each in bytes) crc = BitOperations.Crc32C(crc, each);
-        return ~crc;
-    }
-
-    /// <summary>Returns empty values after the end, so that the caller checks only once.</summary>
-    private ref struct Reader(ReadOnlySpan<byte> bytes)
-    {
-        private ReadOnlySpan<byte> _rest = bytes;
-        private bool _isTruncated;
-
-        public readonly bool IsComplete => _rest.IsEmpty && !_isTruncated;
-
-        public ReadOnlySpan<byte> Take(int length)
-        {
-            _isTruncated |= length > _rest.Length;
-            if (_isTruncated) return [];
-            ReadOnlySpan<byte> taken = _rest[..length];
-            _rest = _rest[length..];
-            return taken;
-        }
-
-        public long Number(int length)
-        {
-            long value = 0;
-            foreach (byte each in Take(length)) value = (value << 8) | each;
-            return value;
-        }
-
-        public byte Byte() => (byte)Number(1);
-
-        public string Text() => Encoding.UTF8.GetString(Take(Byte()));
-
-        public Guid Replica() => Take(16) is { Length: 16 } id ? new Guid(id, bigEndian: true) : Guid.Empty;
     }
 }

@@ -10,7 +10,7 @@ internal sealed record GroupLayout(GroupKind Kind, int Count, int Hash = GroupLa
 {
     public const int KnownHash = 1;
 
-    /// <summary>Names are not stored. They are hashed to this many partitions.</summary>
+    /// <summary>Names are hashed to this many partitions.</summary>
     public const int NamePartitions = 4096;
 
     // With these limits, the largest state fits into the 128 KiB of a record.
@@ -24,6 +24,8 @@ internal sealed record GroupLayout(GroupKind Kind, int Count, int Hash = GroupLa
 
     /// <summary>The layout before the first member has joined.</summary>
     public static readonly GroupLayout None = new(GroupKind.None, 0);
+
+    public static readonly GroupLayout Names = new(GroupKind.Names, NamePartitions);
 
     public int MinCount => Kind switch
     {
@@ -40,15 +42,20 @@ internal sealed record GroupLayout(GroupKind Kind, int Count, int Hash = GroupLa
         _ => MinCount,
     };
 
+    public static ulong HashOf(string key)
+    {
+        ulong hash = 0xCBF29CE484222325;
+        foreach (byte each in Encoding.UTF8.GetBytes(key)) hash = (hash ^ each) * 0x100000001B3;
+        return SplitMix64.Mix(hash);
+    }
+
     /// <summary>
     /// Maps a key to a partition: FNV-1a over its UTF-8 bytes, and then the jump consistent hash of Lamping and Veach
     /// (arXiv 1406.2294). So when a group grows, a key stays where it is or moves to a new partition.
     /// </summary>
     public int PartitionOf(string key)
     {
-        ulong hash = 0xCBF29CE484222325;
-        foreach (byte each in Encoding.UTF8.GetBytes(key)) hash = (hash ^ each) * 0x100000001B3;
-        hash = SplitMix64.Mix(hash);
+        ulong hash = HashOf(key);
         long partition = 0;
         for (long jump = 0; jump < Count; jump = ((partition + 1) << 31) / (long)((hash >> 33) + 1))
         {

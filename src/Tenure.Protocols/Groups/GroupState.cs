@@ -41,7 +41,11 @@ internal sealed record GroupState(
 /// <param name="Name">The candidate's name, which may end with its address.</param>
 /// <param name="Replica">The identity of the member's data.</param>
 /// <param name="IsDraining">Whether the member gives its partitions away, and takes none.</param>
-internal sealed record MemberState(byte Seat, long Token, string Name, Guid Replica, bool IsDraining = false);
+internal sealed record MemberState(byte Seat, long Token, string Name, Guid Replica, bool IsDraining = false)
+{
+    /// <summary>A hash of the seat and its token, which is never 0.</summary>
+    public uint Id => (uint)SplitMix64.Mix(((ulong)Token << 8) | Seat) | 1;
+}
 
 /// <summary>A change of a group.</summary>
 /// <param name="At">The writer's date, in Unix milliseconds.</param>

@@ -9,8 +9,6 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// <summary>Makes an election a group. The election's name is the group's, and it has no other work.</summary>
 public static class GroupLeaderElectionBuilderExtensions
 {
-    private static readonly GroupLayout Names = new(GroupKind.Names, GroupLayout.NamePartitions);
-
     /// <summary>
     /// Spreads numbered partitions evenly over the members, and runs the work once for each partition that this member owns.
     /// Each partition has one owner at a time, and a fencing token of its own.
@@ -51,7 +49,7 @@ public static class GroupLeaderElectionBuilderExtensions
         where TNames : class, INameSource =>
         MemberWorkload.Add(
             builder,
-            Names,
+            GroupLayout.Names,
             configure,
             RunAsync<TWork>,
             GetNamesAsync<TNames>,
@@ -69,7 +67,7 @@ public static class GroupLeaderElectionBuilderExtensions
         Action<GroupOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(names);
-        return MemberWorkload.Add(builder, Names, configure, work, names);
+        return MemberWorkload.Add(builder, GroupLayout.Names, configure, work, names);
     }
 
     /// <summary>
