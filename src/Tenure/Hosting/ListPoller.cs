@@ -8,6 +8,8 @@ namespace Tenure;
 internal abstract class ListPoller<T>(
     Func<CancellationToken, Task<IEnumerable<T>>> source, int maxCount, TimeSpan interval, ElectionRuntime runtime)
 {
+    protected static readonly TimeSpan SlowRead = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan MinTimeout = TimeSpan.FromMinutes(1);
 
     private readonly Mailbox<object> _refreshes = new(capacity: 1);
@@ -20,20 +22,33 @@ internal abstract class ListPoller<T>(
     /// <summary>The number of the last read that has succeeded, and was applied.</summary>
     public long CurrentRead => Volatile.Read(ref _currentRead);
 
+    /// <summary>If it is not null, the next read follows after this time, and no refresh hastens it.</summary>
+    protected virtual TimeSpan? FixedPause => null;
+
+    protected TimeSpan Interval => interval;
+
     /// <summary>Enumerates a source's result, but not further than is needed to refuse it.</summary>
     public static T[] Collect(IEnumerable<T>? items, int maxCount) =>
-        [.. (items ?? throw new InvalidOperationException("The list of names is null.")).Take(maxCount + 1)];
+        [.. (items ?? throw new ListRefusedException("The list of names is null.")).Take(maxCount + 1)];
 
     public void Start(CancellationToken over) => runtime.StartWork(() => PollAsync(over));
 
     public void Refresh() => _refreshes.Post(null);
 
+    /// <summary>Completes "the source …". The message of the application's exception may hold a secret.</summary>
+    protected static string Describe(Exception failure) => failure is ListRefusedException
+        ? $"failed: {failure.Message.TrimEnd('.')}"
+        : $"failed with {failure.GetType().Name}";
+
     protected virtual void OnReading()
     {
     }
 
-    /// <summary>An exception counts as a failure of the read.</summary>
-    protected abstract void OnRead(T[] items);
+    /// <summary>Returns false if the list is held back. An exception counts as a failure of the read.</summary>
+    protected abstract bool OnRead(T[] items);
+
+    /// <summary>The read has lasted for <see cref="SlowRead"/>, and goes on.</summary>
+    protected abstract void OnSlow();
 
     protected abstract void OnFailed(Exception exception);
 
@@ -47,7 +62,9 @@ internal abstract class ListPoller<T>(
             while (true)
             {
                 bool hasFailed = !await TryReadAsync(over);
-                await _refreshes.ReceiveAsync(hasFailed ? backoff.NextPause().AtLeast(minPause) : interval, runtime.Time, over);
+                TimeSpan pause = hasFailed ? backoff.NextPause().AtLeast(minPause) : interval;
+                if (FixedPause is { } fixedPause) await runtime.DelayAsync(fixedPause, over);
+                else await _refreshes.ReceiveAsync(pause, runtime.Time, over);
                 if (hasFailed) backoff.Begin();
             }
         }
@@ -61,20 +78,54 @@ internal abstract class ListPoller<T>(
     {
         long read = Interlocked.Increment(ref _begunReads);
         OnReading();
-        using TimeoutScope timeout = runtime.StartTimeout(interval.AtLeast(MinTimeout), over);
         try
         {
-            T[] items = Collect(await source(timeout.Token).WaitAsync(timeout.Token), maxCount);
-            if (items.Length > maxCount) throw new InvalidOperationException($"The list has more than {maxCount} names.");
-            OnRead(items);
-            Volatile.Write(ref _currentRead, read);
+            T[] items = await ReadAsync(over);
+            if (items.Length > maxCount) throw new ListRefusedException($"The list has more than {maxCount} names.");
+            if (OnRead(items)) Volatile.Write(ref _currentRead, read);
             return true;
         }
         catch (Exception exception)
         {
             over.ThrowIfCancellationRequested();
-            OnFailed(timeout.IsExpired ? new TimeoutException("The source did not respond.") : exception);
+            OnFailed(exception);
             return false;
         }
     }
+
+    /// <summary>
+    /// The source, its result's enumerator and its token's callbacks can all block, so none of them runs in this
+    /// method. A read that never returns is left behind, at most one in a minute.
+    /// </summary>
+    private async Task<T[]> ReadAsync(CancellationToken over)
+    {
+        // Never disposed of: that would drop the callbacks which the cancellation has left to the thread pool.
+        CancellationTokenSource abandoned = new();
+        Mailbox<Task<T[]>> ended = new(capacity: 1);
+        runtime.StartWork(async () =>
+        {
+            Task<T[]> call = CallSourceAsync(abandoned.Token);
+            await call.SuppressThrowing();
+            ended.Post(call);
+        });
+
+        Task<T[]>? result = null;
+        try
+        {
+            result = await ended.ReceiveAsync(SlowRead, runtime.Time, over);
+            if (result is null) OnSlow();
+            result ??= await ended.ReceiveAsync(interval.AtLeast(MinTimeout) - SlowRead, runtime.Time, over);
+            return await (result ?? throw new TimeoutException("The source did not respond."));
+        }
+        finally
+        {
+            if (result is null) _ = runtime.CancelWorkAsync(abandoned);
+        }
+    }
+
+    private async Task<T[]> CallSourceAsync(CancellationToken cancellationToken) =>
+        Collect(await source(cancellationToken), maxCount);
 }
+
+/// <summary>A source has returned a list that cannot be used.</summary>
+internal sealed class ListRefusedException(string message) : InvalidOperationException(message);

@@ -119,13 +119,13 @@ public sealed class GroupHostTests
 
         Set(null);
         await a.HealthAsync(HealthStatus.Degraded, "reading the names failed with IOException");
-        Set(["acme", "", "a\nb", new string('x', 129), null!]);
+        Set(["acme", "a/b", "", "a\nb", new string('x', 129), null!]);
         await a.HealthAsync(HealthStatus.Degraded, "4 names are not valid");
-        await hosts.RunsAsync((a, 1));
+        await hosts.RunsAsync((a, 2));
         Set([.. Enumerable.Repeat("x", 100_001)]);
-        await a.HealthAsync(HealthStatus.Degraded, "failed with InvalidOperationException");
+        await a.HealthAsync(HealthStatus.Degraded, "failed: The list has more than 100000 names");
 
-        hosts.Running.Single().ShouldBe(hosts.Started.Single(work => work.Partition.Name == "acme"));
+        hosts.Running.ShouldBe(hosts.Started.Where(work => work.Partition.Name != "Acme"));
 
         void Set(string[]? list)
         {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Tenure.Protocols;
 using Tenure.Protocols.Groups;
 
 namespace Tenure.Groups;
@@ -16,6 +17,7 @@ internal sealed class GroupJournal
     private int _hasLoggedClaim;
     private int _hasLoggedReturn;
     private int _ignoredNames;
+    private bool _hasRepeatedNames;
     private (int Owned, int Listed)? _ownedNames;
     private (string, string)? _alikeNames;
 
@@ -184,11 +186,31 @@ internal sealed class GroupJournal
         _alikeNames = pair;
     }
 
-    public void NamesFailed(Exception exception)
+    /// <param name="first">Null if the list has no duplicates.</param>
+    public void NamesRepeated(string? first)
+    {
+        if (first is not null && !_hasRepeatedNames) _log.NamesRepeated(Name, Quote(first));
+        _hasRepeatedNames = first is not null;
+    }
+
+    public void NamesHeldBack(int present, bool isNew)
+    {
+        if (isNew) _log.NamesHeldBack(Name, present, ShrinkGuard.EqualReads);
+        string outlook = $"that applies after {ShrinkGuard.EqualReads} equal reads";
+        _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, $"the list has lost over half of its names; {outlook}"));
+    }
+
+    public void NamesSlow(TimeSpan duration)
+    {
+        Failures.For(Name).NamesSlow(Name, duration);
+        _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, "the source of the names does not respond"));
+    }
+
+    public void NamesFailed(Exception exception, string outcome)
     {
         // Each group has its own source, so the same message in another group is another failure.
         Failures.For($"{Name}: {exception.Message}").NamesFailed(Name, exception);
-        _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, $"reading the names failed with {exception.GetType().Name}"));
+        _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, $"reading the names {outcome}"));
     }
 
     private static string Quote(string? name) =>

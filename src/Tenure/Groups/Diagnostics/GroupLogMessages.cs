@@ -67,4 +67,17 @@ internal static partial class GroupLogMessages
         "Group '{Election}': the names '{First}' and '{Second}' differ only in case or trailing spaces. Each has its own owner and fence, "
         + "so if your database compares them as equal, two works process the same rows")]
     public static partial void NamesAlike(this ILogger logger, string election, string first, string second);
+
+    [LoggerMessage(425, LogLevel.Warning,
+        "Group '{Election}': the list has lost over half of its {Names} names; "
+        + "they keep running until {Count} reads in a row are equal")]
+    public static partial void NamesHeldBack(this ILogger logger, string election, int names, int count);
+
+    [LoggerMessage(426, LogLevel.Warning,
+        "Group '{Election}': the source of the names has not responded for {Duration}")]
+    public static partial void NamesSlow(this ILogger logger, string election, TimeSpan duration);
+
+    [LoggerMessage(427, LogLevel.Warning,
+        "Group '{Election}': the list has duplicates, such as {First}; each name runs only once")]
+    public static partial void NamesRepeated(this ILogger logger, string election, string first);
 }

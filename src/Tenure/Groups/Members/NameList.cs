@@ -1,3 +1,5 @@
+using Tenure.Protocols;
+
 namespace Tenure.Groups;
 
 /// <summary>Polls the names of <c>RunForEachName</c>. After a failure it keeps the last list, so running work is not disturbed.</summary>
@@ -8,18 +10,30 @@ internal sealed class NameList(
     public const int MaxNames = 100_000;
     public const int MaxNameLength = 128;
 
+    private static readonly TimeSpan MaxPauseWhileHolding = TimeSpan.FromSeconds(10);
+
+    private readonly ShrinkGuard _guard = new();
     private readonly TaskCompletionSource _first = new();
     private volatile string[]? _current;
+    private volatile bool _isStale;
     private Action? _changed;
 
     /// <summary>The valid names, sorted. It is a new array only after a change, and null before the first list.</summary>
     public string[]? Current => _current;
+
+    /// <summary>Whether the last read has failed or is held back, or the present one takes too long.</summary>
+    public bool IsStale => _isStale;
+
+    /// <summary>Requests for unknown names must not make the equal reads follow each other at once.</summary>
+    protected override TimeSpan? FixedPause => _guard.IsHolding ? Interval.AtMost(MaxPauseWhileHolding) : null;
 
     public bool Contains(string name) => Array.BinarySearch(_current ?? [], name, StringComparer.Ordinal) >= 0;
 
     public static string[] Collect(IEnumerable<string>? names) => Collect(names, MaxNames);
 
     /// <summary>Starts polling. The task completes when there is a first list.</summary>
+    /// <param name="changed">Called after <see cref="Current"/> or <see cref="IsStale"/> has changed.</param>
+    /// <param name="over">Ends the polls.</param>
     public Task Start(Action changed, CancellationToken over)
     {
         _changed = changed;
@@ -27,18 +41,46 @@ internal sealed class NameList(
         return _first.Task;
     }
 
-    protected override void OnRead(string[] items)
+    protected override bool OnRead(string[] items)
     {
+        string[] valid = [.. items.Where(IsValid).Order(StringComparer.Ordinal)];
+        string[] names = [.. valid.Distinct()];
+        bool wasHolding = _guard.IsHolding;
+        if (!_guard.Accepts(_current ?? [], names))
+        {
+            journal.NamesHeldBack(_current!.Length, isNew: !wasHolding);
+            Publish(_current, isStale: true);
+            return false;
+        }
+
         journal.NamesRead(invalid: [.. items.Where(name => !IsValid(name))]);
-        string[] names = [.. items.Where(IsValid).Distinct().Order(StringComparer.Ordinal)];
-        if (_current is not null && names.SequenceEqual(_current)) return;
-        _current = names;
-        _changed!();
+        journal.NamesRepeated(valid.Where((name, index) => index > 0 && name == valid[index - 1]).FirstOrDefault());
+        bool isNew = _current is null || !names.SequenceEqual(_current);
+        Publish(isNew ? names : _current, isStale: false);
         _first.TrySetResult();
-        journal.NamesAlike(FindAlike(names));
+        if (isNew) journal.NamesAlike(FindAlike(names));
+        return true;
     }
 
-    protected override void OnFailed(Exception exception) => journal.NamesFailed(exception);
+    protected override void OnSlow()
+    {
+        journal.NamesSlow(SlowRead);
+        Publish(_current, isStale: true);
+    }
+
+    protected override void OnFailed(Exception exception)
+    {
+        journal.NamesFailed(exception, Describe(exception));
+        Publish(_current, isStale: true);
+    }
+
+    private void Publish(string[]? names, bool isStale)
+    {
+        if (names == _current && isStale == _isStale) return;
+        _current = names;
+        _isStale = isStale;
+        _changed!();
+    }
 
     private static bool IsValid(string? name) => FencingToken.IsName(name) && name.Length <= MaxNameLength && OptionRules.IsUnicode(name);
 

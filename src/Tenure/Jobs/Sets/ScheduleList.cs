@@ -16,21 +16,18 @@ internal sealed class ScheduleList(
     /// <summary>How many invalid schedules of one read are logged. The health check counts all of them.</summary>
     private const int MaxLogged = 20;
 
-    private static readonly TimeSpan SlowRead = TimeSpan.FromSeconds(10);
-
     private readonly ShrinkGuard _guard = new();
     private readonly Dictionary<string, JobDefinition> _jobs = [];
     private TaskCompletionSource<Exception?> _nextRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource<Exception?>? _read;
-    private long _began;
+    private volatile bool _isSlow;
     private volatile string? _problem;
 
     public ElectionProblem? Problem
     {
         get
         {
-            bool hangs = _read is { Task.IsCompleted: false } && Context.Runtime.Time.GetElapsedTime(_began) > SlowRead;
-            string? problem = hangs ? "does not respond" : _problem;
+            string? problem = _isSlow ? "does not respond" : _problem;
             return problem is null ? null : new(JobSetMonitor.SourceFailing, $"the source of '{template.Name}' {problem}");
         }
     }
@@ -54,13 +51,12 @@ internal sealed class ScheduleList(
         if (!_guard.IsHolding) Refresh();
     }
 
-    protected override void OnReading()
-    {
-        _began = Context.Runtime.Time.GetTimestamp();
+    protected override void OnReading() =>
         _read = Interlocked.Exchange(ref _nextRead, new(TaskCreationOptions.RunContinuationsAsynchronously));
-    }
 
-    protected override void OnRead(NamedSchedule[] items)
+    protected override void OnSlow() => _isSlow = true;
+
+    protected override bool OnRead(NamedSchedule[] items)
     {
         Failures.Recovered();
         Dictionary<string, ScheduleKey?> listed = new(items.Length);
@@ -85,13 +81,16 @@ internal sealed class ScheduleList(
 
         if (problem is not null && problem != _problem) Context.Log.SourceSuspect(Context.Name, template.Name, problem);
         _problem = problem;
+        _isSlow = false;
         _read!.SetResult(null);
+        return !_guard.IsHolding;
     }
 
     protected override void OnFailed(Exception exception)
     {
         Failures.For($"{template.Name}: {exception.Message}").SourceFailed(Context.Name, template.Name, exception);
-        _problem = $"failed with {exception.GetType().Name}";
+        _problem = Describe(exception);
+        _isSlow = false;
         _read!.SetResult(exception);
     }
 

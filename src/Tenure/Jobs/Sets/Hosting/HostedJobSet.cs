@@ -124,8 +124,6 @@ internal sealed class HostedJobSet
 
     private async Task<IEnumerable<NamedSchedule>> ReadAsync(JobRegistration job, CancellationToken cancellationToken)
     {
-        // The source may block before its first await, and must still time out.
-        await _hosted.Election.Runtime.SwitchToThreadPool();
         using Activity untraced = Untraced.Start();
         await using AsyncServiceScope scope = _hosted.Services.CreateAsyncScope();
         return ScheduleList.Collect(await job.Source!(scope.ServiceProvider, cancellationToken), JobSetOptions.MaxJobs);
