@@ -27,6 +27,12 @@ public sealed class GroupOptions : IOptionTable
     /// </summary>
     public Guid? ReplicaId { get; set; }
 
+    /// <summary>
+    /// Whether this process takes no partitions until it calls <see cref="PartitionGroup.ResumeSelf"/>, or an operator
+    /// resumes it; by default false. Until then it is a drained member, which can forward requests.
+    /// </summary>
+    public bool JoinDrained { get; set; }
+
     /// <summary>Set by the method that adds the group.</summary>
     internal GroupLayout Layout
     {
@@ -42,6 +48,7 @@ public sealed class GroupOptions : IOptionTable
         Setting.Switch(HasReplicas, value => HasReplicas = value),
         Setting.Id(ReplicaId, value => ReplicaId = value)
             .Check(id => id == Guid.Empty ? "it must not be empty, because it must differ for each member" : null),
+        Setting.Switch(JoinDrained, value => JoinDrained = value),
     ];
 
     string IOptionTable.Subject(string election) => $"Group '{election}'";

@@ -18,7 +18,10 @@ internal abstract class GroupWorkload : IWorkload
         builder.Services.AddKeyedSingleton(builder.Name, (provider, _) =>
         {
             LeaderElection election = provider.Election(builder.Name);
-            return new PartitionGroup(election, election.Runtime.Time);
+            PartitionGroup group = new(election, election.Runtime.Time);
+            // Probes arrive while the host still starts, before the workload has a monitor of its own.
+            election.Health.SetMonitor(new GroupMonitor(election, group, isObserver: !Leads));
+            return group;
         });
         builder.Services.TryAddSingleton(provider => AmbiguousService.Single<PartitionGroup>(provider, "groups", group => group.Name));
         return builder;

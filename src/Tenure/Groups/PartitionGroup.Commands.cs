@@ -6,6 +6,11 @@ namespace Tenure;
 /// <content>The commands of an operator. None of them takes a partition from its owner.</content>
 public sealed partial class PartitionGroup
 {
+    private readonly TaskCompletionSource _resumeRequest = new();
+
+    /// <summary>Completes with the first call of <see cref="ResumeSelf"/>.</summary>
+    internal Task ResumeRequest => _resumeRequest.Task;
+
     /// <summary>
     /// Makes a member give its partitions away and take none, until it is resumed or joins again. It keeps a partition that
     /// no other member can take, and takes one for which no other is in sync. The call returns when the request is stored;
@@ -32,6 +37,13 @@ public sealed partial class PartitionGroup
             draft.Log(GroupEventKind.Resumed, member.CandidateId, 0);
         },
         cancellationToken);
+
+    /// <summary>
+    /// Ends the wait of <see cref="GroupOptions.JoinDrained"/> for this process. Call it when the process is warm,
+    /// whether or not it has joined. It returns at once, and the member retries until the change is stored. It has no
+    /// effect once the process was resumed, so it does not undo a later <see cref="DrainAsync"/>.
+    /// </summary>
+    public void ResumeSelf() => _resumeRequest.TrySetResult();
 
     /// <summary>
     /// Adds numbered partitions. Running members start work for them, and members with the former count may still join. Some

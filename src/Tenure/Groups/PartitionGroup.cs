@@ -15,6 +15,7 @@ public sealed partial class PartitionGroup
     private readonly TimeProvider _time;
     private volatile GroupSnapshot? _current;
     private volatile GroupRunner? _member;
+    private volatile NamesState? _names;
 
     /// <param name="election">A candidate with the group's name. It need not campaign.</param>
     /// <param name="timeProvider">Gives the dates of changes; by default the system's clock.</param>
@@ -41,6 +42,13 @@ public sealed partial class PartitionGroup
     {
         get => _member;
         set => _member = value;
+    }
+
+    /// <summary>The last state of the second record that this process has seen; null before the first.</summary>
+    internal NamesState? Names
+    {
+        get => _names;
+        set => _names = value;
     }
 
     /// <summary>Reads the group from the coordination service.</summary>

@@ -25,20 +25,24 @@ public static class LeaderElectionHealthChecksBuilderExtensions
         HealthStatus? failureStatus = null,
         IEnumerable<string>? tags = null)
     {
-        // A mistyped name would otherwise fail each request of the health endpoint.
-        builder.Services.AddIndexedOptions<LeaderElectionBuilder.StartupCheck>($"health of {election}").ValidateOnStart()
-            .Configure<IServiceProvider>((_, provider) =>
-            {
-                if (provider.GetService<IServiceProviderIsKeyedService>()?.IsKeyedService(typeof(ILeaderElection), election) == false)
-                    throw new BrokenOptionsException(
-                        election,
-                        typeof(LeaderElectionOptions),
-                        [$"A health check names the election '{election}', which this host has not added."]);
-            });
+        builder.RequireAtStartup<ILeaderElection>("election", election);
         return builder.Add(new HealthCheckRegistration(
             name ?? $"election-{election}",
             provider => new LeaderElectionHealthCheck(provider.Election(election)),
             failureStatus,
             tags));
     }
+
+    /// <summary>A mistyped name would otherwise fail each request of the health endpoint.</summary>
+    internal static void RequireAtStartup<TService>(this IHealthChecksBuilder builder, string kind, string name) =>
+        builder.Services.AddIndexedOptions<LeaderElectionBuilder.StartupCheck>($"health of {name}").ValidateOnStart()
+            .Configure<IServiceProvider>((_, provider) =>
+            {
+                IServiceProviderIsKeyedService? services = provider.GetService<IServiceProviderIsKeyedService>();
+                if (services?.IsKeyedService(typeof(TService), name) == false)
+                    throw new BrokenOptionsException(
+                        name,
+                        typeof(LeaderElectionOptions),
+                        [$"A health check names the {kind} '{name}', which this host has not added."]);
+            });
 }

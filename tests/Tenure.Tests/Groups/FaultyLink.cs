@@ -28,7 +28,9 @@ internal sealed class FaultyLink(InMemoryElections elections)
     private sealed class Backend(InMemoryElectionBackend inner, FaultyLink link, bool isName) : IElectionBackend
     {
         private InMemoryElectionBackend Permitted =>
-            isName && link.Fault == LinkFault.NameForbidden ? throw new LeaderElectionException("permission denied", false) : inner;
+            link.Fault == (isName ? LinkFault.NameForbidden : LinkFault.SeatsForbidden)
+                ? throw new LeaderElectionException("permission denied", false)
+                : inner;
 
         public IElectionSession OpenSession() => new Session(inner.OpenSession(), link);
 
@@ -97,5 +99,6 @@ internal enum LinkFault
     WatchesHang,
     WritesConflict,
     LeadersUnseen,
+    SeatsForbidden,
     NameForbidden,
 }

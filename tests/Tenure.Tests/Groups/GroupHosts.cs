@@ -106,6 +106,6 @@ internal sealed record GroupHost(string Name, IHost Host, FaultyLink Link)
 
     public Task HealthAsync(HealthStatus status, string words) => Eventually.IsTrueAsync(
         $"the health check is {status} and says '{words}'",
-        async token => (await Host.Get<HealthCheckService>().CheckHealthAsync(token)).Entries.Single().Value is var entry
+        async token => (await Host.Get<HealthCheckService>().CheckHealthAsync(token)).Entries["election-orders"] is var entry
             && entry.Status == status && entry.Description!.Contains(words, StringComparison.Ordinal));
 }

@@ -16,24 +16,29 @@ internal sealed class GroupJournal
     private readonly GroupMonitor _monitor;
     private int _hasLoggedClaim;
     private int _hasLoggedReturn;
+    private string? _unserved;
+    private volatile bool _wasLetIn;
     private int _ignoredNames;
     private bool _hasRepeatedNames;
     private (int Owned, int Listed)? _ownedNames;
     private (string, string)? _alikeNames;
 
-    public GroupJournal(LeaderElection election, PartitionGroup group)
+    public GroupJournal(LeaderElection election, PartitionGroup group, bool isObserver = false)
     {
         _election = election;
         Group = group;
         _log = election.Context.Log;
         _partitionLog = new BackgroundLogger(election.Logger, election.Runtime);
-        _monitor = new GroupMonitor(election, group);
+        _monitor = new GroupMonitor(election, group, isObserver);
         election.Health.SetMonitor(_monitor);
     }
 
     public PartitionGroup Group { get; }
 
     public bool HasJoined { get; private set; }
+
+    /// <summary>Whether the record has ever listed this process as a member that is not drained.</summary>
+    public bool WasLetIn => _wasLetIn;
 
     /// <summary>The state of the candidate for this member's seat.</summary>
     public ElectionHealth? SeatHealth
@@ -48,11 +53,25 @@ internal sealed class GroupJournal
 
     private GroupInstruments Instruments { get; } = GroupInstruments.Default;
 
+    public void Began(CancellationToken stopping) => _monitor.Stopping = stopping;
+
     public void Observed(GroupState state)
     {
         Group.Publish(state);
         _monitor.Observed(state);
+        LogIfUnserved();
     }
+
+    /// <inheritdoc cref="GroupMonitor.SetDeadMember"/>
+    public void SetDeadMember(MemberState? member)
+    {
+        _monitor.SetDeadMember(member);
+        LogIfUnserved();
+    }
+
+    /// <summary>An observer may not read something that only its health check needs.</summary>
+    public void ReadRefused(string subject, Exception exception) =>
+        Failures.For($"{Name}: {subject}").GroupPartlyObserved(Name, subject, exception.Message);
 
     /// <summary>Logs what a new state means for a listed member.</summary>
     /// <param name="before">Null if the member has just joined.</param>
@@ -61,7 +80,12 @@ internal sealed class GroupJournal
     public void Compare(GroupState? before, GroupState state, GroupMember self)
     {
         HasJoined = true;
+        _monitor.Joined();
+        bool isDrained = state.MemberAt(self.Seat)!.IsDraining;
+        if (!isDrained) _wasLetIn = true;
         if (before is null) _log.GroupJoined(Name, self.CandidateId, self.Seat, state.Members.Length);
+        if (before is null && isDrained) _log.JoinedDrained(Name, self.CandidateId);
+        LogIfUnserved();
         foreach (GroupEvent change in state.Events.Except((before ?? state).Events).Where(change => change.Kind == GroupEventKind.Expired))
             _log.MemberExpired(Name, change.Member);
 
@@ -80,12 +104,15 @@ internal sealed class GroupJournal
 
     public void MembershipEnded(GroupMember self, string reason, bool isPlanned)
     {
+        _monitor.MembershipEnded(reason);
         if (isPlanned) _log.GroupLeft(Name, self.CandidateId);
         else _log.MembershipLost(Name, self.CandidateId, self.Seat, reason);
     }
 
     public void WaitsForLeader(LeaderInfo leader)
     {
+        // The deployment stops that leader only when this replica is ready.
+        _monitor.BecomeReady();
         _election.Health.Problems.Raise(OtherKindMonitor.WaitsForLeader);
         _log.WaitsForLeader(Name, leader.CandidateId);
     }
@@ -97,8 +124,13 @@ internal sealed class GroupJournal
         if (Interlocked.Exchange(ref _hasLoggedClaim, 1) == 0) _log.ClaimRefused(Name, exception.Message);
     }
 
-    public void Full() => RequestFailed(new GroupRefusedException(
-        Name, $"it has {GroupLayout.MaxMembers} members, which is the limit; this process waits for a free seat"));
+    public void Full()
+    {
+        // The deployment frees a seat only when this replica is ready.
+        _monitor.BecomeReady();
+        RequestFailed(new GroupRefusedException(
+            Name, $"it has {GroupLayout.MaxMembers} members, which is the limit; this process waits for a free seat"));
+    }
 
     public void RequestFailed(Exception exception)
     {
@@ -215,6 +247,13 @@ internal sealed class GroupJournal
 
     private static string Quote(string? name) =>
         name is null ? "null" : $"'{OneLine.Of(name.Length > NameList.MaxNameLength ? $"{name[..NameList.MaxNameLength]}…" : name)}'";
+
+    private void LogIfUnserved()
+    {
+        string? reason = _monitor.FindUnserved()?.Message;
+        bool hasChanged = Interlocked.Exchange(ref _unserved, reason) != reason;
+        if (hasChanged && reason is not null) _log.GroupUnserved(Name, reason);
+    }
 
     private string RefusalAdvice(FenceRefusedException refusal) =>
         "As far as this member knows, it still owns the partition. If the group was moved to another service or restored, run: "

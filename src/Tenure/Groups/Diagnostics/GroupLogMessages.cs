@@ -80,4 +80,14 @@ internal static partial class GroupLogMessages
     [LoggerMessage(427, LogLevel.Warning,
         "Group '{Election}': the list has duplicates, such as {First}; each name runs only once")]
     public static partial void NamesRepeated(this ILogger logger, string election, string first);
+
+    [LoggerMessage(428, LogLevel.Warning, "Group '{Election}': {Reason}")]
+    public static partial void GroupUnserved(this ILogger logger, string election, string reason);
+
+    [LoggerMessage(429, LogLevel.Information,
+        "Group '{Election}': '{Candidate}' is drained until it calls ResumeSelf, or an operator resumes it")]
+    public static partial void JoinedDrained(this ILogger logger, string election, string candidate);
+
+    [LoggerMessage(430, LogLevel.Warning, "Group '{Election}': this observer cannot report {Subject}: {Reason}")]
+    public static partial void GroupPartlyObserved(this ILogger logger, string election, string subject, string reason);
 }

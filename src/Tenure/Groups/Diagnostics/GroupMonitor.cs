@@ -3,12 +3,19 @@ using Tenure.Protocols.Groups;
 namespace Tenure.Groups;
 
 /// <summary>What the health check and the gauges say about a group. It uses only what the process already knows.</summary>
-internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group) : IWorkloadMonitor
+internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group, bool isObserver) : IWorkloadMonitor
 {
     public const string NamesFailing = "names_failing";
     private const string GroupRefused = "group_refused";
+    private const string NotJoined = "not_joined";
+    private const string NoMembers = "no_members";
+    private const string AllDrained = "all_drained";
 
     private volatile ElectionHealth? _seat;
+    private volatile MemberState? _deadMember;
+    private volatile string? _endOfMembership;
+    private volatile bool _isMember;
+    private volatile bool _isReady;
 
     /// <summary>When partitions were first seen without an owner; 0 while all have one.</summary>
     private long _unownedSince;
@@ -25,7 +32,13 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
     /// <summary>Apart from the election's, because a successful poll of the election says nothing about the group's record.</summary>
     public ProblemSet Problems { get; } = new(election.Runtime.Time);
 
-    public IEnumerable<string> ProblemKinds => [GroupRefused, NamesFailing];
+    public IEnumerable<string> ProblemKinds => [GroupRefused, NamesFailing, NotJoined, NoMembers, AllDrained];
+
+    /// <summary>Is cancelled when the member begins to leave for good.</summary>
+    public CancellationToken Stopping { get; set; }
+
+    /// <summary>It never becomes false again, because an outage would then make all replicas unready at once.</summary>
+    public bool IsReady => _isReady;
 
     public int Members => group.Current?.Members.Count ?? 0;
 
@@ -34,6 +47,8 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
 
     public int Unowned => group.Current is { } snapshot ? UnownedIn(snapshot.State) : 0;
 
+    private bool IsMember => _isMember && group.Self is not null;
+
     private TimeProvider Time => election.Runtime.Time;
 
     /// <summary>A request that keeps failing is retried within this time.</summary>
@@ -41,19 +56,60 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
 
     public WorkloadStatus GetStatus()
     {
-        ElectionProblem?[] problems = [FindFailure(), Problems.Find(NamesFailing), FindUnowned()];
+        ElectionProblem?[] problems =
+            [FindAbsence(), FindFailure(), Problems.Find(NamesFailing), FindUnserved(), FindUnowned()];
         return new([.. problems.OfType<ElectionProblem>()]) { Role = Role(), Data = [("members", Members), ("partitions", Running)] };
     }
 
     public void Observed(GroupState state)
     {
+        if (isObserver) BecomeReady();
         if (UnownedIn(state) == 0) Volatile.Write(ref _unownedSince, 0);
         else Interlocked.CompareExchange(ref _unownedSince, Math.Max(1, Time.GetTimestamp()), 0);
     }
 
+    public void BecomeReady() => _isReady = true;
+
+    public void Joined()
+    {
+        _isMember = true;
+        BecomeReady();
+    }
+
+    public void MembershipEnded(string reason)
+    {
+        _endOfMembership = reason;
+        _isMember = false;
+    }
+
+    /// <param name="member">A member that is still listed long after its lease; null if none is known.</param>
+    public void SetDeadMember(MemberState? member) => _deadMember = member;
+
+    /// <summary>Returns why no member takes partitions, or null. A member that leaves is drained on purpose.</summary>
+    public ElectionProblem? FindUnserved()
+    {
+        if (FollowedState() is not { } state || Stopping.IsCancellationRequested) return null;
+        if (state.Version == 0)
+            return new(NoMembers, "no member has ever joined; check the group's name and its coordination service");
+        if (state.Members.IsEmpty) return new(NoMembers, "no member is left");
+        if (_deadMember is { } dead && state.MemberAt(dead.Seat)?.Token == dead.Token)
+        {
+            string evidence = $"nobody removes '{OneLine.Of(new GroupMember(dead).CandidateId)}', whose lease is over";
+            return new(NoMembers, $"all members seem to be dead, paused or cut off: {evidence}");
+        }
+
+        if (state.Layout.Count == 0 || state.Members.Any(member => !member.IsDraining)) return null;
+        return new(
+            AllDrained,
+            $"all members are drained or stopping; let one in with {nameof(PartitionGroup.ResumeSelf)}, or run: "
+            + $"tenure partitions {Name} --resume MEMBER");
+    }
+
     public void RequestFailed(string message, bool isRefusal)
     {
-        Problems.Raise(new(isRefusal ? GroupRefused : ElectionProblem.ServiceUnreachable, message), Recurrence);
+        // An observer reports each successful read, but a member only its writes.
+        TimeSpan? lifetime = isObserver ? null : Recurrence;
+        Problems.Raise(new(isRefusal ? GroupRefused : ElectionProblem.ServiceUnreachable, message), lifetime);
         if (!isRefusal) Problems.Clear(GroupRefused);
     }
 
@@ -63,15 +119,34 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
         Problems.Clear(GroupRefused);
     }
 
+    /// <summary>A process that waits to join does not keep its snapshot current.</summary>
+    private GroupState? FollowedState() => isObserver || IsMember ? group.Current?.State : null;
+
     private string Role()
     {
-        if (group.Member is null) return $"observes {Members} members";
+        if (isObserver) return $"observes {Members} members";
         GroupMember? self = group.Self;
         if (self is null) return "is not a member yet";
         int running = Running;
-        string unit = group.Member.Names is null ? "partition" : "name";
+        string unit = group.Member?.Names is null ? "partition" : "name";
         string draining = self.IsDraining ? ", is draining" : "";
+        if (group.Member is { Admission.IsPending: true }) draining = ", is drained until it is resumed";
         return $"is one of {Members} members{draining}, and runs {running} {unit}{(running == 1 ? "" : "s")}";
+    }
+
+    private ElectionProblem? FindAbsence()
+    {
+        if (isObserver) return _isReady ? null : new(NotJoined, "it has not read the group yet");
+        return IsMember || election.Health.WaitsForOtherKind ? null : new(NotJoined, ReasonForAbsence());
+    }
+
+    private string ReasonForAbsence()
+    {
+        if (group.Member is null) return "it joins when the host has started";
+        if (Stopping.IsCancellationRequested) return "the host stops";
+        if (group.Member.Names is { Current: null }) return "it waits for its first list of names";
+        if (_endOfMembership is { } reason) return $"it has to join again, because {reason}";
+        return "it waits for a seat at the coordination service";
     }
 
     private ElectionProblem? FindFailure()

@@ -36,6 +36,7 @@ internal sealed class GroupRunner
         Settings = new(options.Layout, options.SettleTime, election.Options.RetryDelay, election.Options.TokensAbove);
         Replica = options.ReplicaId ?? election.Runtime.NewGuid();
         Names = work.Names is null ? null : new NameList(work.Names, options.NamesInterval, election.Runtime, Journal);
+        Admission = new Admission(options.JoinDrained, Journal, election.Runtime);
         group.Member = this;
     }
 
@@ -49,6 +50,8 @@ internal sealed class GroupRunner
     public MemberSettings Settings { get; set; }
 
     public Guid Replica { get; }
+
+    public Admission Admission { get; }
 
     public NameList? Names { get; }
 
@@ -65,6 +68,8 @@ internal sealed class GroupRunner
     public async Task RunAsync(CancellationToken stopping)
     {
         CallerContext.Leave();
+        Journal.Began(stopping);
+        Admission.Start(stopping);
         // Never disposed of: that would drop the callbacks which the cancellation has left to the thread pool.
         CancellationTokenSource over = new();
         try

@@ -28,7 +28,8 @@ internal sealed class Membership
     public Membership(GroupRunner runner, Seat seat, NameClaim claim)
     {
         (_runner, _seat, _runtime, _journal) = (runner, seat.Leadership, runner.Election.Runtime, runner.Journal);
-        _core = new(runner.Settings, new MemberState(seat.Number, _seat.Token.Number, _seat.Token.Holder, runner.Replica));
+        MemberState self = new(seat.Number, _seat.Token.Number, _seat.Token.Holder, runner.Replica);
+        _core = new(runner.Settings, self with { IsDraining = runner.Admission.IsPending });
         Self = new GroupMember(_core.Self);
         _claim = claim;
         Runs = new PartitionRuns(runner, _seat, claim, Wake);
