@@ -4,14 +4,21 @@ namespace Tenure.EntityFrameworkCore;
 
 /// <summary>The fence of a group in a context's database.</summary>
 internal sealed class DbContextGroupFence<TContext>(IServiceProvider services, SqlFence fence)
-    : DbContextFence<TContext>(services, fence), IGroupFence
+    : DbContextFence<TContext>(services, fence), IReportingGroupFence
     where TContext : DbContext
 {
     public string Group => Fence.Scope;
 
     public Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(
         IReadOnlyList<FencingToken> tokens, CancellationToken cancellationToken = default) =>
-        UseConnectionAsync(connection => Fence.RaiseAsync(connection, tokens, cancellationToken), withoutDatabase: [], cancellationToken);
+        RaiseAsync(tokens, progress: null, cancellationToken);
+
+    public Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(
+        IReadOnlyList<FencingToken> tokens, RaiseProgress? progress, CancellationToken cancellationToken) =>
+        UseConnectionAsync(
+            connection => Fence.RaiseAsync(connection, tokens, progress, cancellationToken),
+            withoutDatabase: [],
+            cancellationToken);
 
     public Task<FenceStatus> GetPartitionStatusAsync(string partition, CancellationToken cancellationToken = default) =>
         UseConnectionAsync(

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 
 namespace Tenure;
 
@@ -12,11 +13,9 @@ namespace Tenure;
 /// raise of a partition creates that partition's fence. A write never does.
 /// </remarks>
 /// <typeparam name="TFence">The fence of one partition.</typeparam>
-public sealed class GroupFence<TFence> : IGroupFence
+public sealed class GroupFence<TFence> : IGroupFence, IReportingGroupFence
     where TFence : class, IFence
 {
-    private const int MaxConcurrentRaises = 16;
-
     private readonly TFence _own;
     private readonly Func<string, TFence> _open;
     private readonly Func<TFence, string, CancellationToken, Task> _provision;
@@ -95,13 +94,22 @@ public sealed class GroupFence<TFence> : IGroupFence
         IReadOnlyList<FencingToken> tokens, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        GroupScope.ThrowIfRepeated(tokens);
-        if (tokens.Where(token => GroupScope.Contains(Group, token.Scope)).MaxBy(token => token.Number) is { } highest)
-            await RecordAsync(highest, cancellationToken);
-        ConcurrentQueue<FencingToken> waiting = new(tokens);
         ConcurrentQueue<FenceRefusedException> refused = [];
-        await Task.WhenAll(Enumerable.Range(0, MaxConcurrentRaises).Select(_ => RaiseEachAsync(waiting, refused, cancellationToken)));
+        await RaiseEachAsync(tokens, Collect, cancellationToken);
         return [.. refused];
+
+        void Collect(FencingToken token, Exception? failure)
+        {
+            if (failure is FenceRefusedException refusal) refused.Enqueue(refusal);
+            else if (failure is not null) ExceptionDispatchInfo.Throw(failure);
+        }
+    }
+
+    async Task<IReadOnlyList<FenceRefusedException>> IReportingGroupFence.RaiseAsync(
+        IReadOnlyList<FencingToken> tokens, RaiseProgress progress, CancellationToken cancellationToken)
+    {
+        await RaiseEachAsync(tokens, progress, cancellationToken);
+        return [];
     }
 
     /// <inheritdoc/>
@@ -133,19 +141,34 @@ public sealed class GroupFence<TFence> : IGroupFence
     private FenceRefusedException Foreign(FencingToken token) => GroupScope.RefuseForeign("group", Group, token);
 
     private async Task RaiseEachAsync(
-        ConcurrentQueue<FencingToken> waiting, ConcurrentQueue<FenceRefusedException> refused, CancellationToken cancellationToken)
+        IReadOnlyList<FencingToken> tokens, RaiseProgress progress, CancellationToken cancellationToken)
     {
-        while (waiting.TryDequeue(out FencingToken? token))
+        GroupScope.ThrowIfRepeated(tokens);
+        if (tokens.Where(token => GroupScope.Contains(Group, token.Scope)).MaxBy(token => token.Number) is { } highest)
+            await RecordAsync(highest, cancellationToken);
+        await FenceRaise.ForEachAsync(tokens, RaiseAndReportAsync, ElectionRuntime.Of(time: null));
+
+        async Task RaiseAndReportAsync(FencingToken token) =>
+            progress(token, await TryRaisePartitionAsync(token, cancellationToken));
+    }
+
+    /// <summary>Returns the failure, or null.</summary>
+    private async Task<Exception?> TryRaisePartitionAsync(FencingToken token, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        try
         {
-            try
-            {
-                await RaisePartitionAsync(token, cancellationToken);
-            }
-            catch (FenceException exception)
-            {
-                refused.Enqueue(exception as FenceRefusedException
-                    ?? new(exception.Problem, token, new FenceStatus(token.Scope, Highest: null), exception.Message));
-            }
+            await RaisePartitionAsync(token, cancellationToken);
+            return null;
+        }
+        catch (FenceException exception)
+        {
+            return exception as FenceRefusedException
+                ?? new(exception.Problem, token, new FenceStatus(token.Scope, Highest: null), exception.Message);
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            return exception;
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using Dapper;
 
@@ -72,6 +73,31 @@ public abstract class ServerGroupFenceTests<TDatabase>(TDatabase database) : Sql
         (refused.Presented, refused.Problem).ShouldBe((Token("2", 2), FenceProblem.Busy));
         (await fence.GetPartitionStatusAsync(next, "1")).Highest.ShouldBe(Token("1", 2));
         (await fence.GetPartitionStatusAsync(next, "3")).Highest.ShouldBe(Token("3", 2));
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Liveness")]
+    public async Task The_other_rows_are_reported_while_one_stays_locked()
+    {
+        await using DbConnection paused = await Database.OpenAsync(), stranger = await Database.OpenAsync();
+        SqlFence former = await ProvisionAsync(paused);
+        await former.RaiseAsync(paused, [Token("locked", 1), Token("paused", 1), Token("free", 1)]);
+        DbTransaction late = await former.BeginTransactionAsync(paused, Token("paused", 1));
+        await using DbTransaction locked = await stranger.BeginTransactionAsync();
+        await stranger.ExecuteAsync(
+            $"SELECT number FROM tenure_fence WHERE scope = '{Group}%2Flocked' FOR UPDATE", transaction: locked);
+        FencingToken[] tokens = [Token("locked", 2), Token("paused", 2), Token("free", 2), Token("new", 2)];
+        ConcurrentDictionary<FencingToken, Exception?> results = [];
+        var fence = (IReportingGroupFence)await OpenAsync();
+
+        Task raise = fence.RaiseAsync(tokens, (token, failure) => results[token] = failure, CancellationToken.None);
+
+        await Eventually.IsTrueAsync("three are reported", () => results.Count >= 3);
+        results.Keys.ShouldBe(tokens[1..], ignoreOrder: true);
+        await Should.ThrowAsync<Exception>(() => late.CommitAsync());
+        await locked.RollbackAsync();
+        await raise;
+        results.Values.ShouldBe([null, null, null, null]);
     }
 
     [SkippableFact]

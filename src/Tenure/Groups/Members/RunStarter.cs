@@ -1,53 +1,53 @@
 namespace Tenure.Groups;
 
-/// <summary>Raises the fences of one membership's new runs in batches, and starts the runs.</summary>
+/// <summary>
+/// Starts each new run of one membership as soon as its own fences are raised. A run passes through one
+/// <see cref="RaiseQueue"/> for each fence, in the order of their registration.
+/// </summary>
 /// <param name="runner">The member.</param>
 /// <param name="seat">The leadership of the member's seat.</param>
 /// <param name="claim">The group's claim to its name.</param>
 internal sealed class RunStarter(GroupRunner runner, Leadership seat, NameClaim claim)
 {
-    private const int MaxBatch = 1000;
+    private readonly Action<IReadOnlyList<PartitionRun>> _firstStep = ChainSteps(runner, seat);
 
     /// <summary>Returns at once. Each run then starts or fails, unless it has ended before.</summary>
     public void RaiseAndStart(IReadOnlyList<PartitionRun> runs)
     {
-        if (runs.Count > 0) runner.Election.Runtime.StartWork(StartAsync);
-
-        // One batch after the other, because each takes a connection.
-        async Task StartAsync()
-        {
-            foreach (PartitionRun[] batch in runs.Chunk(MaxBatch)) await RaiseAndStartAsync(batch);
-        }
+        if (runs.Count > 0) runner.Election.Runtime.StartWork(() => ConfirmAndRaiseAsync(runs));
     }
 
-    private async Task RaiseAndStartAsync(PartitionRun[] batch)
+    /// <summary>Fails runs for a cause that they share, and logs it once.</summary>
+    public static void FailTogether(IReadOnlyList<PartitionRun> runs, Exception exception, GroupJournal journal)
+    {
+        if (runs.Any(run => run.Leadership.LossReason is null)) journal.RaiseFailed(runs.Count, exception);
+        foreach (PartitionRun run in runs) run.Fail(failure: null);
+    }
+
+    private static Action<IReadOnlyList<PartitionRun>> ChainSteps(GroupRunner runner, Leadership seat)
+    {
+        Action<IReadOnlyList<PartitionRun>> next = Start;
+        foreach (IGroupFence fence in runner.Work.Fences.Reverse())
+            next = new RaiseQueue(fence, runner, seat, next).Add;
+        return next;
+    }
+
+    private static void Start(IReadOnlyList<PartitionRun> runs)
+    {
+        foreach (PartitionRun run in runs) run.Start();
+    }
+
+    private async Task ConfirmAndRaiseAsync(IReadOnlyList<PartitionRun> runs)
     {
         try
         {
             long leadersBelow = await claim.ConfirmAsync(seat.Lost);
-            foreach (PartitionRun run in batch) run.Leadership.Token.OtherKindBelow = leadersBelow;
-            foreach (IGroupFence fence in runner.Work.Fences)
-            {
-                IReadOnlyList<FenceRefusedException> refusals = await RaiseAsync(fence, batch);
-                ILookup<string, PartitionRun> runs = batch.ToLookup(run => run.Leadership.Token.Scope);
-                foreach (FenceRefusedException refusal in refusals)
-                {
-                    foreach (PartitionRun run in runs[refusal.Presented.Scope]) run.Fail(WorkOutcome.Of(refusal));
-                }
-            }
-
-            foreach (PartitionRun run in batch) run.Start();
+            foreach (PartitionRun run in runs) run.Leadership.Token.OtherKindBelow = leadersBelow;
+            _firstStep(runs);
         }
         catch (Exception exception)
         {
-            if (batch.Any(run => run.Leadership.LossReason is null)) runner.Journal.RaiseFailed(batch.Length, exception);
-            foreach (PartitionRun run in batch) run.Fail(failure: null);
+            FailTogether(runs, exception, runner.Journal);
         }
-    }
-
-    private async Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(IGroupFence fence, PartitionRun[] batch)
-    {
-        FencingToken[] tokens = [.. batch.Where(run => run.Leadership.LossReason is null).Select(run => run.Leadership.Token)];
-        return tokens.Length == 0 ? [] : await FenceRaise.RaiseAsync(fence, tokens, runner.Election.Runtime, seat.Lost);
     }
 }

@@ -1,9 +1,16 @@
+using System.Collections.Concurrent;
+
 namespace Tenure;
 
 /// <summary>Raises fences within a time limit. A raise that hangs would keep the lease, so the work would run on no replica.</summary>
 internal static class FenceRaise
 {
+    private const int MaxConcurrentRaises = 16;
+
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+
+    /// <summary>A raise that takes longer no longer counts as concurrent, so those that hang cannot block the rest.</summary>
+    private static readonly TimeSpan UsualTime = TimeSpan.FromSeconds(1);
 
     /// <summary>Raises one fence after the other.</summary>
     public static async Task RaiseAsync(
@@ -15,11 +22,45 @@ internal static class FenceRaise
 
     /// <summary>Raises the fences of several partitions together, and returns the refusals.</summary>
     public static async Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(
-        IGroupFence fence, IReadOnlyList<FencingToken> tokens, ElectionRuntime runtime, CancellationToken cancellationToken)
+        IGroupFence fence,
+        IReadOnlyList<FencingToken> tokens,
+        RaiseProgress progress,
+        ElectionRuntime runtime,
+        CancellationToken cancellationToken)
     {
         IReadOnlyList<FenceRefusedException> refusals = [];
-        await RunAsync(fence.Group, async limited => refusals = await fence.RaiseAsync(tokens, limited), runtime, cancellationToken);
+        await RunAsync(fence.Group, CallAsync, runtime, cancellationToken);
         return refusals;
+
+        async Task CallAsync(CancellationToken limited) => refusals = fence is IReportingGroupFence reporting
+            ? await reporting.RaiseAsync(tokens, progress, limited)
+            : await fence.RaiseAsync(tokens, limited);
+    }
+
+    /// <summary>Raises each token on its own, a few at a time, and waits for all. A raise may block, hang or throw.</summary>
+    public static async Task ForEachAsync(
+        IReadOnlyList<FencingToken> tokens, Func<FencingToken, Task> raise, ElectionRuntime runtime)
+    {
+        ConcurrentQueue<FencingToken> waiting = new(tokens);
+        ConcurrentQueue<Task> raises = [];
+        await Task.WhenAll(Enumerable.Range(0, MaxConcurrentRaises).Select(_ => WorkAsync()));
+        await Task.WhenAll(raises);
+
+        async Task WorkAsync()
+        {
+            while (waiting.TryDequeue(out FencingToken? token))
+            {
+                Task started = StartAsync(token);
+                raises.Enqueue(started);
+                await started.WaitAsync(UsualTime, runtime.Time).SuppressThrowing();
+            }
+        }
+
+        async Task StartAsync(FencingToken token)
+        {
+            await runtime.SwitchToThreadPool();
+            await raise(token);
+        }
     }
 
     /// <exception cref="FenceException">The time is over, whether or not the raise observes its cancellation token.</exception>

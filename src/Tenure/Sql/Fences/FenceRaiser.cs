@@ -32,6 +32,9 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
 
     public bool HasRaised(FenceRow row, FencingToken token) => ProgressIn(row.Place).Raised == token;
 
+    public bool HasEndedStragglers((string Server, string Database) place, FencingToken token) =>
+        ProgressIn(place).Cleared == token;
+
     /// <summary>Call this when the row is behind. A database that was restored may have accepted former leaders again.</summary>
     public void Forget((string Server, string Database) place, FencingToken token)
     {
@@ -90,38 +93,19 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
             }
         }
 
-        await EndStragglersAsync(row, token, began: null, cancellationToken);
+        await EndStragglersAsync(row, token, cancellationToken);
         if (token.OtherKindBelow > 0 && !HasRaised(row, token)) await FenceOtherKindAsync(row, token, cancellationToken);
         OnRaised(row.Place, token);
         return wasBehind;
     }
 
-    /// <summary>
-    /// Ends the sessions of former leaders that can still write although their transactions are over, and waits until they
-    /// have ended. An idle session is ended at once. A busy one may be reporting that its last transaction was committed,
-    /// so it first has as long as an open transaction. A former leader that goes on trying has new sessions, which the
-    /// fence has refused. They do not matter.
-    /// </summary>
-    /// <param name="row">The fence's row.</param>
-    /// <param name="token">The present token.</param>
-    /// <param name="began">When the grace period began, if several partitions share it.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    public async Task EndStragglersAsync(FenceRow row, FencingToken token, long? began, CancellationToken cancellationToken)
+    /// <summary>Ends the <see cref="Stragglers"/>, and waits until they have ended.</summary>
+    public async Task EndStragglersAsync(FenceRow row, FencingToken token, CancellationToken cancellationToken)
     {
-        if (ProgressIn(row.Place).Cleared == token) return;
-        TimeSpan grace = TimeSpan.FromMilliseconds(FenceTable.WaitTimeout);
-        List<long> left = await row.StragglersAsync(token, cancellationToken);
-        long listed = Stopwatch.GetTimestamp();
-        while (left.Count > 0)
-        {
-            TimeSpan waited = Stopwatch.GetElapsedTime(began ?? listed);
-            if (Stopwatch.GetElapsedTime(listed) > grace + options.LockTimeout) throw StillEnding(row);
-            List<long> due = waited > grace ? left : [.. left.Intersect(await row.IdleStragglersAsync(token, cancellationToken))];
-            left = [.. left.Except(due), .. await row.EndAsync(due, token, cancellationToken)];
-            await Task.Delay(TimeSpan.FromMilliseconds(5), cancellationToken);
-            left = [.. left.Intersect(await row.StragglersAsync(token, cancellationToken))];
-        }
-
+        if (HasEndedStragglers(row.Place, token)) return;
+        Stragglers stragglers = new(row, token, options);
+        while (!await stragglers.TryEndAsync(cancellationToken))
+            await Task.Delay(Stragglers.PollInterval, cancellationToken);
         ProgressIn(row.Place).Cleared = token;
     }
 
@@ -150,11 +134,6 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
             return _others[place];
         }
     }
-
-    private static FenceException StillEnding(FenceRow row) => new(
-        FenceProblem.Busy,
-        $"The database has not yet terminated a connection of a former leader of {row.Subject}, which may still write. "
-        + "The fence has the new token already. Try again.");
 
     private static FenceException NotStored(FenceRow row) => new(
         FenceProblem.NotProvisioned,

@@ -43,8 +43,16 @@ public sealed partial class SqlFence
     /// <exception cref="ArgumentException">Two tokens are for the same partition.</exception>
     /// <exception cref="InvalidOperationException">This is not the fence of a group.</exception>
     /// <exception cref="FenceException">The fence could not check the tokens.</exception>
-    public async Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(
-        DbConnection connection, IReadOnlyList<FencingToken> tokens, CancellationToken cancellationToken = default)
+    public Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(
+        DbConnection connection, IReadOnlyList<FencingToken> tokens, CancellationToken cancellationToken = default) =>
+        RaiseAsync(connection, tokens, progress: null, cancellationToken);
+
+    /// <summary>Also reports results before the batch has ended.</summary>
+    internal async Task<IReadOnlyList<FenceRefusedException>> RaiseAsync(
+        DbConnection connection,
+        IReadOnlyList<FencingToken> tokens,
+        RaiseProgress? progress,
+        CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         ThrowIfNoGroup();
@@ -53,7 +61,11 @@ public sealed partial class SqlFence
         List<FenceRefusedException> refused =
             [.. tokens.Where(token => !IsPartition(token.Scope)).Select(token => GroupScope.RefuseForeign("sql", Scope, token))];
         foreach (FencingToken[] batch in tokens.Where(token => IsPartition(token.Scope)).Chunk(BatchRaise.MaxSize))
-            refused.AddRange(await new BatchRaise(rows, Raiser, _options).RunAsync([.. batch], cancellationToken));
+        {
+            BatchRaise raise = new(rows, Raiser, _options) { Progress = progress };
+            refused.AddRange(await raise.RunAsync([.. batch], cancellationToken));
+        }
+
         return refused;
     }
 

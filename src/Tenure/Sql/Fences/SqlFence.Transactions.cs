@@ -80,7 +80,7 @@ public sealed partial class SqlFence
         if (owner is not null) await owner.ThrowIfEndedAsync(transaction);
         else ReopenCheck.Watch(transaction, Row(connection, token), token, TransactionKind.Borrowed, isHeld);
         if (!await row.LockAsync(transaction, token, cancellationToken)) throw NotRaised(token);
-        await Raiser(token).EndStragglersAsync(row, token, began: null, cancellationToken);
+        await Raiser(token).EndStragglersAsync(row, token, cancellationToken);
         token.Writes?.Accepted("sql", token);
     }
 

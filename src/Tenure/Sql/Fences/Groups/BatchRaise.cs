@@ -5,7 +5,7 @@ namespace Tenure;
 
 /// <summary>
 /// Raises the fences of many partitions, with the guarantees of <see cref="FenceRaiser"/>. A few statements serve all
-/// rows that are free. The locked ones share one grace period and one timeout.
+/// rows that are free. The locked ones share one grace period and one timeout, and no row waits for another.
 /// </summary>
 /// <param name="rows">The group's rows.</param>
 /// <param name="raiserOf">Returns what the fence remembers about a token.</param>
@@ -19,13 +19,20 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
 
     private readonly long _began = Stopwatch.GetTimestamp();
     private readonly (string Server, string Database) _place = rows.Own.Place;
-    private readonly List<FencingToken> _stored = [];
     private readonly List<FenceRefusedException> _refused = [];
+
+    /// <summary>The tokens that their rows have, but that are not yet confirmed.</summary>
+    private readonly List<FencingToken> _stored = [];
+
+    /// <summary>For each confirmed token that still waits for sessions to end, those sessions.</summary>
+    private readonly Queue<Stragglers> _ending = [];
 
     /// <summary>The tokens that are higher than their rows, with the state of those.</summary>
     private List<(FencingToken Token, FenceStatus Status)> _behind = [];
 
     private List<FencingToken> _missing = [];
+
+    public RaiseProgress? Progress { get; init; }
 
     private TimeSpan Waited => Stopwatch.GetElapsedTime(_began);
 
@@ -37,15 +44,25 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
         for (int attempt = 0; _behind.Count > 0; attempt++)
         {
             bool isLast = attempt > 0 && Waited >= options.LockTimeout;
-            if (attempt > 0) await WaitAsync(attempt, cancellationToken);
+            if (attempt > 0)
+            {
+                await FinishStoredAsync(cancellationToken);
+                await WaitAsync(attempt, cancellationToken);
+            }
+
             await TryStoreAsync(own, cancellationToken);
             if (isLast) break;
         }
 
         foreach ((FencingToken token, FenceStatus status) in _behind)
             Refuse(token, status, FenceRaiser.Busy(rows.RowOf(token.Scope), exception: null));
-        if (_stored.Exists(token => token.OtherKindBelow > 0)) await FenceLeadersAsync(cancellationToken);
-        if (_stored.Count > 0) await FinishAsync(cancellationToken);
+        await FinishStoredAsync(cancellationToken);
+        while (_ending.Count > 0)
+        {
+            await Task.Delay(Stragglers.PollInterval, cancellationToken);
+            await EndStragglersAsync(cancellationToken);
+        }
+
         return _refused;
     }
 
@@ -84,9 +101,9 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
                 continue;
             }
 
-            if (status.Refusal(token) is { } problem) _refused.Add(FenceRefusedException.By("sql", problem, token, status));
+            if (status.Refusal(token) is { } problem) Refuse(FenceRefusedException.By("sql", problem, token, status));
             else if (status.Highest == token) _stored.Add(token);
-            else if (OtherKindRows.RefusalOf(token, own) is { } refusal) _refused.Add(refusal);
+            else if (OtherKindRows.RefusalOf(token, own) is { } refusal) Refuse(refusal);
             else
             {
                 raiserOf(token).Forget(_place, token);
@@ -129,22 +146,43 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
         foreach (FenceRefusedException refusal in await other.FenceLeadersAsync(_stored, cancellationToken))
         {
             _stored.Remove(refusal.Presented);
-            _refused.Add(refusal);
+            Refuse(refusal);
         }
     }
 
-    private async Task FinishAsync(CancellationToken cancellationToken)
+    /// <summary>Completes the raises that need no waiting.</summary>
+    private async Task FinishStoredAsync(CancellationToken cancellationToken)
+    {
+        if (_stored.Exists(token => token.OtherKindBelow > 0)) await FenceLeadersAsync(cancellationToken);
+        if (_stored.Count > 0) await ConfirmAsync(cancellationToken);
+        await EndStragglersAsync(cancellationToken);
+    }
+
+    private async Task ConfirmAsync(CancellationToken cancellationToken)
     {
         await rows.Own.ConfirmDurableAsync(cancellationToken);
         HashSet<string> marked = await rows.MarkedAsync(_stored, cancellationToken);
-        long began = Stopwatch.GetTimestamp();
         foreach (FencingToken token in _stored)
         {
+            bool mayHaveStragglers = marked.Contains(token.Scope) && !raiserOf(token).HasEndedStragglers(_place, token);
+            if (mayHaveStragglers) _ending.Enqueue(new Stragglers(rows.RowOf(token.Scope), token, options));
+            else Accept(token);
+        }
+
+        _stored.Clear();
+    }
+
+    /// <summary>Gives each waiting token one turn.</summary>
+    private async Task EndStragglersAsync(CancellationToken cancellationToken)
+    {
+        for (int turns = _ending.Count; turns > 0; turns--)
+        {
+            Stragglers stragglers = _ending.Dequeue();
+            FencingToken token = stragglers.Token;
             try
             {
-                FenceRaiser raiser = raiserOf(token);
-                if (marked.Contains(token.Scope)) await raiser.EndStragglersAsync(rows.RowOf(token.Scope), token, began, cancellationToken);
-                raiser.OnRaised(_place, token);
+                if (await stragglers.TryEndAsync(cancellationToken)) Accept(token);
+                else _ending.Enqueue(stragglers);
             }
             catch (FenceException busy)
             {
@@ -153,6 +191,18 @@ internal sealed class BatchRaise(GroupRows rows, Func<FencingToken, FenceRaiser>
         }
     }
 
+    private void Accept(FencingToken token)
+    {
+        raiserOf(token).OnRaised(_place, token);
+        Progress?.Invoke(token, failure: null);
+    }
+
+    private void Refuse(FenceRefusedException refusal)
+    {
+        _refused.Add(refusal);
+        Progress?.Invoke(refusal.Presented, refusal);
+    }
+
     private void Refuse(FencingToken token, FenceStatus status, FenceException cause) =>
-        _refused.Add(new FenceRefusedException(cause.Problem, token, status, cause.Message));
+        Refuse(new FenceRefusedException(cause.Problem, token, status, cause.Message));
 }
