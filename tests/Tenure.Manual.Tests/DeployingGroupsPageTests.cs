@@ -23,7 +23,7 @@ public sealed class DeployingGroupsPageTests
         builder.Logging.ClearProviders();
         builder.WebHost.UseTestServer();
         builder.Services.AddSingleton(new PriceCache(loaded.Task));
-        builder.Services.AddLeaderElection("outbox").UseInMemory(new InMemoryElections()).RunForEachName(
+        builder.Services.AddLeaderElection("outbox").UseInMemory().RunForEachName(
             (_, _) => tenants.Task,
             (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost),
             group => group.SettleTime = TimeSpan.Zero);
