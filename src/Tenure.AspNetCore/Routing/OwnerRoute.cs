@@ -19,7 +19,7 @@ internal sealed class OwnerRoute(PartitionGroup group)
     {
         long last = Volatile.Read(ref _refreshedAt);
         if (Stopwatch.GetElapsedTime(last) < RefreshInterval) return;
-        if (Interlocked.CompareExchange(ref _refreshedAt, Stopwatch.GetTimestamp(), last) == last) group.RefreshNames();
+        if (Interlocked.CompareExchange(ref _refreshedAt, Stopwatch.GetTimestamp(), last) == last) group.Member?.Names?.Refresh();
     }
 
     private sealed class KeyOwner(OwnerRoute route, string key) : IRouteTarget

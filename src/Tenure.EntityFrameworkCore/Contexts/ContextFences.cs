@@ -9,7 +9,7 @@ namespace Tenure.EntityFrameworkCore;
 internal sealed class ContextFences(IEnumerable<SqlFence> fences)
 {
     private readonly Dictionary<string, SqlFence> _byElection = fences.ToDictionary(fence => fence.Scope);
-    private readonly ConditionalWeakTable<Leadership, VisitedDatabases> _visited = [];
+    private readonly ConditionalWeakTable<FencingToken, VisitedDatabases> _visited = [];
 
     /// <summary>Where a job has checked the guards. Each tick is a leadership, and need not repeat that.</summary>
     public VisitedDatabases CheckedByJobs { get; } = new();
@@ -33,7 +33,7 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
         return new LeaderContext(context, state, this, FenceOf(leadership)!, leadership, caller);
     }
 
-    public VisitedDatabases VisitedBy(Leadership leadership) => _visited.GetOrCreateValue(leadership);
+    public VisitedDatabases VisitedBy(Leadership leadership) => _visited.GetOrCreateValue(leadership.Token);
 
     public static IEnumerable<IInterceptor> InterceptorsOf(DbContext context) =>
         context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];

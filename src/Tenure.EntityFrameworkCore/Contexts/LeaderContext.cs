@@ -35,7 +35,8 @@ internal sealed partial class LeaderContext(
                 + "Stop writing when the work's cancellation token is cancelled, and resolve a new context for each leadership.");
         }
 
-        if (caller is not null && caller != leadership && caller != state.Creator)
+        // A partition's work and its requests share a token.
+        if (caller is not null && !ReferenceEquals(caller.Token, leadership.Token) && caller != state.Creator)
         {
             throw new InvalidOperationException(
                 $"{Name} was resolved in the leadership {leadership.Token}, and cannot write for {caller.Token}. "

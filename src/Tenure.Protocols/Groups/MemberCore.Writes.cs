@@ -32,7 +32,7 @@ internal sealed partial class MemberCore
     /// <param name="wonSeats">The other seats that this process leads now, after the last state was read.</param>
     public GroupState? Propose(MonotonicTime now, long date, IReadOnlyCollection<byte> wonSeats)
     {
-        if (End is not null || State is null) return null;
+        if (End is not null || State is null || (Listed is null && !MayJoin)) return null;
         GroupDraft draft = new(State, date);
         // Rule 4: only the victory proves that the listed member's leadership is over. Observing its seat does not.
         foreach (MemberState member in State.Members)
@@ -50,7 +50,9 @@ internal sealed partial class MemberCore
         bool needsVersion = (_needsVersion && now >= _nextVersionAt) || _requestedSets.Count > 0;
         if (!draft.IsChanged && !needsVersion) return null;
         (_sentFrom, _nextVersionAt) = (State.Version, now + MinVersionInterval);
-        return draft.Build(settings.TokensAbove);
+        GroupState next = draft.Build(settings.TokensAbove);
+        Names?.Sent(next);
+        return next;
     }
 
     /// <summary>
@@ -70,14 +72,17 @@ internal sealed partial class MemberCore
     {
         foreach ((int partition, ImmutableArray<Guid> set) in _requestedSets) draft.SetInSync(partition, set);
         if (IsLeaving) draft.SetDraining(self.Seat, isDraining: true);
+        FollowLists(draft);
 
         // A large group whose work keeps ending would otherwise collect all busy partitions after each end.
         if (_turns.IsEmpty) _giveAt = MonotonicTime.Never;
         if (_turns.IsEmpty && !IsLeaving && !_works.All.Any(work => work.PassesOn)) return;
 
-        // Rule 3: a partition is given away only after all of its work has ended.
-        HashSet<int> busy = [.. _works.All.Where(work => work.IsActive).Select(work => work.Key.Partition)];
-        if (IsLeaving && busy.Count == 0)
+        // Rule 3: a partition is given away only after all of its work has ended, or is held (rule 6).
+        HashSet<int> busy = [.. _works.All.Where(work => work.IsActive && !IsHeld(work)).Select(work => work.Key.Partition)];
+        busy.UnionWith(Names?.Pinned().Where(Owns) ?? []);
+        // The holds of a member end when it is removed.
+        if (IsLeaving && busy.Count == 0 && !_works.All.Any(IsHeld))
         {
             draft.Remove(self, GroupEventKind.Left);
             _hasSentRemoval = true;
@@ -87,6 +92,10 @@ internal sealed partial class MemberCore
         Give(draft, [.. OwnedPartitions().Where(partition => IsMoving(partition, now) && !busy.Contains(partition))], now);
         PassOn(draft, busy, now);
     }
+
+    private bool IsHeld(Work work) => work.Phase == WorkPhase.Stopping && Names?.Protects(work.Key) == true;
+
+    private Placement NewPlacement(GroupDraft draft) => new(draft, Names?.Coverage?.Weights() ?? _list?.Weights, Names?.Coverage);
 
     /// <summary>In an outage of the database, thousands of works fail. Their partitions move in batches, not with a write each.</summary>
     private void PassOn(GroupDraft draft, HashSet<int> busy, MonotonicTime now)
@@ -103,7 +112,7 @@ internal sealed partial class MemberCore
                 if (work.NotBefore <= _nextPassAt + MinVersionInterval) work.NotBefore = _nextPassAt + MinVersionInterval;
                 WakeAt(_nextPassAt, now);
             }
-            else if ((placement ??= new(draft, _weights)).TryPassOn(partition))
+            else if ((placement ??= NewPlacement(draft)).TryPassOn(partition))
             {
                 draft.Log(GroupEventKind.GivenBack, self.Name, 1);
                 _nextPassAt = now + MinVersionInterval;
@@ -132,18 +141,19 @@ internal sealed partial class MemberCore
     private void Place(GroupDraft draft, int unowned, MonotonicTime now)
     {
         bool isPlanner = Listed is not null && IsPlanner, isDue = isPlanner && now >= _plans.Due;
-        if (draft.IsChanged || isDue || (isPlanner && !_isPlaced))
+        bool placesOwn = IsLeaving && Names?.Coverage is not null;
+        if (draft.IsChanged || isDue || placesOwn || (isPlanner && !_isPlaced))
         {
             TimeSpan wait = settings.SettleTime < StartupWait ? settings.SettleTime : StartupWait;
             MonotonicTime assignAt = (Listed is null ? now : _joinedAt) + wait;
             bool waits = unowned == State!.Layout.Count && draft.Layout.Kind != GroupKind.Places && now < assignAt;
             if (waits) WakeAt(assignAt, now);
 
-            Placement placement = new(draft, _weights);
+            Placement placement = NewPlacement(draft);
             if (!waits) placement.AssignUnowned();
             int assigned = (State.Layout == GroupLayout.None ? draft.Layout.Count : unowned) - draft.Owners.Count(Nobody);
             if (assigned > 0) draft.Log(GroupEventKind.Assigned, "", assigned);
-            placement.Evacuate();
+            placement.Evacuate(leaving: IsLeaving ? self.Seat : null);
             if (isDue) placement.Rebalance();
             _isPlaced = !draft.IsChanged && !waits;
             if (isDue && !draft.IsChanged) _plans.Planned(now);

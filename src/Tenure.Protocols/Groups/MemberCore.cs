@@ -21,8 +21,6 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
     private readonly PlanTimer _plans = new(settings.SettleTime);
     private readonly MoveTurns _turns = new(self.Seat);
     private readonly Dictionary<int, ImmutableArray<Guid>> _requestedSets = [];
-    private ILookup<int, string>? _names;
-    private int[]? _weights;
     private bool _isTableStale;
     private bool _needsVersion;
     private bool _hasSentRemoval;
@@ -45,9 +43,6 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
 
     public MonotonicTime NextDeadline { get; private set; } = MonotonicTime.Never;
 
-    /// <summary>How many names are in this member's partitions; null in a group without names, and until it has joined.</summary>
-    public int? OwnedNames => _weights is { } weights && Listed is not null ? OwnedPartitions().Sum(partition => weights[partition]) : null;
-
     private bool IsLeaving => _leaveAt != MonotonicTime.Never;
 
     /// <summary>Whether a write may still land that this member knows nothing of, for example one that gives partitions away.</summary>
@@ -61,27 +56,26 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
         if (state.Version < before?.Version) End ??= MemberEnd.Restored;
         if (entry is null && Listed is not null) End ??= _hasSentRemoval ? MemberEnd.Left : MemberEnd.Removed;
         if (entry is null && !state.Admits(settings.Layout)) End ??= MemberEnd.Refused;
-        if (entry is not null && Listed is null) _joinedAt = now;
+        if (entry is not null && Listed is null) (_joinedAt, _listedFrom) = (now, _names is null ? 0 : state.Version);
         (State, Listed, _isTableStale, _isPlaced) = (state, entry, true, false);
 
         if (before is null || !before.Members.SequenceEqual(state.Members)) _plans.MembersChanged(now);
         else if (before.InSync.Zip(state.InSync).Any(sets => !sets.First.SequenceEqual(sets.Second))) _plans.LoadChanged(now);
         _turns.Observe(state, now);
+        if (_names is null || End is not null) return;
+        _turns.Spread(state, _list!.Weights, _names.Pacer, settings.MaxMoveTime, now);
+        ObserveForNames(before ?? Empty, state);
     }
 
-    /// <summary>Replaces the list of a group of names. Call it before the first step.</summary>
-    public void SetNames(IEnumerable<string> distinctNames, MonotonicTime now)
-    {
-        ILookup<int, string> names = distinctNames.ToLookup(settings.Layout.PartitionOf);
-        (_names, _isTableStale) = (names, true);
-        _weights = [.. Enumerable.Range(0, settings.Layout.Count).Select(partition => names[partition].Count())];
-        _plans.LoadChanged(now);
-    }
+    public void Progressed(WorkKey key, WorkProgress progress) => _works.Find(key)!.Progress = progress;
 
-    /// <summary>The work has returned, or its deadline has passed.</summary>
-    public void Ended(WorkKey key, WorkResult result, MonotonicTime now)
+    /// <summary>The work is <see cref="WorkProgress.Paused"/>. It counts as running until its end is reported.</summary>
+    public void Paused(WorkKey key, WorkResult result, MonotonicTime now, string? error = null) => _works.Paused(key, result, error, now);
+
+    /// <summary>The work has returned, or its deadline has passed. The error is the type of its exception.</summary>
+    public void Ended(WorkKey key, WorkResult result, MonotonicTime now, string? error = null)
     {
-        _works.Ended(key, result, now);
+        _works.Ended(key, result, error, now);
         _isTableStale |= !_works.Find(key)!.IsWanted;
     }
 
@@ -112,55 +106,91 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
         (NextDeadline, _needsVersion) = (MonotonicTime.Never, false);
         _requestedSets.Clear();
         if (End is not null || Listed is null) return;
-        if (_isTableStale) _works.Want(OwnedKeys(), now);
+        if (_isTableStale) _works.Want(OwnedPartitions().SelectMany(KeysOf), now);
         _isTableStale = false;
         foreach (MonotonicTime turn in _turns.Times) WakeAt(turn, now);
         WakeAt(_leaveAt, now);
+        WakeAt(_leaveAt + settings.MaxMoveTime, now);
 
+        List<Work> ready = [];
         foreach (Work work in _works.All)
         {
             StopReason? reason = ReasonToStop(work, now);
+            work.IsHandedOver |= _names?.HandedOver.Contains(work.Key.Partition) == true;
             if (work.Phase == WorkPhase.Running && reason is not null)
             {
                 work.Phase = WorkPhase.Stopping;
+                work.StoppedAt = now;
                 effects.Add(new StopPartition(work.Key, reason.Value));
             }
-            else if (!work.IsActive && reason is null && !IsLeaving)
+            else if ((!work.IsActive || work.IsPaused) && reason is null && !IsLeaving && IsReady(work, now))
             {
-                TryStart(work, now, effects);
+                ready.Add(work);
             }
+        }
+
+        _names?.HandedOver.Clear();
+        List<Work> admitted = _names?.Pacer.Admit(ready, _works.All, now) ?? ready;
+        if (admitted.Count < ready.Count) WakeAt(_names!.Pacer.NextBatchAt, now);
+        foreach (Work work in admitted)
+        {
+            if (work.IsPaused) Resume(work, now, effects);
+            else if (!work.IsActive) Start(work, now, effects);
         }
     }
 
-    private void TryStart(Work work, MonotonicTime now, List<WorkEffect> effects)
+    private bool IsReady(Work work, MonotonicTime now)
     {
         WakeAt(work.NotBefore, now);
-        if (now < work.NotBefore) return;
+        if (now < work.NotBefore || !MayStart(work.Key)) return false;
         // Rule 3: a write that is in doubt may have given the partition away. Rule 5: each start needs a new version.
         if (IsInDoubt || State!.Version <= work.Token)
         {
             _needsVersion = true;
-            return;
+            return false;
         }
 
-        (work.Phase, work.Token, work.StartedAt, work.PassesOn) = (WorkPhase.Running, State.Version, now, false);
+        return true;
+    }
+
+    private void Start(Work work, MonotonicTime now, List<WorkEffect> effects)
+    {
+        work.Begin(now);
+        work.Token = State!.Version;
+        work.PassesOn = false;
         effects.Add(new StartPartition(work.Key, work.Token));
+    }
+
+    /// <summary>A partition can pass on only while none of its work is active. So if all of its names fail, they resume together.</summary>
+    private void Resume(Work work, MonotonicTime now, List<WorkEffect> effects)
+    {
+        Work[] active = [.. KeysOf(work.Key.Partition).Select(key => _works.Find(key)!).Where(each => each.IsActive)];
+        bool passesOn = work.PassesOn && active.All(each => each is { IsPaused: true, HasFailed: true });
+        foreach (Work each in passesOn ? active : [work])
+        {
+            each.Begin(now);
+            each.PassesOn = passesOn;
+            effects.Add(new ResumePartition(each.Key));
+        }
     }
 
     private StopReason? ReasonToStop(Work work, MonotonicTime now)
     {
         int partition = work.Key.Partition;
-        if (partition >= State!.Layout.Count || State.Owners[partition] != self.Seat) return StopReason.Taken;
-        if (IsAbandoned(partition, now) || !work.IsWanted || (work.IsActive && work.Token <= State.RestartThreshold))
+        if (!Owns(partition)) return StopReason.Taken;
+        if (IsAbandoned(partition, now) || !work.IsWanted || (work.IsActive && work.Token <= State!.RestartThreshold))
             return StopReason.Unwanted;
         return !IsMoving(partition, now) ? null : IsLeaving ? StopReason.Unwanted : StopReason.Moved;
     }
 
     /// <summary>Whether this member leaves, and has no reason to wait for the turn of a successor.</summary>
-    private bool IsAbandoned(int partition, MonotonicTime now) =>
-        IsLeaving && (now >= _leaveAt || (Listed!.IsDraining && State!.Successors[partition] == Nobody));
+    private bool IsAbandoned(int partition, MonotonicTime now) => IsLeaving
+        && (State!.Successors[partition] == Nobody ? now >= _leaveAt || Listed!.IsDraining : now >= _leaveAt + settings.MaxMoveTime);
 
-    private bool IsMoving(int partition, MonotonicTime now) => _turns.HasCome(State!.Successors[partition], now);
+    private bool IsMoving(int partition, MonotonicTime now) =>
+        _turns.HasCome(partition, State!.Successors[partition], now) && (IsLeaving || SuccessorListsAll(partition));
+
+    private bool Owns(int partition) => Listed is not null && partition < State!.Layout.Count && State.Owners[partition] == self.Seat;
 
     private IEnumerable<int> OwnedPartitions()
     {
@@ -171,9 +201,7 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
             owners.AsSpan()[(last + 1)..].IndexOf(seat) is var offset and >= 0 ? last + 1 + offset : -1;
     }
 
-    private IEnumerable<WorkKey> OwnedKeys() => settings.Layout.Kind == GroupKind.Names
-        ? OwnedPartitions().SelectMany(partition => _names![partition].Select(name => new WorkKey(partition, name)))
-        : OwnedPartitions().Select(partition => new WorkKey(partition));
+    private IEnumerable<WorkKey> KeysOf(int partition) => _list?.KeysOf(partition) ?? [new(partition)];
 
     private void WakeAt(MonotonicTime time, MonotonicTime now)
     {

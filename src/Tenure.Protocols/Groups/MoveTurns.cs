@@ -16,12 +16,16 @@ internal sealed class MoveTurns(byte seat)
 
     private Dictionary<byte, MonotonicTime> _byTaker = [];
 
+    /// <summary>In a group of names, when the batch of each partition begins.</summary>
+    private Dictionary<int, MonotonicTime> _byPartition = [];
+
     /// <summary>Whether the member has nothing to give.</summary>
     public bool IsEmpty => _byTaker.Count == 0;
 
-    public IEnumerable<MonotonicTime> Times => _byTaker.Values;
+    public IEnumerable<MonotonicTime> Times => _byTaker.Values.Concat(_byPartition.Values);
 
-    public bool HasCome(byte taker, MonotonicTime now) => _byTaker.TryGetValue(taker, out MonotonicTime time) && now >= time;
+    public bool HasCome(int partition, byte taker, MonotonicTime now) =>
+        _byTaker.TryGetValue(taker, out MonotonicTime time) && now >= _byPartition.GetValueOrDefault(partition, time);
 
     /// <summary>Gives a turn to each new taker. The others keep theirs.</summary>
     public void Observe(GroupState state, MonotonicTime now)
@@ -34,5 +38,30 @@ internal sealed class MoveTurns(byte seat)
         TimeSpan turn = MaxTurn * pairs.Count > MaxWait ? MaxWait / pairs.Count : MaxTurn;
         _byTaker = pairs.Index().Where(pair => pair.Item.Giver == seat).ToDictionary(
             pair => pair.Item.Taker, pair => _byTaker.GetValueOrDefault(pair.Item.Taker, now + (turn * pair.Index)));
+    }
+
+    /// <summary>
+    /// Divides the newly planned moves into batches of the size that a taker starts at once. So a name waits for its turn while
+    /// it still runs. The batches are larger if they would take longer than <paramref name="maxTime"/>.
+    /// </summary>
+    public void Spread(GroupState state, int[] weights, StartPacer pace, TimeSpan maxTime, MonotonicTime now)
+    {
+        Dictionary<int, MonotonicTime> before = _byPartition;
+        _byPartition = [];
+        foreach ((byte taker, MonotonicTime turn) in _byTaker)
+        {
+            int[] incoming = [.. Enumerable.Range(0, state.Owners.Length).Where(partition => state.Successors[partition] == taker)];
+            int[] own = [.. incoming.Where(partition => state.Owners[partition] == seat)];
+            TimeSpan interval = pace.Interval * incoming.DistinctBy(partition => state.Owners[partition]).Count();
+            int maxBatches = 1 + (int)(maxTime / interval);
+            int size = Math.Max(pace.BatchSize, 1 + (own.Sum(partition => weights[partition]) / maxBatches));
+            int names = 0;
+            foreach (int partition in own)
+            {
+                int batch = weights[partition] == 0 ? 0 : names / size;
+                _byPartition[partition] = before.GetValueOrDefault(partition, (turn > now ? turn : now) + (interval * batch));
+                names += weights[partition];
+            }
+        }
     }
 }

@@ -3,13 +3,14 @@ using static Tenure.Protocols.Groups.GroupState;
 namespace Tenure.Protocols.Groups;
 
 /// <summary>
-/// Decides which member gets which partition. The result depends only on the draft and the weights. Safety does not depend on
+/// Decides which member gets which partition. The result depends only on the constructor's arguments. Safety does not depend on
 /// it, because it takes no partition from an owner: it only names successors.
 /// </summary>
 internal sealed class Placement
 {
     private readonly GroupDraft _draft;
     private readonly int[]? _weights;
+    private readonly ListCoverage? _lists;
 
     /// <summary>For each seat, the weight that it has after the planned moves.</summary>
     private readonly int[] _loads = new int[Nobody + 1];
@@ -22,9 +23,10 @@ internal sealed class Placement
 
     /// <param name="draft">Is changed by the methods. Do not change its members or owners while you use this object.</param>
     /// <param name="weights">The number of names in each partition; null if all partitions weigh the same.</param>
-    public Placement(GroupDraft draft, int[]? weights)
+    /// <param name="lists">Null unless the members have different lists of names.</param>
+    public Placement(GroupDraft draft, int[]? weights, ListCoverage? lists = null)
     {
-        (_draft, _weights) = (draft, weights);
+        (_draft, _weights, _lists) = (draft, weights, lists);
         _takers = [.. draft.Members.Where(member => !member.IsDraining).Reverse()];
         for (int partition = 0; partition < draft.Owners.Length; partition++)
             LoadsOf(partition)[FinalOwner(partition)] += Weight(partition);
@@ -42,13 +44,25 @@ internal sealed class Placement
     }
 
     /// <summary>Names a successor for each partition of a draining member. A partition that nobody can take stays where it is.</summary>
-    public void Evacuate()
+    /// <param name="leaving">The seat of a member that cannot keep its partitions, even if no other lists all their names.</param>
+    public void Evacuate(byte? leaving = null)
     {
         HashSet<byte> draining = [.. _draft.Members.Where(member => member.IsDraining).Select(member => member.Seat)];
         if (draining.Count == 0) return;
         foreach (int partition in HeaviestFirst(partition => draining.Contains(FinalOwner(partition))))
         {
-            if (LeastLoaded(partition) is { } seat) Move(partition, seat);
+            if (LeastLoaded(partition) is { } seat && (Covers(partition, seat) || FinalOwner(partition) == leaving)) Move(partition, seat);
+        }
+    }
+
+    /// <summary>Names a successor for each partition in which another member lists the owner's names and more.</summary>
+    public void MoveToLongerLists(IEnumerable<int> partitions)
+    {
+        foreach (int partition in partitions)
+        {
+            MemberState? taker = _takers.Where(member => _lists!.ListsMore(partition, member.Seat) && Covers(partition, member.Seat))
+                .MinBy(member => LoadsOf(partition)[member.Seat]);
+            if (taker is not null) Move(partition, taker.Seat);
         }
     }
 
@@ -81,7 +95,8 @@ internal sealed class Placement
     {
         byte owner = _draft.Owners[partition];
         int index = Array.FindIndex(_takers, member => member.Seat == owner);
-        MemberState? next = _takers.Skip(index + 1).Concat(_takers.Take(index)).FirstOrDefault(member => CanTake(partition, member));
+        MemberState? next = _takers.Skip(index + 1).Concat(_takers.Take(index))
+            .FirstOrDefault(member => CanTake(partition, member) && Covers(partition, member.Seat));
         if (next is null) return false;
         Shift(partition, next.Seat);
         _draft.Assign(partition, next.Seat);
@@ -102,17 +117,24 @@ internal sealed class Placement
         return false;
     }
 
+    /// <summary>Chooses among the members whose lists fit best. While the owner takes partitions, these have just its names.</summary>
     private byte? LeastLoaded(int partition)
     {
         int[] loads = LoadsOf(partition);
         byte? best = null;
+        (int, int) bestRank = (int.MaxValue, 0);
         foreach (MemberState member in _takers)
         {
-            if ((best is null || loads[member.Seat] < loads[best.Value]) && CanTake(partition, member)) best = member.Seat;
+            (int Distance, int Load) rank = (_lists?.Distance(partition, member.Seat) ?? 0, loads[member.Seat]);
+            if (rank.CompareTo(bestRank) >= 0 || !CanTake(partition, member)) continue;
+            best = member.Seat;
+            bestRank = rank;
         }
 
         return best;
     }
+
+    private bool Covers(int partition, byte seat) => _lists?.Covers(partition, seat) != false;
 
     /// <summary>Only an owner can bring other replicas into sync, so without this member the partition would never get one.</summary>
     private byte? DrainingReplica(int partition) =>

@@ -9,6 +9,9 @@ internal sealed class WorkTable(TimeSpan maxPause)
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>Work that should move after its pause waits this long for the write, before it restarts here.</summary>
+    private static readonly TimeSpan PassTime = TimeSpan.FromMilliseconds(50);
+
     /// <summary>Work that has run this long has recovered from its earlier failures.</summary>
     private static readonly TimeSpan Recovery = TimeSpan.FromMinutes(1);
 
@@ -44,14 +47,41 @@ internal sealed class WorkTable(TimeSpan maxPause)
         }
     }
 
-    public void Ended(WorkKey key, WorkResult result, MonotonicTime now)
+    public void Ended(WorkKey key, WorkResult result, string? error, MonotonicTime now)
     {
         Work work = _works[key];
         bool wasStopped = work.Phase == WorkPhase.Stopping;
         work.Phase = WorkPhase.Idle;
-        if (now - work.StartedAt >= Recovery) (work.Restarts, work.Failures) = (0, 0);
-        if (wasStopped) return;
+        work.IsRenewed = result == WorkResult.Renewed && !wasStopped;
+        if (work.IsRenewed || (wasStopped && work.Progress == WorkProgress.Paused))
+        {
+            // Requests wait from now on, so the rest of the pause is dropped.
+            work.NotBefore = work.PassesOn ? now + PassTime : now;
+            return;
+        }
 
+        ForgetIfRecovered(work, now);
+        if (!wasStopped) BeginPause(work, result, error, now);
+    }
+
+    public void Paused(WorkKey key, WorkResult result, string? error, MonotonicTime now)
+    {
+        Work work = _works[key];
+        work.Progress = WorkProgress.Paused;
+        ForgetIfRecovered(work, now);
+        BeginPause(work, result, error, now);
+    }
+
+    private static void ForgetIfRecovered(Work work, MonotonicTime now)
+    {
+        if (now - work.StartedAt >= Recovery) (work.Restarts, work.Failures, work.HasFailed) = (0, 0, false);
+    }
+
+    private void BeginPause(Work work, WorkResult result, string? error, MonotonicTime now)
+    {
+        work.HasFailed = error is not null;
+        work.Error = error ?? work.Error;
+        if (work.HasFailed) work.TotalFailures++;
         TimeSpan pause = FirstPause * (1 << Math.Min(work.Restarts++, 20));
         work.NotBefore = now + (pause < maxPause ? pause : maxPause);
         work.Failures = result == WorkResult.Failed ? work.Failures + 1 : 0;
@@ -69,6 +99,18 @@ internal sealed class Work(WorkKey key)
 
     public bool IsActive => Phase != WorkPhase.Idle;
 
+    public WorkProgress Progress { get; set; }
+
+    public bool IsRaising => Phase == WorkPhase.Running && Progress == WorkProgress.Raising;
+
+    public bool IsPaused => Phase == WorkPhase.Running && Progress == WorkProgress.Paused;
+
+    /// <summary>Whether it has ended with <see cref="WorkResult.Renewed"/>, and has not started since.</summary>
+    public bool IsRenewed { get; set; }
+
+    /// <summary>Whether a living member has given it to this one, and it has not started since.</summary>
+    public bool IsHandedOver { get; set; }
+
     /// <summary>Whether the member owns the partition, and lists the name.</summary>
     public bool IsWanted { get; set; }
 
@@ -80,11 +122,31 @@ internal sealed class Work(WorkKey key)
 
     public MonotonicTime StartedAt { get; set; }
 
+    public MonotonicTime StoppedAt { get; set; }
+
     public MonotonicTime NotBefore { get; set; }
 
     public int Restarts { get; set; }
 
+    /// <summary>The failures in a row since it should last have moved.</summary>
     public int Failures { get; set; }
+
+    public int TotalFailures { get; set; }
+
+    /// <summary>Whether its last run has ended with an error.</summary>
+    public bool HasFailed { get; set; }
+
+    /// <summary>The type of its last error.</summary>
+    public string? Error { get; set; }
+
+    public void Begin(MonotonicTime now)
+    {
+        Phase = WorkPhase.Running;
+        Progress = WorkProgress.Raising;
+        StartedAt = now;
+        IsRenewed = false;
+        IsHandedOver = false;
+    }
 }
 
 internal enum WorkPhase

@@ -16,6 +16,18 @@ public sealed class GroupOptions : IOptionTable
     public TimeSpan NamesInterval { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
+    /// How many works of <c>RunForEachName</c> a member starts in a second at most. By default it starts 200, and more if
+    /// a start would otherwise wait for thirty seconds, or a planned move would take over three.
+    /// </summary>
+    public int? StartsPerSecond { get; set; }
+
+    /// <summary>
+    /// How long no member starts a name that keeps ending its owner's process; by default five minutes. The time doubles with
+    /// each further crash, up to a day. With zero, no name is set aside.
+    /// </summary>
+    public TimeSpan SetAsideTime { get; set; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>
     /// Whether the members of <c>RunForEachPartition</c> store the partitions' data themselves; by default false. A partition
     /// then moves only to a follower that its owner has named: see <see cref="Partition.SetFollowersAsync"/>.
     /// </summary>
@@ -45,6 +57,9 @@ public sealed class GroupOptions : IOptionTable
         Setting.Duration(SettleTime, value => SettleTime = value).MustBeDelay(),
         Setting.Duration(NamesInterval, value => NamesInterval = value)
             .Must(time => time > TimeSpan.Zero && time < OptionRules.OneDay, "be positive, and shorter than a day"),
+        Setting.WholeNumber(StartsPerSecond, value => StartsPerSecond = value)
+            .Must(rate => rate is null or (> 0 and <= 1_000_000), "be from 1 to 1,000,000"),
+        Setting.Duration(SetAsideTime, value => SetAsideTime = value).Must(time => time >= TimeSpan.Zero, "not be negative"),
         Setting.Switch(HasReplicas, value => HasReplicas = value),
         Setting.Id(ReplicaId, value => ReplicaId = value)
             .Check(id => id == Guid.Empty ? "it must not be empty, because it must differ for each member" : null),

@@ -32,12 +32,14 @@ internal sealed class MemberWorkload(
 
     public override Task RunAsync(HostedElection hosted, CancellationToken stopping)
     {
+        GroupOptions options = hosted.Services.OptionsOf<GroupOptions>(hosted.Name);
         GroupWork groupWork = new(RunPartitionAsync)
         {
             Fences = [.. hosted.Fences.Cast<IGroupFence>()],
             Names = names is null ? null : GetNamesAsync,
+            // Requests need the work of a partition with replicas, because it keeps the followers in sync.
+            ServesRequests = options.Layout.Kind is GroupKind.Names or GroupKind.Partitions,
         };
-        GroupOptions options = hosted.Services.OptionsOf<GroupOptions>(hosted.Name);
         GroupRunner runner = new(hosted.Election, options, groupWork, hosted.GetService<PartitionGroup>()) { AwaitsDeposed = true };
         return runner.RunAsync(stopping);
 

@@ -11,6 +11,7 @@ namespace Tenure;
 /// <remarks>Failed requests and refused changes are thrown as <see cref="LeaderElectionException"/>.</remarks>
 public sealed partial class PartitionGroup
 {
+    private readonly ILeaderElection _election;
     private readonly GroupDocument _record;
     private readonly TimeProvider _time;
     private volatile GroupSnapshot? _current;
@@ -23,6 +24,7 @@ public sealed partial class PartitionGroup
     public PartitionGroup(ILeaderElection election, TimeProvider? timeProvider = null)
     {
         ArgumentNullException.ThrowIfNull(election);
+        _election = election;
         (Name, _record, _time) = (election.Name, new GroupDocument(election), timeProvider ?? TimeProvider.System);
     }
 
@@ -77,21 +79,18 @@ public sealed partial class PartitionGroup
     }
 
     /// <summary>
-    /// Returns the leadership of a partition whose work runs in this process, with raised fences; otherwise null. Code
-    /// outside the work, such as a request, can write with its token. A move does not wait for that code.
+    /// Returns the leadership of a partition whose work runs in this process or waits for its restart, with raised fences;
+    /// otherwise null. Code outside the work, such as a request, can write with its token. A move does not wait for that code.
     /// </summary>
-    public Leadership? FindLeadership(int partition) => _member?.Membership?.Runs.Find(new(partition))?.Leadership;
+    public Leadership? FindLeadership(int partition) => _member?.Membership?.Runs.Find(new(partition))?.Current;
 
     /// <inheritdoc cref="FindLeadership(int)"/>
     /// <param name="key">A key of numbered partitions, or a name of the list.</param>
     public Leadership? FindLeadership(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return FindRun(key)?.Leadership;
+        return FindRun(key)?.Current;
     }
-
-    /// <summary>Makes this member of <c>RunForEachName</c> read its list now. Other members read theirs at their next interval.</summary>
-    public void RefreshNames() => _member?.Names?.Refresh();
 
     internal PartitionRun? FindRun(string key)
     {

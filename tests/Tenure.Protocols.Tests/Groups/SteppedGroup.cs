@@ -14,15 +14,27 @@ internal sealed class SteppedGroup(GroupLayout layout)
 
     public GroupState State { get; private set; } = GroupState.Empty;
 
+    public NamesState NamesRecord { get; private set; } = NamesState.Empty;
+
     public MonotonicTime Now { get; private set; }
 
     public string[] Names { get; set; } = [];
+
+    /// <summary>The names whose cancelled work runs until the test ends it.</summary>
+    public HashSet<string?> Stuck { get; } = [];
+
+    /// <summary>Whether fences are raised only when the test reports it.</summary>
+    public bool HasSlowFences { get; set; }
+
+    public int NamesWrites { get; private set; }
 
     public int Writes { get; private set; }
 
     public int Starts { get; private set; }
 
     public int[] Loads => [.. Members.Select(member => member.Running.Count)];
+
+    private long Date => Now.Ticks / TimeSpan.TicksPerMillisecond;
 
     /// <summary>Returns a group in which all partitions run.</summary>
     public static SteppedGroup Of(int members, int count, GroupKind kind = GroupKind.Partitions, string[]? names = null)
@@ -33,12 +45,30 @@ internal sealed class SteppedGroup(GroupLayout layout)
         return group;
     }
 
-    public SteppedMember Join(Guid? replica = null, GroupLayout? own = null)
+    public SteppedMember? RunnerOf(string name) => Members.Find(member => member.Running.ContainsKey(KeyOf(name)));
+
+    public static WorkKey KeyOf(string name) => new(GroupLayout.Names.PartitionOf(name), name);
+
+    /// <param name="replica">The identity of its data.</param>
+    /// <param name="own">Its layout, if that is not the group's.</param>
+    /// <param name="names">Its list, if that is not <see cref="Names"/>.</param>
+    /// <param name="isForbidden">Whether the service refuses it the second record.</param>
+    /// <param name="former">An earlier membership of the same process.</param>
+    public SteppedMember Join(
+        Guid? replica = null, GroupLayout? own = null, string[]? names = null, bool isForbidden = false, SteppedMember? former = null)
     {
         byte seat = (byte)Enumerable.Range(0, GroupLayout.MaxMembers).First(number => State.MemberAt(number) is null);
         MemberState self = new(seat, ++_seatTokens, "same name", replica ?? new Guid((int)_seatTokens, 0, 0, new byte[8]));
-        SteppedMember member = new(new MemberCore(new(own ?? layout, SettleTime, TimeSpan.FromSeconds(5)), self));
-        if (layout.Kind == GroupKind.Names) member.Core.SetNames(Names, Now);
+        MemberSettings settings = new(own ?? layout, SettleTime, TimeSpan.FromSeconds(5))
+        {
+            FormerIds = former is null ? [] : [former.Core.Self.Id],
+            NamesInterval = TimeSpan.FromSeconds(10),
+            MissingAfter = TimeSpan.FromSeconds(10),
+            SetAsideTime = TimeSpan.FromMinutes(5),
+            MaxMoveTime = TimeSpan.FromSeconds(layout.Kind == GroupKind.Names ? 3 : 0),
+        };
+        SteppedMember member = new(new MemberCore(settings, self)) { IsForbidden = isForbidden };
+        if (layout.Kind == GroupKind.Names) member.Core.SetNames(names ?? Names, Now);
         member.Core.Observe(State, Now);
         Members.Add(member);
         Run();
@@ -92,6 +122,12 @@ internal sealed class SteppedGroup(GroupLayout layout)
         Members.ForEach(member => member.Core.Observe(State, Now));
     }
 
+    public void Store(NamesState state)
+    {
+        NamesRecord = NamesFormat.Read(NamesFormat.Write(state)).ShouldNotBeNull();
+        NamesWrites++;
+    }
+
     public void Advance(TimeSpan time)
     {
         MonotonicTime end = Now + time;
@@ -116,12 +152,32 @@ internal sealed class SteppedGroup(GroupLayout layout)
         foreach (WorkEffect effect in effects)
         {
             if (effect is StartPartition start) Start(member, start);
-            else if (!member.IsSlowToStop && member.Running.Remove(effect.Key)) member.Core.Ended(effect.Key, WorkResult.Returned, Now);
+            else if (!member.IsSlowToStop && !Stuck.Contains(effect.Key.Name) && member.Running.Remove(effect.Key))
+                member.Core.Ended(effect.Key, WorkResult.Returned, Now);
         }
 
         if (member.Followers is { } followers) member.HasStoredFollowers = member.Core.RequestFollowers(0, followers);
-        if (member.Core.Propose(Now, date: 0, member.WonSeats) is not { } next) return effects.Count > 0;
+        if (member.Core.Names is not null) member.Core.CheckNames(Now, Date);
+        if (member.Core.Propose(Now, date: 0, member.WonSeats) is not { } next) return StepNames(member) || effects.Count > 0;
         Store(next);
+        return true;
+    }
+
+    /// <summary>Makes one request for the second record, and returns whether there was a reason for one.</summary>
+    private bool StepNames(SteppedMember member)
+    {
+        if (member.Core.Names is not { IsBypassed: false } view) return false;
+        if (member.IsForbidden)
+        {
+            view.Refused(Now);
+            return true;
+        }
+
+        bool isCurrent = ReferenceEquals(view.State, NamesRecord);
+        NamesState? next = member.Core.ProposeNames(Now, Date);
+        if (next is null && !member.Core.NeedsNamesRead && (isCurrent || member.MissesNotifications)) return false;
+        if (next is not null && isCurrent) Store(next);
+        member.Core.ObserveNames(NamesRecord, State.Version, Now);
         return true;
     }
 
@@ -130,6 +186,7 @@ internal sealed class SteppedGroup(GroupLayout layout)
         if (Members.Exists(other => other.Running.ContainsKey(start.Key))) Assert.Fail($"{start.Key} runs twice");
         if (start.Token <= _tokens.GetValueOrDefault(start.Key)) Assert.Fail($"The token of {start.Key} has not risen");
         member.Running[start.Key] = _tokens[start.Key] = start.Token;
+        if (!HasSlowFences) member.Core.Progressed(start.Key, WorkProgress.Started);
         Starts++;
     }
 }
@@ -147,6 +204,11 @@ internal sealed class SteppedMember(MemberCore core)
 
     /// <summary>The followers that the work of partition 0 asks for.</summary>
     public Guid[]? Followers { get; set; }
+
+    public bool IsForbidden { get; set; }
+
+    /// <summary>Whether it reads the second record only when it has a reason of its own.</summary>
+    public bool MissesNotifications { get; set; }
 
     public bool HasStoredFollowers { get; set; }
 

@@ -245,7 +245,7 @@ internal sealed class GroupJournal
         _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, $"reading the names {outcome}"));
     }
 
-    private static string Quote(string? name) =>
+    public static string Quote(string? name) =>
         name is null ? "null" : $"'{OneLine.Of(name.Length > NameList.MaxNameLength ? $"{name[..NameList.MaxNameLength]}…" : name)}'";
 
     private void LogIfUnserved()

@@ -43,7 +43,7 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
     public int Members => group.Current?.Members.Count ?? 0;
 
     /// <summary>For how many partitions or names this process runs work.</summary>
-    public int Running => group.Member?.Membership?.Runs.Count ?? 0;
+    public int Running => group.Member?.Membership?.Runs.Running ?? 0;
 
     public int Unowned => group.Current is { } snapshot ? UnownedIn(snapshot.State) : 0;
 

@@ -15,6 +15,9 @@ internal sealed record GroupWork(Func<WorkRun, Partition, Task<WorkOutcome>> Run
     /// <summary>Are raised before each start.</summary>
     public IReadOnlyList<IGroupFence> Fences { get; init; } = [];
 
+    /// <summary>Whether a partition serves requests during the pause after its work has failed or returned.</summary>
+    public bool ServesRequests { get; init; }
+
     /// <summary>Lists the names, in a group of names.</summary>
     public Func<CancellationToken, Task<IEnumerable<string>>>? Names { get; init; }
 }
@@ -22,6 +25,11 @@ internal sealed record GroupWork(Func<WorkRun, Partition, Task<WorkOutcome>> Run
 /// <summary>Keeps a process in a group, for a host and for the command line: it takes a seat, and another one after each loss.</summary>
 internal sealed class GroupRunner
 {
+    /// <summary>The first members of a group wait three seconds for each other, which is no problem.</summary>
+    private static readonly TimeSpan MinMissingTime = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan MaxMoveTime = TimeSpan.FromSeconds(3);
+
     private volatile Membership? _membership;
 
     /// <param name="election">The candidate with the group's name.</param>
@@ -33,18 +41,32 @@ internal sealed class GroupRunner
         Election = election;
         Work = work;
         Journal = new GroupJournal(election, group);
-        Settings = new(options.Layout, options.SettleTime, election.Options.RetryDelay, election.Options.TokensAbove);
+        Settings = new(options.Layout, options.SettleTime, election.Options.RetryDelay, election.Options.TokensAbove)
+        {
+            NamesInterval = options.NamesInterval,
+            MissingAfter = election.Options.LeaseDuration.AtLeast(MinMissingTime),
+            SetAsideTime = options.SetAsideTime,
+            StartsPerSecond = options.StartsPerSecond,
+            MaxMoveTime = work.Names is null ? TimeSpan.Zero : (election.Options.DrainTimeout / 10).AtMost(MaxMoveTime),
+        };
+        NameJournal = new NameJournal(election);
+        if (work.Names is not null) election.Health.SetMonitor(NameJournal);
         Replica = options.ReplicaId ?? election.Runtime.NewGuid();
         Names = work.Names is null ? null : new NameList(work.Names, options.NamesInterval, election.Runtime, Journal);
         Admission = new Admission(options.JoinDrained, Journal, election.Runtime);
         group.Member = this;
     }
 
+    /// <summary>Raised by the member's loop, so a handler must not block.</summary>
+    public event Action<Membership>? OverviewChanged;
+
     public LeaderElection Election { get; }
 
     public GroupWork Work { get; }
 
     public GroupJournal Journal { get; }
+
+    public NameJournal NameJournal { get; }
 
     /// <summary>A membership changes them for the next one.</summary>
     public MemberSettings Settings { get; set; }
@@ -62,6 +84,12 @@ internal sealed class GroupRunner
     public bool AwaitsDeposed { get; init; }
 
     private LeaderElection Claimant => field ??= Election.OpenClaimant();
+
+    public void OnOverviewChanged(Membership membership)
+    {
+        NameJournal.Changed(membership.Overview);
+        OverviewChanged?.Invoke(membership);
+    }
 
     /// <summary>Ends only with an exception: the cancellation, after the member has left, or a refusal of its first join.</summary>
     /// <exception cref="LeaderElectionException">The service or the group refuses this process, and it was never a member.</exception>

@@ -12,6 +12,8 @@ internal sealed class Membership
     /// <summary>A member that has not read the record for this many leases may miss moves, so it gives up its seat.</summary>
     private const int MaxSilentLeases = 3;
 
+    private const int MaxFormerIds = 8;
+
     private readonly GroupRunner _runner;
     private readonly Leadership _seat;
     private readonly NameClaim _claim;
@@ -21,6 +23,7 @@ internal sealed class Membership
     private readonly Mailbox<object> _wakeups = new(capacity: 1);
     private readonly List<WorkEffect> _effects = [];
     private string[]? _names;
+    private volatile NameOverview _overview = NameOverview.Empty;
 
     /// <summary>When a leaving member stops trying to remove itself. Its neighbours then do so, as soon as its seat is free.</summary>
     private MonotonicTime _giveUpAt = MonotonicTime.Never;
@@ -31,6 +34,7 @@ internal sealed class Membership
         MemberState self = new(seat.Number, _seat.Token.Number, _seat.Token.Holder, runner.Replica);
         _core = new(runner.Settings, self with { IsDraining = runner.Admission.IsPending });
         Self = new GroupMember(_core.Self);
+        runner.Settings = runner.Settings with { FormerIds = [.. runner.Settings.FormerIds.Append(_core.Self.Id).TakeLast(MaxFormerIds)] };
         _claim = claim;
         Runs = new PartitionRuns(runner, _seat, claim, Wake);
     }
@@ -38,6 +42,9 @@ internal sealed class Membership
     public GroupMember Self { get; }
 
     public PartitionRuns Runs { get; }
+
+    /// <inheritdoc cref="NameOverview"/>
+    public NameOverview Overview => _overview;
 
     private LeaderElectionOptions Options => _runner.Election.Options;
 
@@ -55,8 +62,9 @@ internal sealed class Membership
         SeatWatchers watchers = new(_runner.Election, _runner.AwaitsDeposed, Wake);
         try
         {
-            using RecordChannel record = new(_runner.Election, _journal, Wake);
-            while (Step(record, watchers, stopping.IsCancellationRequested || _claim.Lost.IsCancellationRequested) is { } next)
+            using RecordChannel<GroupState> record = new(new GroupDocument(_runner.Election), _runtime, OnResponse, Wake);
+            using NamesChannel? names = _runner.Names is null ? null : new(_runner, _core, Wake);
+            while (Step(record, names, watchers, stopping.IsCancellationRequested || _claim.Lost.IsCancellationRequested) is { } next)
             {
                 TimeSpan wait = next - _runtime.Clock.Now;
                 await _wakeups.ReceiveAsync(wait.AtLeast(TimeSpan.Zero), _runtime.Time, CancellationToken.None);
@@ -79,10 +87,12 @@ internal sealed class Membership
     }
 
     /// <summary>Returns when the next step is due at the latest, or null if the membership is over.</summary>
-    private MonotonicTime? Step(RecordChannel record, SeatWatchers watchers, bool isStopping)
+    private MonotonicTime? Step(RecordChannel<GroupState> record, NamesChannel? names, SeatWatchers watchers, bool isStopping)
     {
         MonotonicTime now = _runtime.Clock.Now;
+        long date = _runtime.Time.GetUtcNow().ToUnixTimeMilliseconds();
         Report(record.Receive(), isStopping, now);
+        names?.Receive(now);
         MonotonicTime silenceEnd = record.LastResponse + (MaxSilentLeases * Options.LeaseDuration);
         if (ReasonToEnd(now, silenceEnd) is { } reason)
         {
@@ -95,19 +105,36 @@ internal sealed class Membership
         Runs.CarryOut(_effects);
         _effects.Clear();
         Runs.Followers.Settle(_core);
+        if (names is not null) CheckNames(now, date);
         byte[] won = watchers.Follow(_core.State ?? GroupState.Empty, _core.Listed, now);
-        if (record.CanWrite && _core.Propose(now, _runtime.Time.GetUtcNow().ToUnixTimeMilliseconds(), won) is { } next) record.Write(next);
+        if (record.CanWrite && _core.Propose(now, date, won) is { } next) record.Write(next);
         record.Follow();
+        names?.Send(now, date);
 
         if (isStopping && Runs.Count == 0) _giveUpAt = MonotonicTime.Earlier(_giveUpAt, now + Options.Terms.RenewEvery);
         return ((MonotonicTime[])[_core.NextDeadline, watchers.SweepEnd, silenceEnd, _giveUpAt]).Min();
+    }
+
+    private void CheckNames(MonotonicTime now, long date)
+    {
+        _core.CheckNames(now, date);
+        if (ReferenceEquals(_overview, _core.Overview)) return;
+        _overview = _core.Overview;
+        _runner.OnOverviewChanged(this);
+    }
+
+    private void OnResponse(Exception? failure)
+    {
+        if (failure is null) _journal.Reached();
+        else _journal.RequestFailed(failure);
     }
 
     private void Report(GroupState? state, bool isStopping, MonotonicTime now)
     {
         string[]? formerNames = _names;
         if (_runner.Names?.Current is { } names && names != _names) _core.SetNames(_names = names, now);
-        foreach ((WorkKey key, WorkResult result) in Runs.TakeEnded()) _core.Ended(key, result, now);
+        _core.IsListStale = _runner.Names?.IsStale == true;
+        Runs.ReportTo(_core, now);
         if (state is not null)
         {
             (GroupState? before, bool wasListed) = (_core.State, _core.Listed is not null);
@@ -130,6 +157,7 @@ internal sealed class Membership
         MemberEnd.Refused => "the group has another layout",
         _ when _seat.Remaining <= TimeSpan.Zero => "it has lost the lease of its seat",
         _ when now >= silenceEnd => $"it could not read the record for {MaxSilentLeases} lease durations",
+        _ when _core.Names is { HasReported: true } names && now >= names.RefusalEnd => $"it cannot use the record '{NamesFormat.Key}'",
         _ when now >= _giveUpAt => "it stops, and could not store that; the other members will remove it",
         _ => null,
     };

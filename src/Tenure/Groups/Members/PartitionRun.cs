@@ -7,16 +7,25 @@ namespace Tenure.Groups;
 /// it is cancelled. It is over when its work and its callbacks have returned, or when its deadline has passed.
 /// However the work ends, the member restarts the partition while it owns it.
 /// </summary>
+/// <remarks>
+/// If the group serves requests, each call of the work has a child leadership with the same token. A failure ends only that
+/// child, and the run is paused until the member resumes or ends it.
+/// </remarks>
 internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
 {
     private readonly PartitionRuns _runs;
     private readonly Partition _partition;
     private readonly WorkRun _work;
+
+    /// <summary>The present call of the work, if it has a leadership of its own.</summary>
+    private volatile WorkRun? _call;
+
     private ITimer? _deadlineTimer;
     private OpenRequests? _requests;
     private volatile bool _hasStarted;
     private bool _isFinished;
     private WorkResult _result;
+    private string? _error;
 
     public PartitionRun(PartitionRuns runs, WorkKey key, long token)
     {
@@ -32,7 +41,12 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
 
     public Leadership Leadership { get; }
 
+    /// <summary>The leadership of the work while it runs, and otherwise that of the requests.</summary>
+    public Leadership Current => _call?.Leadership is { LossReason: null } own ? own : Leadership;
+
     public bool HasStarted => _hasStarted;
+
+    public bool IsPaused { get; private set; }
 
     string IDrainPolicy.OverdueMessage => "the work of a partition was cancelled, but is still running";
 
@@ -46,11 +60,21 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
         lock (_runs.Gate)
         {
             if (Leadership.LossReason is not null) return;
+            if (_runs.Runner.Work.ServesRequests) _call = new(Election, new Leadership(this, Leadership.Token, Leadership), policy: this);
             _hasStarted = true;
+            IsPaused = false;
+            _runs.Progressed(Key, WorkProgress.Started);
         }
 
         Journal.Started(Leadership.Token);
         Election.Runtime.StartWork(RunAsync);
+    }
+
+    /// <summary>A new token would make the fences refuse open requests, and waiting for them would delay new ones.</summary>
+    public void Resume()
+    {
+        if (_requests is { IsIdle: false }) Start();
+        else End(LossReason.Resigned, WorkResult.Renewed);
     }
 
     /// <summary>Admits a request, unless the leadership has ended. The run is not over until the request has left.</summary>
@@ -64,26 +88,30 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
     public void Fail(WorkOutcome? failure)
     {
         if (failure is not null) Journal.Failed(Leadership, failure);
-        End(LossReason.Resigned, WorkResult.Failed);
+        End(LossReason.Resigned, WorkResult.Failed, failure?.Thrown?.GetType().Name ?? nameof(FenceException));
     }
 
     /// <summary>Cancels the work. Only the first call counts.</summary>
-    public void End(LossReason reason, WorkResult result = WorkResult.Returned)
+    public void End(LossReason reason, WorkResult result = WorkResult.Returned, string? error = null)
     {
         lock (_runs.Gate)
         {
             if (Leadership.LossReason is not null) return;
             _result = result;
+            _error = error;
             Leadership.End(reason);
+            if (_call is { Leadership.LossReason: null } call) call.Leadership.End(reason);
             if (_hasStarted)
             {
                 _work.BeginDrain();
+                if (result is WorkResult.Resigned or WorkResult.Failed) _runs.Progressed(Key, WorkProgress.Ending);
+                if (IsPaused) Election.Runtime.StartWork(FinishAsync);
                 return;
             }
 
             // Its raise may still be under way. If the next owner's is quicker, the refusal is no sign of a restore.
             Leadership.Forfeit();
-            _runs.Remove(this, result);
+            _runs.Remove(this, result, error);
         }
     }
 
@@ -105,14 +133,14 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
     void ILeadershipOwner.Stall(TimeSpan timeout)
     {
         if (Leadership.LossReason is null) Journal.Stalled(Leadership.Token, timeout);
-        End(LossReason.Stalled, WorkResult.Resigned);
+        End(LossReason.Stalled, WorkResult.Resigned, nameof(LossReason.Stalled));
     }
 
     /// <summary>The work itself may wait for this, so it waits only for the callbacks. The partition moves after the work.</summary>
     async Task ILeadershipOwner.ResignAsync(Leadership leadership)
     {
         CallerContext.Leave();
-        End(LossReason.Resigned, WorkResult.Resigned);
+        if (leadership.LossReason is null) End(LossReason.Resigned, WorkResult.Resigned);
         await leadership.DrainedAsync().SuppressThrowing();
     }
 
@@ -127,38 +155,75 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
     {
         lock (_runs.Gate)
         {
-            if (_isFinished) return;
+            if (_isFinished || _deadlineTimer is not null) return;
+            // A callback of a call that has ended may be what hangs.
+            End(LossReason.Resigned);
             Journal.Overdue(Leadership.Token);
             TimeSpan left = Leadership.Freeze();
             TimeSpan untilFree = left > TimeSpan.Zero ? left + Election.Options.Terms.Margin : TimeSpan.Zero;
-            _deadlineTimer = Election.Runtime.StartTimer(untilFree, () => _runs.Remove(this, _result));
+            _deadlineTimer = Election.Runtime.StartTimer(untilFree, () => _runs.Remove(this, _result, _error));
         }
     }
 
     private async Task RunAsync()
     {
-        WorkOutcome outcome = await _runs.Runner.Work.RunAsync(_work, _partition);
+        WorkRun? call = _call;
+        WorkOutcome outcome = await _runs.Runner.Work.RunAsync(call ?? _work, _partition);
         bool stillOwns = Leadership.LossReason is null && Leadership.Left > TimeSpan.Zero;
         if (outcome is WorkOutcome.Returned && stillOwns) Journal.Returned(Leadership.Token);
-        if (outcome is WorkOutcome.Refused or WorkOutcome.Failed) Fail(outcome);
+        bool keepsServing = call is not null && stillOwns && outcome is WorkOutcome.Returned or WorkOutcome.Failed;
+        if (keepsServing && outcome is WorkOutcome.Failed) Journal.Failed(Leadership, outcome);
+        else if (outcome is WorkOutcome.Refused or WorkOutcome.Failed) Fail(outcome);
 
         // The work may have left tasks running that watch its token.
-        End(LossReason.Resigned);
-        if (_requests is not null) await _requests.CloseAsync();
-        await FinishAsync();
+        if (!keepsServing) End(LossReason.Resigned);
+        if (call is not null) await EndCallAsync(call);
+        if (!TryPause(outcome)) await FinishAsync();
+    }
+
+    private async Task EndCallAsync(WorkRun call)
+    {
+        lock (_runs.Gate)
+        {
+            if (call.Leadership.LossReason is null)
+            {
+                call.Leadership.End(LossReason.Resigned);
+                call.BeginDrain();
+            }
+        }
+
+        await WaitForCallbacksAsync(call.Leadership);
+        call.Leadership.Forfeit();
+        call.Dispose();
+    }
+
+    private bool TryPause(WorkOutcome outcome)
+    {
+        lock (_runs.Gate)
+        {
+            if (Leadership.LossReason is not null) return false;
+            IsPaused = true;
+            _runs.Paused(Key, outcome is WorkOutcome.Failed ? WorkResult.Failed : WorkResult.Returned, outcome.Thrown?.GetType().Name);
+            return true;
+        }
+    }
+
+    private async Task WaitForCallbacksAsync(Leadership leadership)
+    {
+        try
+        {
+            await leadership.DrainedAsync();
+        }
+        catch (Exception exception)
+        {
+            Journal.Failed(leadership, WorkOutcome.Of(exception));
+        }
     }
 
     private async Task FinishAsync()
     {
-        try
-        {
-            await Leadership.DrainedAsync();
-        }
-        catch (Exception exception)
-        {
-            Journal.Failed(Leadership, WorkOutcome.Of(exception));
-        }
-
+        if (_requests is not null) await _requests.CloseAsync();
+        await WaitForCallbacksAsync(Leadership);
         lock (_runs.Gate)
         {
             Leadership.Forfeit();
@@ -168,6 +233,6 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
             Journal.Ended(Leadership);
         }
 
-        _runs.Remove(this, _result);
+        _runs.Remove(this, _result, _error);
     }
 }

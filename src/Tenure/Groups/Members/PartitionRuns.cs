@@ -1,3 +1,4 @@
+using Tenure.Protocols;
 using Tenure.Protocols.Groups;
 
 namespace Tenure.Groups;
@@ -12,7 +13,7 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
     private readonly RunStarter _starter = new(runner, seat, claim);
     private readonly Lock _gate = new();
     private readonly Dictionary<WorkKey, PartitionRun> _runs = [];
-    private List<(WorkKey Key, WorkResult Result)> _ended = [];
+    private List<Action<MemberCore, MonotonicTime>> _reports = [];
     private bool _isOver;
 
     public GroupRunner Runner => runner;
@@ -29,6 +30,15 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
         get
         {
             lock (_gate) return _runs.Count;
+        }
+    }
+
+    /// <summary>The runs without those that wait for a restart.</summary>
+    public int Running
+    {
+        get
+        {
+            lock (_gate) return _runs.Values.Count(run => !run.IsPaused);
         }
     }
 
@@ -49,7 +59,8 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
             foreach (WorkEffect effect in effects)
             {
                 if (effect is StartPartition start) started.Add(_runs[start.Key] = new PartitionRun(this, start.Key, start.Token));
-                else if (_runs.TryGetValue(effect.Key, out PartitionRun? run)) run.End(LossReasonOf(((StopPartition)effect).Reason));
+                else if (effect is StopPartition stop) _runs.GetValueOrDefault(stop.Key)?.End(LossReasonOf(stop.Reason));
+                else _runs.GetValueOrDefault(effect.Key)?.Resume();
             }
         }
 
@@ -68,26 +79,43 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
         wake();
     }
 
-    public List<(WorkKey Key, WorkResult Result)> TakeEnded()
+    /// <summary>Passes what has happened to the runs to the core, in its order.</summary>
+    public void ReportTo(MemberCore core, MonotonicTime now)
     {
+        List<Action<MemberCore, MonotonicTime>> reports;
         lock (_gate)
         {
-            List<(WorkKey, WorkResult)> ended = _ended;
-            _ended = [];
-            return ended;
+            reports = _reports;
+            _reports = [];
         }
+
+        foreach (Action<MemberCore, MonotonicTime> report in reports) report(core, now);
     }
 
+    /// <summary>Only names are paced and shown, so the progress of numbered partitions need not wake the loop.</summary>
+    public void Progressed(WorkKey key, WorkProgress progress)
+    {
+        if (key.Name is not null) Report((core, _) => core.Progressed(key, progress));
+    }
+
+    public void Paused(WorkKey key, WorkResult result, string? error) => Report((core, now) => core.Paused(key, result, now, error));
+
     /// <summary>The run has ended, or is past its deadline. Only the first call for a run counts.</summary>
-    public void Remove(PartitionRun run, WorkResult result)
+    public void Remove(PartitionRun run, WorkResult result, string? error)
     {
         lock (_gate)
         {
             if (_runs.GetValueOrDefault(run.Key) != run) return;
             _runs.Remove(run.Key);
-            _ended.Add((run.Key, result));
+            _reports.Add((core, now) => core.Ended(run.Key, result, now, error));
         }
 
+        wake();
+    }
+
+    private void Report(Action<MemberCore, MonotonicTime> report)
+    {
+        lock (_gate) _reports.Add(report);
         wake();
     }
 

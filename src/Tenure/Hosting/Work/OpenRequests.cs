@@ -17,6 +17,9 @@ internal sealed class OpenRequests(Leadership leadership, CancellationToken revo
     /// <summary>A partition's leadership ends a moment after that of its member's seat.</summary>
     public bool IsLost => leadership.LossReason is not null || revoked.IsCancellationRequested;
 
+    /// <summary>Whether no request is open. It has no meaning after <see cref="CloseAsync"/>.</summary>
+    public bool IsIdle => Volatile.Read(ref _count) == 1;
+
     public OpenRequests Enter()
     {
         Interlocked.Increment(ref _count);

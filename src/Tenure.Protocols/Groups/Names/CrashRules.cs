@@ -1,0 +1,64 @@
+namespace Tenure.Protocols.Groups;
+
+/// <summary>What the end of a process means for the names that ran in it.</summary>
+internal static class CrashRules
+{
+    /// <summary>One crash after a name's start can be chance.</summary>
+    public const int BlamesToSetAside = 2;
+
+    private static readonly TimeSpan MaxDoubledTime = TimeSpan.FromDays(1);
+
+    /// <summary>Returns the members that have lost their lease between two states. One that was about to leave does not count.</summary>
+    public static IEnumerable<MemberState> Expired(GroupState before, GroupState state) => before.Members.Where(member =>
+        state.MemberAt(member.Seat)?.Token != member.Token
+        && !member.IsDraining
+        && state.Events.LastOrDefault(change => change.Member == member.Name && change.Kind is GroupEventKind.Left or GroupEventKind.Expired)
+            is { Kind: GroupEventKind.Expired });
+
+    /// <summary>Counts a crash for the suspects that the member had started, and suspects its other names.</summary>
+    /// <param name="suspects">Is changed.</param>
+    /// <param name="member">The <see cref="MemberState.Id"/> of the crashed member.</param>
+    /// <param name="partitions">Its partitions that had names.</param>
+    /// <param name="setAsideTime">How long a name is set aside the first time.</param>
+    /// <param name="date">The date, in Unix milliseconds.</param>
+    public static void Count(List<Suspect> suspects, uint member, IEnumerable<int> partitions, TimeSpan setAsideTime, long date)
+    {
+        Suspect[] started = [.. suspects.Where(suspect => suspect.RunsOn == member)];
+        int lastStep = started.Select(suspect => (int)suspect.Step).DefaultIfEmpty().Max();
+        bool isLastAlone = started.Count(suspect => suspect.Step == lastStep) == 1;
+        bool isExplained = false;
+        for (int i = 0; i < suspects.Count; i++)
+        {
+            Suspect suspect = suspects[i];
+            if (suspect.RunsOn != member) continue;
+            bool isBlamed = isLastAlone && suspect.Step == lastStep && !suspect.Id.IsWholePartition;
+            byte blames = byte.CreateSaturating(isBlamed ? suspect.Blames + 1 : 0);
+            long until = blames >= BlamesToSetAside ? EndOfSetAside(blames, setAsideTime, date) : 0;
+            suspects[i] = new(suspect.Id, byte.CreateSaturating(suspect.Crashes + 1), member, RunsOn: 0, suspect.Step, blames, until);
+            isExplained |= suspects[i].IsSetAside;
+        }
+
+        if (isExplained)
+        {
+            suspects.RemoveAll(suspect => suspect is { Blames: 0, RunsOn: 0 });
+            return;
+        }
+
+        NameId[] added = [.. partitions.Select(NameId.OfPartition).Except(suspects.Select(suspect => suspect.Id))];
+        suspects.AddRange(added.Take(NamesFormat.MaxSuspects - suspects.Count).Select(id => new Suspect(id, Crashes: 1, member)));
+    }
+
+    /// <summary>Returns null if the name is not set aside. It stays a suspect, so one more crash sets it aside again.</summary>
+    public static NamesState? Release(NamesState state, string name)
+    {
+        NameId id = NameId.Of(name);
+        Suspect found = state.Suspects.FirstOrDefault(suspect => suspect.Id == id);
+        return found.IsSetAside ? state with { Suspects = state.Suspects.Replace(found, found with { Until = 0 }) } : null;
+    }
+
+    private static long EndOfSetAside(int blames, TimeSpan first, long date)
+    {
+        double doubled = Math.Min(first.TotalMilliseconds * Math.Pow(2, blames - BlamesToSetAside), MaxDoubledTime.TotalMilliseconds);
+        return Math.Clamp(date + (long)Math.Max(doubled, first.TotalMilliseconds), 1, GroupFormat.MaxDate);
+    }
+}

@@ -1,0 +1,85 @@
+using Tenure.Protocols.Groups;
+using static Tenure.Protocols.Tests.Groups.TenantGroup;
+
+namespace Tenure.Protocols.Tests.Groups;
+
+public sealed class CrashTests
+{
+    [Theory]
+    [InlineData(3, 1, 0, 3)]
+    [InlineData(3, 20, 0, 4)]
+    [InlineData(3, 20, 10, 8)]
+    [InlineData(5, 2000, 1, 6)]
+    [InlineData(1, 2000, 0, 8)]
+    public void A_name_that_ends_its_process_is_set_aside_and_all_others_run(int members, int count, int delay, int maxCrashes)
+    {
+        string[] pair = Neighbours(Math.Min(2, count));
+        SteppedGroup group = Of(members, [.. pair, .. Many(count - pair.Length)]);
+        CrashUntilSetAside(group, pair[0], delay).ShouldBeInRange(3, maxCrashes);
+
+        group.Advance(11);
+        group.Loads.Sum().ShouldBe(count - 1);
+        group.NamesRecord.SetAsideIn(group.State).ShouldBe(new NameSample(1, [pair[0]]));
+    }
+
+    [Fact]
+    public void A_name_returns_after_a_time_that_doubles_or_when_it_is_released_and_is_then_forgotten()
+    {
+        SteppedGroup group = Of(3, Many(9));
+        CrashUntilSetAside(group, "tenant0");
+        group.Advance(299);
+        group.RunnerOf("tenant0").ShouldBeNull();
+        group.Advance(2);
+        group.RunnerOf("tenant0").ShouldNotBeNull();
+
+        CrashUntilSetAside(group, "tenant0").ShouldBe(1);
+        group.Advance(500);
+        group.RunnerOf("tenant0").ShouldBeNull();
+        CrashRules.Release(group.NamesRecord, "tenant1").ShouldBeNull();
+        group.Store(CrashRules.Release(group.NamesRecord, "tenant0")!.Next(date: 0));
+        group.Run();
+        group.RunnerOf("tenant0").ShouldNotBeNull();
+
+        group.Advance(400);
+        group.NamesRecord.Suspects.ShouldBeEmpty();
+        group.ShouldBeIdle();
+    }
+
+    [Theory]
+    [InlineData("outage")]
+    [InlineData("deployment")]
+    [InlineData("rare crash")]
+    public void Other_ends_of_a_membership_delay_no_name(string end)
+    {
+        SteppedGroup group = Of(2, Many(4));
+        for (int round = 0; round < 8; round++)
+        {
+            SteppedMember owner = group.RunnerOf("tenant0")!;
+            if (end == "deployment") group.Leave(owner);
+            else group.Crash(owner);
+            group.Loads.Sum().ShouldBe(4);
+            group.Join(former: end == "outage" ? owner : null);
+            group.Advance(end == "rare crash" ? 100 : 1);
+        }
+    }
+
+    /// <summary>A supervisor replaces each crashed process. Returns the number of crashes.</summary>
+    private static int CrashUntilSetAside(SteppedGroup group, string name, int delay = 0)
+    {
+        int crashes = 0;
+        for (int round = 0; !group.NamesRecord.IsSetAside(name); round++)
+        {
+            round.ShouldBeLessThan(2000);
+            crashes.ShouldBeLessThan(20);
+            group.Advance(0.25);
+            if (group.RunnerOf(name) is not { } runner) continue;
+            group.Advance(delay);
+            if (group.RunnerOf(name) != runner) continue;
+            group.Join();
+            group.Crash(runner);
+            crashes++;
+        }
+
+        return crashes;
+    }
+}
