@@ -75,8 +75,8 @@ internal sealed partial class MemberCore
     {
         if (End is not null || State is null || _names!.View.State is not { } seen) return null;
         CrashTracker crashes = _names.Crashes;
-        MemberReport[] others =
-            [.. seen.Reports.Where(report => report.Seat != self.Seat && !report.IsObsoleteIn(State) && !crashes.IsOfCrashedMember(report))];
+        MemberReport[] others = [.. seen.Reports
+            .Where(report => report.Seat != self.Seat && !report.IsObsoleteIn(State) && !crashes.IsOfCrashedMember(report))];
         if (Listed is null && _listedFrom <= State.Version) _listedFrom = Math.Max(State.Version, date) + JoinTimeout;
         ImmutableArray<NameId> holds = WantedHolds(room: NamesFormat.MaxHolds - others.Sum(report => report.Holds.Length), now);
         MemberReport own = new(
@@ -147,7 +147,8 @@ internal sealed partial class MemberCore
             if (!coverage.Covers(partition, draft.Successors[partition])) draft.Plan(partition, GroupState.Nobody);
         }
 
-        int[] incomplete = [.. _names!.Watch.Incomplete.Where(partition => Owns(partition) && draft.Successors[partition] == GroupState.Nobody)];
+        int[] incomplete =
+            [.. _names!.Watch.Incomplete.Where(partition => Owns(partition) && draft.Successors[partition] == GroupState.Nobody)];
         if (incomplete.Length > 0) NewPlacement(draft).MoveToLongerLists(incomplete);
     }
 

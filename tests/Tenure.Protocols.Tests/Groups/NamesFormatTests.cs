@@ -12,7 +12,11 @@ public sealed class NamesFormatTests
             Report(0, ["acme"]) with { Holds = [NameId.Of("acme")], Missing = new(3, ["münchen"]) },
             Report(3, ["acme", .. Neighbours(5)]) with { IsStale = true, SetAside = new(1, ["acme"]) },
         ],
-        [new(NameId.Of("acme"), 4, 11, 0, 2, 2, 1_800_000_000_000), new(NameId.OfPartition(5), 1, 11, 13), new(NameId.OfPartition(6), 1, 11, 13)]);
+        [
+            new(NameId.Of("acme"), Crashes: 4, CrashedOn: 11, Step: 2, Blames: 2, Until: 1_800_000_000_000),
+            new(NameId.OfPartition(5), Crashes: 1, CrashedOn: 11, RunsOn: 13),
+            new(NameId.OfPartition(6), Crashes: 1, CrashedOn: 11, RunsOn: 13),
+        ]);
 
     [Fact]
     public void The_format_and_the_hashes_never_change()
@@ -81,5 +85,5 @@ public sealed class NamesFormatTests
     }
 
     private static MemberReport Report(int seat, string[] names) =>
-        new((byte)seat, Token: 1, ListedFrom: 5, names.Length, IsStale: false, new OwnList(names).Summary, [], NameSample.None, NameSample.None);
+        new((byte)seat, Token: 1, ListedFrom: 5, names.Length, false, new OwnList(names).Summary, [], NameSample.None, NameSample.None);
 }

@@ -9,9 +9,11 @@ internal static class TenantGroup
 
     /// <summary>Names that share a partition.</summary>
     public static string[] Neighbours(int count) =>
-        [.. Enumerable.Range(0, int.MaxValue).Select(number => $"n{number}").Where(name => GroupLayout.Names.PartitionOf(name) == 7).Take(count)];
+        [.. Enumerable.Range(0, int.MaxValue).Select(number => $"n{number}")
+            .Where(name => GroupLayout.Names.PartitionOf(name) == 7).Take(count)];
 
-    public static SteppedGroup Of(int members, string[] names) => SteppedGroup.Of(members, GroupLayout.NamePartitions, GroupKind.Names, names);
+    public static SteppedGroup Of(int members, string[] names) =>
+        SteppedGroup.Of(members, GroupLayout.NamePartitions, GroupKind.Names, names);
 
     public static void Advance(this SteppedGroup group, double seconds) => group.Advance(TimeSpan.FromSeconds(seconds));
 

@@ -12,8 +12,8 @@ internal static class CrashRules
     public static IEnumerable<MemberState> Expired(GroupState before, GroupState state) => before.Members.Where(member =>
         state.MemberAt(member.Seat)?.Token != member.Token
         && !member.IsDraining
-        && state.Events.LastOrDefault(change => change.Member == member.Name && change.Kind is GroupEventKind.Left or GroupEventKind.Expired)
-            is { Kind: GroupEventKind.Expired });
+        && state.Events.Where(change => change.Member == member.Name).Select(change => change.Kind)
+            .LastOrDefault(kind => kind is GroupEventKind.Left or GroupEventKind.Expired) == GroupEventKind.Expired);
 
     /// <summary>Counts a crash for the suspects that the member had started, and suspects its other names.</summary>
     /// <param name="suspects">Is changed.</param>

@@ -102,7 +102,7 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
         // This process has outlived these memberships, so an outage or a pause has ended them.
         suspects.RemoveAll(suspect => settings.FormerIds.Contains(suspect.CrashedOn));
         suspects.RemoveAll(suspect => suspect.RunsOn == self.Id && HasPassed(_startedAt[suspect.Id] + Probation));
-        Replace(suspects, suspect => suspect.IsSetAside && keeps(suspect.Id.Partition) && IsOver(suspect), suspect => suspect with { Until = 0 });
+        Replace(suspects, IsDueForRelease, suspect => suspect with { Until = 0 });
 
         HashSet<NameId> ids = [.. suspects.Select(suspect => suspect.Id)];
         suspects.RemoveAll(suspect => Waits(suspect) && !NamesOf(suspect).Any());
@@ -118,7 +118,8 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
 
         bool Waits(Suspect suspect) => suspect.RunsOn != self.Id && !suspect.IsSetAside && keeps(suspect.Id.Partition);
 
-        bool IsOver(Suspect suspect) => HasPassed(now + TimeSpan.FromMilliseconds(Math.Max(0, suspect.Until - date)));
+        bool IsDueForRelease(Suspect suspect) => suspect.IsSetAside && keeps(suspect.Id.Partition)
+            && HasPassed(now + TimeSpan.FromMilliseconds(Math.Max(0, suspect.Until - date)));
 
         IEnumerable<NameId> NamesOf(Suspect suspect) => list.KeysOf(suspect.Id.Partition).Select(NameId.Of).Distinct()
             .Where(id => suspect.Id.IsWholePartition ? !ids.Contains(id) : id == suspect.Id);

@@ -25,7 +25,8 @@ internal readonly record struct NameDigest(ulong Bits)
 
     public static NameDigest Of(IReadOnlyCollection<string> names)
     {
-        if (names.Count <= MaxUnfolded) return new(names.Select(ShortHash).Order().Aggregate(0UL, (bits, hash) => (bits << ShortBits) | hash));
+        if (names.Count <= MaxUnfolded)
+            return new(names.Select(ShortHash).Order().Aggregate(0UL, (bits, hash) => (bits << ShortBits) | hash));
         ulong count = (ulong)Math.Min(names.Count, MaxCount);
         return new(FoldedMark | (count << FoldedBits) | names.Aggregate(0UL, (bits, name) => bits ^ LongHash(name)));
     }

@@ -117,7 +117,8 @@ internal sealed class NameWatch(MemberSettings settings, MemberState self, Names
 
     private TimeSpan Tolerance(NamePhase phase) => settings.MissingAfter + (phase == NamePhase.UnknownToOwner ? Lag : TimeSpan.Zero);
 
-    private NameSample Sample(Func<Tracked, bool> isCounted) => NameSample.Of([.. _names.Values.Where(isCounted).Select(each => each.Entry.Name)]);
+    private NameSample Sample(Func<Tracked, bool> isCounted) =>
+        NameSample.Of([.. _names.Values.Where(isCounted).Select(each => each.Entry.Name)]);
 
     private bool HasPassed(MonotonicTime time, MonotonicTime now)
     {

@@ -144,7 +144,14 @@ internal static class NamesFormat
             byte crashes = reader.Byte();
             suspects[i] = last = crashes == 0
                 ? last with { Id = id }
-                : new(id, crashes, (uint)reader.Number(4), (uint)reader.Number(4), (ushort)reader.Number(2), reader.Byte(), reader.Number(6));
+                : new(
+                    id,
+                    crashes,
+                    CrashedOn: (uint)reader.Number(4),
+                    RunsOn: (uint)reader.Number(4),
+                    Step: (ushort)reader.Number(2),
+                    Blames: reader.Byte(),
+                    Until: reader.Number(6));
             if (!reader.Require(i < MaxSuspects && ids.Add(id) && last is { Crashes: > 0, Until: <= GroupFormat.MaxDate })) return [];
         }
 

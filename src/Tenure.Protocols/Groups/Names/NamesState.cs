@@ -64,7 +64,8 @@ internal sealed record MemberReport(
 
     public bool IsObsoleteIn(GroupState group) => group.Version >= ListedFrom && !IsOf(group.MemberAt(Seat));
 
-    public bool IsSameAs(MemberReport? other) => other is not null && Holds.SequenceEqual(other.Holds) && this == other with { Holds = Holds };
+    public bool IsSameAs(MemberReport? other) =>
+        other is not null && Holds.SequenceEqual(other.Holds) && this == other with { Holds = Holds };
 }
 
 /// <summary>A number of names, and the first few of them.</summary>
@@ -74,7 +75,8 @@ internal sealed record NameSample(int Count, ImmutableArray<string> First)
 
     public static readonly NameSample None = new(0, []);
 
-    public static NameSample Of(IReadOnlyCollection<string> names) => new(names.Count, [.. names.Order(StringComparer.Ordinal).Take(MaxFirst)]);
+    public static NameSample Of(IReadOnlyCollection<string> names) =>
+        new(names.Count, [.. names.Order(StringComparer.Ordinal).Take(MaxFirst)]);
 
     public static NameSample Sum(NameSample[] samples) => Of([.. samples.SelectMany(sample => sample.First).Distinct()])
         with { Count = int.CreateSaturating(samples.Sum(sample => (long)sample.Count)) };
