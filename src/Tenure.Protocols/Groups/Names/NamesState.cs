@@ -78,8 +78,9 @@ internal sealed record NameSample(int Count, ImmutableArray<string> First)
     public static NameSample Of(IReadOnlyCollection<string> names) =>
         new(names.Count, [.. names.Order(StringComparer.Ordinal).Take(MaxFirst)]);
 
-    public static NameSample Sum(NameSample[] samples) => Of([.. samples.SelectMany(sample => sample.First).Distinct()])
-        with { Count = int.CreateSaturating(samples.Sum(sample => (long)sample.Count)) };
+    public static NameSample Sum(NameSample[] samples) => new(
+        int.CreateSaturating(samples.Sum(sample => (long)sample.Count)),
+        Of([.. samples.SelectMany(sample => sample.First).Distinct()]).First);
 
     public bool Equals(NameSample? other) => other?.Count == Count && First.SequenceEqual(other.First);
 

@@ -1,0 +1,101 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Tenure.Protocols.Groups;
+using Tenure.Tests.Hosting;
+
+namespace Tenure.Tests.Groups;
+
+public sealed class NameIsolationTests
+{
+    [Fact]
+    [Trait("Category", "Liveness")]
+    public async Task A_stuck_name_does_not_keep_a_name_with_the_same_hash()
+    {
+        string[] pair =
+            [.. Enumerable.Range(0, 300).Select(n => $"t{n}").GroupBy(GroupLayout.Names.PartitionOf).First(all => all.Count() == 2)];
+        TaskCompletionSource release = new();
+        await using GroupHosts hosts = new() { DrainTimeout = TimeSpan.FromMinutes(10) };
+        hosts.Work = work => work.Partition.Name == pair[0] && work.Member == "m0" ? release.Task : work.Lost;
+        GroupHost a = await StartAsync(hosts, () => pair);
+        await hosts.RunsAsync((a, 2));
+        GroupHost b = await StartAsync(hosts, () => pair);
+
+        Task stopped = a.Host.StopAsync();
+        await hosts.RunsAsync((b, 1));
+        stopped.IsCompleted.ShouldBeFalse();
+        release.SetResult();
+        await hosts.RunsAsync((b, 2));
+        await stopped;
+        hosts.Overlaps.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_failing_name_keeps_its_token_only_while_a_request_is_open()
+    {
+        TaskCompletionSource failure = new();
+        await using GroupHosts hosts = new() { Work = _ => failure.Task };
+        GroupHost a = await StartAsync(hosts, () => ["acme"]);
+        await hosts.RunsAsync((a, 1));
+        OpenRequests request = a.Group.FindRun("acme")!.TryEnter()!;
+        FencingToken token = request.Leadership.Token;
+
+        failure.SetException(new FormatException());
+        await Eventually.IsTrueAsync("the work has restarted twice", () => hosts.Started.Count >= 3);
+        hosts.Started.ShouldAllBe(work => work.Leadership.Token == token);
+        hosts.Started[0].Leadership.Lost.IsCancellationRequested.ShouldBeTrue();
+        request.IsLost.ShouldBeFalse();
+        a.Group.FindLeadership("acme")!.Token.ShouldBe(token);
+
+        request.Leave();
+        await Eventually.IsTrueAsync("the work has a new token", () => hosts.Started[^1].Leadership.Token.Number > token.Number);
+        hosts.Overlaps.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task One_call_in_any_process_refreshes_all_members()
+    {
+        string[] names = [];
+        await using GroupHosts hosts = new();
+        GroupHost a = await StartAsync(hosts, () => Volatile.Read(ref names));
+        GroupHost b = await StartAsync(hosts, () => Volatile.Read(ref names));
+        GroupHost gateway = await hosts.StartAsync(builder => builder.ObserveGroup());
+
+        Volatile.Write(ref names, ["1", "2"]);
+        a.Group.RefreshNames();
+        await hosts.RunsAsync((a, 1), (b, 1));
+        Volatile.Write(ref names, ["1", "2", "3", "4"]);
+        await gateway.Group.RefreshNamesAsync();
+        await hosts.RunsAsync((a, 2), (b, 2));
+
+        (await Should.ThrowAsync<LeaderElectionException>(gateway.Group.ReleaseAsync("5"))).Message
+            .ShouldBe("Group 'orders': no name '5' is set aside");
+    }
+
+    [Theory]
+    [InlineData("group-names 1\ndamaged", "is rebuilt", HealthStatus.Healthy)]
+    [InlineData("group-names 2\n", "a format that this version does not know", HealthStatus.Degraded)]
+    public async Task Names_run_although_the_second_record_cannot_be_read(string content, string warning, HealthStatus health)
+    {
+        await using GroupHosts hosts = new();
+        GroupHost gateway = await hosts.StartAsync(builder => builder.ObserveGroup());
+        IVersionedObject record = gateway.Host.Get<ILeaderElection>().OpenRecord(NamesFormat.Key);
+        string? version = await record.TryWriteAsync(System.Text.Encoding.UTF8.GetBytes(content), expected: null, default);
+
+        GroupHost a = await StartAsync(hosts, () => ["acme"]);
+        await hosts.RunsAsync((a, 1));
+        await hosts.LogsAsync(warning);
+        await a.HealthAsync(health, "runs 1 name");
+        ((await record.ReadAsync(default))!.Version == version).ShouldBe(health == HealthStatus.Degraded);
+    }
+
+    private static async Task<GroupHost> StartAsync(GroupHosts hosts, Func<IEnumerable<string>> names)
+    {
+        GroupHost host = await hosts.StartAsync(each => each.RunForEachName((_, _) => Task.FromResult(names()), hosts.RunAsync, group =>
+        {
+            group.SettleTime = TimeSpan.Zero;
+            group.NamesInterval = TimeSpan.FromHours(1);
+        }));
+        await Eventually.IsTrueAsync("the host has joined", () => host.Group.Self is not null);
+        return host;
+    }
+}
