@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
@@ -255,24 +254,8 @@ public sealed class GroupHostTests
         await using GroupHosts hosts = new();
         (GroupHost a, GroupHost b) = (await hosts.StartAsync(4), await hosts.StartAsync(4));
         await hosts.RunsAsync((a, 2), (b, 2));
-        List<(string, long)> measured = [];
-        using MeterListener listener = new()
-        {
-            InstrumentPublished = (instrument, own) =>
-            {
-                if (instrument.IsObservable && instrument.Name.StartsWith("tenure.group.", StringComparison.Ordinal))
-                    own.EnableMeasurementEvents(instrument);
-            },
-        };
-        listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) =>
-        {
-            if (tags is [{ Key: TenureDiagnostics.ElectionTag, Value: "orders" }]) measured.Add((instrument.Name, value));
-        });
 
-        listener.Start();
-        listener.RecordObservableInstruments();
-
-        measured.ShouldBe(
+        GroupHosts.ReadGauges().ShouldBe(
             [(TenureDiagnostics.GroupMembers, 2), (TenureDiagnostics.GroupRunning, 4), (TenureDiagnostics.GroupUnowned, 0)],
             ignoreOrder: true);
     }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -35,6 +36,27 @@ internal sealed class GroupHosts : IAsyncDisposable
     public IEnumerable<string> Overlaps => _overlaps;
 
     public static void Quick(GroupOptions options) => options.SettleTime = TimeSpan.Zero;
+
+    public static List<(string Name, long Value)> ReadGauges()
+    {
+        List<(string, long)> measured = [];
+        using MeterListener listener = new()
+        {
+            InstrumentPublished = (instrument, own) =>
+            {
+                if (instrument.IsObservable && instrument.Name.StartsWith("tenure.group.", StringComparison.Ordinal))
+                    own.EnableMeasurementEvents(instrument);
+            },
+        };
+        listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) =>
+        {
+            if (tags is [{ Key: TenureDiagnostics.ElectionTag, Value: "orders" }]) measured.Add((instrument.Name, value));
+        });
+
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return measured;
+    }
 
     public Task<GroupHost> StartAsync(int count, Action<LeaderElectionBuilder>? configure = null) =>
         StartAsync(builder => (configure ?? (_ => { }))(builder.RunForEachPartition(count, RunAsync, Quick)));

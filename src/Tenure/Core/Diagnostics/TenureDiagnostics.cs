@@ -108,6 +108,18 @@ public static partial class TenureDiagnostics
     /// <summary>A gauge of a group's partitions that have no owner.</summary>
     public const string GroupUnowned = "tenure.group.partitions.unowned";
 
+    /// <summary>A gauge of the names that run in this process.</summary>
+    public const string GroupNamesRunning = "tenure.group.names.running";
+
+    /// <summary>A gauge of the names that should run in a group.</summary>
+    public const string GroupNamesExpected = "tenure.group.names.expected";
+
+    /// <summary>A gauge of the names of a group that have run nowhere for too long.</summary>
+    public const string GroupNamesMissing = "tenure.group.names.missing";
+
+    /// <summary>A gauge of the names of a group that are set aside after crashes.</summary>
+    public const string GroupNamesSetAside = "tenure.group.names.set_aside";
+
     /// <summary>A counter of the starts of a partition's work.</summary>
     public const string GroupStarts = "tenure.group.partitions.starts";
 

@@ -169,14 +169,16 @@ internal sealed class GroupJournal
         {
             string advice = stillOwns ? RefusalAdvice(refusal) : "";
             _partitionLog.PartitionRefused(token.Scope, token.Number, $"{refusal.Message} {advice}".TrimEnd());
-            if (stillOwns) _election.Health.TokenRefused($"a fence refuses the token {token.Number} of a partition. {advice}");
+            string problem = $"a fence refuses the token {token.Number} of {Subject(token)}. {advice}";
+            if (stillOwns) _election.Health.TokenRefused(problem);
             return;
         }
 
         Exception exception = failure.Thrown!;
         _partitionLog.PartitionFailed(token.Scope, token.Number, exception);
-        // A tenant's name is the application's data, like the exception's message, so the health check has neither.
-        if (stillOwns) _election.Health.WorkFailed($"the work of a partition failed with {exception.GetType().Name}", TimeSpan.Zero);
+        // The exception's message may hold a secret, so only the log has it.
+        string message = $"the work of {Subject(token)} failed with {exception.GetType().Name}";
+        if (stillOwns) _election.Health.WorkFailed(message, TimeSpan.Zero);
     }
 
     public void RaiseFailed(int count, Exception exception)
@@ -190,8 +192,12 @@ internal sealed class GroupJournal
     {
         _partitionLog.PartitionStalled(token.Scope, token.Number, timeout);
         Instruments.Failures.Add(1, _election.Journal.Tags);
-        _election.Health.WorkFailed($"the work of a partition reported no progress for {timeout}", timeout);
+        _election.Health.WorkFailed($"the work of {Subject(token)} reported no progress for {timeout}", timeout);
     }
+
+    /// <summary>What the health check calls the name or the partition of a token.</summary>
+    public string Subject(FencingToken token) =>
+        Group.Member?.Names is null ? "a partition" : Quote(token.Scope[(Name.Length + 1)..]);
 
     public void Overdue(FencingToken token) => _partitionLog.PartitionOverdue(token.Scope, token.Number);
 

@@ -32,7 +32,8 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
     /// <summary>Apart from the election's, because a successful poll of the election says nothing about the group's record.</summary>
     public ProblemSet Problems { get; } = new(election.Runtime.Time);
 
-    public IEnumerable<string> ProblemKinds => [GroupRefused, NamesFailing, NotJoined, NoMembers, AllDrained];
+    public IEnumerable<string> ProblemKinds =>
+        [GroupRefused, NamesFailing, NotJoined, NoMembers, AllDrained, .. NameCounts.ProblemKinds];
 
     /// <summary>Is cancelled when the member begins to leave for good.</summary>
     public CancellationToken Stopping { get; set; }
@@ -47,6 +48,9 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
 
     public int Unowned => group.Current is { } snapshot ? UnownedIn(snapshot.State) : 0;
 
+    /// <summary>Null unless the group has names.</summary>
+    public NameCounts? Names => NameCounts.Of(group, FollowedState());
+
     private bool IsMember => _isMember && group.Self is not null;
 
     private TimeProvider Time => election.Runtime.Time;
@@ -58,7 +62,19 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
     {
         ElectionProblem?[] problems =
             [FindAbsence(), FindFailure(), Problems.Find(NamesFailing), FindUnserved(), FindUnowned()];
-        return new([.. problems.OfType<ElectionProblem>()]) { Role = Role(), Data = [("members", Members), ("partitions", Running)] };
+        NameCounts? names = Names;
+        return new([.. problems.OfType<ElectionProblem>(), .. names?.FindProblems() ?? []])
+        {
+            Role = Role(),
+            Data =
+            [
+                ("members", Members),
+                ("partitions", Running),
+                ("names", names?.Expected),
+                ("missing", names?.Missing.Count),
+                ("setAside", names?.SetAside.Count),
+            ],
+        };
     }
 
     public void Observed(GroupState state)

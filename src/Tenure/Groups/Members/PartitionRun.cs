@@ -48,7 +48,8 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
 
     public bool IsPaused { get; private set; }
 
-    string IDrainPolicy.OverdueMessage => "the work of a partition was cancelled, but is still running";
+    string IDrainPolicy.OverdueMessage =>
+        $"the work of {Journal.Subject(Leadership.Token)} was cancelled, but is still running";
 
     private LeaderElection Election => _runs.Runner.Election;
 
