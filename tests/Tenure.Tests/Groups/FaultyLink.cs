@@ -39,7 +39,10 @@ internal sealed class FaultyLink(InMemoryElections elections)
         public IAsyncEnumerable<LeaderInfo?> ObserveAsync(CancellationToken cancellationToken) =>
             Permitted.ObserveAsync(cancellationToken).Where(_ => Permitted is not null && link.Fault != LinkFault.LeadersUnseen);
 
-        public IVersionedObject OpenRecord(string key) => new Record(inner.OpenRecord(key), link);
+        public IVersionedObject OpenRecord(string key) =>
+            link.Fault == LinkFault.StatusForbidden && key.StartsWith("group-status", StringComparison.Ordinal)
+                ? throw new LeaderElectionException("permission denied", false)
+                : new Record(inner.OpenRecord(key), link);
 
         public void Dispose() => inner.Dispose();
     }
@@ -99,6 +102,7 @@ internal enum LinkFault
     WatchesHang,
     WritesConflict,
     LeadersUnseen,
+    StatusForbidden,
     SeatsForbidden,
     NameForbidden,
 }

@@ -24,4 +24,9 @@ internal static partial class NameLogMessages
     [LoggerMessage(414, LogLevel.Warning,
         "Group '{Election}': the request for a refresh was not stored, so other members read their lists at their next interval: {Reason}")]
     public static partial void RefreshFailed(this ILogger logger, string election, string reason);
+
+    [LoggerMessage(440, LogLevel.Warning,
+        "Group '{Election}': this member cannot store the states of its names, so the dashboard and "
+        + "`tenure partitions` lack them. Its work is not affected, and this will be retried: {Reason}")]
+    public static partial void NameStatusRefused(this ILogger logger, string election, string reason);
 }

@@ -138,7 +138,9 @@ internal sealed class GroupRunner
             await using Seat seat = await seats.TakeAsync(either.Token);
             await claim.WaitAsync(either.Token);
             backoff.Begin();
-            await (_membership = new Membership(this, seat, claim)).RunAsync(either.Token);
+            _membership = new Membership(this, seat, claim);
+            if (Names is not null) StatusPublisher.Start(this, _membership, seat);
+            await _membership.RunAsync(either.Token);
         }
         catch (OperationCanceledException) when (claim.Lost.IsCancellationRequested)
         {
