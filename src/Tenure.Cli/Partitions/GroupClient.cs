@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Tenure.Groups;
 using Tenure.Protocols.Groups;
 
@@ -11,9 +10,6 @@ namespace Tenure.Cli.Partitions;
 /// <param name="seat">Chooses among members with the same name; null if the user has named no seat.</param>
 internal sealed class GroupClient(LeaderElection election, string place, int? seat)
 {
-    /// <summary>On some backends each seat needs a connection.</summary>
-    private const int MaxConcurrentReads = 8;
-
     public PartitionGroup Group { get; } = new(election);
 
     public string Missing => $"there is no group '{Name}' {place}";
@@ -27,14 +23,35 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
     /// <summary>Also reads the seats, because the record still lists the members after all of them have crashed.</summary>
     public async Task<GroupView> ViewAsync(GroupSnapshot group, CancellationToken cancellationToken)
     {
-        ConcurrentBag<GroupMember> expired = [];
-        ParallelOptions options = new() { MaxDegreeOfParallelism = MaxConcurrentReads, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(group.Members, options, async (member, stop) =>
+        bool hasNames = group.State.Layout == GroupLayout.Names;
+        MemberPages[] pages = hasNames ? await Group.Status.ReadPagesAsync(group.State, cancellationToken) : [];
+        Func<MemberState, bool> hasLease = await Group.Status.ReadLeasesAsync(group.State, cancellationToken);
+        return new(Name, group, [.. group.Members.Where(member => !hasLease(member.State))])
         {
-            using LeaderElection its = election.OpenSeat(member.Seat, isOwn: false);
-            if ((await its.GetLeaderAsync(stop))?.TokenNumber != member.State.Token) expired.Add(member);
-        });
-        return new(Name, group, expired);
+            Names = hasNames ? new NameTableView(NameTable.Merge(group.State, pages, hasLease)) : null,
+        };
+    }
+
+    public async Task<string> ReleaseAsync(string name, CancellationToken cancellationToken)
+    {
+        NameTableView names = await ReadNamesAsync(cancellationToken);
+        try
+        {
+            // The status lags behind, so only the group can refuse.
+            await Group.ReleaseAsync(name, cancellationToken);
+            return $"'{name}' is released, and starts again";
+        }
+        catch (GroupRefusedException refusal) when (names.Find(name) is null)
+        {
+            throw WrongUsage($"{refusal.Message}, and {names.DescribeMissing(name)}");
+        }
+    }
+
+    public async Task<string> RefreshAsync(CancellationToken cancellationToken)
+    {
+        await ReadNamesAsync(cancellationToken);
+        await Group.RefreshNamesAsync(cancellationToken);
+        return $"the members of '{Name}' were requested to read their lists of names now";
     }
 
     /// <summary>Returns when the member owns nothing.</summary>
@@ -110,6 +127,12 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
     }
 
     private static CommandFailedException WrongUsage(string problem) => new(problem, ExitCode.WrongUsage);
+
+    private async Task<NameTableView> ReadNamesAsync(CancellationToken cancellationToken)
+    {
+        GroupView view = await ReadAsync(cancellationToken);
+        return view.Names ?? throw WrongUsage($"'{Name}' has {view.Group.State.Layout}, and no list of names");
+    }
 
     private CommandFailedException NoGroup() =>
         WrongUsage($"{Missing}: check the name and the backend; a group exists when a member has joined it");

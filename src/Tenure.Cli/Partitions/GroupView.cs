@@ -15,6 +15,9 @@ internal sealed class GroupView(string name, GroupSnapshot group, IReadOnlyColle
 
     public GroupSnapshot Group => group;
 
+    /// <summary>Null if the group has no names, or if they were not read.</summary>
+    public NameTableView? Names { get; init; }
+
     public bool HasRunningMember => group.Members.Count > expired.Count;
 
     private GroupLayout Layout => group.State.Layout;
@@ -39,16 +42,24 @@ internal sealed class GroupView(string name, GroupSnapshot group, IReadOnlyColle
 
     public static string Count(int partitions) => partitions == 1 ? "1 partition" : $"{partitions} partitions";
 
+    public static string NameOf<T>(T value)
+        where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
+
+    public static string TimeOf(long date) => Tick.Format(DateTimeOffset.FromUnixTimeSeconds(date / 1000));
+
     public int[] PartitionsOf(GroupMember member) => [.. _owned[member.Seat]];
 
-    public IEnumerable<string> Lines()
+    public IEnumerable<string> Lines(bool showsAllNames)
     {
         string layout = Layout.Kind == GroupKind.Names ? $"{Layout}, hashed to {Count(Layout.Count)}" : $"{Layout}";
         IEnumerable<string> lines = TextTable.Of(
         [
             ["group", name], ["layout", layout], ["version", $"{group.Version}"], .. States().Select(state => (string[])["state", state]),
+            .. (Names?.States() ?? []).Select(state => (string[])["names", state]),
         ]);
-        Add(["MEMBER", "SEAT", "STATE", "OWNS", "PARTITIONS"], group.Members.Select(MemberRow));
+        string[] memberHead = ["MEMBER", "SEAT", "STATE", "OWNS", "PARTITIONS", Names is null ? "" : "NAMES"];
+        Add(memberHead, group.Members.Select(MemberRow));
+        lines = lines.Concat(Names?.Lines(showsAllNames) ?? []);
         Add(["PARTITION", "OWNER", "IN SYNC"], Enumerable.Range(0, group.State.InSync.Length).Select(ReplicaRow));
         Add(["LAST CHANGES", "PARTITIONS", "REASON"], group.State.Events.Reverse().Select(ChangeRow));
         return lines;
@@ -71,7 +82,7 @@ internal sealed class GroupView(string name, GroupSnapshot group, IReadOnlyColle
         return
         [
             .. group.State.Events.Except(before.State.Events).Select(change =>
-                $"{TimeOf(change)}  {change.Describe()}{(change.Partitions > 0 ? $" ({Count(change.Partitions)})" : "")}"),
+                $"{TimeOf(change.At)}  {change.Describe()}{(change.Partitions > 0 ? $" ({Count(change.Partitions)})" : "")}"),
             $"version {group.Version}: {string.Join(", ", counts.DefaultIfEmpty("no members"))}",
         ];
     }
@@ -93,11 +104,12 @@ internal sealed class GroupView(string name, GroupSnapshot group, IReadOnlyColle
         ["inSync"] = new JsonArray([.. group.State.InSync.Select(set => new JsonArray([.. set.Select(id => (JsonNode)$"{id}")]))]),
         ["changes"] = new JsonArray([.. group.State.Events.Reverse().Select(change => new JsonObject
         {
-            ["time"] = TimeOf(change),
+            ["time"] = TimeOf(change.At),
             ["reason"] = NameOf(change.Kind),
             ["member"] = change.Member is "" ? null : change.Member,
             ["partitions"] = change.Partitions,
         })]),
+        ["names"] = Names?.Values(),
     };
 
     /// <summary>Returns who owns a key, as a line and as JSON.</summary>
@@ -123,13 +135,8 @@ internal sealed class GroupView(string name, GroupSnapshot group, IReadOnlyColle
 
     private static JsonArray Numbers(int[] numbers) => new([.. numbers.Select(number => (JsonNode)number)]);
 
-    private static string NameOf<T>(T value)
-        where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
-
-    private static string TimeOf(GroupEvent change) => Tick.Format(DateTimeOffset.FromUnixTimeSeconds(change.At / 1000));
-
     private static string[] ChangeRow(GroupEvent change) =>
-        [TimeOf(change), change.Partitions > 0 ? $"{change.Partitions}" : "-", change.Describe()];
+        [TimeOf(change.At), change.Partitions > 0 ? $"{change.Partitions}" : "-", change.Describe()];
 
     private JsonObject Values(GroupMember member) => new()
     {
@@ -139,6 +146,7 @@ internal sealed class GroupView(string name, GroupSnapshot group, IReadOnlyColle
         ["address"] = member.Address?.OriginalString,
         ["replica"] = $"{member.ReplicaId}",
         ["partitions"] = Numbers(PartitionsOf(member)),
+        ["nameCount"] = Names?.CountOf(member),
     };
 
     private string StateOf(GroupMember member) => expired.Contains(member) ? "expired"
@@ -147,7 +155,14 @@ internal sealed class GroupView(string name, GroupSnapshot group, IReadOnlyColle
         : "drained";
 
     private string[] MemberRow(GroupMember member) =>
-        [member.CandidateId, $"{member.Seat}", StateOf(member), $"{PartitionsOf(member).Length}", Ranges(PartitionsOf(member))];
+    [
+        member.CandidateId,
+        $"{member.Seat}",
+        StateOf(member),
+        $"{PartitionsOf(member).Length}",
+        Ranges(PartitionsOf(member)),
+        Names is null ? "" : Names.DescribeCount(member),
+    ];
 
     private string[] ReplicaRow(int partition) =>
     [

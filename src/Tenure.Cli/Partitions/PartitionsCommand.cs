@@ -14,7 +14,7 @@ namespace Tenure.Cli.Partitions;
 internal static class PartitionsCommand
 {
     private const string About = $"""
-        Show who owns the partitions of a group, or drain a member, or add partitions.
+        Show who owns the partitions or names of a group, or drain a member, or add partitions.
 
         The group is one of `tenure run --partitions` or `--at-most`, or of a .NET program. Its name is that of its election.
         The exit code is 2 if there is no such group or member, or if the group refuses the change. It is 1 if the service does
@@ -29,8 +29,25 @@ internal static class PartitionsCommand
 
     private static readonly Option<string?> Key = new("--key")
     {
-        Description = "Show only the partition and the owner of this key or name.",
+        Description = "Show only the partition and the owner of this key or name, and the state of a name.",
         HelpName = "KEY",
+    };
+
+    private static readonly Option<bool> All = new("--all")
+    {
+        Description = $"Show all names, and not only the first {NameTableView.MaxRows}. Those with a problem come first.",
+    };
+
+    private static readonly Option<string> Release = new("--release")
+    {
+        Description = "Start this name again, which was set aside because its owners crashed.",
+        HelpName = "NAME",
+        CustomParser = result => CommonOptions.Name(result, "--release"),
+    };
+
+    private static readonly Option<bool> Refresh = new("--refresh")
+    {
+        Description = "Make all members read their lists of names now.",
     };
 
     private static readonly Option<string> Drain = Member("--drain", "Move all partitions away from this member, and wait for that.");
@@ -61,13 +78,13 @@ internal static class PartitionsCommand
     public static Command Create()
     {
         Argument<string> election = CommonOptions.Election();
-        Option[] changes = [Drain, Resume, Grow, RaiseAbove, Choose, Reset];
-        Command command = new("partitions", About) { election, Json, Watch, Key };
+        Option[] changes = [Drain, Resume, Release, Refresh, Grow, RaiseAbove, Choose, Reset];
+        Command command = new("partitions", About) { election, Json, Watch, Key, All };
         foreach (Option option in changes.Append(Seat)) command.Add(option);
         ElectionPlace.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (Given(changes).Concat(Given(Watch, Key).Take(1)).ToArray() is [var one, var other, ..])
+            if (Given(changes).Concat(Given(Watch, Key, All).Take(1)).ToArray() is [var one, var other, ..])
                 result.AddError($"set only one of {one.Name} and {other.Name}");
             if (Given(Seat).Any() && !Given(Drain, Resume, Choose).Any())
                 result.AddError($"{Seat.Name} works only with {Drain.Name}, {Resume.Name} or {Choose.Name}");
@@ -114,27 +131,37 @@ internal static class PartitionsCommand
     }
 
     /// <summary>Returns null if the user has requested no change.</summary>
-    private static async Task<string?> ChangeAsync(ParseResult parsed, GroupClient client, CancellationToken cancellationToken) =>
-        parsed.GetValue(Drain) is { } drained ? await client.DrainAsync(drained, cancellationToken)
-        : parsed.GetValue(Resume) is { } resumed ? await client.ResumeAsync(resumed, cancellationToken)
-        : parsed.GetValue(Grow) is > 0 and var count ? await client.GrowAsync(count, cancellationToken)
-        : parsed.GetValue(RaiseAbove) is > 0 and var token ? await client.RaiseAboveAsync(token, cancellationToken)
-        : parsed.GetValue(Choose) is (var partition, { } chosen) ? await client.ChooseAsync(partition, chosen, cancellationToken)
-        : parsed.GetValue(Reset) ? await client.ResetAsync(cancellationToken)
-        : null;
+    private static async Task<string?> ChangeAsync(ParseResult parsed, GroupClient client, CancellationToken stop)
+    {
+        if (parsed.GetValue(Drain) is { } drained) return await client.DrainAsync(drained, stop);
+        if (parsed.GetValue(Resume) is { } resumed) return await client.ResumeAsync(resumed, stop);
+        if (parsed.GetValue(Release) is { } released) return await client.ReleaseAsync(released, stop);
+        if (parsed.GetValue(Refresh)) return await client.RefreshAsync(stop);
+        if (parsed.GetValue(Grow) is > 0 and var count) return await client.GrowAsync(count, stop);
+        if (parsed.GetValue(RaiseAbove) is > 0 and var token) return await client.RaiseAboveAsync(token, stop);
+        if (parsed.GetValue(Choose) is (var number, { } chosen)) return await client.ChooseAsync(number, chosen, stop);
+        return parsed.GetValue(Reset) ? await client.ResetAsync(stop) : null;
+    }
 
     private static int Show(ParseResult parsed, GroupView view)
     {
-        if (parsed.GetValue(Key) is { } key)
-        {
-            (bool hasOwner, string line, JsonObject values) = view.OwnerOf(key);
-            Report.Line(parsed.GetValue(Json), OneLine.Of(line), values);
-            return hasOwner ? ExitCode.Done : ExitCode.Failed;
-        }
-
+        if (parsed.GetValue(Key) is { } key) return ShowKey(key, view, parsed.GetValue(Json));
         if (parsed.GetValue(Json)) Report.Json(view.Values());
-        else Write(view.Lines());
+        else Write(view.Lines(parsed.GetValue(All)));
         return ExitCode.Done;
+    }
+
+    /// <summary>Scripts rely on the first line and on the exit code, so neither depends on a name's state.</summary>
+    private static int ShowKey(string key, GroupView view, bool isJson)
+    {
+        (bool hasOwner, string line, JsonObject values) = view.OwnerOf(key);
+        NameRow? row = view.Names?.Find(key);
+        values["status"] = row is null ? null : NameTableView.Values(row);
+        Report.Line(isJson, OneLine.Of(line), values);
+        if (row is not null && !isJson) Write([NameTableView.Describe(row)]);
+        if (row is null && view.Names is { } names)
+            Console.Error.WriteLine($"tenure: warning: {OneLine.Of(names.DescribeMissing(key))}");
+        return hasOwner ? ExitCode.Done : ExitCode.Failed;
     }
 
     /// <summary>Only the first view reads the seats. Each later one was just written, so a member or an operator is active.</summary>

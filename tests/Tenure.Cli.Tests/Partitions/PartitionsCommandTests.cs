@@ -40,8 +40,8 @@ public sealed class PartitionsCommandTests : IDisposable
         await using ChildProcess watch = TenureCommand.Start(_group.Arguments("--watch"));
         await watch.Output.WaitForLinesAsync(1);
 
-        await ShouldSayAsync(2, "2 members of 'orders' have the name 'web'; add --seat", "--drain", "web");
-        await ShouldSayAsync(0, "'web' is drained", "--drain", "web", "--seat", $"{seat}");
+        await _group.ShouldSayAsync(2, "2 members of 'orders' have the name 'web'; add --seat", "--drain", "web");
+        await _group.ShouldSayAsync(0, "'web' is drained", "--drain", "web", "--seat", $"{seat}");
 
         (await _group.Group.GetAsync()).OwnerOf(0)!.Seat.ShouldNotBe(seat);
         await watch.Output.WaitForAsync(line => line.EndsWith(": 'web' 0, 'web' 4", StringComparison.Ordinal), "the result");
@@ -56,11 +56,11 @@ public sealed class PartitionsCommandTests : IDisposable
         await _group.OwnAsync(1);
         using IHost b = await _group.JoinAsync("b=c", 1, hasReplicas: true);
 
-        await ShouldSayAsync(1, "'a' keeps 1 partition that no other member can take now: 0", "--drain", "a");
+        await _group.ShouldSayAsync(1, "'a' keeps 1 partition that no other member can take now: 0", "--drain", "a");
         await a.StopAsync();
         await _group.OwnAsync(0);
-        await ShouldSayAsync(0, " (absent)");
-        await ShouldSayAsync(0, "confirmed data that it lacks is lost", "--choose", "0=b=c");
+        await _group.ShouldSayAsync(0, " (absent)");
+        await _group.ShouldSayAsync(0, "confirmed data that it lacks is lost", "--choose", "0=b=c");
 
         await _group.OwnAsync(1);
         await b.StopAsync();
@@ -71,32 +71,25 @@ public sealed class PartitionsCommandTests : IDisposable
     {
         await using ChildProcess run = _group.Start("a", "--partitions 1 --settle-time 0", $"{GroupProcesses.Announce}; exec sleep 600");
         await GroupProcesses.StartsAsync(run, 1);
-        await ShouldSayAsync(0, "are above 900000000000000", "--raise-above", "900000000000000");
+        await _group.ShouldSayAsync(0, "are above 900000000000000", "--raise-above", "900000000000000");
         (await GroupProcesses.StartsAsync(run, 2))[1].Token.ShouldBeGreaterThan(900_000_000_000_000);
-        await ShouldSayAsync(2, "'a' still has its lease", "--reset");
+        await _group.ShouldSayAsync(2, "'a' still has its lease", "--reset");
 
         run.Send(Signal.Kill);
         await run.WaitForExitAsync();
 
-        await ShouldSayAsync(0, "expired");
-        await ShouldSayAsync(0, "is reset", "--reset");
+        await _group.ShouldSayAsync(0, "expired");
+        await _group.ShouldSayAsync(0, "is reset", "--reset");
         (await _group.Group.GetAsync()).PartitionCount.ShouldBe(0);
     }
 
     [Fact]
     public async Task A_missing_group_and_a_damaged_one_are_one_line_each()
     {
-        await ShouldSayAsync(2, "there is no group 'orders' in ");
+        await _group.ShouldSayAsync(2, "there is no group 'orders' in ");
         await _group.Election.OpenRecord("group").TryWriteAsync("group 1\nrubbish"u8.ToArray(), expected: null, default);
 
-        await ShouldSayAsync(2, "is damaged", "--grow", "8");
-        await ShouldSayAsync(0, "is reset", "--reset");
-    }
-
-    private async Task ShouldSayAsync(int exitCode, string text, params string[] options)
-    {
-        await using ChildProcess command = TenureCommand.Start(_group.Arguments(options));
-        (await command.WaitForExitAsync()).ShouldBe(exitCode, command.Errors.ToString());
-        (exitCode == 0 ? command.Output.ToString() : command.Errors.Lines.ShouldHaveSingleItem()).ShouldContain(text);
+        await _group.ShouldSayAsync(2, "is damaged", "--grow", "8");
+        await _group.ShouldSayAsync(0, "is reset", "--reset");
     }
 }

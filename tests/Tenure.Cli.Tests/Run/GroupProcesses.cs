@@ -43,16 +43,18 @@ internal sealed class GroupProcesses : IDisposable
     ]);
 
     /// <summary>Starts a member in this process, whose work only waits.</summary>
-    public async Task<IHost> JoinAsync(string candidate, int count, bool hasReplicas = false)
+    public Task<IHost> JoinAsync(string candidate, int count, bool hasReplicas = false) =>
+        JoinAsync(candidate, builder => builder.RunForEachPartition(
+            count,
+            (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost),
+            group => (group.SettleTime, group.HasReplicas) = (TimeSpan.Zero, hasReplicas)));
+
+    public async Task<IHost> JoinAsync(string candidate, Action<LeaderElectionBuilder> addWork)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services
+        addWork(builder.Services
             .AddLeaderElection("orders", options => (options.CandidateId, options.LeaseDuration) = (candidate, TimeSpan.FromMinutes(2)))
-            .UseLocal(local => local.Directory = Folder["elections"])
-            .RunForEachPartition(
-                count,
-                (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost),
-                group => (group.SettleTime, group.HasReplicas) = (TimeSpan.Zero, hasReplicas));
+            .UseLocal(local => local.Directory = Folder["elections"]));
         IHost host = builder.Build();
         await host.StartAsync();
         PartitionGroup own = host.Services.GetRequiredService<PartitionGroup>();
@@ -70,6 +72,13 @@ internal sealed class GroupProcesses : IDisposable
     public string[] Arguments(params string[] options) => ["partitions", "orders", "--directory", Folder["elections"], .. options];
 
     public Task<CommandOutput> PartitionsAsync(params string[] options) => TenureCommand.RunAsync(Arguments(options));
+
+    public async Task ShouldSayAsync(int exitCode, string text, params string[] options)
+    {
+        await using ChildProcess command = TenureCommand.Start(Arguments(options));
+        (await command.WaitForExitAsync()).ShouldBe(exitCode, command.Errors.ToString());
+        (exitCode == 0 ? command.Output.ToString() : command.Errors.Lines.ShouldHaveSingleItem()).ShouldContain(text);
+    }
 
     public void Dispose()
     {

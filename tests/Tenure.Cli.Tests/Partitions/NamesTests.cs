@@ -1,0 +1,60 @@
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Tenure.Cli.Tests.Run;
+using Tenure.Testing;
+using Tenure.Testing.Elections;
+
+namespace Tenure.Cli.Tests.Partitions;
+
+/// <summary><c>tenure partitions</c> for a group of names.</summary>
+public sealed class NamesTests : IDisposable
+{
+    private readonly GroupProcesses _group = new();
+    private volatile string[] _names = ["zeta", "a\u202Eb", .. Enumerable.Range(10, 23).Select(number => $"t{number}")];
+
+    public void Dispose() => _group.Dispose();
+
+    [Fact]
+    public async Task A_name_that_is_set_aside_comes_first_and_is_released_and_a_refresh_finds_a_new_one()
+    {
+        await StoredSuspect.SetAsideAsync(_group.Election, "zeta");
+        using IHost member = await JoinAsync();
+        await RunAsync(24);
+
+        string text = (await _group.PartitionsAsync()).Text;
+        text.ShouldContain("24 of 25 running, 1 with a problem");
+        text.ShouldMatch(@"web +\d +active +4096 +0-4095 +25\n");
+        text.ShouldMatch(@"LAST ERROR\nzeta +web +set aside until \d{4}-.*\na\uFFFDb +web +running");
+        text.ShouldContain("and 5 more, which --all shows");
+        await _group.ShouldSayAsync(0, "\nt32 ", "--all");
+        await _group.ShouldSayAsync(0, "which 'web' owns\nit is running, since ", "--key", "t10");
+        JsonNode json = JsonNode.Parse((await _group.PartitionsAsync("--json")).Text)!;
+        json["names"]!.AsArray().Select(name => $"{name!["state"]}")
+            .ShouldBe(["setAside", .. Enumerable.Repeat("running", 24)]);
+
+        await using ChildProcess unknown = TenureCommand.Start(_group.Arguments("--key", "nobody"));
+        (await unknown.WaitForExitAsync()).ShouldBe(0);
+        unknown.Errors.Lines.ShouldHaveSingleItem().ShouldContain("warning: no member reports the name 'nobody'");
+        await _group.ShouldSayAsync(2, "no member reports the name 'Zeta'; did you mean 'zeta'?", "--release", "Zeta");
+        await _group.ShouldSayAsync(0, "'zeta' is released", "--release", "zeta");
+        _names = [.. _names, "new"];
+        await _group.ShouldSayAsync(0, "read their lists", "--refresh");
+        await RunAsync(26);
+        await member.StopAsync();
+    }
+
+    private Task RunAsync(int count) => Eventually.IsTrueAsync(
+        $"{count} names run",
+        async over => (await _group.Group.GetNamesAsync(over)).Names
+            .Count(name => name.State == NameState.Running) == count);
+
+    private Task<IHost> JoinAsync() => _group.JoinAsync("web", builder => builder.RunForEachName(
+        (_, _) => Task.FromResult(_names.AsEnumerable()),
+        (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost),
+        group =>
+        {
+            group.SettleTime = TimeSpan.Zero;
+            group.NamesInterval = TimeSpan.FromHours(1);
+        }));
+}
