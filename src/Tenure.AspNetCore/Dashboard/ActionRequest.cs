@@ -13,6 +13,7 @@ internal sealed record ActionRequest(
     string? Tick,
     string? NewName,
     string? Member,
+    string? Key,
     int? Seat,
     int? Count,
     int? Partition,
@@ -57,7 +58,7 @@ internal sealed record ActionRequest(
     /// <summary>Returns the action with its arguments, for the log.</summary>
     public string Describe(string action)
     {
-        object?[] parts = [action, Tick, NewName, Member, Count, Partition, Token];
+        object?[] parts = [action, Tick, NewName, Member, Key, Count, Partition, Token];
         return OneLine.Of(string.Join(' ', parts.OfType<object>()));
     }
 }

@@ -69,6 +69,8 @@ internal sealed class ApplicationView
         where ApplicationJob.ProblemOf(problem) is null
         select new ProblemRow(hosted.Name, problem.Kind, OneLine.Of(problem.Message));
 
+    private static StatusReader StatusOf(HostedElection group) => group.GetService<PartitionGroup>().Status;
+
     private static string RoleOf(ElectionHealth health)
     {
         if (health.Leadership is not null) return "leads";
@@ -100,11 +102,11 @@ internal sealed class ApplicationView
         HostedElection[] all = [.. _hosted.Where(hosted => hosted.Registration.HasPartitions)];
         HostedElection[] found = [.. all.Where(hosted => query.Matches(hosted.Name))];
         GroupRow[] rows =
-            await Task.WhenAll(found.Take(query.GroupLimit).Select(hosted => ReadGroupAsync(hosted, report)));
+            await Task.WhenAll(found.Take(query.GroupLimit).Select(hosted => ReadGroupAsync(hosted, query, report)));
         return new GroupPage(all.Length, found.Length, rows);
     }
 
-    private async Task<GroupRow> ReadGroupAsync(HostedElection hosted, Action<ProblemRow> report)
+    private async Task<GroupRow> ReadGroupAsync(HostedElection hosted, PageQuery query, Action<ProblemRow> report)
     {
         (GroupSnapshot? group, _, Exception? error) =
             await Cache.GetAsync(hosted, ReadCache.Live, hosted.GetService<PartitionGroup>().GetAsync);
@@ -120,13 +122,18 @@ internal sealed class ApplicationView
         // The group's health check reports a damaged record.
         if (error is not (null or GroupRefusedException)) report(ProblemRow.Unreachable(hosted.Name, error));
         GroupState? state = error is null ? group?.State : null;
-        return GroupRow.Of(hosted.Name, state, member => leased.Contains(member.Seat)) with { Error = error?.Message };
+        GroupRow row = GroupRow.Of(hosted.Name, state, member => leased.Contains(member.Seat));
+        if (state is null || state.Layout != GroupLayout.Names) return row with { Error = error?.Message };
+
+        (MemberPages[]? pages, _, error) =
+            await Cache.GetAsync(hosted, ReadCache.Recent, timeout => StatusOf(hosted).ReadPagesAsync(state, timeout));
+        if (error is null) return row.WithNames(state, pages!, query);
+        report(ProblemRow.Unreachable(hosted.Name, error));
+        return row with { Names = NamePage.Unavailable("the names cannot be read") };
     }
 
-    private Task<Reading<bool>> ReadLeaseAsync(HostedElection group, MemberState member) =>
-        Cache.GetAsync((group, member.Seat, member.Token), ReadCache.Recent, async timeout =>
-        {
-            using LeaderElection seat = group.Election.OpenSeat(member.Seat, isOwn: false);
-            return (await seat.GetLeaderAsync(timeout))?.TokenNumber == member.Token;
-        });
+    private Task<Reading<bool>> ReadLeaseAsync(HostedElection group, MemberState member) => Cache.GetAsync(
+        (group, member.Seat, member.Token),
+        ReadCache.Recent,
+        timeout => StatusOf(group).HasLeaseAsync(member, timeout));
 }

@@ -28,6 +28,8 @@ internal static class OperatorActions
         {
             "drain" => group.DrainAsync(await FindMemberAsync(), timeout),
             "resume" => group.ResumeAsync(await FindMemberAsync(), timeout),
+            "release" => group.ReleaseAsync(request.Key ?? throw Missing("key"), timeout),
+            "refresh" => group.RefreshNamesAsync(timeout),
             "grow" => group.GrowAsync(request.Count ?? throw Missing("count"), timeout),
             "raise-tokens" => group.RaiseTokensAsync(request.Token ?? throw Missing("token"), timeout),
             "choose-owner" => group.ChooseOwnerAsync(

@@ -26,6 +26,9 @@ internal sealed record GroupRow(
 
     public bool HasReplicas { get; init; }
 
+    /// <summary>Null unless it is a group of names.</summary>
+    public NamePage? Names { get; init; }
+
     /// <summary>Why the group could not be read.</summary>
     public string? Error { get; init; }
 
@@ -49,10 +52,22 @@ internal sealed record GroupRow(
         };
     }
 
+    /// <summary>Adds the names to the row of this state.</summary>
+    public GroupRow WithNames(GroupState state, IReadOnlyList<MemberPages> pages, PageQuery query)
+    {
+        var table =
+            NameTable.Merge(state, pages, member => Members.Any(row => row.Seat == member.Seat && row.HasLease));
+        return this with
+        {
+            Names = NamePage.Of(table, query.NamesOf(Name)),
+            Members = [.. Members.Select(member => member with { NameCount = table.CountOf(member.Seat) })],
+        };
+    }
+
     private static GroupChangeRow ToRow(GroupEvent change) =>
         new(DateTimeOffset.FromUnixTimeMilliseconds(change.At), change.Describe(), change.Partitions);
 }
 
-internal sealed record GroupMemberRow(int Seat, string Name, bool IsDraining, bool HasLease);
+internal sealed record GroupMemberRow(int Seat, string Name, bool IsDraining, bool HasLease, int? NameCount = null);
 
 internal sealed record GroupChangeRow(DateTimeOffset At, string Reason, int Partitions);

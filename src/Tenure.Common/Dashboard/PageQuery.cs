@@ -21,6 +21,11 @@ internal sealed record PageQuery(
 
     public int GroupLimit => Math.Max(1, Limit / RowsPerGroup);
 
+    /// <summary>The group to which <see cref="Names"/> applies; empty for all.</summary>
+    private string Group { get; init; } = "";
+
+    private NameQuery Names { get; init; } = NameQuery.First;
+
     /// <summary>Reads the parameters of a URL. A value that makes no sense counts as missing.</summary>
     public static PageQuery Read(Func<string, IReadOnlyList<string?>> valuesOf)
     {
@@ -31,13 +36,22 @@ internal sealed record PageQuery(
             [.. valuesOf("open").OfType<string>().Take(MaxOpen)],
             Enum.TryParse(Text("filter"), ignoreCase: true, out JobFilter filter) ? filter : JobFilter.All,
             Number("offset") ?? 0,
-            Math.Clamp(Number("jobLimit") ?? limit, 1, MaxLimit));
+            Math.Clamp(Number("jobLimit") ?? limit, 1, MaxLimit))
+        {
+            Group = Text("group"),
+            Names = new NameQuery(
+                Text("nameSearch"),
+                Number("nameOffset") ?? 0,
+                Math.Clamp(Number("nameLimit") ?? NameQuery.First.Limit, 1, MaxLimit)),
+        };
 
         string Text(string name) => string.Join(',', valuesOf(name));
 
         int? Number(string name) =>
             int.TryParse(Text(name), NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : null;
     }
+
+    public NameQuery NamesOf(string group) => Group is "" || Group == group ? Names : NameQuery.First;
 
     public bool Matches(string? name) => name?.Contains(Search, StringComparison.OrdinalIgnoreCase) == true;
 }

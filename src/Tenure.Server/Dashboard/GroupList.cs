@@ -1,12 +1,20 @@
 using Tenure.Dashboard;
+using Tenure.Protocols;
 using Tenure.Protocols.Groups;
 using Tenure.Store;
+using Tenure.Wire.Etcd;
 
 namespace Tenure.Server.Dashboard;
 
 /// <summary>Finds the groups of partitions in the store. It works only when a page is requested. Any thread may use it.</summary>
 internal sealed class GroupList
 {
+    /// <summary>Each request parses the status records anew, so it reads only this much of them.</summary>
+    private const int MaxStatusBytes = 512 * 1024;
+
+    private static readonly NamePage TooMany =
+        NamePage.Unavailable("there are too many names for this page; use `tenure partitions`");
+
     private readonly RecordIndex<bool> _needsAttention = new(
         GroupFormat.Key,
         (_, value) => GroupFormat.ReadStored(value.Span) is not { } state || state.Owners.Contains(GroupState.Nobody));
@@ -19,11 +27,38 @@ internal sealed class GroupList
             .Where(group => query.Matches(group.Name))
             .OrderByDescending(group => group.Summary)
             .ToArray();
-        IEnumerable<GroupRow> rows = found
-            .Take(query.GroupLimit)
-            .Select(group => GroupRow.Of(
-                group.Name, GroupFormat.ReadStored(group.Value.Span), member => HasLease(root, group.Name, member)));
-        return (new(groups.Count, found.Length, [.. rows]), [.. groups.Select(group => group.Name)]);
+        List<GroupRow> rows = [];
+        int budget = MaxStatusBytes;
+        foreach (var group in found.Take(query.GroupLimit))
+            rows.Add(RowOf(root, group.Name, GroupFormat.ReadStored(group.Value.Span), query, ref budget));
+        return (new(groups.Count, found.Length, rows), [.. groups.Select(group => group.Name)]);
+    }
+
+    private static GroupRow RowOf(StoreRoot root, string group, GroupState? state, PageQuery query, ref int budget)
+    {
+        GroupRow row = GroupRow.Of(group, state, member => HasLease(root, group, member));
+        if (state is null || state.Layout != GroupLayout.Names) return row;
+
+        MemberPages[] members = [.. state.Members.Select(member => new MemberPages(member))];
+        foreach (MemberPages pages in members)
+        {
+            while (pages.NextKey is { } key)
+            {
+                ReadOnlySpan<byte> content = ContentOf(root, RecordKey.Of(group, key));
+                if (content.Length > budget) return row with { Names = TooMany };
+                budget -= content.Length;
+                pages.Add(content);
+            }
+        }
+
+        return row.WithNames(state, members, query);
+    }
+
+    /// <summary>Returns nothing if the record is missing, or if the page's user may not read it.</summary>
+    private static ReadOnlySpan<byte> ContentOf(StoreRoot root, string key)
+    {
+        if (root.Range(new(KeyRange.Single(Bytes.Utf8(key)))) is not RangeResult { KeyValues: [var record] }) return [];
+        return RecordHeader.Length(record.Value.Span) is { } header ? record.Value.Span[header..] : [];
     }
 
     private static bool HasLease(StoreRoot root, string group, Protocols.Groups.MemberState member)

@@ -186,7 +186,7 @@ public sealed class PageTests(Browser browser)
         await open.Page.ClickAsync("#confirm-submit");
     }
 
-    private static async Task ShouldBeAccessibleAsync(OpenPage open)
+    internal static async Task ShouldBeAccessibleAsync(OpenPage open)
     {
         (await open.Page.EvaluateAsync<string[]>(AccessTests.FindFaults)).ShouldBeEmpty();
         foreach (ColorScheme scheme in (ColorScheme[])[ColorScheme.Light, ColorScheme.Dark])

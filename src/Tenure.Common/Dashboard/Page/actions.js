@@ -58,8 +58,15 @@ function jobActions({ job, pendingReruns }) {
   ];
 }
 
+const releaseName = (group, key) => ({
+  ...onGroup(group, "release", "Release",
+    "Its work starts again now. If the cause is not fixed, it may crash another replica.", { key }),
+  name: key,
+});
+
 function groupActions(group, count) {
   return [
+    group.names && onGroup(group, "refresh", "Refresh names", "All members read their lists of names now."),
     group.canGrow && {
       ...onGroup(group, "grow", "Grow", "Some keys move to new partitions, and no fence separates a key’s old partition from its new one. A group cannot shrink."),
       field: { name: "count", label: "Number of partitions", type: "number", value: count },
@@ -74,10 +81,11 @@ function groupActions(group, count) {
 function memberActions(group, { name, seat, isDraining }, unowned) {
   if (seat === nobody) return [];
   const member = { member: name, seat };
+  const things = group.names ? "names" : "partitions";
   return [
     isDraining
-      ? onGroup(group, "resume", "Resume", `${name} takes partitions again.`, member)
-      : onGroup(group, "drain", "Drain", `${name} gives its partitions away, and takes none until you resume it.`, member),
+      ? onGroup(group, "resume", "Resume", `${name} takes ${things} again.`, member)
+      : onGroup(group, "drain", "Drain", `${name} gives its ${things} away, and takes none until you resume it.`, member),
     group.hasReplicas && unowned.length > 0 && {
       ...onGroup(group, "choose-owner", "Make owner", `${name} gets a partition without an owner. Confirmed data that it lacks is lost.`, member),
       field: { name: "partition", label: "Partition", type: "number", value: unowned[0] },

@@ -37,7 +37,9 @@ function applicationCondition() {
   if (problems.some(problem => problem.kind === "service_unreachable")) return ["The store cannot be reached", "bad"];
   // A row can be newer than the counts.
   const count = Math.max(jobs.problems, jobs.rows.filter(job => job.problem || job.failedTicks.length > 0).length);
-  if (count > 0) return [`${counted(count, "job")} ${count === 1 ? "needs" : "need"} attention`, "bad"];
+  if (count > 0) return [needAttention(count, "job"), "bad"];
+  const names = groups.rows.reduce((sum, group) => sum + (group.names?.problems ?? 0), 0);
+  if (names > 0) return [needAttention(names, "name"), "bad"];
   if (problems.length > 0) return [counted(problems.length, "problem"), "warn"];
   const isDeserted = group => !group.members.some(member => member.hasLease);
   return groups.rows.some(isDeserted) ? ["A group has no running member", "warn"] : ["No problems", "good"];

@@ -4,7 +4,7 @@
 
 const minute = 60_000;
 const pageSize = 50;
-const shown = { range: null, limit: pageSize, allChanges: false, open: new Set(), search: "", filter: "all", offset: 0 };
+const shown = { range: null, limit: pageSize, allChanges: false, open: new Set(), search: "", filter: "all", offset: 0, names: null };
 let state = null;
 
 const byId = id => document.getElementById(id);
@@ -35,6 +35,7 @@ function span(milliseconds) {
 }
 
 const counted = (count, noun) => `${number.format(count)} ${noun}${count === 1 ? "" : "s"}`;
+const needAttention = (count, noun) => `${counted(count, noun)} ${count === 1 ? "needs" : "need"} attention`;
 
 // A candidate's name may end with its address, which would take three lines.
 const withoutAddress = name => name.replace(/(?<=.)@[a-z][a-z0-9+.-]*:\/\/[^@]*$/, "");
@@ -115,6 +116,18 @@ function putHeadline(summary, details, kind) {
   put(byId("details"), details.filter(Boolean).join(" · "));
   mark(byId("headline"), kind);
   document.title = `${{ bad: "✖ ", warn: "! " }[kind] ?? ""}${summary} – Tenure`;
+}
+
+function showPager(pager, { rows, found }, offset, size, goTo) {
+  const [previous, next, range] = pager.children;
+  const end = offset + rows.length;
+  pager.hidden = found <= size;
+  // A disabled button would lose the focus.
+  previous.ariaDisabled = offset === 0;
+  next.ariaDisabled = end >= found;
+  previous.onclick = () => goTo(Math.max(0, offset - size));
+  next.onclick = () => { if (end < found) goTo(offset + size); };
+  put(range, `${number.format(offset + 1)} to ${number.format(end)} of ${number.format(found)}`);
 }
 
 function showMore(button, found, rows) {

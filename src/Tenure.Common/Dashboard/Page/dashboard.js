@@ -30,7 +30,7 @@ async function request(path, options = {}) {
 function requestState(job) {
   // Above a job's details, only the headline shows.
   const query = new URLSearchParams(job ? { limit: 1 }
-    : { limit: shown.limit, search: shown.search, filter: shown.filter, offset: shown.offset, jobLimit: pageSize });
+    : { limit: shown.limit, search: shown.search, filter: shown.filter, offset: shown.offset, jobLimit: pageSize, ...shown.names });
   for (const name of shown.open) query.append("open", name);
   return request(`state?${query}`);
 }
@@ -84,19 +84,19 @@ function changeView(change) {
   refresh();
 }
 
-byId("search").addEventListener("input", event => {
-  Object.assign(shown, { search: event.target.value.trim(), limit: pageSize, offset: 0 });
-  if (chosenJob()) location.hash = "";
-  // Each new list costs reads at the store, so the page waits for a pause in the typing.
+// Each new list costs reads at the store, so the page waits for a pause in the typing.
+function refreshAfterTyping() {
   polls++;
   clearTimeout(timer);
   timer = setTimeout(refresh, 200);
+}
+
+byId("search").addEventListener("input", event => {
+  Object.assign(shown, { search: event.target.value.trim(), limit: pageSize, offset: 0 });
+  if (chosenJob()) location.hash = "";
+  refreshAfterTyping();
 });
 byId("filters").addEventListener("change", event => changeView({ filter: event.target.value, offset: 0 }));
-byId("previous-jobs").addEventListener("click", () => changeView({ offset: Math.max(0, shown.offset - pageSize) }));
-byId("next-jobs").addEventListener("click", () => {
-  if (shown.offset + pageSize < state.jobs.found) changeView({ offset: shown.offset + pageSize });
-});
 for (const id of ["more-groups", "more-elections"])
   byId(id).addEventListener("click", () => changeView({ limit: Math.min(1000, shown.limit * 4) }));
 document.addEventListener("visibilitychange", () => { if (!document.hidden) refresh(); });

@@ -32,7 +32,7 @@ function showGroup(part, group) {
 
   const [text, kind] = groupCondition(group, unowned, successors.filter(seat => seat !== nobody).length);
   put(part.querySelector("h3"), group.name);
-  put(part.querySelector(".layout"), group.layout && `${group.layout} ·`);
+  put(part.querySelector(".layout"), group.layout && `${layoutOf(group)} ·`);
   put(part.querySelector(".condition"), text);
   mark(part.querySelector(".condition"), kind);
 
@@ -47,19 +47,29 @@ function showGroup(part, group) {
     cells[0].title = member.seat === nobody ? "" : `${member.name} on seat ${member.seat}`;
     put(cells[1], status);
     mark(cells[1], statusKind);
-    put(cells[2], number.format(owned.get(member.seat).length));
+    put(cells[2], group.names ? nameCountOf(member) : number.format(owned.get(member.seat).length));
     mark(cells[3], member.hasLease ? "" : "bad");
     showCells(cells[3], owned.get(member.seat).map(partition => [partition, group.members.find(next => next.seat === successors[partition])?.name]));
     putActions(cells[4], memberActions(group, member, owned.get(nobody)), member.name);
   });
   putActions(part.querySelector("span.actions"), groupActions(group, owners.length), group.name);
+  showNames(part.querySelector(".names"), group);
   showGroupChanges(part, group);
+}
+
+const layoutOf = ({ layout, names }) =>
+  names?.total > 0 ? `${number.format(names.running)} of ${counted(names.total, "name")} running` : layout;
+
+function nameCountOf({ seat, nameCount }) {
+  if (seat === nobody) return "";
+  return nameCount === null ? "unknown" : counted(nameCount, "name");
 }
 
 function groupCondition(group, unowned, moving) {
   if (group.error) return ["cannot be read", "bad"];
   if (!group.layout) return ["record is damaged, or from a later version", "bad"];
   if (!group.members.some(member => member.hasLease)) return ["no member runs", "bad"];
+  if (group.names?.problems > 0) return [needAttention(group.names.problems, "name"), "bad"];
   if (group.members.some(member => !member.hasLease)) return ["a member has lost its lease", "warn"];
   if (unowned > 0) return [`${partitionCount(unowned)} without an owner`, "warn"];
   return moving > 0 ? [`${partitionCount(moving)} moving`, "warn"] : ["good", "good"];

@@ -81,7 +81,7 @@ function putBars(node, runs) {
 }
 
 function showJobs() {
-  const { rows, found, total, isTruncated } = state.jobs;
+  const { rows, total, isTruncated } = state.jobs;
   // The list has shrunk, and no longer has this page.
   if (rows.length === 0 && shown.offset > 0) return changeView({ offset: 0 });
   byId("job-section").hidden = total === 0 && !isTruncated;
@@ -107,12 +107,7 @@ function showJobs() {
     putActions(cells[8], [job.expression && mainAction(job)], job.name);
   });
 
-  const end = shown.offset + rows.length;
-  byId("pager").hidden = found <= pageSize;
-  // A disabled button would lose the focus.
-  byId("previous-jobs").ariaDisabled = shown.offset === 0;
-  byId("next-jobs").ariaDisabled = end >= found;
-  put(byId("job-range"), `${number.format(shown.offset + 1)} to ${number.format(end)} of ${number.format(found)}`);
+  showPager(byId("pager"), state.jobs, shown.offset, pageSize, offset => changeView({ offset }));
 }
 
 function showJobDetails(chosen, { value: details, error }) {
