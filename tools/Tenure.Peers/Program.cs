@@ -4,6 +4,7 @@ using Tenure.Peers;
 using Tenure.Peers.Embedded;
 using Tenure.Peers.Jobs;
 using Tenure.Peers.Partitions;
+using Tenure.Peers.Tenants;
 
 if (args is ["candidate", var index, var election, var json])
 {
@@ -28,6 +29,7 @@ Func<Servers, CancellationToken, Task>? command = args[..^(size is null ? 0 : 1)
     ["jobs"] when size is null => (servers, token) => CompareJobsAsync(servers, JobComparison.Parts.Keys, token),
     ["jobs", var part] when JobComparison.Parts.ContainsKey(part) => (servers, token) => CompareJobsAsync(servers, [part], token),
     ["partitions", ..] when PartitionSettings.Parse(args[1..]) is { } flags => (_, token) => ComparePartitionsAsync(flags, token),
+    ["tenants", ..] when TenantSettings.Parse(args[1..]) is { } flags => (_, token) => CompareTenantsAsync(flags, token),
     _ => null,
 };
 if (command is null)
@@ -36,7 +38,7 @@ if (command is null)
         "Usage: Tenure.Peers [TRIALS], or Tenure.Peers jobs [effects [FAULTS] | delay [TICKS] | takeover [KILLS] | idle [JOBS] "
         + "| burst [JOBS] | many [COUNT]] [--alone], "
         + "or Tenure.Peers crashes TENURE [TRIALS], or Tenure.Peers embedded [TRIALS], "
-        + $"or Tenure.Peers {PartitionSettings.Usage}, with positive numbers.");
+        + $"or Tenure.Peers {PartitionSettings.Usage}, or Tenure.Peers {TenantSettings.Usage}, with positive numbers.");
     return 2;
 }
 
@@ -81,6 +83,18 @@ async Task ComparePartitionsAsync(PartitionSettings flags, CancellationToken can
         Console.Error.WriteLine($"Measuring {part}.");
         using PartitionComparison comparison = new(flags, cancellationToken);
         Console.WriteLine(await PartitionComparison.Parts[part](comparison));
+        Console.WriteLine(await comparison.CheckAsync());
+    }
+}
+
+async Task CompareTenantsAsync(TenantSettings flags, CancellationToken cancellationToken)
+{
+    using ReleasedProgram? release = flags.Release is null ? null : new(flags.Release);
+    foreach (string part in flags.Parts)
+    {
+        Console.Error.WriteLine($"Measuring {part}.");
+        using TenantComparison comparison = new(flags, release, cancellationToken);
+        Console.WriteLine(await TenantComparison.Parts[part](comparison));
         Console.WriteLine(await comparison.CheckAsync());
     }
 }

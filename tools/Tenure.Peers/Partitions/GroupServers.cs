@@ -33,7 +33,7 @@ internal sealed class GroupServers(Platform platform, CancellationToken cancella
         }
     }
 
-    public async Task StartAsync(string tenure)
+    public async Task StartAsync(string tenure, int extraConnections)
     {
         if (platform == Platform.Akka)
         {
@@ -42,7 +42,7 @@ internal sealed class GroupServers(Platform platform, CancellationToken cancella
         }
 
         if (platform == Platform.Serve) _endpoints = await _servers.StartTenureAsync(tenure, cancellationToken);
-        Database = await _servers.StartPostgresAsync(DefaultMaxConnections, cancellationToken);
+        Database = await _servers.StartPostgresAsync(DefaultMaxConnections + extraConnections, cancellationToken);
         _connection = new NpgsqlConnection($"{Database};Pooling=false");
         await _connection.OpenAsync(cancellationToken);
         await QueryAsync("CREATE EXTENSION pg_stat_statements");
@@ -68,6 +68,8 @@ internal sealed class GroupServers(Platform platform, CancellationToken cancella
         LEFT JOIN tenure_fence AS fence ON scope = '{TenureMember.Group}%2F' || position - 1 WHERE number IS DISTINCT FROM owner.token
         """,
         tokens))!;
+
+    public async Task<long> CountWritesAsync() => (long)(await QueryAsync("SELECT count(*) FROM writes"))!;
 
     public void Dispose()
     {

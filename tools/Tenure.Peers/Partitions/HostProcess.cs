@@ -10,9 +10,9 @@ internal sealed class HostProcess : IDisposable
     private readonly Process _process;
     private readonly Channel<long> _responses = Channel.CreateBounded<long>(1);
 
-    public HostProcess(HostSettings settings, OwnerHistory history)
+    public HostProcess(string assembly, HostSettings settings, OwnerHistory history)
     {
-        _process = Processes.Start("dotnet", [typeof(MemberHost).Assembly.Location, "members", JsonSerializer.Serialize(settings)]);
+        _process = Processes.Start("dotnet", [assembly, "members", JsonSerializer.Serialize(settings)]);
         Exited = Task.Factory.StartNew(() => Read(history), TaskCreationOptions.LongRunning);
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Tenure.Peers.Tenants;
 
 namespace Tenure.Peers.Partitions;
 
@@ -25,6 +26,12 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
 
     public int Partitions => partitions;
 
+    /// <summary>If set, this is a group of names, and each of <see cref="Partitions"/> is a tenant.</summary>
+    public TenantWorkload? Tenants { get; init; }
+
+    /// <summary>If set, the members run this release.</summary>
+    public ReleasedProgram? Release { get; init; }
+
     public OwnerHistory History { get; } = new(partitions);
 
     public GroupServers Servers { get; } = new(platform, cancellationToken);
@@ -40,17 +47,42 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
 
     private HostProcess Shared => _processes[0];
 
+    /// <summary>Fails if two owners of Tenure overlapped, a token did not rise, or a fence is not at its owner's token.</summary>
+    public static async Task<string> CheckAsync(IEnumerable<MeasuredGroup> groups)
+    {
+        List<string> lines = [];
+        foreach (MeasuredGroup group in groups)
+        {
+            OwnerHistory history = group.History;
+            string line = $"{group}: {history.Starts:N0} starts, {history.Overlaps} overlaps";
+            if (group.Platform != Platform.Akka)
+            {
+                long fences = await group.Servers.CountOtherFencesAsync(history.LatestTokens);
+                line += $", {history.FallenTokens} tokens that did not rise, {fences} fences that differ from their owner's token";
+                if (history.Overlaps + history.FallenTokens + fences > 0) throw new InvalidOperationException(line);
+            }
+
+            lines.Add($"- {line}\n");
+        }
+
+        return string.Concat(lines);
+    }
+
     public override string ToString() => platform switch
     {
         Platform.Serve => "Tenure on three `tenure serve`",
+        Platform.Postgres when Release is not null => $"Tenure {Release.Name} on PostgreSQL",
         Platform.Postgres => "Tenure on PostgreSQL",
         _ => "Akka.NET",
     };
 
     public async Task StartAsync(int members)
     {
-        await Servers.StartAsync(settings.Tenure);
-        _host = new HostSettings(platform, partitions, Servers.Coordinator, Servers.Database, TimeSpan.FromSeconds(settings.Settle));
+        // Each replica of tenants can fill its pool, and a deployment has one replica more.
+        int pooled = Tenants is null ? 0 : (members + 1) * TenantMember.PoolSize;
+        await Servers.StartAsync(settings.Tenure, extraConnections: pooled);
+        TimeSpan settleTime = TimeSpan.FromSeconds(settings.Settle);
+        _host = new HostSettings(platform, partitions, Servers.Coordinator, Servers.Database, settleTime, Tenants);
         await AddAsync(StartProcess(), members);
         await SettleAsync();
     }
@@ -67,7 +99,7 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
     public async Task<Task> SignalVictimAsync(Signal signal)
     {
         (HostProcess process, int victim) = (_processes[^1], _members[^1]);
-        int[] owned = [.. History.Owners.Index().Where(owner => owner.Item == victim).Select(owner => owner.Index)];
+        int[] owned = History.RunningOn(victim);
         await SendTrafficAsync(milliseconds: 20, owned);
         if (signal == Signal.Kill) await process.ExecuteAsync("renewal", [victim], cancellationToken);
         long sent = Stopwatch.GetTimestamp();
@@ -87,6 +119,45 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
         }
     }
 
+    /// <summary>Measures the gaps of the other tenants. When these run again, it kills the victim, to save time.</summary>
+    public async Task StopVictimWithHangingTenantAsync()
+    {
+        HostProcess process = _processes[^1];
+        int victim = _members[^1];
+        int hanging = (int)await process.ExecuteAsync("hang", [victim], cancellationToken);
+        int[] healthy = [.. History.RunningOn(victim).Except([hanging])];
+        process.Send(Signal.Terminate);
+        _members.Remove(victim);
+        await WaitUntilAsync("handed over", () => process.Exited.IsCompleted || HaveHealthyMoved());
+        History.End(hanging, victim, Stopwatch.GetTimestamp());
+        process.Dispose();
+        await WaitForOwnersAsync();
+        Gaps.AddRange(History.GapsAfter(victim, healthy));
+
+        bool HaveHealthyMoved()
+        {
+            int[] owners = History.Owners;
+            bool haveEnded = !History.RunningOn(victim).Intersect(healthy).Any();
+            return haveEnded && healthy.All(tenant => _members.Contains(owners[tenant]));
+        }
+    }
+
+    /// <summary>Starts a gateway in a process of its own, and returns its port.</summary>
+    public async Task<int> StartGatewayAsync()
+    {
+        HostProcess process = StartProcess();
+        await process.ExecuteAsync("join", [TenantMember.Gateway], cancellationToken);
+        return (int)await process.ExecuteAsync("port", [TenantMember.Gateway], cancellationToken);
+    }
+
+    /// <summary>One step of a rolling deployment: a new member joins, and then the oldest stops.</summary>
+    public async Task ReplaceOldestAsync()
+    {
+        await AddAsync(Shared, 1);
+        await Shared.ExecuteAsync("leave", [_members[0]], cancellationToken);
+        _members.RemoveAt(0);
+    }
+
     /// <summary>Adds the last member, and replaces all, the oldest first. Returns the moves for each partition.</summary>
     public async Task<double> RestartAllAsync()
     {
@@ -104,8 +175,20 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
         return (History.Starts - before) / (double)partitions;
     }
 
-    /// <summary>The bytes of the managed heap after a full collection, in the shared process.</summary>
-    public Task<long> MeasureHeapAsync() => Shared.ExecuteAsync("memory", [], cancellationToken);
+    /// <summary>Returns a figure of the shared process.</summary>
+    public Task<long> QueryAsync(string figure) => Shared.ExecuteAsync(figure, [], cancellationToken);
+
+    /// <summary>Returns the requests per second, the connections before and after, and the bytes of the heap.</summary>
+    public async Task<(double Rate, int First, int Last, long Heap)> MeasureIdleAsync(TimeSpan duration)
+    {
+        int first = Servers.Connections;
+        double before = await Servers.CountRequestsAsync();
+        long began = Stopwatch.GetTimestamp();
+        await Task.Delay(duration, cancellationToken);
+        int last = Servers.Connections;
+        double rate = (await Servers.CountRequestsAsync() - before) / Stopwatch.GetElapsedTime(began).TotalSeconds;
+        return (rate, first, last, await QueryAsync("memory"));
+    }
 
     public async Task SettleAsync()
     {
@@ -115,9 +198,7 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
         {
             if (History.Starts != starts) (starts, changed) = (History.Starts, Stopwatch.GetTimestamp());
             int[] owners = History.Owners, loads = [.. _members.Select(member => owners.Count(member))];
-            // Akka.NET's strategy leaves a difference of two.
-            return loads.Sum() == partitions && loads.Max() - loads.Min() <= (platform == Platform.Akka ? 2 : 1)
-                && Stopwatch.GetElapsedTime(changed) >= QuietTime;
+            return loads.Sum() == partitions && IsBalanced(loads) && Stopwatch.GetElapsedTime(changed) >= QuietTime;
         });
         await SendTrafficAsync(milliseconds: 1000, []);
     }
@@ -128,9 +209,18 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
         Servers.Dispose();
     }
 
+    private bool IsBalanced(int[] loads)
+    {
+        // Names that share a partition move together, so their counts differ more.
+        if (Tenants is not null) return loads.Min() >= loads.Average() / 3;
+
+        // Akka.NET's strategy leaves a difference of two.
+        return loads.Max() - loads.Min() <= (platform == Platform.Akka ? 2 : 1);
+    }
+
     private HostProcess StartProcess()
     {
-        _processes.Add(new HostProcess(_host, History));
+        _processes.Add(new HostProcess(Release?.Assembly ?? typeof(MemberHost).Assembly.Location, _host, History));
         return _processes[^1];
     }
 

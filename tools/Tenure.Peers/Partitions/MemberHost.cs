@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Tenure.Peers.Tenants;
 
 namespace Tenure.Peers.Partitions;
 
@@ -23,7 +24,8 @@ internal interface IMember
 /// <summary>What a process of members is started with.</summary>
 /// <param name="Coordinator">The addresses of <c>tenure serve</c>, or the port of Akka.NET's seed node.</param>
 /// <param name="Database">The connection string of PostgreSQL.</param>
-internal sealed record HostSettings(Platform Platform, int Partitions, string Coordinator, string Database, TimeSpan SettleTime);
+internal sealed record HostSettings(
+    Platform Platform, int Partitions, string Coordinator, string Database, TimeSpan SettleTime, TenantWorkload? Tenants);
 
 /// <summary>
 /// A process that runs members. It reads commands, responds to each with a line that begins with "=", and prints when the
@@ -64,18 +66,26 @@ internal static class MemberHost
     private static async Task<long> ExecuteAsync(HostSettings settings, string command, int[] numbers)
     {
         if (command == "memory") return GC.GetTotalMemory(forceFullCollection: true);
+        if (command == "failures") return TenantMember.Failures;
+        if (command == "slowest") return TenantMember.SlowestStart;
+        if (command == "port") return ((TenantMember)Members[numbers[0]]).Port;
+        if (command == "hang") return ((TenantMember)Members[numbers[0]]).Hang();
         if (command == "traffic") Members[numbers[0]].SendTraffic(TimeSpan.FromMilliseconds(numbers[1]), numbers[2..]);
         if (command == "renewal") await Members[numbers[0]].WaitForRenewalAsync();
         if (command == "leave" && Members.TryRemove(numbers[0], out IMember? leaving)) await leaving.LeaveAsync();
         if (command == "join")
         {
-            bool isAkka = settings.Platform == Platform.Akka;
-            foreach (int number in numbers)
-                Members[number] = isAkka ? new AkkaMember(settings, number) : new TenureMember(settings, number);
+            foreach (int number in numbers) Members[number] = CreateMember(settings, number);
             await Task.WhenAll(numbers.Select(number => Members[number].JoinAsync()));
         }
 
         return 0;
+    }
+
+    private static IMember CreateMember(HostSettings settings, int number)
+    {
+        if (settings.Platform == Platform.Akka) return new AkkaMember(settings, number);
+        return settings.Tenants is null ? new TenureMember(settings, number) : new TenantMember(settings, number);
     }
 
     /// <summary>It has its own thread, because a full pipe blocks it.</summary>

@@ -24,6 +24,14 @@ internal sealed class OwnerHistory(int partitions)
     /// <summary>The owner of each partition, or -1.</summary>
     public int[] Owners => Read(runs => runs.Select(list => list is [.., { End: Never } last] ? last.Member : -1).ToArray());
 
+    /// <summary>The time from the first start of any partition until each has started once.</summary>
+    public TimeSpan StartSpan =>
+        Read(runs => Stopwatch.GetElapsedTime(runs.Min(list => list[0].Start), runs.Max(list => list[0].Start)));
+
+    /// <summary>The partitions whose run on this member has not ended.</summary>
+    public int[] RunningOn(int member) => Read(runs => Enumerable.Range(0, runs.Length)
+        .Where(partition => runs[partition].Exists(run => run.Member == member && run.End == Never)).ToArray());
+
     public void Start(int partition, int member, long token, long time)
     {
         lock (_gate)

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using static Tenure.Peers.Markdown;
 
 namespace Tenure.Peers.Partitions;
@@ -25,26 +24,7 @@ internal sealed class PartitionComparison(PartitionSettings settings, Cancellati
         ["idle"] = comparison => comparison.IdleAsync(),
     };
 
-    /// <summary>Fails if two owners of Tenure overlapped, a token did not rise, or a fence is not at its owner's token.</summary>
-    public async Task<string> CheckAsync()
-    {
-        List<string> lines = [];
-        foreach (MeasuredGroup group in _groups)
-        {
-            OwnerHistory history = group.History;
-            string line = $"{group}: {history.Starts:N0} starts, {history.Overlaps} overlaps";
-            if (group.Platform != Platform.Akka)
-            {
-                long fences = await group.Servers.CountOtherFencesAsync(history.LatestTokens);
-                line += $", {history.FallenTokens} tokens that did not rise, {fences} fences that differ from their owner's token";
-                if (history.Overlaps + history.FallenTokens + fences > 0) throw new InvalidOperationException(line);
-            }
-
-            lines.Add($"- {line}\n");
-        }
-
-        return string.Concat(lines);
-    }
+    public Task<string> CheckAsync() => MeasuredGroup.CheckAsync(_groups);
 
     public void Dispose() => _groups.ForEach(group => group.Dispose());
 
@@ -74,7 +54,7 @@ internal sealed class PartitionComparison(PartitionSettings settings, Cancellati
     {
         int few = Math.Min(FewPartitions, settings.Partitions / 2);
         await StartAsync(Backends.SelectMany(platform => new[] { (platform, few), (platform, settings.Partitions) }), settings.Members);
-        var costs = await Task.WhenAll(_groups.Select(MeasureIdleAsync));
+        var costs = await Task.WhenAll(_groups.Select(group => group.MeasureIdleAsync(TimeSpan.FromSeconds(settings.Idle))));
         return Table(
             $"{settings.Members} idle members, over {settings.Idle} s:",
             ["group", "partitions", "requests/s", "connections at first", "at the end", "heap, MB", "bytes for each further partition"],
@@ -84,16 +64,6 @@ internal sealed class PartitionComparison(PartitionSettings settings, Cancellati
                 $"{row.Second.Heap / 1e6:0.0}",
                 index % 2 == 0 ? "" : $"{(row.Second.Heap - costs[index - 1].Heap) / (settings.Partitions - few):N0}",
             }));
-    }
-
-    private async Task<(double Rate, int First, int Last, long Heap)> MeasureIdleAsync(MeasuredGroup group)
-    {
-        int first = group.Servers.Connections;
-        (double before, long began) = (await group.Servers.CountRequestsAsync(), Stopwatch.GetTimestamp());
-        await Task.Delay(TimeSpan.FromSeconds(settings.Idle), cancellationToken);
-        int last = group.Servers.Connections;
-        double rate = (await group.Servers.CountRequestsAsync() - before) / Stopwatch.GetElapsedTime(began).TotalSeconds;
-        return (rate, first, last, await group.MeasureHeapAsync());
     }
 
     /// <summary>The groups start one after the other, because a start takes all the CPU time that it gets.</summary>

@@ -21,8 +21,7 @@ internal sealed class TenureMember : IMember
         _number = number;
         string database = $"{settings.Database};Application Name=member-{number}";
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Logging.SetMinimumLevel(LogLevel.Error).AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace)
-            .AddSimpleConsole(console => console.SingleLine = true);
+        LogErrors(builder.Logging);
         builder.Services.AddSingleton(_ => NpgsqlDataSource.Create(database)).AddSingleton(this);
         LeaderElectionBuilder election = builder.Services.AddLeaderElection(
             Group, options => (options.CandidateId, options.LeaseDuration) = ($"{number}", MemberHost.Lease));
@@ -32,6 +31,11 @@ internal sealed class TenureMember : IMember
             .RunForEachPartition<Work>(settings.Partitions, group => group.SettleTime = settings.SettleTime);
         _host = builder.Build();
     }
+
+    /// <summary>The standard output is reserved for the reports.</summary>
+    public static void LogErrors(ILoggingBuilder logging) => logging.SetMinimumLevel(LogLevel.Error)
+        .AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace)
+        .AddSimpleConsole(console => console.SingleLine = true);
 
     public async Task JoinAsync()
     {
