@@ -16,9 +16,6 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>A timeout that expires during an attempt to connect results in 504. The first attempt is slow on a busy machine.</summary>
-    private static readonly TimeSpan TimeToConnect = TimeSpan.FromSeconds(5);
-
     private readonly InMemoryElections _elections = new();
     private readonly List<WebApplication> _replicas = [];
     private readonly List<PortLease> _ports = [];
@@ -107,6 +104,7 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
         string body = expectsContinue ? "Expect: 100-continue\r\nContent-Length: 1\r\n\r\nx" : "\r\n";
         await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"{method} /flush HTTP/1.1\r\nHost: a\r\nConnection: close\r\n{body}"));
 
+        await RejectLinkAsync(dying);
         using TcpClient served = await dying.AcceptTcpClientAsync().WaitAsync(Eventually.Deadline);
         await new StreamReader(served.GetStream()).ReadLineAsync();
         dying.Stop();
@@ -177,7 +175,7 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
     public async Task Without_a_leader_to_send_it_to_a_request_gets_503(bool hasAddress, string reason)
     {
         await using Leadership elsewhere = await TakeOverAsync(hasAddress ? FreeAddress() : null);
-        WebApplication a = await ReplicaAsync("a", options => options.Timeout = TimeToConnect);
+        WebApplication a = await ReplicaAsync("a", options => options.Timeout = Short);
         await Eventually.IsTrueAsync("a knows the leader", () => a.Services.GetRequiredService<ILeaderStatus>().Leader is not null);
 
         using HttpResponseMessage response = await _client.PostAsync(new Uri(a.Address(), "echo/x"), null);
@@ -193,6 +191,7 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
         await LeaderAsync("a");
         WebApplication b = await ReplicaAsync("b", options => options.Timeout = Short);
         await Eventually.IsTrueAsync("b knows the leader", () => b.Services.GetRequiredService<ILeaderStatus>().Leader is not null);
+        await Eventually.IsTrueAsync("b is connected", async _ => (await PostAsync(b, "flush")).Body == "a");
 
         (HttpStatusCode status, string body) = await PostAsync(b, "slow");
 
@@ -233,6 +232,7 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
         WebApplication b = await ReplicaAsync("b");
         Task<HttpResponseMessage> response = _client.DeleteAsync(new Uri(b.Address(), "oldest"));
 
+        await RejectLinkAsync(crashing);
         using (TcpClient connection = await crashing.AcceptTcpClientAsync().WaitAsync(Eventually.Deadline))
         {
             using StreamReader request = new(connection.GetStream());
@@ -280,6 +280,15 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
         });
 
         (await PostAsync(application, "flush")).Body.ShouldContain("call AddLeaderElection(\"work\").ServeLeaderEndpoints()");
+    }
+
+    /// <summary>Responds as a version without links does.</summary>
+    private static async Task RejectLinkAsync(TcpListener leader)
+    {
+        using TcpClient link = await leader.AcceptTcpClientAsync().WaitAsync(Eventually.Deadline);
+        using StreamReader request = new(link.GetStream());
+        (await request.ReadLineAsync()).ShouldBe("OPTIONS / HTTP/1.1");
+        await link.GetStream().WriteAsync("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
     }
 
     private async Task<(HttpStatusCode Status, string Body)> PostAsync(WebApplication replica, string path)

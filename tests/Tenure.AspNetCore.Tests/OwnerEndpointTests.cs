@@ -14,9 +14,6 @@ public sealed class OwnerEndpointTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>A timeout that expires during an attempt to connect results in 504. The first attempt is slow on a busy machine.</summary>
-    private static readonly TimeSpan TimeToConnect = TimeSpan.FromSeconds(5);
-
     private readonly InMemoryElections _elections = new();
     private readonly List<WebApplication> _hosts = [];
     private readonly List<PortLease> _ports = [];
@@ -149,7 +146,7 @@ public sealed class OwnerEndpointTests : IAsyncLifetime, IDisposable
     public async Task Without_an_owner_to_send_it_to_a_request_gets_503(bool hasAddress, string reason)
     {
         await OwnerAsync("a", published: hasAddress ? FreeAddress() : new Uri("tcp://127.0.0.1:1"));
-        WebApplication gateway = await GatewayAsync(options => options.Timeout = TimeToConnect);
+        WebApplication gateway = await GatewayAsync(options => options.Timeout = Short);
         await SnapshotAsync(gateway, "it knows the owner", seen => seen.OwnerOf("k") is not null);
 
         using HttpResponseMessage response = await _client.PostAsync(new Uri(gateway.Address(), "k/echo"), null);

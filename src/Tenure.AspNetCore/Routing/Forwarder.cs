@@ -2,7 +2,10 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
 using Microsoft.Net.Http.Headers;
 using Yarp.ReverseProxy.Forwarder;
 using Yarp.ReverseProxy.Transforms;
@@ -13,15 +16,71 @@ namespace Tenure.AspNetCore;
 /// <summary>Forwards requests to a leader or an owner, with YARP.</summary>
 internal sealed class Forwarder : IDisposable
 {
+    private const string PrefixHeader = "X-Forwarded-Prefix";
+
     /// <summary>The address of a machine that is gone may drop packets. By the next attempt, another replica may lead.</summary>
-    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     private readonly IHttpForwarder _forwarder;
     private readonly HttpMessageInvoker _client;
+    private readonly OutgoingLinks _links;
     private readonly HttpTransformer _transformer;
-    private readonly TimeSpan _timeout;
+    private readonly TimeSpan _idleTimeout;
 
-    public Forwarder(IHttpForwarder forwarder, ITransformBuilder transforms, LeaderEndpointOptions options)
+    public Forwarder(
+        IHttpForwarder forwarder,
+        ITransformBuilder transforms,
+        ILogger<LeaderElection> logger,
+        LeaderEndpointOptions options)
+    {
+        _forwarder = forwarder;
+        _client = new HttpMessageInvoker(CreateHandler(options));
+        _links = new OutgoingLinks(CreateHandler(options), logger);
+        _idleTimeout = options.Timeout + WaitBudget.Margin;
+        // The leader must see the host that the client requested: its host filter and its URLs depend on it.
+        _transformer = transforms.Create(context => context
+            .AddOriginalHost(true)
+            .AddXForwarded()
+            .AddRequestTransform(ApplyAttempt)
+            .AddRequestTransform(PreventResending)
+            .AddResponseTransform(LeaveLink));
+    }
+
+    /// <summary>Returns false if nothing was sent, so that the request can be retried.</summary>
+    public async Task<bool> TryForwardAsync(
+        HttpContext context, Destination destination, RouteMark mark, long number, WaitBudget budget)
+    {
+        Receiver receiver = new(destination.Address, VersionPolicyOf(context.Request));
+        Link link = _links.Enter(receiver, context.Request.Headers.Host);
+        using ForwardAttempt attempt = new(destination, link, budget);
+        Task<bool> maySend = link.MaySend.Task.WaitAsync(attempt.ConnectTimeout);
+        await ((Task)maySend).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (maySend.IsCanceled || !await maySend) return false;
+
+        context.Features.Set(attempt);
+        context.Request.Headers[mark.Header] = number.ToString(CultureInfo.InvariantCulture);
+        ForwarderRequestConfig config =
+            new() { ActivityTimeout = _idleTimeout, VersionPolicy = receiver.VersionPolicy };
+        await _forwarder.SendAsync(
+            context, receiver.Address.AbsoluteUri, _client, config, _transformer, attempt.ConnectTimeout);
+        context.Request.Headers.Remove(mark.Header);
+        if (context.Response.HasStarted || context.GetForwarderErrorFeature() is not { } error) return true;
+
+        // The next process at this address knows nothing of the link.
+        if (IsConnectFailure(error.Exception)) _links.Remove(receiver, link);
+        else if (attempt.HasConnection) return true;
+        context.Response.StatusCode = StatusCodes.Status200OK;
+        context.Features.Set<IForwarderErrorFeature>(null);
+        return false;
+    }
+
+    public void Dispose()
+    {
+        _links.Dispose();
+        _client.Dispose();
+    }
+
+    private static SocketsHttpHandler CreateHandler(LeaderEndpointOptions options)
     {
         SocketsHttpHandler handler = new()
         {
@@ -34,35 +93,45 @@ internal sealed class Forwarder : IDisposable
             ConnectTimeout = ConnectTimeout,
         };
         options.ConfigureHandler?.Invoke(handler);
-        _forwarder = forwarder;
-        _client = new HttpMessageInvoker(handler);
-        _timeout = options.Timeout;
-        // The leader must see the host that the client requested: its host filter and the links that it creates depend on it.
-        _transformer = transforms.Create(context => context.AddOriginalHost(true).AddRequestTransform(PreventResending));
-    }
 
-    /// <summary>Returns false if no connection could be opened. Nothing was sent then, so the request can be retried.</summary>
-    public async Task<bool> TryForwardAsync(HttpContext context, Uri address, RouteMark mark, long number)
-    {
-        context.Request.Headers[mark.Header] = number.ToString(CultureInfo.InvariantCulture);
-        // gRPC needs HTTP/2, which cannot be negotiated without TLS.
-        bool isGrpc = context.Request.Protocol == HttpProtocol.Http2
-            && context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
-        ForwarderRequestConfig config = new()
+        // The handler cannot send a header without asking for its encoding, and asks only when it has a connection.
+        HeaderEncodingSelector<HttpRequestMessage>? configured = handler.RequestHeaderEncodingSelector;
+        handler.RequestHeaderEncodingSelector = (name, request) =>
         {
-            ActivityTimeout = _timeout,
-            VersionPolicy = isGrpc ? HttpVersionPolicy.RequestVersionExact : null,
+            if (request.Options.TryGetValue(ForwardAttempt.Key, out ForwardAttempt? attempt)) attempt.Connected();
+            // Kestrel accepts UTF-8, but the handler would send only ASCII.
+            return configured?.Invoke(name, request) ?? Encoding.UTF8;
         };
-        await _forwarder.SendAsync(context, address.AbsoluteUri, _client, config, _transformer);
-        context.Request.Headers.Remove(mark.Header);
-
-        if (context.Response.HasStarted || !IsConnectFailure(context.GetForwarderErrorFeature()?.Exception)) return true;
-        context.Response.StatusCode = StatusCodes.Status200OK;
-        context.Features.Set<IForwarderErrorFeature>(null);
-        return false;
+        return handler;
     }
 
-    public void Dispose() => _client.Dispose();
+    /// <summary>gRPC needs HTTP/2, which cannot be negotiated without TLS.</summary>
+    private static HttpVersionPolicy VersionPolicyOf(HttpRequest request)
+    {
+        bool isGrpc = request.Protocol == HttpProtocol.Http2
+            && request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
+        return isGrpc ? HttpVersionPolicy.RequestVersionExact : HttpVersionPolicy.RequestVersionOrLower;
+    }
+
+    private static ValueTask ApplyAttempt(RequestTransformContext context)
+    {
+        ForwardAttempt attempt = context.HttpContext.Features.GetRequiredFeature<ForwardAttempt>();
+        Destination destination = attempt.Destination;
+        HttpRequestMessage request = context.ProxyRequest;
+        request.Options.Set(ForwardAttempt.Key, attempt);
+        request.RequestUri = new Uri(destination.Url + context.HttpContext.Request.QueryString.ToUriComponent());
+        request.Headers.Add(WaitBudget.Header, attempt.Budget.HeaderValue);
+        request.Headers.Remove(PrefixHeader);
+        if (destination.Prefix.HasValue) request.Headers.Add(PrefixHeader, destination.Prefix.ToUriComponent());
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>A server that stops completes the responses that it has begun.</summary>
+    private static ValueTask LeaveLink(ResponseTransformContext context)
+    {
+        context.HttpContext.Features.GetRequiredFeature<ForwardAttempt>().LeaveLink();
+        return ValueTask.CompletedTask;
+    }
 
     /// <summary>
     /// If the leader closes the connection without a response, the handler sends the request again, unless it has content

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Http;
+
 namespace Tenure.AspNetCore;
 
 /// <summary>The process that must serve a request: an election's leader, or the owner of a key.</summary>
@@ -13,6 +15,12 @@ internal interface IRouteTarget
 
     /// <summary>Uses only what this process knows. Returns null if the request must wait.</summary>
     Location? Locate();
+
+    /// <summary>Asks the coordination service in the background, because the request waits.</summary>
+    void Refresh();
+
+    /// <summary>Whether the process needs this path base, unless the options say otherwise.</summary>
+    bool NeedsPathBase(PathString pathBase);
 
     /// <summary>Returns the end of a sentence for a request that has waited in vain.</summary>
     /// <param name="wasSentHere">Whether another process has sent the request to this one.</param>
@@ -31,4 +39,8 @@ internal abstract record Location
 
     /// <summary>The request is for something that does not exist.</summary>
     public sealed record Unknown(string Detail) : Location;
+
+    /// <summary>Nobody serves the request for so long that it does not wait.</summary>
+    /// <param name="Reason">The end of a sentence.</param>
+    public sealed record Unavailable(string Reason) : Location;
 }

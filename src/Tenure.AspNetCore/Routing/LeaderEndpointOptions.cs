@@ -10,12 +10,18 @@ public sealed class LeaderEndpointOptions
     public bool Redirect { get; set; }
 
     /// <summary>
-    /// How long a request waits for a leader or owner that can be reached, and how long a forwarded request may then be idle;
-    /// by default 15 seconds, which outlasts a failover with the default lease. A leader that resigns, or an owner that gives
-    /// a partition away, gives its open requests the same time to finish.
+    /// How long a request waits for a leader or owner that can be reached, in all processes together; by default 15
+    /// seconds, which outlasts a failover with the default lease. A forwarded request may be idle for 2 seconds more.
+    /// A leader that resigns, or an owner that gives a partition away, gives its open requests this time to finish.
     /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Changes the handler that forwards requests, for example to trust the certificates of the replicas.</summary>
+    /// <summary>
+    /// Whether a forwarded or redirected URL keeps what middleware has moved to the path base. By default a replica
+    /// keeps it, and a gateway does so if the request's key is one of its segments.
+    /// </summary>
+    public bool? ForwardPathBase { get; set; }
+
+    /// <summary>Changes each handler that forwards requests, for example to trust the replicas' certificates.</summary>
     public Action<SocketsHttpHandler>? ConfigureHandler { get; set; }
 }

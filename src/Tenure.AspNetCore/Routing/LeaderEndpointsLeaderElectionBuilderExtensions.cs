@@ -17,7 +17,8 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         string name = builder.Name;
         LeaderGate gate = new(AddRouter(builder, configure).Timeout);
-        builder.Services.AddSingleton(provider => new LeaderRoute(name, provider.GetRequiredKeyedService<ILeaderStatus>(name), gate));
+        builder.Services.AddSingleton(provider => new LeaderRoute(
+            name, provider.Election(name), provider.GetRequiredKeyedService<ILeaderStatus>(name), gate));
         return builder.Add(new LeaderWork(
             (_, leadership, lost) => gate.RunAsync(leadership, lost),
             hosted => AddressProblem(hosted.Services, name, nameof(ServeLeaderEndpoints))));
@@ -34,7 +35,8 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         string name = builder.Name;
         AddRouter(builder, configure);
-        builder.Services.AddSingleton(provider => new OwnerRoute(provider.GetRequiredKeyedService<PartitionGroup>(name)));
+        builder.Services.AddSingleton(provider => new OwnerRoute(
+            provider.GetRequiredKeyedService<PartitionGroup>(name), isGateway: !builder.Registration.Workload!.Leads));
         builder.Services.AddOptions<LeaderEndpointOptions>(name).ValidateOnStart().Configure<IServiceProvider>((_, provider) =>
         {
             if (GroupProblem(provider, builder.Registration) is { } problem)
@@ -54,8 +56,10 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
                 nameof(configure));
 
         builder.Services.AddHttpForwarder();
+        RoutingStartupFilter.AddTo(builder.Services);
         builder.Services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<Forwarder>(provider, options));
-        builder.Services.AddKeyedSingleton(name, (provider, _) => new Router(provider.GetRequiredKeyedService<Forwarder>(name), options));
+        builder.Services.AddKeyedSingleton(name, (provider, _) => new Router(
+            provider.GetRequiredKeyedService<Forwarder>(name), options, provider.Election(name).Options.Address));
         return options;
     }
 

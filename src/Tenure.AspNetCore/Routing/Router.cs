@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace Tenure.AspNetCore;
 
 /// <summary>Serves a request here, or sends it to the process that must serve it. It waits while there is none.</summary>
-internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options)
+internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options, Uri? ownAddress)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
@@ -13,8 +13,8 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options)
 
     public async Task InvokeAsync(HttpContext context, RequestDelegate handle, IRouteTarget target)
     {
+        WaitBudget budget = WaitBudget.Take(context, target.Mark, options.Timeout);
         long sentBy = target.Mark.Take(context.Request);
-        long began = Stopwatch.GetTimestamp();
         (long Number, long At) failed = default;
         do
         {
@@ -26,22 +26,27 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options)
                 case Location.Unknown(var detail):
                     await context.WriteProblemAsync(StatusCodes.Status404NotFound, detail);
                     return;
+                case Location.Unavailable(var reason):
+                    await UnavailableAsync(context, target, reason);
+                    return;
                 case Location.Elsewhere(var address, var number)
                     when number > sentBy && (number != failed.Number || Stopwatch.GetElapsedTime(failed.At) > ReconnectInterval):
-                    if (await TrySendAsync(context, target, address, number)) return;
+                    if (await TrySendAsync(context, target, address, number, budget)) return;
                     failed = (number, Stopwatch.GetTimestamp());
                     break;
             }
 
+            target.Refresh();
             await Task.Delay(PollInterval, context.RequestAborted);
         }
-        while (Stopwatch.GetElapsedTime(began) < options.Timeout);
+        while (budget.Left > TimeSpan.Zero);
 
         await UnavailableAsync(
             context, target, failed.Number > 0 ? $"its {target.Role} cannot be reached" : target.ReasonToWait(wasSentHere: sentBy > 0));
     }
 
-    private async Task<bool> TrySendAsync(HttpContext context, IRouteTarget target, Uri? address, long number)
+    private async Task<bool> TrySendAsync(
+        HttpContext context, IRouteTarget target, Uri? address, long number, WaitBudget budget)
     {
         HttpRequest request = context.Request;
         if (address is not { Scheme: "http" or "https" })
@@ -50,15 +55,20 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options)
             return true;
         }
 
-        if (!options.Redirect) return await TryForwardAsync(context, target, address, number);
-        string location = $"{address.AbsoluteUri.TrimEnd('/')}{request.Path}{target.Mark.AddTo(request.QueryString, number)}";
+        bool sendsPathBase = options.ForwardPathBase ?? target.NeedsPathBase(request.PathBase);
+        Destination destination = sendsPathBase
+            ? Destination.WithPathBase(request, address, ownAddress)
+            : Destination.WithoutPathBase(request, address);
+        if (!options.Redirect) return await TryForwardAsync(context, target, destination, number, budget);
+        string location = destination.Url + target.Mark.AddTo(request.QueryString, number);
         context.Response.Redirect(location, permanent: false, preserveMethod: true);
         return true;
     }
 
-    private async Task<bool> TryForwardAsync(HttpContext context, IRouteTarget target, Uri address, long number)
+    private async Task<bool> TryForwardAsync(
+        HttpContext context, IRouteTarget target, Destination destination, long number, WaitBudget budget)
     {
-        if (!await forwarder.TryForwardAsync(context, address, target.Mark, number)) return false;
+        if (!await forwarder.TryForwardAsync(context, destination, target.Mark, number, budget)) return false;
         if (context.GetForwarderErrorFeature() is not null && context.Response is { HasStarted: false, StatusCode: >= 500 and var failure })
         {
             context.Response.Clear();

@@ -1,0 +1,49 @@
+using System.Diagnostics;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>
+/// Reads the leader or the group for requests that wait. What the host knows can be a poll behind, and is no longer
+/// updated once the host stops. However many requests wait, there is one read at a time.
+/// </summary>
+internal sealed class DirectRead<T>(Func<CancellationToken, Task<T?>> read, Func<T, long> numberOf)
+    where T : class
+{
+    private readonly TimeSpan _pause = TimeSpan.FromMilliseconds(250);
+    private readonly TimeSpan _timeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>A result expires, because numbers fall if the coordination service is restored from a backup.</summary>
+    private readonly TimeSpan _maxAge = TimeSpan.FromSeconds(5);
+
+    private volatile Result? _last;
+    private bool _isReading;
+
+    /// <summary>Returns the last result if it is newer than what the host knows.</summary>
+    public T? OrNewer(T? known)
+    {
+        if (_last is not { Value: { } value } last || Stopwatch.GetElapsedTime(last.Timestamp) > _maxAge) return known;
+        return known is null || numberOf(value) > numberOf(known) ? value : known;
+    }
+
+    public void Request()
+    {
+        if (!Interlocked.Exchange(ref _isReading, true)) _ = Task.Run(ReadAndPauseAsync);
+    }
+
+    private async Task ReadAndPauseAsync()
+    {
+        // The host's own requests report an outage.
+        await ReadAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(_pause);
+        Volatile.Write(ref _isReading, false);
+    }
+
+    private async Task ReadAsync()
+    {
+        using CancellationTokenSource timeout = new(_timeout);
+        T? value = await read(timeout.Token).WaitAsync(timeout.Token);
+        _last = new Result(value, Stopwatch.GetTimestamp());
+    }
+
+    private sealed record Result(T? Value, long Timestamp);
+}

@@ -1,0 +1,78 @@
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>The receiver's side of each <see cref="Link"/>. The host stops its server after all are closed.</summary>
+internal sealed class IncomingLinks(ILogger<LeaderElection> logger) : IHostedLifecycleService
+{
+    /// <summary>Further senders forward without a link.</summary>
+    private const int MaxLinks = 4096;
+
+    /// <summary>A sender may be paused or gone. The server itself waits for the requests that have arrived.</summary>
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly UseCount _links = new();
+    private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public static bool IsLink(HttpRequest request) =>
+        HttpMethods.IsOptions(request.Method) && request.Headers[Link.Header] == Link.Open;
+
+    public async Task ServeAsync(HttpContext context)
+    {
+        // A link would look like a very slow request of the application.
+        context.Features.Get<IHttpMetricsTagsFeature>()?.MetricsDisabled = true;
+        if (_links.Count >= MaxLinks) return;
+        if (!_links.TryEnter())
+        {
+            context.Response.Headers[Link.Header] = Link.Refused;
+            return;
+        }
+
+        await HoldAsync(context).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _links.Leave();
+    }
+
+    public async Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        Task closed = _links.CloseAsync();
+        _stopping.TrySetResult();
+        await closed.WaitAsync(CloseTimeout, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!closed.IsCompleted) logger.LinksLeftOpen(_links.Count);
+        _stopped.TrySetResult();
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private async Task HoldAsync(HttpContext context)
+    {
+        // A server that is stopped without its host must not wait for the link.
+        CancellationToken serverStops =
+            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
+        using var closed = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, serverStops);
+        closed.CancelAfter(2 * Link.Lifetime);
+
+        HttpResponse response = context.Response;
+        response.Headers[Link.Header] = Link.Open;
+        // Proxies pass such a response on at once.
+        response.ContentType = "text/event-stream";
+        response.Headers["X-Accel-Buffering"] = "no";
+        await response.Body.FlushAsync(closed.Token);
+
+        await _stopping.Task.WaitAsync(closed.Token);
+        await response.WriteAsync("\n", closed.Token);
+        await _stopped.Task.WaitAsync(closed.Token);
+    }
+}

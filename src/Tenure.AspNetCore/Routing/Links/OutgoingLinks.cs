@@ -1,0 +1,125 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+using Microsoft.Net.Http.Headers;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>The sender's side of each <see cref="Link"/>. All requests to one receiver share one.</summary>
+internal sealed class OutgoingLinks : IDisposable
+{
+    /// <summary>
+    /// A proxy that buffers responses never confirms a link, so requests are sent anyway after this time. An attempt to
+    /// connect fails earlier.
+    /// </summary>
+    private static readonly TimeSpan ConfirmTimeout = Forwarder.ConnectTimeout + TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<Receiver, Link> _links = [];
+    private readonly TaskCompletionSource _disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly HttpMessageInvoker _client;
+    private readonly ILogger _logger;
+
+    /// <param name="handler">Only for links, so that they do not count against a limit of connections.</param>
+    /// <param name="logger">Receives the reason why a link could not be opened.</param>
+    public OutgoingLinks(SocketsHttpHandler handler, ILogger logger)
+    {
+        // Otherwise the handler keeps reading a response that was disposed of, and the receiver keeps waiting.
+        handler.ResponseDrainTimeout = TimeSpan.Zero;
+        _client = new HttpMessageInvoker(handler);
+        _logger = logger;
+    }
+
+    /// <summary>The caller must leave <see cref="Link.Requests"/>.</summary>
+    /// <param name="receiver">Where the request goes.</param>
+    /// <param name="host">The request's <c>Host</c> header, which the receiver's certificate must match.</param>
+    public Link Enter(Receiver receiver, string? host)
+    {
+        lock (_gate)
+        {
+            if (!_links.TryGetValue(receiver, out Link? link))
+            {
+                link = new Link();
+                _links.Add(receiver, link);
+                // The link outlives the request, and must not keep its context.
+                using (ExecutionContext.SuppressFlow()) _ = Task.Run(() => RunAsync(link, receiver, host));
+            }
+
+            // This succeeds, because a link is removed before it is closed.
+            link.Requests.TryEnter();
+            return link;
+        }
+    }
+
+    /// <summary>Makes the next request open a new link.</summary>
+    public void Remove(Receiver receiver, Link link)
+    {
+        lock (_gate)
+        {
+            if (_links.GetValueOrDefault(receiver) == link) _links.Remove(receiver);
+        }
+    }
+
+    public void Dispose()
+    {
+        _disposed.TrySetResult();
+        _client.Dispose();
+    }
+
+    private async Task RunAsync(Link link, Receiver receiver, string? host)
+    {
+        using CancellationTokenSource lifetime = new(Link.Lifetime);
+        using CancellationTokenSource unconfirmed = new(ConfirmTimeout);
+        unconfirmed.Token.Register(() => link.MaySend.TrySetResult(true));
+        try
+        {
+            using HttpRequestMessage request = CreateRequest(receiver, host);
+            using HttpResponseMessage response = await _client.SendAsync(request, lifetime.Token);
+            string? state = response.Headers.TryGetValues(Link.Header, out var values) ? values.First() : null;
+            if (state == Link.Refused) return;
+
+            // Any other response is from an earlier version. It gets its requests without protection.
+            link.MaySend.TrySetResult(true);
+            if (state != Link.Open) response.Dispose();
+            using CancellationTokenSource closed = new();
+            Task stops = state == Link.Open ? WaitForStopAsync(response, closed.Token) : _disposed.Task;
+            await Task.WhenAny(stops, _disposed.Task, Task.Delay(Timeout.InfiniteTimeSpan, lifetime.Token));
+
+            Remove(receiver, link);
+            await link.Requests.CloseAsync();
+            await closed.CancelAsync();
+        }
+        catch (Exception exception)
+        {
+            if (!_disposed.Task.IsCompleted) _logger.LinkFailed(receiver.Address, exception.GetBaseException().Message);
+        }
+        finally
+        {
+            Remove(receiver, link);
+            link.MaySend.TrySetResult(false);
+        }
+    }
+
+    /// <summary>An earlier version passes the request to the application, so its method has no effects.</summary>
+    private static HttpRequestMessage CreateRequest(Receiver receiver, string? host)
+    {
+        HttpRequestMessage request = new(HttpMethod.Options, receiver.Address)
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = receiver.VersionPolicy,
+        };
+        request.Headers.Add(Link.Header, Link.Open);
+        if (!string.IsNullOrEmpty(host)) request.Headers.TryAddWithoutValidation(HeaderNames.Host, host);
+        return request;
+    }
+
+    /// <summary>Also returns if the connection breaks.</summary>
+    private static async Task WaitForStopAsync(HttpResponseMessage response, CancellationToken closed)
+    {
+        Stream body = await response.Content.ReadAsStreamAsync(closed);
+        Task read = body.ReadAsync(new byte[1], closed).AsTask();
+        await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+}
+
+/// <summary>A process that requests are forwarded to, and how to choose the version of HTTP.</summary>
+internal readonly record struct Receiver(Uri Address, HttpVersionPolicy VersionPolicy);
