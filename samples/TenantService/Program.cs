@@ -44,7 +44,7 @@ if (args is ["setup", ..])
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Tags.Contains("ready") });
 app.MapHealthChecks("/health", new() { Predicate = check => !check.Tags.Contains("ready") });
 
-// Any replica accepts these requests, and the tenant's owner serves them. Check here that the caller may use the tenant.
+// Any replica accepts these requests, and the tenant's owner serves them. Check that the caller may use the tenant.
 RouteGroupBuilder orders = app.MapGroup("/tenants/{tenant}/orders").RequireOwner("tenant");
 orders.MapGet("", (Shop shop) => shop.Orders.OrderBy(order => order.Id).ToListAsync());
 orders.MapPost("", async (string product, Shop shop) =>

@@ -29,7 +29,8 @@ Func<Servers, CancellationToken, Task>? command = args[..^(size is null ? 0 : 1)
     ["jobs"] when size is null => (servers, token) => CompareJobsAsync(servers, JobComparison.Parts.Keys, token),
     ["jobs", var part] when JobComparison.Parts.ContainsKey(part) => (servers, token) => CompareJobsAsync(servers, [part], token),
     ["partitions", ..] when PartitionSettings.Parse(args[1..]) is { } flags => (_, token) => ComparePartitionsAsync(flags, token),
-    ["tenants", ..] when TenantSettings.Parse(args[1..]) is { } flags => (_, token) => CompareTenantsAsync(flags, token),
+    ["tenants", ..] when TenantSettings.Parse(args[1..]) is { } flags =>
+        (_, token) => CompareTenantsAsync(flags, token),
     _ => null,
 };
 if (command is null)

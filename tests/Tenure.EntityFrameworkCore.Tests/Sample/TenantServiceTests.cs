@@ -81,7 +81,8 @@ public sealed class TenantServiceTests(ITestOutputHelper output) : IAsyncLifetim
     private async Task<ChildProcess> StartReplicaAsync(PortLease port)
     {
         ChildProcess process = Start($"--urls={Url(port)}");
-        await process.Output.WaitForAsync(line => line.Contains("Now listening", StringComparison.Ordinal), "it listens");
+        await process.Output.WaitForAsync(
+            line => line.Contains("Now listening", StringComparison.Ordinal), "it listens");
         await WaitForTextAsync(port, "ready", "Healthy");
         return process;
     }
@@ -94,7 +95,8 @@ public sealed class TenantServiceTests(ITestOutputHelper output) : IAsyncLifetim
     }
 
     private async Task OrderAsync(PortLease replica, string tenant) =>
-        (await SendAsync(HttpMethod.Post, replica, $"tenants/{tenant}/orders?product={tenant}")).ShouldBe(HttpStatusCode.OK);
+        (await SendAsync(HttpMethod.Post, replica, $"tenants/{tenant}/orders?product={tenant}"))
+            .ShouldBe(HttpStatusCode.OK);
 
     private Task WaitForTextAsync(PortLease replica, string path, string text) =>
         Eventually.IsTrueAsync($"/{path} has {text}", async token =>

@@ -19,9 +19,10 @@ public sealed class GroupRaiseTests
         IGroupFence quick = MemoryFence.ForGroup("orders");
         IGroupFence[] fences = isSlowFenceFirst ? [slow, quick] : [quick, slow];
 
-        GroupHost a = await hosts.StartAsync(40, builder => builder.WithFence(_ => fences[0]).WithFence(_ => fences[1]));
+        GroupHost a = await hosts.StartAsync(
+            40, builder => builder.WithFence(_ => fences[0]).WithFence(_ => fences[1]));
 
-        await hosts.RunsAsync((a, 40 - hanging));
+        await StartsWithoutFailedBatchAsync(hosts, 40 - hanging);
         hosts.Started.ShouldAllBe(work => work.Partition.Number >= hanging);
         foreach (StartedWork work in hosts.Started)
             (await quick.GetPartitionStatusAsync(work.Partition.Name)).Highest.ShouldBe(work.Leadership.Token);
@@ -34,11 +35,12 @@ public sealed class GroupRaiseTests
     {
         await using GroupHosts hosts = new();
         using ManualResetEventSlim released = new();
-        IGroupFence fence = FenceForEach(number => Task.FromResult(number > 0 || released.Wait(2 * Eventually.Deadline)));
+        IGroupFence fence =
+            FenceForEach(number => Task.FromResult(number > 0 || released.Wait(2 * Eventually.Deadline)));
 
         GroupHost a = await hosts.StartAsync(1001, builder => builder.WithFence(_ => fence));
 
-        await hosts.RunsAsync((a, 1000));
+        await StartsWithoutFailedBatchAsync(hosts, 1000);
         released.Set();
         await hosts.RunsAsync((a, 1001));
     }
@@ -50,13 +52,13 @@ public sealed class GroupRaiseTests
     {
         await using GroupHosts hosts = new();
         IGroupFence fence = FenceForEach(number => number == 7 ? throw new IOException() : Task.CompletedTask);
+        if (isUsersOwn) fence = new OwnFence(fence);
 
-        GroupHost a = await hosts.StartAsync(40, builder => builder.WithFence(_ => isUsersOwn ? new OwnFence(fence) : fence));
+        await hosts.StartAsync(40, builder => builder.WithFence(_ => fence));
 
-        await hosts.RunsAsync((a, 39));
+        await StartsWithoutFailedBatchAsync(hosts, 39);
         await hosts.LogsAsync("Partition 'orders/7'");
         hosts.Started.ShouldAllBe(work => work.Partition.Number != 7);
-        hosts.Log.Lines.ShouldAllBe(line => !line.Text.Contains("the fences of 40", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -72,6 +74,14 @@ public sealed class GroupRaiseTests
         fence.Calls.Count(tokens => tokens[0].Number == firstAttempt).ShouldBeLessThan(150);
         hosts.Started.ShouldBeEmpty();
     }
+
+    /// <summary>A retry after a failure or a timeout could start them too. A batch of one partition may fail.</summary>
+    private static Task StartsWithoutFailedBatchAsync(GroupHosts hosts, int count) =>
+        Eventually.IsTrueAsync($"{count} partitions start", () =>
+        {
+            foreach (var line in hosts.Log.Lines) line.Text.ShouldNotMatch(@"the fences of (?!1 )\d+ partitions");
+            return hosts.Started.Count >= count;
+        });
 
     private static GroupFence<IFence> FenceForEach(Func<int, Task> raise) => new(
         "orders",
@@ -108,7 +118,7 @@ public sealed class GroupRaiseTests
         public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>
             inner.GetStatusAsync(cancellationToken);
 
-        public Task<FenceStatus> GetPartitionStatusAsync(string partition, CancellationToken cancellationToken = default) =>
+        public Task<FenceStatus> GetPartitionStatusAsync(string partition, CancellationToken cancellationToken) =>
             inner.GetPartitionStatusAsync(partition, cancellationToken);
     }
 }

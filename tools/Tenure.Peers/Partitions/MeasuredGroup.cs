@@ -58,7 +58,8 @@ internal sealed class MeasuredGroup(Platform platform, int partitions, Partition
             if (group.Platform != Platform.Akka)
             {
                 long fences = await group.Servers.CountOtherFencesAsync(history.LatestTokens);
-                line += $", {history.FallenTokens} tokens that did not rise, {fences} fences that differ from their owner's token";
+                line += $", {history.FallenTokens} tokens that did not rise, "
+                    + $"{fences} fences that differ from their owner's token";
                 if (history.Overlaps + history.FallenTokens + fences > 0) throw new InvalidOperationException(line);
             }
 

@@ -25,7 +25,8 @@ internal interface IMember
 /// <param name="Coordinator">The addresses of <c>tenure serve</c>, or the port of Akka.NET's seed node.</param>
 /// <param name="Database">The connection string of PostgreSQL.</param>
 internal sealed record HostSettings(
-    Platform Platform, int Partitions, string Coordinator, string Database, TimeSpan SettleTime, TenantWorkload? Tenants);
+    Platform Platform, int Partitions, string Coordinator, string Database, TimeSpan SettleTime,
+    TenantWorkload? Tenants);
 
 /// <summary>
 /// A process that runs members. It reads commands, responds to each with a line that begins with "=", and prints when the

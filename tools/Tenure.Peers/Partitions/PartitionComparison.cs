@@ -54,7 +54,8 @@ internal sealed class PartitionComparison(PartitionSettings settings, Cancellati
     {
         int few = Math.Min(FewPartitions, settings.Partitions / 2);
         await StartAsync(Backends.SelectMany(platform => new[] { (platform, few), (platform, settings.Partitions) }), settings.Members);
-        var costs = await Task.WhenAll(_groups.Select(group => group.MeasureIdleAsync(TimeSpan.FromSeconds(settings.Idle))));
+        TimeSpan duration = TimeSpan.FromSeconds(settings.Idle);
+        var costs = await Task.WhenAll(_groups.Select(group => group.MeasureIdleAsync(duration)));
         return Table(
             $"{settings.Members} idle members, over {settings.Idle} s:",
             ["group", "partitions", "requests/s", "connections at first", "at the end", "heap, MB", "bytes for each further partition"],

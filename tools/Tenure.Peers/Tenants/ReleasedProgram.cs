@@ -12,7 +12,8 @@ internal sealed class ReleasedProgram : IDisposable
             throw new InvalidOperationException($"'{release}' has no release. Build one with tools/get-release.sh.");
         Name = new DirectoryInfo(release).Name;
         _folder = Directory.CreateTempSubdirectory("tenure-peers-");
-        string[] files = [.. Directory.GetFiles(AppContext.BaseDirectory), .. Directory.GetFiles(release, "Tenure.*.dll")];
+        string[] files =
+            [.. Directory.GetFiles(AppContext.BaseDirectory), .. Directory.GetFiles(release, "Tenure.*.dll")];
         foreach (string file in files) File.Copy(file, CopyOf(file), overwrite: true);
     }
 

@@ -46,7 +46,9 @@ internal sealed class TenantComparison(
         }
 
         return Table(
-            $"{Size}, {settings.Deployments} rolling deployments:", ["group", "requests", "failed", "rows written"], rows);
+            $"{Size}, {settings.Deployments} rolling deployments:",
+            ["group", "requests", "failed", "rows written"],
+            rows);
     }
 
     /// <summary>Each replacement gets its share of the requests, and more if it takes longer.</summary>
@@ -56,7 +58,8 @@ internal sealed class TenantComparison(
         for (long step = 1; step <= steps; step++)
         {
             await group.ReplaceOldestAsync();
-            while (clients.Completed < settings.Requests * step / steps) await Task.Delay(PollInterval, cancellationToken);
+            while (clients.Completed < settings.Requests * step / steps)
+                await Task.Delay(PollInterval, cancellationToken);
             if (step % settings.Members == 0)
                 Console.Error.WriteLine($"Deployment {step / settings.Members}: {clients.Failures} failed so far.");
         }

@@ -81,7 +81,8 @@ internal sealed class RaiseQueue(
     /// <summary>Logs the failure with the run's name. The raise of a run that has ended may have been cancelled.</summary>
     private static void Fail(PartitionRun run, Exception exception)
     {
-        if (exception is FenceRefusedException || run.Leadership.LossReason is null) run.Fail(WorkOutcome.Of(exception));
+        if (exception is FenceRefusedException || run.Leadership.LossReason is null)
+            run.Fail(WorkOutcome.Of(exception));
     }
 
     /// <summary>The user's fence fails a batch as a whole, although the cause may be one partition.</summary>
