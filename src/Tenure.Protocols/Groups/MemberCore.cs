@@ -188,7 +188,10 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
         && (State!.Successors[partition] == Nobody ? now >= _leaveAt || Listed!.IsDraining : now >= _leaveAt + settings.MaxMoveTime);
 
     private bool IsMoving(int partition, MonotonicTime now) =>
-        _turns.HasCome(partition, State!.Successors[partition], now) && (IsLeaving || SuccessorListsAll(partition));
+        _turns.HasCome(partition, State!.Successors[partition], now) && (IsLeaving || CanGive(partition));
+
+    /// <summary>Work that stopped for a move which has to wait would run nowhere meanwhile.</summary>
+    private bool CanGive(int partition) => SuccessorListsAll(partition) && Names?.IsPinnedByHold(partition) != true;
 
     private bool Owns(int partition) => Listed is not null && partition < State!.Layout.Count && State.Owners[partition] == self.Seat;
 

@@ -121,6 +121,8 @@ internal sealed class NamesView(MemberState self)
     /// <summary>The partitions that must not reach a member without a report, because it would start a held name.</summary>
     public IEnumerable<int> Pinned() => IsComplete || IsBypassed ? [] : _gains.Keys.Concat(_held.Select(holds => holds.Key));
 
+    public bool IsPinnedByHold(int partition) => !IsComplete && !IsBypassed && _held.Contains(partition);
+
     private void Update()
     {
         Own = State?.ReportOf(self);
