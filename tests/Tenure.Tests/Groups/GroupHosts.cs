@@ -50,7 +50,8 @@ internal sealed class GroupHosts : IAsyncDisposable
         };
         listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) =>
         {
-            if (tags is [{ Key: TenureDiagnostics.ElectionTag, Value: "orders" }]) measured.Add((instrument.Name, value));
+            if (tags is [{ Key: TenureDiagnostics.ElectionTag, Value: "orders" }])
+                measured.Add((instrument.Name, value));
         });
 
         listener.Start();
@@ -128,6 +129,7 @@ internal sealed record GroupHost(string Name, IHost Host, FaultyLink Link)
 
     public Task HealthAsync(HealthStatus status, string words) => Eventually.IsTrueAsync(
         $"the health check is {status} and says '{words}'",
-        async token => (await Host.Get<HealthCheckService>().CheckHealthAsync(token)).Entries["election-orders"] is var entry
+        async token => (await Host.Get<HealthCheckService>().CheckHealthAsync(token))
+            .Entries["election-orders"] is var entry
             && entry.Status == status && entry.Description!.Contains(words, StringComparison.Ordinal));
 }

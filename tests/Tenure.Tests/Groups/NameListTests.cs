@@ -68,10 +68,14 @@ public sealed class NameListTests : IDisposable
     public async Task A_list_that_shrinks_applies_after_three_reads_that_no_refresh_hastens()
     {
         await StartAsync();
+        _source = _ =>
+        {
+            if (_list.BegunReads <= 3) _list.Refresh();
+            return Task.FromResult<IEnumerable<string>>(["acme"]);
+        };
 
-        await ReadAsync(["acme"]);
+        await StepAsync(_list.Refresh, timers: 2);
         _clock.LastDueTime.ShouldBe(TimeSpan.FromSeconds(10));
-        _list.Refresh();
         await AdvanceAsync(seconds: 10, timers: 2);
 
         _list.Current.ShouldBe(Tenants);
