@@ -13,5 +13,18 @@ public sealed class GroupSeedTests() : SeedSuite("simulator groups", firstSeeds:
         "event TokensRaised", "fence refuses a write", "followers in doubt", "work outlasts its deadline",
     ];
 
+    /// <summary>Only a tenth of the seeds have names, so the first seeds would take long to reach all this.</summary>
+    [Theory]
+    [InlineData(15, "second record lost", "second record refused", "second record unreachable", "stuck name")]
+    [InlineData(20, "lists differ for good")]
+    [InlineData(39, "stuck for good", "name commands")]
+    [InlineData(44, "name always throws")]
+    [InlineData(50, "name always kills", "name set aside", "idle name reported")]
+    public void Names_run_or_are_reported(ulong seed, params string[] situations)
+    {
+        SimulationResult result = Check(seed);
+        situations.ShouldBeSubsetOf(result.Faults.Keys.Concat(result.Coverage.Keys));
+    }
+
     private protected override SimulationResult Run(ulong seed) => GroupSimulation.Run(seed);
 }

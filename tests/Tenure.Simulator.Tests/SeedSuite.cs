@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Tenure.Testing;
 
 namespace Tenure.Simulator.Tests;
@@ -17,6 +18,9 @@ public abstract class SeedSuite(string? finder, int firstSeeds)
     private const ulong BlockSize = 200;
 
     private const int ChosenBlocks = 10;
+
+    /// <summary>Several tests check the same seeds.</summary>
+    private static readonly ConcurrentDictionary<(Type Suite, ulong Seed), SimulationResult> Results = new();
 
     /// <summary>The first seed of each block.</summary>
     public static TheoryData<ulong> FurtherBlocks
@@ -85,9 +89,10 @@ public abstract class SeedSuite(string? finder, int firstSeeds)
 
     private protected abstract SimulationResult Run(ulong seed);
 
-    private SimulationResult Check(ulong seed)
+    private protected SimulationResult Check(ulong seed)
     {
-        SimulationResult result = Run(seed);
+        SimulationResult result =
+            seed <= MaxFirstSeeds ? Results.GetOrAdd((GetType(), seed), _ => Run(seed)) : Run(seed);
         string? command = finder?.Replace(" ", " --").Replace("simulator", "tenure simulate");
         result.Violation.ShouldBeNull(command is null ? $"seed {seed}" : $"replay it: {command} --seed {seed}");
         return result;

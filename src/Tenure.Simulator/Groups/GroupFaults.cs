@@ -80,7 +80,7 @@ internal sealed class GroupFaults(RecordWorld world, GroupWorld group, RecordFle
                 _ = new GroupProcess(world, group, new(GroupKind.Partitions, 999), $"x{group.Processes.Count}", new ProcessClock(default));
                 return true;
             case "names changed" when group.Scenario.Layout.Kind == GroupKind.Names:
-                group.Names.SymmetricExceptWith([.. GroupScenario.AllNames.Where(_ => random.Chance(300))]);
+                group.Names.List.SymmetricExceptWith([.. NameScenario.AllNames.Where(_ => random.Chance(300))]);
                 return true;
             default:
                 return false;

@@ -15,15 +15,6 @@ internal sealed record GroupScenario(
     /// <summary>The longest lease that a process draws.</summary>
     public static readonly TimeSpan MaxLease = TimeSpan.FromSeconds(5);
 
-    private static readonly GroupLayout OfNames = new(GroupKind.Names, GroupLayout.NamePartitions);
-
-    /// <summary>All names that a list can have. The first two share a partition.</summary>
-    public static IReadOnlyList<string> AllNames { get; } =
-    [
-        .. Enumerable.Range(0, 500).Select(number => $"pair{number}").GroupBy(OfNames.PartitionOf).First(same => same.Count() == 2),
-        .. Enumerable.Range(0, 10).Select(number => $"tenant{number}"),
-    ];
-
     public static GroupScenario Draw(RandomStream random) => new(
         random.Below(20) switch
         {
@@ -31,7 +22,7 @@ internal sealed record GroupScenario(
             < 8 => new(GroupKind.Partitions, 1 + random.Below(12)),
             < 14 => new(GroupKind.Replicas, 1 + random.Below(6)),
             < 18 => new(GroupKind.Places, 1 + random.Below(3)),
-            _ => OfNames,
+            _ => GroupLayout.Names,
         },
         SettleTime: TimeSpan.FromSeconds(random.Pick([0, 1, 4])),
         FailurePermille: random.Pick([0, 30, 300]),

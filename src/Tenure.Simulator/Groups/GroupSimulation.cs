@@ -32,13 +32,7 @@ internal sealed class GroupSimulation
 
     private TimeSpan Now => _world.Scheduler.Now;
 
-    private bool IsBroken => _world.Observations.Violation is not null;
-
-    /// <summary>How late a member can notice a write. If its watch hangs, it reads once in each lease.</summary>
-    private TimeSpan Notice => _world.Scenario is { Notifies: true, FaultPermille: 0 } ? TimeSpan.Zero : GroupScenario.MaxLease;
-
-    /// <summary>The longest time without running work in a planned move.</summary>
-    private TimeSpan MaxHandover => TimeSpan.FromSeconds(1) + (2 * Notice) + (20 * _world.Scenario.MaxLatency);
+    private bool IsBroken => _group.IsBroken;
 
     /// <param name="seed">It decides everything.</param>
     /// <param name="story">Receives a line for each write, fault and run.</param>
@@ -47,26 +41,36 @@ internal sealed class GroupSimulation
     private SimulationResult Run()
     {
         new GroupFaults(_world, _group, _fleet, _random).Plan();
-        RunFor(_world.Scenario.Unrest);
+        if (_group.HasNames) new NameFaults(_world, _group, _fleet).Plan();
+        _group.RunFor(_world.Scenario.Unrest);
         _world.Narrate("the faults end");
+        NameTrials? trials = _group.HasNames ? new(_world, _group, _fleet) : null;
+        trials?.Recover(MaxRecovery);
         RunUntilRest(MaxRecovery);
+        if (trials is null || _group.Names.Scenario.Trial == Trial.MembersChange) ChangeMembers();
+        else trials.Run();
+        return _world.Result();
+    }
+
+    private void ChangeMembers()
+    {
         if (_group.Scenario.Idles) Idle();
 
         // Failed work can leave an imbalance for five minutes. A change of the members ends that wait.
         Change("join");
         int before = _group.Owners.Started.Count, share = Change(_random.Pick(["join", "kill", "leave"]));
         _placement.CheckMoves(_group.Owners.Started[before..], share);
-        return _world.Result();
     }
 
     private void Idle()
     {
-        RunFor(TimeSpan.FromMinutes(5.1));
-        RunUntilRest(MaxHandover);
+        _group.RunFor(TimeSpan.FromMinutes(5.1));
+        RunUntilRest(_group.MaxHandover);
         if (!IsBroken) _placement.CheckBalance();
         TimeSpan since = Now;
-        RunFor(TimeSpan.FromMinutes(5.1));
-        if (_group.LastWrite > since) _world.Report("flapping", "an idle group has written its record");
+        _group.RunFor(TimeSpan.FromMinutes(5.1));
+        if (_group.LastWrite > since || _group.Names.LastWrite > since)
+            _world.Report("flapping", "an idle group has written a record");
     }
 
     /// <summary>Returns how much work the member had that is gone, or has that is new.</summary>
@@ -77,7 +81,7 @@ internal sealed class GroupSimulation
         GroupProcess member = kind == "join" ? _fleet.Current[^1] : _random.Pick(_fleet.Current);
         _world.Narrate($"change: {kind}, {member.Name}");
         int had = Load();
-        TimeSpan bound = MaxHandover + (kind == "kill" ? member.Lease : TimeSpan.Zero);
+        TimeSpan bound = _group.MaxHandover + (kind == "kill" ? member.Lease : TimeSpan.Zero);
         // A group in which nothing has an owner waits for more members.
         if (!_group.Takers.Any()) bound = MaxRecovery;
         if (kind != "join") _fleet.Remove(member);
@@ -95,7 +99,7 @@ internal sealed class GroupSimulation
     private void RunUntilRest(TimeSpan bound)
     {
         TimeSpan began = Now, busy = Now;
-        while (!IsBroken && Now - busy < _group.Scenario.SettleTime + MaxHandover)
+        while (!IsBroken && Now - busy < _group.Scenario.SettleTime + _group.MaxHandover)
         {
             bool isListed = _group.State.Members.Length == _fleet.Current.Count
                 && _fleet.Current.All(process => _group.State.Members.Any(member => member.Name == process.Name))
@@ -107,15 +111,7 @@ internal sealed class GroupSimulation
                 else _world.Report("progress", $"a process has not joined or left after {MaxTimeToRest.TotalSeconds} s without faults");
             }
 
-            RunFor(SampleInterval);
-        }
-    }
-
-    private void RunFor(TimeSpan duration)
-    {
-        TimeSpan end = Now + duration;
-        while (!IsBroken && _world.Scheduler.RunNext(end))
-        {
+            _group.RunFor(SampleInterval);
         }
     }
 }

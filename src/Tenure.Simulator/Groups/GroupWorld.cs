@@ -10,10 +10,14 @@ internal sealed class GroupWorld
     private readonly RecordWorld _world;
     private readonly List<VersionedContent> _history = [];
     private readonly Dictionary<string, RecordProcess> _senders = [];
+    private bool _datesAgree;
 
     public GroupWorld(RecordWorld world, GroupScenario scenario)
     {
         (_world, Scenario, Owners) = (world, scenario, new OwnerChecker(world));
+        Names = new NameWorld(world);
+        ServesRequests = scenario.Layout.Kind is GroupKind.Names or GroupKind.Partitions
+            && RandomStream.Of(world.Seed, "requests").Chance(700);
         world.Store.Data.Changed = OnChanged;
         world.Narrate(scenario.ToString());
     }
@@ -25,8 +29,24 @@ internal sealed class GroupWorld
     /// <summary>All processes that were started as members.</summary>
     public List<GroupProcess> Processes { get; } = [];
 
-    /// <summary>The true list of names. While the faults last, each process reads it with errors.</summary>
-    public SortedSet<string> Names { get; } = new(GroupScenario.AllNames, StringComparer.Ordinal);
+    public NameWorld Names { get; }
+
+    public bool HasNames => Scenario.Layout.Kind == GroupKind.Names;
+
+    /// <summary>A host's members serve requests, and those of the command line do not.</summary>
+    public bool ServesRequests { get; }
+
+    /// <summary>Whether no member's list changes any more, and the others have had the time to learn it.</summary>
+    public bool ListsAreSettled { get; set; }
+
+    public bool IsBroken => _world.Observations.Violation is not null;
+
+    /// <summary>How late a member can notice a write. If its watch hangs, it reads once in each lease.</summary>
+    public TimeSpan Notice =>
+        _world.Scenario is { Notifies: true, FaultPermille: 0 } ? TimeSpan.Zero : GroupScenario.MaxLease;
+
+    /// <summary>The longest time without running work in a planned move.</summary>
+    public TimeSpan MaxHandover => TimeSpan.FromSeconds(1) + (2 * Notice) + (20 * _world.Scenario.MaxLatency);
 
     public GroupState State { get; private set; } = GroupState.Empty;
 
@@ -40,9 +60,35 @@ internal sealed class GroupWorld
 
     public GroupProcess ProcessOf(MemberState member) => Processes.First(process => process.Name == member.Name);
 
+    public WorkRun? RunOf(string name) =>
+        Owners.Runs.FirstOrDefault(run => run.Partition.Name == name && run.IsRunning);
+
+    /// <summary>Sets the dates of all present and future processes. A name is set aside until a date.</summary>
+    public void SynchronizeDates()
+    {
+        // In runs with a loss of data, they agree from the start.
+        if (_world.Scenario.Loss != DataLoss.None) return;
+        _datesAgree = true;
+        Processes.ForEach(SetDate);
+    }
+
+    public void Add(GroupProcess process)
+    {
+        Processes.Add(process);
+        if (_datesAgree) SetDate(process);
+    }
+
+    public void RunFor(TimeSpan duration)
+    {
+        TimeSpan end = _world.Scheduler.Now + duration;
+        while (!IsBroken && _world.Scheduler.RunNext(end))
+        {
+        }
+    }
+
     public void OnRequest(RecordProcess sender, SimulatedObject record, ReadOnlyMemory<byte> content)
     {
-        if (record != _world.Store.Data || content.IsEmpty) return;
+        if (content.IsEmpty || (record != _world.Store.Data && record != Names.Record)) return;
         _senders[SimulatedObject.VersionOf(content)] = sender;
         if (sender is GroupProcess member) Writing?.Invoke(member);
     }
@@ -60,6 +106,13 @@ internal sealed class GroupWorld
     private static string Text(IEnumerable<byte> seats) =>
         string.Join(' ', seats.Select(seat => seat == GroupState.Nobody ? "-" : $"{seat}"));
 
+    private void SetDate(GroupProcess process)
+    {
+        TimeSpan now = _world.Scheduler.Now;
+        // A date that jumps ahead looks like a suspension, which ends all leases.
+        process.Clock.SetWall(now - TimeSpan.FromHours(1) - process.Clock.ReadWall(now));
+    }
+
     private void OnChanged()
     {
         (GroupState before, LastWrite) = (State, _world.Scheduler.Now);
@@ -73,7 +126,7 @@ internal sealed class GroupWorld
         State = GroupFormat.ReadStored(stored.Content.Span) ?? throw new InvalidOperationException("A damaged record was written.");
         RecordProcess sender = _senders[stored.Version];
         int[] shown = State.Layout.Kind == GroupKind.Names
-            ? [.. GroupScenario.AllNames.Select(State.Layout.PartitionOf)]
+            ? [.. NameScenario.AllNames.Select(State.Layout.PartitionOf).Distinct()]
             : [.. Enumerable.Range(0, State.Layout.Count)];
         IEnumerable<string> members = State.Members.Select(member => $"{member.Seat}:{member.Name}{(member.IsDraining ? " drains" : "")}");
         _world.Narrate(
@@ -83,6 +136,25 @@ internal sealed class GroupWorld
         if (State.Members.FirstOrDefault(member => ProcessOf(member).IsMisconfigured) is { } misfit)
             _world.Report("layout", $"{misfit.Name} has joined with another layout");
         CheckInSyncSets(before, sender);
+        if (before.Layout.Kind != GroupKind.Names) return;
+        foreach (string name in NameScenario.AllNames) CheckMove(name, before);
+    }
+
+    private void CheckMove(string name, GroupState before)
+    {
+        int partition = State.Layout.PartitionOf(name);
+        if (before.MemberAt(before.Owners[partition]) is not { } former) return;
+        GroupProcess giver = ProcessOf(former);
+        if (State.MemberAt(former.Seat)?.Token != former.Token)
+        {
+            Owners.OwnerRemoved(name, giver);
+            return;
+        }
+
+        if (!ListsAreSettled || giver.IsStopping || State.MemberAt(State.Owners[partition]) is not { } next) return;
+        GroupProcess taker = ProcessOf(next);
+        if (giver.Lists(name) && !taker.Lists(name) && giver.MayUse(Names.Record) && taker.MayUse(Names.Record))
+            _world.Report("name-kept", $"{giver.Name} stays, but gives {name} to {taker.Name}, whose list lacks it");
     }
 
     private void CheckInSyncSets(GroupState before, RecordProcess sender)

@@ -11,6 +11,7 @@ internal sealed class OwnerChecker(RecordWorld world)
     private static readonly TimeSpan MaxOverlapAfterLoss = TimeSpan.FromSeconds(35);
 
     private readonly List<WorkRun> _runs = [];
+    private readonly List<WorkRun> _requests = [];
     private readonly Dictionary<string, WorkRun> _latest = [];
     private readonly Dictionary<string, FencingToken> _fences = [];
 
@@ -30,6 +31,27 @@ internal sealed class OwnerChecker(RecordWorld world)
     /// <summary>The record has lost writes. Until all members have noticed, only the fence separates owners.</summary>
     public void DataLost() => (world.HasLostData, _onlyFencedUntil) = (true, world.Scheduler.Now + MaxOverlapAfterLoss);
 
+    /// <summary>The second record has lost writes, which may have had holds.</summary>
+    public void HoldsLost()
+    {
+        foreach (WorkRun run in _runs.Concat(_requests)) run.MayHaveLostHold = run.Leadership.LossReason is not null;
+    }
+
+    /// <summary>The owner of a name is gone. Only it has kept the name from members that ignore holds.</summary>
+    public void OwnerRemoved(string name, GroupProcess owner)
+    {
+        foreach (WorkRun run in _runs.Concat(_requests).Where(run => run.Partition.Name == name))
+            run.HasOutlivedSuccessor |= run.Process != owner;
+    }
+
+    public void Entered(WorkRun request)
+    {
+        if (request.HasTime()) CheckExclusive(request);
+        _requests.Add(request);
+    }
+
+    public void Left(WorkRun request) => _requests.Remove(request);
+
     /// <summary>Raises a partition's fence. Returns the refusal if the token is stale.</summary>
     public FenceRefusedException? Raise(FencingToken token)
     {
@@ -45,7 +67,9 @@ internal sealed class OwnerChecker(RecordWorld world)
         FencingToken token = run.Leadership.Token;
         CheckExclusive(run);
         WorkRun? last = _latest.GetValueOrDefault(token.Scope);
-        bool isHighest = last is null || token.Number > last.Leadership.Token.Number;
+        bool keepsToken = last is { HasLeftRequest: true } && last.SharesTokenWith(run) && !_runs.Contains(last);
+        if (keepsToken) world.Reach("restart beside an open request");
+        bool isHighest = last is null || keepsToken || token.Number > last.Leadership.Token.Number;
         // After a loss of data, a run can start late, when its successor has already raised the fence.
         if (isHighest || !IsOnlyFenced) _latest[token.Scope] = run;
         if (!isHighest && !IsOnlyFenced) world.Report(TokenOrder.Name, $"{run} starts after {last}");
@@ -60,6 +84,7 @@ internal sealed class OwnerChecker(RecordWorld world)
     {
         world.Narrate($"{run} ends: {run.Leadership.LossReason}");
         _runs.Remove(run);
+        run.HasLeftRequest = _requests.Exists(run.SharesTokenWith);
     }
 
     /// <summary>A fenced write. It must fail once a later run of the partition has started.</summary>
@@ -84,13 +109,20 @@ internal sealed class OwnerChecker(RecordWorld world)
     public void Confirmed(WorkRun run, IEnumerable<Guid> followers) =>
         _complete[run.Partition.Number] = [run.Process.Replica, .. followers];
 
+    private static bool MayMissHold(WorkRun next, WorkRun held)
+    {
+        bool ignoresHolds = next.Process.ForbiddenUntil > TimeSpan.Zero;
+        return held.MayHaveLostHold || (held.HasOutlivedSuccessor && ignoresHolds);
+    }
+
     private void CheckExclusive(WorkRun run)
     {
         _runs.RemoveAll(other => other.Process.IsDead);
-        WorkRun[] others = [.. _runs.Where(other => other != run && other.IsOwner)];
-        if (others.FirstOrDefault(other => other.Partition.Name == run.Partition.Name) is { } rival)
+        WorkRun[] others = [.. _runs.Concat(_requests).Where(other => !other.SharesTokenWith(run) && other.IsOwner)];
+        foreach (WorkRun rival in others.Where(other => other.Partition.Name == run.Partition.Name))
         {
             if (IsOnlyFenced) world.Reach("two owners after a loss of data");
+            else if (MayMissHold(run, rival) || MayMissHold(rival, run)) world.Reach("hold missed");
             else world.Report("owner-overlap", $"{run} and {rival} are owners at once");
         }
 

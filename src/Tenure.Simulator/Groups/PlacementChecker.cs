@@ -28,7 +28,7 @@ internal sealed class PlacementChecker(RecordWorld world, GroupWorld group)
     public void CheckBalance()
     {
         WorkRun[] runs = [.. group.Owners.Runs.Where(run => run.IsRunning)];
-        if (State.Layout.Kind == GroupKind.Names && runs.FirstOrDefault(run => !group.Names.Contains(run.Partition.Name)) is { } unlisted)
+        if (group.HasNames && runs.FirstOrDefault(run => !group.Names.List.Contains(run.Partition.Name)) is { } unlisted)
             world.Report("progress", $"{unlisted} still runs, although its name is not listed");
         foreach (IGrouping<int, WorkRun> partition in runs.GroupBy(run => run.Partition.Number))
         {
@@ -68,7 +68,7 @@ internal sealed class PlacementChecker(RecordWorld world, GroupWorld group)
         GroupLayout layout = State.Version == 0 ? group.Scenario.Layout : State.Layout;
         if (layout.Kind == GroupKind.Places) return running.Count < Math.Min(layout.Count, group.Takers.Count()) ? ["a place"] : [];
         IEnumerable<string> expected = layout.Kind == GroupKind.Names
-            ? group.Names
+            ? group.Names.List
             : Enumerable.Range(0, layout.Count)
                 .Where(partition => State.InSync.IsEmpty || group.Takers.Any(taker => IsInSync(partition, taker)))
                 .Select(partition => $"{partition}");

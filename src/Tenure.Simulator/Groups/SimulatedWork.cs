@@ -20,6 +20,7 @@ internal sealed class SimulatedWork(RecordWorld world, GroupWorld group, GroupPr
         group.Owners.Began(run);
         try
         {
+            await ShowDefectAsync(run);
             bool hangs = Random.Chance(group.Scenario.HangPermille);
             while (!world.IsCalm && (leadership.LossReason is null || hangs))
             {
@@ -28,10 +29,12 @@ internal sealed class SimulatedWork(RecordWorld world, GroupWorld group, GroupPr
                 else hangs = false;
                 if (leadership.LossReason is LossReason.HandedOver && !run.IsOwner) world.Reach("work outlasts its deadline");
                 if (process.Layout.Kind == GroupKind.Replicas && leadership.LossReason is null) await ReplicateAsync(run);
+                if (group.ServesRequests && Random.Chance(200)) _ = ServeAsync(run);
                 if (Fails() && await MisbehaveAsync(leadership)) return;
             }
 
             await Task.Delay(Timeout.InfiniteTimeSpan, leadership.Lost).ConfigureAwait(UntilCancelled);
+            if (DefectOf(run) == Defect.Stuck) await HangAsync(run);
             await Task.Delay(Draw(seconds: 0.02), time);
             group.Owners.Write(run);
         }
@@ -45,7 +48,9 @@ internal sealed class SimulatedWork(RecordWorld world, GroupWorld group, GroupPr
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (Fails()) throw new IOException("The list cannot be read.");
-        string[] names = [.. GroupScenario.AllNames.Where(name => group.Names.Contains(name) != (!world.IsCalm && Random.Chance(60)))];
+        process.LastListRead = world.Scheduler.Now;
+        string[] names =
+            [.. NameScenario.AllNames.Where(name => process.Lists(name) != (!world.IsCalm && Random.Chance(60)))];
         return Task.FromResult<IEnumerable<string>>(names);
     }
 
@@ -69,6 +74,55 @@ internal sealed class SimulatedWork(RecordWorld world, GroupWorld group, GroupPr
     private bool Fails() => !world.IsCalm && Random.Chance(group.Scenario.FailurePermille);
 
     private TimeSpan Draw(double seconds) => Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(seconds));
+
+    private Defect DefectOf(WorkRun run) => group.Names.Defects.GetValueOrDefault(run.Partition.Name);
+
+    private OpenRequests? TryEnter(Partition partition) =>
+        process.Runs?.Find(new(partition.Number, group.HasNames ? partition.Name : null))?.TryEnter();
+
+    /// <summary>A request for the work's partition, which can outlast the work.</summary>
+    private async Task ServeAsync(WorkRun run)
+    {
+        if (run.Leadership.LossReason is not null || TryEnter(run.Partition) is not { } open) return;
+        WorkRun request = new(process, run.Partition, open.Leadership);
+        group.Owners.Entered(request);
+        await Task.Delay(Draw(seconds: Fails() ? 8 : 1), time);
+        group.Owners.Left(request);
+        open.Leave();
+    }
+
+    private async Task ShowDefectAsync(WorkRun run)
+    {
+        if (DefectOf(run) is not (Defect.Throws or Defect.KillsProcess)) return;
+        await Task.Delay(group.Names.Scenario.DefectDelay, time, run.Leadership.Lost).ConfigureAwait(UntilCancelled);
+        if (run.Leadership.LossReason is not null) return;
+        if (DefectOf(run) == Defect.KillsProcess) world.Scheduler.After(TimeSpan.Zero, Crash);
+        if (DefectOf(run) != Defect.Throws) return;
+        if (group.ServesRequests && Random.Chance(500)) _ = ServeAsync(run);
+        _ = ProbeAsync();
+        throw new InvalidOperationException("The work always fails.");
+
+        void Crash()
+        {
+            if (!process.IsDead) group.Names.Crashing!(process);
+        }
+
+        async Task ProbeAsync()
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(100), time);
+            OpenRequests? open = TryEnter(run.Partition);
+            run.HasEndedRequests = open is null;
+            open?.Leave();
+        }
+    }
+
+    /// <summary>Uses all the time that it is promised, and never returns.</summary>
+    private async Task HangAsync(WorkRun run)
+    {
+        world.Narrate($"{run} is stuck");
+        while (run.HasTime()) await Task.Delay(Draw(seconds: 1), time);
+        await Task.Delay(Timeout.InfiniteTimeSpan, CancellationToken.None);
+    }
 
     /// <summary>Throws, resigns or stalls. The result says whether the work returns.</summary>
     private async Task<bool> MisbehaveAsync(Leadership leadership)

@@ -90,6 +90,12 @@ internal abstract class RecordProcess
     /// <summary>Called when the process sends a request. The content of a read is empty.</summary>
     public abstract void OnRequest(SimulatedObject record, ReadOnlyMemory<byte> content, bool isFaulty);
 
+    public virtual bool IsCutOffFrom(SimulatedObject record) =>
+        World.Scheduler.Now < CutUntil || (record == World.Store.Data && World.Scheduler.Now < DataCutUntil);
+
+    /// <summary>Whether the store's permissions let this process read and write the record.</summary>
+    public virtual bool MayUse(SimulatedObject record) => true;
+
     public void Pause(TimeSpan duration)
     {
         if (World.Scheduler.Now + duration > PausedUntil) PausedUntil = World.Scheduler.Now + duration;

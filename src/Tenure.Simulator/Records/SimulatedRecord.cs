@@ -30,8 +30,7 @@ internal sealed class SimulatedRecord(RecordWorld world, SimulatedObject stored,
     private Task<T> SendAsync<T>(Func<T> execute, ReadOnlyMemory<byte> content)
     {
         TaskCompletionSource<T> response = new();
-        bool isDataCut = stored == world.Store.Data && world.Scheduler.Now < process.DataCutUntil;
-        string? fault = isDataCut || world.Scheduler.Now < process.CutUntil || world.Scheduler.Now < world.Store.DownUntil ? "unreachable"
+        string? fault = process.IsCutOffFrom(stored) || world.Scheduler.Now < world.Store.DownUntil ? "unreachable"
             : !world.IsCalm && process.Random.Chance(world.Scenario.FaultPermille) ? process.Random.Pick(Faults)
             : null;
         if (fault is not null) world.CountFault(fault, process.Name);
@@ -46,6 +45,13 @@ internal sealed class SimulatedRecord(RecordWorld world, SimulatedObject stored,
             if (fault is "unreachable" or "lost request" || world.Scheduler.Now < world.Store.FailoverUntil)
             {
                 Fail();
+                return;
+            }
+
+            if (!process.MayUse(stored))
+            {
+                LeaderElectionException refusal = new("Permission denied.", isTransient: false);
+                world.Scheduler.After(Latency, () => process.Tasks.Start(() => response.SetException(refusal)));
                 return;
             }
 

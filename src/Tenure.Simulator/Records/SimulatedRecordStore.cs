@@ -1,3 +1,4 @@
+using Tenure.Protocols.Groups;
 using Tenure.Protocols.Schedules;
 using Tenure.Records;
 using Tenure.Simulator.World;
@@ -45,7 +46,8 @@ internal sealed class SimulatedRecordStore
         bool isBeacon = name.EndsWith(BeaconRecord.Key, StringComparison.Ordinal);
         bool isHistory = name.Contains(HistoryFormat.HeadKey, StringComparison.Ordinal);
         bool isOfElection = name.StartsWith(StoreRecord.NameOf(RecordScenario.Election, ""), StringComparison.Ordinal);
-        if (isOfElection && !isBeacon && !isHistory) return Data;
+        bool isOfNames = name.Contains($"{GroupFormat.Key}-", StringComparison.Ordinal);
+        if (isOfElection && !isBeacon && !isHistory && !isOfNames) return Data;
         return _others.TryGetValue(name, out SimulatedObject? other) ? other : _others[name] = new();
     }
 
