@@ -22,6 +22,34 @@ public sealed class CrashTests
         group.NamesRecord.SetAsideIn(group.State).ShouldBe(new NameSample(1, [pair[0]]));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void A_name_is_set_aside_although_the_surviving_members_do_not_list_it(int count)
+    {
+        string[] names = Neighbours(count);
+        SteppedGroup group = Of(2, names[1..]);
+        for (int crashes = 0; !group.NamesRecord.IsSetAside(names[0]); crashes++)
+        {
+            crashes.ShouldBeLessThan(4);
+            SteppedMember updated = group.Join(names: names);
+            group.Advance(25);
+            group.RunnerOf(names[0]).ShouldBe(updated);
+            group.Crash(updated);
+            group.Advance(10);
+        }
+    }
+
+    [Fact]
+    public void A_neighbour_with_more_crashes_from_the_past_does_not_hide_the_name()
+    {
+        string[] names = Neighbours(3);
+        SteppedGroup group = Of(1, names);
+        Suspect innocent = new(NameId.Of(names[0]), Crashes: 2, CrashedOn: 1, RunsOn: group.Members[0].Core.Self.Id);
+        group.Store(group.NamesRecord.Next(date: 0) with { Suspects = [innocent] });
+        CrashUntilSetAside(group, names[2]).ShouldBeLessThanOrEqualTo(7);
+    }
+
     [Fact]
     public void A_name_returns_after_a_time_that_doubles_or_when_it_is_released_and_is_then_forgotten()
     {

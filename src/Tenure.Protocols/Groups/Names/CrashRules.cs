@@ -6,6 +6,12 @@ internal static class CrashRules
     /// <summary>One crash after a name's start can be chance.</summary>
     public const int BlamesToSetAside = 2;
 
+    /// <summary>A bystander is seldom in so many crashes.</summary>
+    private const int CrashesToCatchUp = 3;
+
+    /// <summary>The step of such a suspect lasts 16 s, so a crash after a later step is hardly its fault.</summary>
+    private const int CrashesWithLongStep = 6;
+
     private static readonly TimeSpan MaxDoubledTime = TimeSpan.FromDays(1);
 
     /// <summary>Returns the members that have lost their lease between two states. One that was about to leave does not count.</summary>
@@ -26,6 +32,7 @@ internal static class CrashRules
         Suspect[] started = [.. suspects.Where(suspect => suspect.RunsOn == member)];
         int lastStep = started.Select(suspect => (int)suspect.Step).DefaultIfEmpty().Max();
         bool isLastAlone = started.Count(suspect => suspect.Step == lastStep) == 1;
+        int mostCrashes = started.Select(suspect => (int)suspect.Crashes).DefaultIfEmpty().Max();
         bool isExplained = false;
         for (int i = 0; i < suspects.Count; i++)
         {
@@ -34,7 +41,11 @@ internal static class CrashRules
             bool isBlamed = isLastAlone && suspect.Step == lastStep && !suspect.Id.IsWholePartition;
             byte blames = byte.CreateSaturating(isBlamed ? suspect.Blames + 1 : 0);
             long until = blames >= BlamesToSetAside ? EndOfSetAside(blames, setAsideTime, date) : 0;
-            suspects[i] = new(suspect.Id, byte.CreateSaturating(suspect.Crashes + 1), member, RunsOn: 0, suspect.Step, blames, until);
+            // A name with more crashes from the past would otherwise always have the steps to itself.
+            bool catchesUp =
+                suspect.Step == lastStep && suspect.Crashes >= CrashesToCatchUp && mostCrashes >= CrashesWithLongStep;
+            byte crashes = byte.CreateSaturating((catchesUp ? mostCrashes : suspect.Crashes) + 1);
+            suspects[i] = new(suspect.Id, crashes, member, RunsOn: 0, suspect.Step, blames, until);
             isExplained |= suspects[i].IsSetAside;
         }
 

@@ -27,6 +27,10 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
     private readonly List<(MemberState Member, int[] Partitions, long Version)> _crashes = [];
 
     private Dictionary<NameId, MonotonicTime> _startedAt = [];
+
+    /// <summary>The suspects of this member's partitions for which it lists no name.</summary>
+    private Dictionary<NameId, MonotonicTime> _unlistedSince = [];
+
     private ILookup<int, Suspect> _suspects = Array.Empty<Suspect>().ToLookup(suspect => suspect.Id.Partition);
     private MonotonicTime _nextStepAt = MonotonicTime.LongAgo;
     private ushort _lastStep;
@@ -105,8 +109,14 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
         Replace(suspects, IsDueForRelease, suspect => suspect with { Until = 0 });
 
         HashSet<NameId> ids = [.. suspects.Select(suspect => suspect.Id)];
-        suspects.RemoveAll(suspect => Waits(suspect) && !NamesOf(suspect).Any());
-        Split(suspects, Waits, NamesOf);
+        Split(suspects, suspect => MayStart(suspect) && NamesOf(suspect).Any(), NamesOf);
+        ids.UnionWith(suspects.Select(suspect => suspect.Id));
+
+        // The crashed member may have listed more than this one. Its replacement then takes the partition back.
+        _unlistedSince = suspects.Where(suspect => MayStart(suspect) && !NamesOf(suspect).Any())
+            .ToDictionary(suspect => suspect.Id, suspect => _unlistedSince.GetValueOrDefault(suspect.Id, now));
+        suspects.RemoveAll(suspect => IsUnlisted(suspect) && HasPassed(_unlistedSince[suspect.Id] + Probation));
+
         // A suspect that comes from a living member has had its step.
         Replace(
             suspects,
@@ -116,7 +126,12 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
         else if (HasPassed(_nextStepAt)) StartStep(suspects, [.. suspects.Where(Waits)]);
         return [.. suspects];
 
-        bool Waits(Suspect suspect) => suspect.RunsOn != self.Id && !suspect.IsSetAside && keeps(suspect.Id.Partition);
+        bool IsUnlisted(Suspect suspect) => _unlistedSince.ContainsKey(suspect.Id);
+
+        bool Waits(Suspect suspect) => MayStart(suspect) && !IsUnlisted(suspect);
+
+        bool MayStart(Suspect suspect) =>
+            suspect.RunsOn != self.Id && !suspect.IsSetAside && keeps(suspect.Id.Partition);
 
         bool IsDueForRelease(Suspect suspect) => suspect.IsSetAside && keeps(suspect.Id.Partition)
             && HasPassed(now + TimeSpan.FromMilliseconds(Math.Max(0, suspect.Until - date)));
@@ -148,14 +163,13 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
         }
     }
 
-    /// <summary>Replaces the most suspicious partitions by their names, if these are few.</summary>
+    /// <summary>Gives the names of the most suspicious partitions entries of their own, if they are few.</summary>
     private static void Split(List<Suspect> suspects, Func<Suspect, bool> waits, Func<Suspect, IEnumerable<NameId>> namesOf)
     {
         int rank = suspects.Where(waits).Select(RankOf).DefaultIfEmpty().Max();
-        HashSet<Suspect> wholes = [.. suspects.Where(suspect => suspect.Id.IsWholePartition && RankOf(suspect) == rank && waits(suspect))];
+        Suspect[] wholes = [.. suspects.Where(suspect => suspect.Id.IsWholePartition && RankOf(suspect) == rank && waits(suspect))];
         Suspect[] names = [.. wholes.SelectMany(whole => namesOf(whole).Select(id => whole with { Id = id })).Take(MaxSplitNames + 1)];
         if (names.Length > MaxSplitNames || suspects.Count + names.Length > NamesFormat.MaxSuspects) return;
-        suspects.RemoveAll(wholes.Contains);
         suspects.AddRange(names);
     }
 
