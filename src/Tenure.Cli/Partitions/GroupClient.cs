@@ -23,33 +23,36 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
     /// <summary>Also reads the seats, because the record still lists the members after all of them have crashed.</summary>
     public async Task<GroupView> ViewAsync(GroupSnapshot group, CancellationToken cancellationToken)
     {
-        bool hasNames = group.State.Layout == GroupLayout.Names;
-        MemberPages[] pages = hasNames ? await Group.Status.ReadPagesAsync(group.State, cancellationToken) : [];
         Func<MemberState, bool> hasLease = await Group.Status.ReadLeasesAsync(group.State, cancellationToken);
-        return new(Name, group, [.. group.Members.Where(member => !hasLease(member.State))])
-        {
-            Names = hasNames ? new NameTableView(NameTable.Merge(group.State, pages, hasLease)) : null,
-        };
+        return new(Name, group, [.. group.Members.Where(member => !hasLease(member.State))]);
     }
+
+    /// <summary>The names can be megabytes, so they are read only to be shown.</summary>
+    public async Task<GroupView> AddNamesAsync(GroupView view, CancellationToken cancellationToken) =>
+        view.Group.State.Layout == GroupLayout.Names
+            ? view.WithNames(await Group.Status.ReadPagesAsync(view.Group.State, cancellationToken))
+            : view;
 
     public async Task<string> ReleaseAsync(string name, CancellationToken cancellationToken)
     {
-        NameTableView names = await ReadNamesAsync(cancellationToken);
+        GroupView view = await ReadAsync(cancellationToken);
         try
         {
             // The status lags behind, so only the group can refuse.
             await Group.ReleaseAsync(name, cancellationToken);
             return $"'{name}' is released, and starts again";
         }
-        catch (GroupRefusedException refusal) when (names.Find(name) is null)
+        catch (GroupRefusedException refusal)
         {
+            NameTableView? names = (await AddNamesAsync(view, cancellationToken)).Names;
+            if (names is null || names.Find(name) is not null) throw;
             throw WrongUsage($"{refusal.Message}, and {names.DescribeMissing(name)}");
         }
     }
 
     public async Task<string> RefreshAsync(CancellationToken cancellationToken)
     {
-        await ReadNamesAsync(cancellationToken);
+        await ReadAsync(cancellationToken);
         await Group.RefreshNamesAsync(cancellationToken);
         return $"the members of '{Name}' were requested to read their lists of names now";
     }
@@ -127,12 +130,6 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
     }
 
     private static CommandFailedException WrongUsage(string problem) => new(problem, ExitCode.WrongUsage);
-
-    private async Task<NameTableView> ReadNamesAsync(CancellationToken cancellationToken)
-    {
-        GroupView view = await ReadAsync(cancellationToken);
-        return view.Names ?? throw WrongUsage($"'{Name}' has {view.Group.State.Layout}, and no list of names");
-    }
 
     private CommandFailedException NoGroup() =>
         WrongUsage($"{Missing}: check the name and the backend; a group exists when a member has joined it");

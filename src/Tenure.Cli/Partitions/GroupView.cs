@@ -16,7 +16,7 @@ internal sealed class GroupView(string name, GroupSnapshot group, IReadOnlyColle
     public GroupSnapshot Group => group;
 
     /// <summary>Null if the group has no names, or if they were not read.</summary>
-    public NameTableView? Names { get; init; }
+    public NameTableView? Names { get; private init; }
 
     public bool HasRunningMember => group.Members.Count > expired.Count;
 
@@ -46,6 +46,11 @@ internal sealed class GroupView(string name, GroupSnapshot group, IReadOnlyColle
         where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
 
     public static string TimeOf(long date) => Tick.Format(DateTimeOffset.FromUnixTimeSeconds(date / 1000));
+
+    public GroupView WithNames(MemberPages[] pages) => new(name, group, expired)
+    {
+        Names = new(NameTable.Merge(group.State, pages, member => !expired.Contains(new GroupMember(member)))),
+    };
 
     public int[] PartitionsOf(GroupMember member) => [.. _owned[member.Seat]];
 

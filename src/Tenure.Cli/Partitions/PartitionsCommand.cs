@@ -120,7 +120,11 @@ internal static class PartitionsCommand
         try
         {
             if (await ChangeAsync(parsed, client, cancellationToken) is not { } done || parsed.GetValue(Json))
-                return Show(parsed, await client.ReadAsync(cancellationToken));
+            {
+                GroupView view = await client.ReadAsync(cancellationToken);
+                return Show(parsed, await client.AddNamesAsync(view, cancellationToken));
+            }
+
             Write([done]);
             return ExitCode.Done;
         }
@@ -177,7 +181,8 @@ internal static class PartitionsCommand
             }
 
             GroupView view = last is null ? await client.ViewAsync(group, cancellationToken) : new(client.Group.Name, group, []);
-            if (last is null || IsNew(view, last)) Show(parsed, view);
+            if (last is null) Show(parsed, await client.AddNamesAsync(view, cancellationToken));
+            else if (IsNew(view, last)) Show(parsed, view);
             else if (parsed.GetValue(Key) is null) Write(view.LinesSince(last.Group));
             last = view;
         }

@@ -13,7 +13,7 @@ public sealed class NamesTests(Browser browser)
     private const string FirstRow = ".names tbody tr:first-child";
 
     private volatile string[] _names =
-        [Hostile, new('W', 128), .. Enumerable.Range(10, 28).Select(number => $"t{number}")];
+        [Hostile, "\u202E".PadLeft(128, 'W'), .. Enumerable.Range(10, 28).Select(number => $"t{number}")];
 
     [SkippableFact]
     public async Task Names_are_text_and_are_paged_searched_released_and_refreshed()
@@ -38,6 +38,7 @@ public sealed class NamesTests(Browser browser)
         await open.ShowsAsync(FirstRow, "t37");
         await open.Page.GetByLabel("Find a name").FillAsync("w");
         await open.ShowsAsync(FirstRow, Hostile);
+        await open.ShowsAsync(".names tbody th", "WW\uFFFD");
         await PageTests.ShouldBeAccessibleAsync(open);
 
         await ConfirmAsync(open, "Release");

@@ -31,10 +31,10 @@ public sealed class NameTableTests
     [Fact]
     public void The_names_of_a_member_without_a_lease_have_no_owner()
     {
-        NameTable table = NameTable.Merge(OwnedByFirst(Owner), [Report(Owner, "Running")], _ => false);
+        NameTable table = NameTable.Merge(OwnedByFirst(Owner, Other), [Report(Owner, "Running")], _ => false);
 
         table.Rows.ShouldBe([new NameRow("acme", Owner: null, NamePhase.Unowned)]);
-        table.Incomplete.ShouldBeEmpty();
+        table.Incomplete.ShouldBe([Other]);
     }
 
     [Fact]

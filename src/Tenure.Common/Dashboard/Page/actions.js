@@ -61,7 +61,7 @@ function jobActions({ job, pendingReruns }) {
 const releaseName = (group, key) => ({
   ...onGroup(group, "release", "Release",
     "Its work starts again now. If the cause is not fixed, it may crash another replica.", { key }),
-  name: key,
+  name: withoutOverrides(key),
 });
 
 function groupActions(group, count) {

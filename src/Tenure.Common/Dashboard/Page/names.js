@@ -5,6 +5,9 @@ const namePageSize = 20;
 const nameView = group =>
   shown.names?.group === group.name ? shown.names : { group: group.name, nameSearch: "", nameOffset: 0 };
 
+// A bidirectional override could make one name read like another.
+const withoutOverrides = name => name.replace(/[\u202A-\u202E\u2066-\u2069]/g, "\uFFFD");
+
 function showNames(part, group) {
   part.hidden = !group.names;
   if (!group.names) return;
@@ -24,7 +27,7 @@ function showNames(part, group) {
   table.ariaLabel = `Names in ${group.name}`;
   const columns = ["name", "name wide", "", "wide", "number wide", "name wide", "actions"];
   fill(table.tBodies[0], rows, row => row.name, columns, (cells, row) => {
-    put(cells[0], row.name);
+    put(cells[0], withoutOverrides(row.name));
     put(cells[1], row.owner && withoutAddress(row.owner));
     putMarked(cells[2], nameCondition(row));
     putTime(cells[3], row.since, "");

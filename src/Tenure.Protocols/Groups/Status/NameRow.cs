@@ -53,6 +53,7 @@ internal sealed record NameRow(string Name, MemberState? Owner, NamePhase? Phase
         NamePhase.Held => "still stopping on its former owner",
         NamePhase.UnknownToOwner => "not in its owner's list",
         NamePhase.Unowned => "without an owner",
+        _ when Failures > 0 => "on a new owner after a failure",
         _ => "not yet reported by its owner",
     };
 }

@@ -5,7 +5,7 @@ namespace Tenure.Protocols.Groups;
 /// and only that owner's page can say that it runs.
 /// </summary>
 /// <param name="Rows">In no order.</param>
-/// <param name="Incomplete">The members that have their lease, and do not report all of their names.</param>
+/// <param name="Incomplete">The listed members that do not report all of their names.</param>
 internal sealed record NameTable(IReadOnlyCollection<NameRow> Rows, IReadOnlyList<MemberState> Incomplete)
 {
     private readonly ILookup<int?, NameRow> _bySeat = Rows.ToLookup(row => (int?)row.Owner?.Seat);
@@ -18,12 +18,10 @@ internal sealed record NameTable(IReadOnlyCollection<NameRow> Rows, IReadOnlyLis
         if (state.Layout != GroupLayout.Names) return new([], []);
         Dictionary<byte, MemberState> living = state.Members.Where(hasLease).ToDictionary(member => member.Seat);
         Dictionary<string, NameRow> rows = new(StringComparer.Ordinal);
-        HashSet<MemberState> complete = [];
         foreach (MemberPages each in pages)
         {
             MemberState? reporter = living.GetValueOrDefault(each.Member.Seat);
             if (reporter?.Token != each.Member.Token) reporter = null;
-            if (reporter is not null && each.IsComplete) complete.Add(reporter);
             foreach (NameEntry entry in each.Entries)
             {
                 MemberState? owner = living.GetValueOrDefault(state.Owners[state.Layout.PartitionOf(entry.Name)]);
@@ -32,7 +30,10 @@ internal sealed record NameTable(IReadOnlyCollection<NameRow> Rows, IReadOnlyLis
             }
         }
 
-        return new(rows.Values, [.. living.Values.Except(complete)]);
+        return new(rows.Values, [.. state.Members.Where(member => !IsReported(member))]);
+
+        bool IsReported(MemberState member) =>
+            pages.Any(each => each.IsComplete && each.Member.Seat == member.Seat && each.Member.Token == member.Token);
     }
 
     /// <summary>Returns how many names a member owns; null if it does not report all of them.</summary>
