@@ -55,15 +55,16 @@ public sealed class GracefulStopTests : RoutedHosts
         await PostAsync(gateway);
         Task<(HttpStatusCode, string)> response = PostAsync(gateway, "acme?held", bytes);
         await _arrived.Task.WaitAsync(Eventually.Deadline);
+        await StartAsync(new("next"));
 
         Task stopped = old.StopAsync();
         await Eventually.IsTrueAsync("it has left", async _ => stopped.IsCompleted || await RefusesLinksAsync(old));
+        (await PostAsync(gateway)).Body.ShouldBe("next 0");
         Released.SetResult();
-        await StartAsync(new("next"));
 
         (await response).ShouldBe((HttpStatusCode.OK, $"next {bytes}"));
         await stopped;
-        Served.ShouldBe(2);
+        Served.ShouldBe(3);
     }
 
     [Fact]
