@@ -17,6 +17,9 @@ internal sealed class RaiseQueue(
     /// <summary>If this many tokens fail alone and none passes, the whole fence is taken to be unavailable.</summary>
     private const int MaxProbes = 16;
 
+    /// <summary>More batches at once would not help a slow database, and would fill the pool.</summary>
+    private static readonly TimeSpan SlowFenceTime = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private readonly Queue<PartitionRun> _waiting = [];
     private int _workers;
@@ -41,7 +44,12 @@ internal sealed class RaiseQueue(
     private async Task WorkAsync()
     {
         while (TakeBatchOrRetire() is { } batch)
-            await RaiseAsync(batch).WaitAsync(UsualTime(batch.Size), Runtime.Time).SuppressThrowing();
+        {
+            Task raise = RaiseAsync(batch);
+            await raise.WaitAsync(UsualTime(batch.Size), Runtime.Time).SuppressThrowing();
+            bool isWholeFenceSlow = batch.Size > 1 && !batch.HasResults;
+            if (isWholeFenceSlow) await raise.WaitAsync(SlowFenceTime, Runtime.Time).SuppressThrowing();
+        }
     }
 
     private Batch? TakeBatchOrRetire()
@@ -123,6 +131,14 @@ internal sealed class RaiseQueue(
         private readonly Lock _gate = new();
 
         public int Size { get; } = pending.Count;
+
+        public bool HasResults
+        {
+            get
+            {
+                lock (_gate) return pending.Count < Size;
+            }
+        }
 
         public FencingToken[] LiveTokens()
         {
