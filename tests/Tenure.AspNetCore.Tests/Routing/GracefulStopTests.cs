@@ -35,9 +35,10 @@ public sealed class GracefulStopTests : RoutedHosts
 
         async Task SendAsync(int client, Task replaced)
         {
-            int bytes = client == 0 ? 1_000_000 : client % 2 * 100;
             for (int count = 0; count < requestsPerClient || !replaced.IsCompleted; count++)
             {
+                bool isLarge = client == 0 && !replaced.IsCompleted;
+                int bytes = isLarge ? 1_000_000 : client % 2 * 100;
                 Interlocked.Increment(ref sent);
                 (await PostAsync(gateway, bytes: bytes)).Body.ShouldEndWith($" {bytes}");
             }
