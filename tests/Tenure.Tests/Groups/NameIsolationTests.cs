@@ -52,6 +52,27 @@ public sealed class NameIsolationTests
     }
 
     [Fact]
+    public async Task A_name_that_hangs_does_not_hide_one_that_fails()
+    {
+        string[] names = ["stuck", "sound"];
+        TaskCompletionSource release = new();
+        await using GroupHosts hosts = new() { DrainTimeout = TimeSpan.FromMilliseconds(100) };
+        hosts.Work = work => work.Partition.Name switch
+        {
+            "stuck" => release.Task,
+            "failing" => Task.FromException(new FormatException()),
+            _ => work.Lost,
+        };
+        GroupHost a = await StartAsync(hosts, () => Volatile.Read(ref names));
+        await hosts.RunsAsync((a, 2));
+
+        Volatile.Write(ref names, ["failing", "sound"]);
+        a.Group.RefreshNames();
+        await a.HealthAsync(HealthStatus.Degraded, "but is still running; the work of 'failing' failed");
+        release.SetResult();
+    }
+
+    [Fact]
     public async Task One_call_in_any_process_refreshes_all_members()
     {
         string[] names = [];

@@ -179,9 +179,18 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     private ElectionProblem? FindProblem(string kind) => kind switch
     {
         ElectionProblem.NoLeader => FindVacancy() ?? Problems.Find(kind),
-        ElectionProblem.WorkFailing => _hungWork ?? Problems.Find(kind),
+        ElectionProblem.WorkFailing => FindFailingWork(),
         _ => Problems.Find(kind),
     };
+
+    /// <summary>One name of a group can hang for good, which must not hide the later failures of others.</summary>
+    private ElectionProblem? FindFailingWork()
+    {
+        ElectionProblem? hung = _hungWork;
+        ElectionProblem? failed = Problems.Find(ElectionProblem.WorkFailing);
+        if (hung is null || failed is null) return hung ?? failed;
+        return hung with { Message = $"{hung.Message}; {failed.Message}" };
+    }
 
     private ElectionProblem? FindVacancy()
     {
