@@ -45,9 +45,20 @@ public sealed class CrashTests
     {
         string[] names = Neighbours(3);
         SteppedGroup group = Of(1, names);
-        Suspect innocent = new(NameId.Of(names[0]), Crashes: 2, CrashedOn: 1, RunsOn: group.Members[0].Core.Self.Id);
+        Suspect innocent = new(NameId.Of(names[0]), Crashes: 3, CrashedOn: 1, RunsOn: group.Members[0].Core.Self.Id);
         group.Store(group.NamesRecord.Next(date: 0) with { Suspects = [innocent] });
         CrashUntilSetAside(group, names[2]).ShouldBeLessThanOrEqualTo(7);
+    }
+
+    [Fact]
+    public void An_earlier_suspect_is_not_blamed_for_a_new_one_that_starts_at_once()
+    {
+        string[] names = Neighbours(2);
+        SteppedGroup group = Of(1, names);
+        Suspect innocent = new(NameId.Of(names[0]), Crashes: 1, CrashedOn: 1, RunsOn: group.Members[0].Core.Self.Id);
+        group.Store(group.NamesRecord.Next(date: 0) with { Suspects = [innocent] });
+        CrashUntilSetAside(group, names[1]);
+        group.RunnerOf(names[0]).ShouldNotBeNull();
     }
 
     [Fact]

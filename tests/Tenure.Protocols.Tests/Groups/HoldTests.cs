@@ -73,6 +73,17 @@ public sealed class HoldTests
     }
 
     [Fact]
+    public void A_neighbour_keeps_running_while_its_move_waits_for_a_hold()
+    {
+        SteppedMember next = _group.Join();
+        _group.Leave(Holder);
+        SteppedMember earlier = _group.Join(isForbidden: true);
+        _group.Change(draft => draft.Plan(7, earlier.Core.Self.Seat));
+        _group.Advance(1);
+        _group.RunnerOf(Healthy).ShouldBe(next);
+    }
+
+    [Fact]
     public void A_hold_outlasts_the_loss_of_the_second_record()
     {
         SteppedMember next = _group.Join();

@@ -117,6 +117,10 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
             .ToDictionary(suspect => suspect.Id, suspect => _unlistedSince.GetValueOrDefault(suspect.Id, now));
         suspects.RemoveAll(suspect => IsUnlisted(suspect) && HasPassed(_unlistedSince[suspect.Id] + Probation));
 
+        // If a step began together with the suspects of a first crash, it would get the blame for them.
+        bool startsNew = suspects.Exists(each => Waits(each) && each is { Crashes: < CrashesForSteps, RunsOn: 0 });
+        if (startsNew && _nextStepAt < now + FirstStepTime) _nextStepAt = now + FirstStepTime;
+
         // A suspect that comes from a living member has had its step.
         Replace(
             suspects,
