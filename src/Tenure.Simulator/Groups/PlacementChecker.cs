@@ -28,7 +28,8 @@ internal sealed class PlacementChecker(RecordWorld world, GroupWorld group)
     public void CheckBalance()
     {
         WorkRun[] runs = [.. group.Owners.Runs.Where(run => run.IsRunning)];
-        if (group.HasNames && runs.FirstOrDefault(run => !group.Names.List.Contains(run.Partition.Name)) is { } unlisted)
+        if (group.HasNames
+            && runs.FirstOrDefault(run => !group.Names.List.Contains(run.Partition.Name)) is { } unlisted)
             world.Report("progress", $"{unlisted} still runs, although its name is not listed");
         foreach (IGrouping<int, WorkRun> partition in runs.GroupBy(run => run.Partition.Number))
         {

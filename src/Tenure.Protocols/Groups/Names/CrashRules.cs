@@ -32,7 +32,7 @@ internal static class CrashRules
         Suspect[] started = [.. suspects.Where(suspect => suspect.RunsOn == member)];
         int lastStep = started.Select(suspect => (int)suspect.Step).DefaultIfEmpty().Max();
         bool isLastAlone = started.Count(suspect => suspect.Step == lastStep) == 1;
-        int mostCrashes = started.Select(suspect => (int)suspect.Crashes).DefaultIfEmpty().Max();
+        int maxCrashes = started.Select(suspect => (int)suspect.Crashes).DefaultIfEmpty().Max();
         bool isExplained = false;
         for (int i = 0; i < suspects.Count; i++)
         {
@@ -43,8 +43,8 @@ internal static class CrashRules
             long until = blames >= BlamesToSetAside ? EndOfSetAside(blames, setAsideTime, date) : 0;
             // A name with more crashes from the past would otherwise always have the steps to itself.
             bool catchesUp =
-                suspect.Step == lastStep && suspect.Crashes >= CrashesToCatchUp && mostCrashes >= CrashesWithLongStep;
-            byte crashes = byte.CreateSaturating((catchesUp ? mostCrashes : suspect.Crashes) + 1);
+                suspect.Step == lastStep && suspect.Crashes >= CrashesToCatchUp && maxCrashes >= CrashesWithLongStep;
+            byte crashes = byte.CreateSaturating((catchesUp ? maxCrashes : suspect.Crashes) + 1);
             suspects[i] = new(suspect.Id, crashes, member, RunsOn: 0, suspect.Step, blames, until);
             isExplained |= suspects[i].IsSetAside;
         }

@@ -171,7 +171,8 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
     private static void Split(List<Suspect> suspects, Func<Suspect, bool> waits, Func<Suspect, IEnumerable<NameId>> namesOf)
     {
         int rank = suspects.Where(waits).Select(RankOf).DefaultIfEmpty().Max();
-        Suspect[] wholes = [.. suspects.Where(suspect => suspect.Id.IsWholePartition && RankOf(suspect) == rank && waits(suspect))];
+        Suspect[] wholes =
+            [.. suspects.Where(suspect => suspect.Id.IsWholePartition && RankOf(suspect) == rank && waits(suspect))];
         Suspect[] names = [.. wholes.SelectMany(whole => namesOf(whole).Select(id => whole with { Id = id })).Take(MaxSplitNames + 1)];
         if (names.Length > MaxSplitNames || suspects.Count + names.Length > NamesFormat.MaxSuspects) return;
         suspects.AddRange(names);

@@ -162,6 +162,9 @@ internal sealed class NameTrials(RecordWorld world, GroupWorld group, RecordFlee
         {
             Await(() => IsSetAside(name), MaxTrialTime, "set-aside", $"{name} is not set aside");
             world.Reach("name set aside");
+            // A name that already had the blame for one crash can get it for the first one of this trial.
+            foreach (string other in _checker.Runnable().Where(other => hasEarlierSuspects && IsSetAside(other)))
+                Command(client => client.ReleaseAsync(other));
             Rest();
         }
     }
