@@ -55,6 +55,19 @@ public sealed class DifferentListsTests
     }
 
     [Fact]
+    public void A_member_does_not_join_before_it_has_stored_its_list()
+    {
+        MemberCore core = new(new(GroupLayout.Names, TimeSpan.Zero, TimeSpan.Zero), new(0, 1, "new", Guid.Empty));
+        core.SetNames(Many(1), default);
+        core.Observe(GroupState.Empty, default);
+        core.ObserveNames(NamesState.Empty, readAfter: 0, default);
+        core.Propose(default, date: 0, wonSeats: []).ShouldBeNull();
+
+        core.ObserveNames(core.ProposeNames(default, date: 0)!, readAfter: 0, default);
+        core.Propose(default, date: 0, wonSeats: []).ShouldNotBeNull();
+    }
+
+    [Fact]
     public void A_plan_for_a_member_that_lacks_the_name_stops_nothing_and_is_withdrawn()
     {
         SteppedGroup group = Of(1, Neighbours(2));
