@@ -91,8 +91,7 @@ public abstract class SeedSuite(string? finder, int firstSeeds)
 
     private protected SimulationResult Check(ulong seed)
     {
-        SimulationResult result =
-            seed <= MaxFirstSeeds ? Results.GetOrAdd((GetType(), seed), _ => Run(seed)) : Run(seed);
+        SimulationResult result = Results.GetOrAdd((GetType(), seed), _ => Run(seed));
         string? command = finder?.Replace(" ", " --").Replace("simulator", "tenure simulate");
         result.Violation.ShouldBeNull(command is null ? $"seed {seed}" : $"replay it: {command} --seed {seed}");
         return result;
