@@ -84,6 +84,21 @@ public sealed class HoldTests
     }
 
     [Fact]
+    public void A_refused_member_ignores_holds_only_when_a_read_shows_that_it_has_no_report()
+    {
+        NamesView view = new(Holder.Core.Self);
+        view.Observe(NamesState.Empty, readAfter: 0);
+        view.Sent();
+        view.Refused(_group.Now);
+        view.IsBypassed.ShouldBeFalse();
+
+        view.Observe(NamesState.Empty, readAfter: 0);
+        view.IsBypassed.ShouldBeTrue();
+        view.EndBypass();
+        view.NeedsRead.ShouldBeTrue();
+    }
+
+    [Fact]
     public void A_hold_outlasts_the_loss_of_the_second_record()
     {
         SteppedMember next = _group.Join();

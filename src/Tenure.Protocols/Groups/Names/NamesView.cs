@@ -26,6 +26,7 @@ internal sealed class NamesView(MemberState self)
     private long _readAfter = -1;
     private long _membersChangedAt;
     private long _sentFrom = -1;
+    private bool _hasUnreadWrite;
 
     /// <summary>Null before the first read, and while the member works without the record.</summary>
     public NamesState? State { get; private set; }
@@ -33,6 +34,9 @@ internal sealed class NamesView(MemberState self)
     public MemberReport? Own { get; private set; }
 
     public bool HasReported { get; private set; }
+
+    /// <summary>A write can land although the requests that should confirm it are refused.</summary>
+    public bool MayHaveReport => HasReported || _hasUnreadWrite;
 
     /// <summary>Whether all listed members have a report, and so follow the rules of the record.</summary>
     public bool IsComplete { get; private set; }
@@ -44,12 +48,12 @@ internal sealed class NamesView(MemberState self)
     public MonotonicTime RefusalEnd { get; private set; } = MonotonicTime.Never;
 
     /// <summary>Whether the member works like one that does not know the record. Nobody relies on it, because it has no report.</summary>
-    public bool IsBypassed => !HasReported && RefusalEnd != MonotonicTime.Never;
+    public bool IsBypassed => !MayHaveReport && RefusalEnd != MonotonicTime.Never;
 
     public bool IsInDoubt => _sentFrom == State?.Version;
 
     /// <summary>Whether a decision waits for a read that begins now.</summary>
-    public bool NeedsRead => !IsBypassed && (_gains.Count > 0 || AwaitsReports);
+    public bool NeedsRead => !IsBypassed && (State is null || _gains.Count > 0 || AwaitsReports);
 
     /// <summary>Whether a listed member may have a report that was not read yet.</summary>
     public bool AwaitsReports => !IsBypassed && !IsComplete && _readAfter < _membersChangedAt;
@@ -76,6 +80,7 @@ internal sealed class NamesView(MemberState self)
     {
         State = state;
         _readAfter = readAfter;
+        _hasUnreadWrite = false;
         foreach ((int partition, long version) in _gains)
         {
             if (version <= readAfter) _gains.Remove(partition);
@@ -83,15 +88,14 @@ internal sealed class NamesView(MemberState self)
 
         if (!IsInDoubt) RefusalEnd = MonotonicTime.Never;
         Update();
+        ForgetIfBypassed();
     }
 
     /// <summary>A request has failed with an error that only an operator can correct.</summary>
     public void Refused(MonotonicTime now)
     {
         RefusalEnd = MonotonicTime.Earlier(RefusalEnd, now + RefusalTime);
-        if (HasReported) return;
-        State = null;
-        Update();
+        ForgetIfBypassed();
     }
 
     public void EndBypass() => RefusalEnd = MonotonicTime.Never;
@@ -106,7 +110,11 @@ internal sealed class NamesView(MemberState self)
     }
 
     /// <summary>Notes a write to the second record.</summary>
-    public void Sent() => _sentFrom = State!.Version;
+    public void Sent()
+    {
+        _sentFrom = State!.Version;
+        _hasUnreadWrite = true;
+    }
 
     /// <summary>Whether a former owner may have holds in this partition that were not read yet.</summary>
     public bool IsUnread(int partition) => !IsBypassed && _gains.ContainsKey(partition);
@@ -122,6 +130,13 @@ internal sealed class NamesView(MemberState self)
     public IEnumerable<int> Pinned() => IsComplete || IsBypassed ? [] : _gains.Keys.Concat(_held.Select(holds => holds.Key));
 
     public bool IsPinnedByHold(int partition) => !IsComplete && !IsBypassed && _held.Contains(partition);
+
+    private void ForgetIfBypassed()
+    {
+        if (!IsBypassed) return;
+        State = null;
+        Update();
+    }
 
     private void Update()
     {

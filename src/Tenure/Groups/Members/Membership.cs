@@ -157,7 +157,7 @@ internal sealed class Membership
         MemberEnd.Refused => "the group has another layout",
         _ when _seat.Remaining <= TimeSpan.Zero => "it has lost the lease of its seat",
         _ when now >= silenceEnd => $"it could not read the record for {MaxSilentLeases} lease durations",
-        _ when _core.Names is { HasReported: true } names && now >= names.RefusalEnd => $"it cannot use the record '{NamesFormat.Key}'",
+        _ when _core.Names is { MayHaveReport: true } names && now >= names.RefusalEnd => $"it cannot use the record '{NamesFormat.Key}'",
         _ when now >= _giveUpAt => "it stops, and could not store that; the other members will remove it",
         _ => null,
     };
