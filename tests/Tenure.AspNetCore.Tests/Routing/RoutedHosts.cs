@@ -169,7 +169,7 @@ public abstract class RoutedHosts : IAsyncLifetime
 
         public string[] Names { get; init; } = ["acme"];
 
-        public Func<CancellationToken, Task> Work { get; init; } = lost => Task.Delay(TimeSpan.FromDays(1), lost);
+        public Func<CancellationToken, Task> Work { get; init; } = lost => new TaskCompletionSource().Task.WaitAsync(lost);
 
         public TimeSpan Timeout { get; init; } = Eventually.Deadline;
 

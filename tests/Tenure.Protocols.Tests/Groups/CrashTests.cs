@@ -19,7 +19,7 @@ public sealed class CrashTests
 
         group.Advance(11);
         group.Loads.Sum().ShouldBe(count - 1);
-        group.NamesRecord.SetAsideIn(group.State).ShouldBe(new NameSample(1, [pair[0]]));
+        group.SetAside().ShouldBe(new NameSample(1, [pair[0]]));
     }
 
     [Theory]

@@ -17,7 +17,11 @@ internal static class TenantGroup
 
     public static void Advance(this SteppedGroup group, double seconds) => group.Advance(TimeSpan.FromSeconds(seconds));
 
-    public static NameSample Missing(this SteppedGroup group) => group.NamesRecord.MissingIn(group.State);
+    public static NameSample Missing(this SteppedGroup group) =>
+        NameSample.Sum([.. group.NamesRecord.ReportsOf(group.State).Select(report => report.Missing)]);
+
+    public static NameSample SetAside(this SteppedGroup group) =>
+        NameSample.Sum([.. group.NamesRecord.ReportsOf(group.State).Select(report => report.SetAside)]);
 
     public static void List(this SteppedGroup group, SteppedMember member, params string[] names)
     {

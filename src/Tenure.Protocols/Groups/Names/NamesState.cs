@@ -19,10 +19,6 @@ internal sealed record NamesState(long Version, uint Refreshes, ImmutableArray<M
     /// <summary>The reports of the listed members, the oldest first.</summary>
     public IEnumerable<MemberReport> ReportsOf(GroupState group) => group.Members.Select(ReportOf).OfType<MemberReport>();
 
-    public NameSample MissingIn(GroupState group) => NameSample.Sum([.. ReportsOf(group).Select(report => report.Missing)]);
-
-    public NameSample SetAsideIn(GroupState group) => NameSample.Sum([.. ReportsOf(group).Select(report => report.SetAside)]);
-
     /// <summary>An owner without a report runs the name anyway.</summary>
     public bool IsSetAside(string name)
     {
