@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.AspNetCore.Tests;
 
@@ -92,7 +93,7 @@ public sealed class GracefulStopTests : RoutedHosts
             if (!IncomingLinks.IsLink(context.Request)) return;
             context.RequestAborted.Register(closed.SetResult);
             context.Response.Headers[Link.Header] = Link.Open;
-            await context.Response.Body.WriteAsync("\n"u8.ToArray());
+            await context.Response.Body.WriteAsync("\n\n"u8.ToArray());
             await closed.Task;
         }));
         await StartOwnerAsync(new("old") { Address = receiver.Address().AbsoluteUri });
@@ -147,6 +148,16 @@ public sealed class GracefulStopTests : RoutedHosts
     }
 
     [Fact]
+    public async Task A_link_is_confirmed_through_a_proxy_that_sends_headers_only_with_the_body()
+    {
+        WebApplication owner = await StartOwnerAsync(new("owner"));
+        await using WebApplication proxy = await WebHost.StartAsync(
+            services => services.AddHttpForwarder(), app => app.MapForwarder("/", owner.Address().AbsoluteUri));
+
+        (await RefusesLinksAsync(proxy).WaitAsync(Link.Lifetime / 2)).ShouldBeFalse();
+    }
+
+    [Fact]
     [Trait("Category", "Long")]
     public async Task Requests_pass_a_proxy_that_buffers_the_link()
     {
@@ -167,7 +178,7 @@ public sealed class GracefulStopTests : RoutedHosts
         await old.StopAsync();
 
         // The host's own timeout would abort the response.
-        (await link.Content.ReadAsStringAsync()).ShouldBe("\n");
+        (await link.Content.ReadAsStringAsync()).ShouldBe("\n\n");
     }
 
     private async Task ReplaceAsync(WebApplication old, WebApplication next, int afterRequests)

@@ -69,7 +69,8 @@ internal sealed class IncomingLinks(ILogger<LeaderElection> logger) : IHostedLif
         // Proxies pass such a response on at once.
         response.ContentType = "text/event-stream";
         response.Headers["X-Accel-Buffering"] = "no";
-        await response.Body.FlushAsync(closed.Token);
+        // Some, such as YARP, send the headers only with the first byte of the body.
+        await response.WriteAsync("\n", closed.Token);
 
         await _stopping.Task.WaitAsync(closed.Token);
         await response.WriteAsync("\n", closed.Token);

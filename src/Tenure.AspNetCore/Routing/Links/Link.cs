@@ -6,8 +6,9 @@ namespace Tenure.AspNetCore;
 /// <remarks>
 /// A server that stops closes its idle connections, and resets those that it has not accepted yet. The sender of a
 /// request that is in transit cannot tell that from a crash after the endpoint has run, so it must not retry. Therefore
-/// it sends only while it has a link. A receiver that stops writes one byte to each link, and refuses new ones. The
-/// sender closes the link when all of its requests have a response, and only then does the server stop.
+/// it sends only while it has a link. A receiver writes one byte when it accepts a link. When it stops, it writes a
+/// second one, and refuses new links. The sender closes the link when all of its requests have a response, and only
+/// then does the server stop.
 /// </remarks>
 internal sealed class Link
 {

@@ -112,11 +112,11 @@ internal sealed class OutgoingLinks : IDisposable
         return request;
     }
 
-    /// <summary>Also returns if the connection breaks.</summary>
+    /// <summary>Waits for the second byte. Also returns if the connection breaks.</summary>
     private static async Task WaitForStopAsync(HttpResponseMessage response, CancellationToken closed)
     {
         Stream body = await response.Content.ReadAsStreamAsync(closed);
-        Task read = body.ReadAsync(new byte[1], closed).AsTask();
+        Task read = body.ReadExactlyAsync(new byte[2], closed).AsTask();
         await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }
