@@ -17,7 +17,7 @@ internal sealed class OutgoingLinks : IDisposable
     private readonly Dictionary<Receiver, Link> _links = [];
     private readonly TaskCompletionSource _disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly HttpMessageInvoker _client;
-    private readonly ILogger _logger;
+    private readonly FailureLog _failures;
 
     /// <param name="handler">Only for links, so that they do not count against a limit of connections.</param>
     /// <param name="logger">Receives the reason why a link could not be opened.</param>
@@ -26,7 +26,7 @@ internal sealed class OutgoingLinks : IDisposable
         // Otherwise the handler keeps reading a response that was disposed of, and the receiver keeps waiting.
         handler.ResponseDrainTimeout = TimeSpan.Zero;
         _client = new HttpMessageInvoker(handler);
-        _logger = logger;
+        _failures = new FailureLog(nameof(OutgoingLinks), logger, TimeProvider.System);
     }
 
     /// <summary>The caller must leave <see cref="Link.Requests"/>.</summary>
@@ -76,6 +76,7 @@ internal sealed class OutgoingLinks : IDisposable
             using HttpResponseMessage response = await _client.SendAsync(request, lifetime.Token);
             string? state = response.Headers.TryGetValues(Link.Header, out var values) ? values.First() : null;
             if (state == Link.Refused) return;
+            _failures.Recovered();
 
             // Any other response is from an earlier version. It gets its requests without protection.
             link.MaySend.TrySetResult(true);
@@ -90,7 +91,8 @@ internal sealed class OutgoingLinks : IDisposable
         }
         catch (Exception exception)
         {
-            if (!_disposed.Task.IsCompleted) _logger.LinkFailed(receiver.Address, exception.GetBaseException().Message);
+            string reason = exception.GetBaseException().Message;
+            if (!_disposed.Task.IsCompleted) _failures.For(reason).LinkFailed(receiver.Address, reason);
         }
         finally
         {

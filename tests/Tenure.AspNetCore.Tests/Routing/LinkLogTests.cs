@@ -1,0 +1,35 @@
+using Microsoft.Extensions.Logging;
+
+namespace Tenure.AspNetCore.Tests;
+
+public sealed class LinkLogTests
+{
+    [Fact]
+    public async Task A_receiver_that_stays_down_causes_one_warning()
+    {
+        using PortLease closedPort = PortLease.Take();
+        Receiver receiver = new(new Uri($"http://127.0.0.1:{closedPort.Number}"), default);
+        LevelLog log = new();
+        using OutgoingLinks links = new(new SocketsHttpHandler { UseProxy = false }, log);
+
+        // The link can only fail, but on a busy machine its confirmation may time out first.
+        await Eventually.IsTrueAsync("three links have failed", async _ =>
+            !await links.Enter(receiver, host: null).MaySend.Task && log.Levels.Count >= 3);
+
+        log.Levels.Count(level => level == LogLevel.Warning).ShouldBe(1);
+    }
+
+    private sealed class LevelLog : ILogger
+    {
+        public List<LogLevel> Levels { get; } = [];
+
+        public IDisposable? BeginScope<T>(T state)
+            where T : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<T>(
+            LogLevel logLevel, EventId eventId, T state, Exception? exception, Func<T, Exception?, string> formatter) =>
+            Levels.Add(logLevel);
+    }
+}
