@@ -101,7 +101,7 @@ internal sealed class OutgoingLinks : IDisposable
         }
     }
 
-    /// <summary>An earlier version passes the request to the application, so its method has no effects.</summary>
+    /// <summary>An earlier version passes the request to the application, so it has a safe method.</summary>
     private static HttpRequestMessage CreateRequest(Receiver receiver, string? host)
     {
         HttpRequestMessage request = new(HttpMethod.Options, receiver.Address)
