@@ -137,6 +137,9 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
             if (work.IsPaused) Resume(work, now, effects);
             else if (!work.IsActive) Start(work, now, effects);
         }
+
+        foreach (Work queued in ready.Where(work => work is { IsActive: false, Restarts: 0 }))
+            _names?.Crashes.Postpone(queued.Key, _names.Pacer.NextBatchAt);
     }
 
     private bool IsReady(Work work, MonotonicTime now)

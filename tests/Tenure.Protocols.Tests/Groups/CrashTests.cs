@@ -40,6 +40,16 @@ public sealed class CrashTests
         }
     }
 
+    [Theory]
+    [InlineData(40, "tenant0")]
+    [InlineData(100, "tenant1")]
+    public void A_name_is_set_aside_although_it_waits_long_for_its_turn_to_start(int count, string name)
+    {
+        SteppedGroup group = new(GroupLayout.Names) { Names = Many(count), StartsPerSecond = 1 };
+        group.Join();
+        CrashUntilSetAside(group, name).ShouldBeLessThanOrEqualTo(6);
+    }
+
     [Fact]
     public void A_neighbour_with_more_crashes_from_the_past_does_not_hide_the_name()
     {

@@ -26,6 +26,9 @@ internal sealed class SteppedGroup(GroupLayout layout)
     /// <summary>Whether fences are raised only when the test reports it.</summary>
     public bool HasSlowFences { get; set; }
 
+    /// <summary>Applies to the members that join from now on.</summary>
+    public int? StartsPerSecond { get; set; }
+
     public int NamesWrites { get; private set; }
 
     public int Writes { get; private set; }
@@ -65,6 +68,7 @@ internal sealed class SteppedGroup(GroupLayout layout)
             NamesInterval = TimeSpan.FromSeconds(10),
             MissingAfter = TimeSpan.FromSeconds(10),
             SetAsideTime = TimeSpan.FromMinutes(5),
+            StartsPerSecond = StartsPerSecond,
             MaxMoveTime = TimeSpan.FromSeconds(layout.Kind == GroupKind.Names ? 3 : 0),
         };
         SteppedMember member = new(new MemberCore(settings, self)) { IsForbidden = isForbidden };

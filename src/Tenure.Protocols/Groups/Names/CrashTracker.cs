@@ -85,6 +85,15 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
 
     public bool Allows(WorkKey key) => !HasUncountedCrash && (Find(key) is not { } suspect || suspect.RunsOn == self.Id);
 
+    /// <summary>A name that still waits for its turn cannot crash, so its step and its probation begin later.</summary>
+    public void Postpone(WorkKey key, MonotonicTime earliestStart)
+    {
+        if (Find(key) is not { } suspect) return;
+        _startedAt[suspect.Id] = earliestStart;
+        MonotonicTime stepEnd = earliestStart + (suspect.Step == 0 ? FirstStepTime : StepTime(suspect));
+        if (_nextStepAt < stepEnd) _nextStepAt = stepEnd;
+    }
+
     /// <summary>Returns the suspects that the record should have. The write must also remove the reports of former members.</summary>
     /// <param name="state">The last state of the record.</param>
     /// <param name="list">This member's list.</param>
