@@ -10,6 +10,9 @@ namespace Tenure.Cli.Partitions;
 /// <param name="seat">Chooses among members with the same name; null if the user has named no seat.</param>
 internal sealed class GroupClient(LeaderElection election, string place, int? seat)
 {
+    /// <summary>How long a drain waits for the members to read their lists again.</summary>
+    private static readonly TimeSpan RefreshTime = TimeSpan.FromSeconds(5);
+
     public PartitionGroup Group { get; } = new(election);
 
     public string Missing => $"there is no group '{Name}' {place}";
@@ -75,6 +78,10 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
                 throw new CommandFailedException(
                     $"'{member}' keeps {GroupView.Count(owned.Length)} that no other member can take now: {GroupView.Ranges(owned)}; "
                     + "it goes on draining until you use --resume");
+            if (await KeepsNamesAsync(group.State, owned, cancellationToken))
+                throw new CommandFailedException(
+                    $"'{member}' keeps names that no other member lists, which `tenure partitions {Name} --all` shows; "
+                    + "it goes on draining until you use --resume");
         }
 
         return $"'{member}' has left '{Name}'";
@@ -121,11 +128,37 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
         return $"'{Name}' is reset; the next member chooses the number of partitions";
     }
 
+    /// <summary>Whether the lists prevent all moves, also after a refresh: one of them may only be older.</summary>
+    private async Task<bool> KeepsNamesAsync(GroupState state, int[] owned, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (state.Layout != GroupLayout.Names || await ListsAllowMoveAsync()) return false;
+            await Group.RefreshNamesAsync(cancellationToken);
+            await election.Runtime.DelayAsync(RefreshTime, cancellationToken);
+            return !await ListsAllowMoveAsync() && IsUnchanged((await Group.GetAsync(cancellationToken)).State);
+        }
+        catch (LeaderElectionException)
+        {
+            // A drain must also work without access to the second record.
+            return false;
+        }
+
+        bool IsUnchanged(GroupState next) =>
+            next.Members.SequenceEqual(state.Members) && owned.All(each => next.Owners[each] == state.Owners[each]);
+
+        async Task<bool> ListsAllowMoveAsync()
+        {
+            NamesState names = (await new NamesDocument(election).ReadAsync(cancellationToken)).State;
+            return CanAnyMove(state, owned, ListCoverage.Of([.. names.ReportsOf(state)], state));
+        }
+    }
+
     /// <summary>Whether a move is planned for one of the partitions, or will be by the next write.</summary>
-    private static bool CanAnyMove(GroupState state, int[] partitions)
+    private static bool CanAnyMove(GroupState state, int[] partitions, ListCoverage? lists = null)
     {
         GroupDraft draft = new(state, date: 0);
-        new Placement(draft, weights: null).Evacuate();
+        new Placement(draft, weights: null, lists).Evacuate();
         return partitions.Any(partition => draft.Successors[partition] != GroupState.Nobody);
     }
 

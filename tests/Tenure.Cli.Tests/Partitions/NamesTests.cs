@@ -44,17 +44,33 @@ public sealed class NamesTests : IDisposable
         await member.StopAsync();
     }
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task A_drain_fails_while_no_other_member_lists_a_name_but_not_for_a_list_that_is_only_old()
+    {
+        _names = ["acme"];
+        using IHost blue = await JoinAsync("blue", fixedNames: ["acme", "globex"]);
+        await RunAsync(2);
+        using IHost green = await JoinAsync("green");
+        await _group.ShouldSayAsync(1, "'blue' keeps names that no other member lists", "--drain", "blue");
+
+        _names = ["acme", "globex"];
+        await _group.ShouldSayAsync(0, "'blue' is drained", "--drain", "blue");
+        await Task.WhenAll(blue.StopAsync(), green.StopAsync());
+    }
+
     private Task RunAsync(int count) => Eventually.IsTrueAsync(
         $"{count} names run",
         async over => (await _group.Group.GetNamesAsync(over)).Names
             .Count(name => name.State == NameState.Running) == count);
 
-    private Task<IHost> JoinAsync() => _group.JoinAsync("web", builder => builder.RunForEachName(
-        (_, _) => Task.FromResult(_names.AsEnumerable()),
-        (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost),
-        group =>
-        {
-            group.SettleTime = TimeSpan.Zero;
-            group.NamesInterval = TimeSpan.FromHours(1);
-        }));
+    private Task<IHost> JoinAsync(string candidate = "web", string[]? fixedNames = null) =>
+        _group.JoinAsync(candidate, builder => builder.RunForEachName(
+            (_, _) => Task.FromResult<IEnumerable<string>>(fixedNames ?? _names),
+            (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost),
+            group =>
+            {
+                group.SettleTime = TimeSpan.Zero;
+                group.NamesInterval = TimeSpan.FromHours(1);
+            }));
 }
