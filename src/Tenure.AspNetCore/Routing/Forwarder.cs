@@ -152,7 +152,7 @@ internal sealed class Forwarder : IDisposable
     /// The handler reports its own connect timeout as a cancellation with a <see cref="TimeoutException"/> inside. It does not wrap
     /// the error of a connection that is reset before its first use.
     /// </summary>
-    private static bool IsConnectFailure(Exception? exception) =>
+    public static bool IsConnectFailure(Exception? exception) =>
         exception is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }
             or SocketException { SocketErrorCode: SocketError.NotConnected }
             or OperationCanceledException { InnerException: TimeoutException };

@@ -157,6 +157,24 @@ public sealed class GracefulStopTests : RoutedHosts
         (await RefusesLinksAsync(proxy).WaitAsync(Link.Lifetime / 2)).ShouldBeFalse();
     }
 
+    [Theory]
+    [InlineData(false, HttpStatusCode.OK)]
+    [InlineData(true, HttpStatusCode.ServiceUnavailable)]
+    public async Task A_proxy_that_drops_OPTIONS_gets_requests_unless_it_drops_all(bool dropsAll, HttpStatusCode status)
+    {
+        await using WebApplication proxy = await WebHost.StartAsync(_ => { }, app => app.Run(context =>
+        {
+            if (dropsAll || context.Request.Method == "OPTIONS") context.Abort();
+            else if (IncomingLinks.IsLink(context.Request)) _arrived.TrySetResult();
+            return Task.CompletedTask;
+        }));
+        await StartOwnerAsync(new("owner") { Address = proxy.Address().AbsoluteUri });
+        WebApplication gateway = await StartAsync(new("gateway") { Timeout = TimeSpan.FromSeconds(dropsAll ? 0.5 : 20) });
+
+        (await PostAsync(gateway)).Status.ShouldBe(status);
+        _arrived.Task.IsCompleted.ShouldBe(!dropsAll);
+    }
+
     [Fact]
     [Trait("Category", "Long")]
     public async Task Requests_pass_a_proxy_that_buffers_the_link()

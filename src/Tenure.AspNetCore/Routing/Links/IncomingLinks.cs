@@ -20,12 +20,13 @@ internal sealed class IncomingLinks(ILogger<LeaderElection> logger) : IHostedLif
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public static bool IsLink(HttpRequest request) =>
-        HttpMethods.IsOptions(request.Method) && request.Headers[Link.Header] == Link.Open;
+        request.Method is "OPTIONS" or "GET" && request.Headers[Link.Header] == Link.Open;
 
     public async Task ServeAsync(HttpContext context)
     {
         // A link would look like a very slow request of the application.
         context.Features.Get<IHttpMetricsTagsFeature>()?.MetricsDisabled = true;
+        context.Response.Headers.CacheControl = "no-store";
         if (_links.Count >= MaxLinks) return;
         if (!_links.TryEnter())
         {

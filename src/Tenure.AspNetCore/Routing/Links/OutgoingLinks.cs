@@ -72,8 +72,7 @@ internal sealed class OutgoingLinks : IDisposable
         unconfirmed.Token.Register(() => link.MaySend.TrySetResult(true));
         try
         {
-            using HttpRequestMessage request = CreateRequest(receiver, host);
-            using HttpResponseMessage response = await _client.SendAsync(request, lifetime.Token);
+            using HttpResponseMessage response = await OpenAsync(receiver, host, lifetime.Token);
             string? state = response.Headers.TryGetValues(Link.Header, out var values) ? values.First() : null;
             if (state == Link.Refused) return;
             _failures.Recovered();
@@ -102,16 +101,29 @@ internal sealed class OutgoingLinks : IDisposable
     }
 
     /// <summary>An earlier version passes the request to the application, so it has a safe method.</summary>
-    private static HttpRequestMessage CreateRequest(Receiver receiver, string? host)
+    private async Task<HttpResponseMessage> OpenAsync(Receiver receiver, string? host, CancellationToken lifetime)
     {
-        HttpRequestMessage request = new(HttpMethod.Options, receiver.Address)
+        try
+        {
+            return await SendAsync(HttpMethod.Options, receiver, host, lifetime);
+        }
+        catch (HttpRequestException exception) when (!Forwarder.IsConnectFailure(exception))
+        {
+            // Some proxies close the connection for an unusual method. One whose replica is gone closes it again.
+            return await SendAsync(HttpMethod.Get, receiver, host, lifetime);
+        }
+    }
+
+    private async Task<HttpResponseMessage> SendAsync(HttpMethod method, Receiver receiver, string? host, CancellationToken lifetime)
+    {
+        using HttpRequestMessage request = new(method, receiver.Address)
         {
             Version = HttpVersion.Version20,
             VersionPolicy = receiver.VersionPolicy,
         };
         request.Headers.Add(Link.Header, Link.Open);
         if (!string.IsNullOrEmpty(host)) request.Headers.TryAddWithoutValidation(HeaderNames.Host, host);
-        return request;
+        return await _client.SendAsync(request, lifetime);
     }
 
     /// <summary>Waits for the second byte. Also returns if the connection breaks.</summary>
