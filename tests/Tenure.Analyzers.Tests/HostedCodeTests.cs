@@ -52,6 +52,17 @@ public sealed class HostedCodeTests
         """);
 
     [Fact]
+    public Task An_endpoint_that_reads_the_current_token_says_nothing_about_the_others() => FindsInHostAsync("""
+        WebApplication app = builder.Build();
+        app.MapPut("/a", () => { [|File.Delete("a.txt")|]; return Leadership.Current!.Token.Number; });
+        app.MapPut("/b", Delete);
+        app.MapPut("/c", (PartitionGroup group) => { File.Delete("c.txt"); group.RefreshNames(); });
+        File.Delete("d.txt");
+
+        static long Delete() { [|File.Delete("b.txt")|]; return Leadership.Current!.Token.Number; }
+        """);
+
+    [Fact]
     public Task Uploads_are_found_unless_their_name_has_the_token() => Analysis.FindsAsync("""
         using Amazon.S3;
         using Azure.Storage.Blobs;

@@ -37,6 +37,7 @@ internal sealed class LeaderCode(IReadOnlyCollection<Body> bodies, Registrations
         IBlockOperation block => After(block.Operations.TakeWhile(statement => statement != inner)),
         IAnonymousFunctionOperation { Symbol: var function } when function.Parameters.Any(Symbols.HoldsLeadership) => LeaderState.Leads,
         IAnonymousFunctionOperation endpoint when IgnoresItsToken(endpoint) => LeaderState.Leads,
+        IAnonymousFunctionOperation or ILocalFunctionOperation when UsesCurrentToken(outer) => LeaderState.Leads,
         ILocalFunctionOperation { Symbol: var function } => In(function),
         _ => LeaderState.Unknown,
     };
@@ -106,9 +107,20 @@ internal sealed class LeaderCode(IReadOnlyCollection<Body> bodies, Registrations
     {
         IOperation[] operations = [.. bodies.Where(body => SymbolEqualityComparer.Default.Equals(body.Owner, method))
             .SelectMany(body => body.Operations)];
-        return operations.Any(IsTokenOfMember)
+        return operations.Any(operation => IsTokenOfMember(operation) && ReaderOfCurrentToken(operation) is null)
             && !operations.Any(operation => operation is ISimpleAssignmentOperation { Target.Type: var type } && type.IsLeadership());
     }
+
+    private static bool UsesCurrentToken(IOperation function) => function.Descendants().Any(part => ReaderOfCurrentToken(part) == function);
+
+    /// <summary>
+    /// The lambda or local function in which the operation reads the token of <c>Leadership.Current</c>, or null. It may be one of
+    /// many endpoints, so it says nothing about the method that declares it.
+    /// </summary>
+    private static IOperation? ReaderOfCurrentToken(IOperation operation) =>
+        IsTokenOfMember(operation) && operation.ChildOperations.First().Named()!.ContainingType.IsLeadership()
+            ? operation.Ancestors().FirstOrDefault(outer => Calls.Function(outer) is not null)
+            : null;
 
     private static bool IsTokenOfMember(IOperation operation) =>
         operation is IPropertyReferenceOperation { Property.Name: "Token", Instance: IMemberReferenceOperation owner }
