@@ -86,6 +86,40 @@ public sealed class GroupTests(PostgresDatabase postgres, MySqlDatabase mysql, S
     }
 
     [Fact]
+    public async Task A_task_of_a_failed_work_cannot_write_through_the_context_of_a_restart_with_the_same_token()
+    {
+        await sqlite.ResetAsync();
+        await using Shop admin = sqlite.Open();
+        await admin.Database.CreateGroupFenceAsync(_group);
+        Channel<(Leadership, Shop)> calls = Channel.CreateUnbounded<(Leadership, Shop)>();
+        OpenRequests? request = null;
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddDbContext<Shop>(options => sqlite.Configure(options));
+        builder.Services.AddLeaderElection(_group).UseInMemory().FenceDbContext<Shop>()
+            .RunForEachPartition(1, WorkAsync, group => group.SettleTime = TimeSpan.Zero);
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        (Leadership Leadership, Shop Shop)[] both = await TakeTwoAsync(calls);
+
+        using (both[0].Leadership.Enter())
+            await Should.ThrowAsync<FenceRefusedException>(() => both[1].Shop.AddOrderAsync("stale"));
+        both[1].Shop.ChangeTracker.Clear();
+        using (request!.Leadership.Enter()) await both[1].Shop.AddOrderAsync("request");
+
+        (await sqlite.ReadAsync()).ShouldBe(["seed", "request"]);
+        request.Leave();
+        await host.StopAsync();
+
+        Task WorkAsync(IServiceProvider services, Partition partition, Leadership leadership, CancellationToken lost)
+        {
+            calls.Writer.TryWrite((leadership, services.GetRequiredService<Shop>()));
+            if (request is not null) return Task.Delay(Timeout.Infinite, lost);
+            request = partition.Run!.TryEnter();
+            throw new FormatException();
+        }
+    }
+
+    [Fact]
     public async Task A_host_without_the_groups_fence_names_the_migration()
     {
         await sqlite.ResetAsync();

@@ -25,7 +25,9 @@ internal sealed partial class LeaderContext(
     /// <summary>Refuses what is known to be wrong without a round trip. Only the database's check makes a write safe.</summary>
     public void ThrowIfCannotWrite()
     {
-        if (leadership.Remaining <= TimeSpan.Zero)
+        // A partition's requests share a token with each call of its work, so the database cannot refuse a call that has ended.
+        bool sharesToken = ReferenceEquals(caller?.Token, leadership.Token);
+        if (leadership.Remaining <= TimeSpan.Zero || (sharesToken && caller!.Remaining <= TimeSpan.Zero))
         {
             throw new FenceRefusedException(
                 FenceProblem.LeaseEnded,
@@ -35,8 +37,7 @@ internal sealed partial class LeaderContext(
                 + "Stop writing when the work's cancellation token is cancelled, and resolve a new context for each leadership.");
         }
 
-        // A partition's work and its requests share a token.
-        if (caller is not null && !ReferenceEquals(caller.Token, leadership.Token) && caller != state.Creator)
+        if (caller is not null && !sharesToken && caller != state.Creator)
         {
             throw new InvalidOperationException(
                 $"{Name} was resolved in the leadership {leadership.Token}, and cannot write for {caller.Token}. "
