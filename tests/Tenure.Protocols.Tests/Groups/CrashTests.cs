@@ -51,6 +51,35 @@ public sealed class CrashTests
     }
 
     [Fact]
+    public void A_known_name_that_crashes_again_neither_clears_nor_blames_other_suspects()
+    {
+        Suspect known = new(NameId.Of("known"), Crashes: 4, CrashedOn: 1, RunsOn: 3, Step: 2, Blames: 2);
+        Suspect started = new(NameId.Of("started"), Crashes: 5, CrashedOn: 2, RunsOn: 3, Step: 1, Blames: 1);
+        Suspect waiting = new(NameId.Of("waiting"), Crashes: 5, CrashedOn: 2);
+        List<Suspect> suspects = [known, started, waiting];
+
+        CrashRules.Count(suspects, member: 3, partitions: [7], TimeSpan.FromMinutes(5), date: 0);
+
+        suspects[0].IsSetAside.ShouldBeTrue();
+        suspects[1..].ShouldBe([started with { RunsOn = 0 }, waiting]);
+    }
+
+    [Fact]
+    public void A_name_that_waits_for_its_step_is_reported_at_once_because_its_owner_may_not_live_long()
+    {
+        SteppedGroup group = Of(1, Many(4));
+        for (int crashes = 0; crashes < 2; crashes++)
+        {
+            group.Join();
+            group.Crash(group.Members[0]);
+            group.Advance(0.5);
+        }
+
+        group.Loads.ShouldBe([1]);
+        group.Missing().Count.ShouldBe(3);
+    }
+
+    [Fact]
     public void A_neighbour_with_more_crashes_from_the_past_does_not_hide_the_name()
     {
         string[] names = Neighbours(3);

@@ -34,11 +34,19 @@ internal static class CrashRules
         bool isLastAlone = started.Count(suspect => suspect.Step == lastStep) == 1;
         int maxCrashes = started.Select(suspect => (int)suspect.Crashes).DefaultIfEmpty().Max();
         bool isExplained = false;
+        // A name that was set aside before explains only this crash. The search for another one must not begin again.
+        bool isRelapse = isLastAlone && started.Any(suspect => suspect.Step == lastStep && suspect.Blames >= BlamesToSetAside);
         for (int i = 0; i < suspects.Count; i++)
         {
             Suspect suspect = suspects[i];
             if (suspect.RunsOn != member) continue;
             bool isBlamed = isLastAlone && suspect.Step == lastStep && !suspect.Id.IsWholePartition;
+            if (isRelapse && !isBlamed)
+            {
+                suspects[i] = suspect with { RunsOn = 0 };
+                continue;
+            }
+
             byte blames = byte.CreateSaturating(isBlamed ? suspect.Blames + 1 : 0);
             long until = blames >= BlamesToSetAside ? EndOfSetAside(blames, setAsideTime, date) : 0;
             // A name with more crashes from the past would otherwise always have the steps to itself.
@@ -51,7 +59,7 @@ internal static class CrashRules
 
         if (isExplained)
         {
-            suspects.RemoveAll(suspect => suspect is { Blames: 0, RunsOn: 0 });
+            if (!isRelapse) suspects.RemoveAll(suspect => suspect is { Blames: 0, RunsOn: 0 });
             return;
         }
 

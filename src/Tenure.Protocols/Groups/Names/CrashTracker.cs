@@ -85,6 +85,10 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
 
     public bool Allows(WorkKey key) => !HasUncountedCrash && (Find(key) is not { } suspect || suspect.RunsOn == self.Id);
 
+    /// <summary>Whether repeated crashes delay the name. One that was just released starts with the next step.</summary>
+    public bool WaitsForStep(WorkKey key) =>
+        Find(key) is { Crashes: >= CrashesForSteps, RunsOn: 0, Blames: < CrashRules.BlamesToSetAside };
+
     /// <summary>A name that still waits for its turn cannot crash, so its step and its probation begin later.</summary>
     public void Postpone(WorkKey key, MonotonicTime earliestStart)
     {

@@ -95,6 +95,8 @@ internal sealed class NameWatch(MemberSettings settings, MemberState self, Names
         bool isIdle = work?.IsWanted != false && phase is not (NamePhase.Running or NamePhase.Failing or NamePhase.SetAside);
         bool wasIdle = before is not null && Tolerance(before.Phase) == Tolerance(phase);
         MonotonicTime idleSince = wasIdle ? MonotonicTime.Earlier(tracked.IdleSince, now) : now;
+        // Each crash restarts the tolerance on another owner, so it might never pass.
+        if (work is not null && crashes.WaitsForStep(work.Key)) idleSince = MonotonicTime.LongAgo;
         _names[name] = new(entry, now, isIdle ? idleSince : MonotonicTime.Never);
         return !isSame;
     }
