@@ -31,6 +31,8 @@ internal readonly record struct MonotonicTime(long Ticks) : IComparable<Monotoni
 
     public static MonotonicTime Earlier(MonotonicTime left, MonotonicTime right) => left < right ? left : right;
 
+    public static MonotonicTime Later(MonotonicTime left, MonotonicTime right) => left > right ? left : right;
+
     public int CompareTo(MonotonicTime other) => Ticks.CompareTo(other.Ticks);
 
     public override string ToString() =>

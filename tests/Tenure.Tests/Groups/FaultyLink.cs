@@ -42,7 +42,7 @@ internal sealed class FaultyLink(InMemoryElections elections)
         public IVersionedObject OpenRecord(string key) =>
             link.Fault == LinkFault.StatusForbidden && key.StartsWith("group-status", StringComparison.Ordinal)
                 ? throw new LeaderElectionException("permission denied", false)
-                : new Record(inner.OpenRecord(key), link);
+                : new Record(inner.OpenRecord(key), link, isNames: key == "group-names");
 
         public void Dispose() => inner.Dispose();
     }
@@ -73,17 +73,21 @@ internal sealed class FaultyLink(InMemoryElections elections)
         }
     }
 
-    private sealed class Record(IVersionedObject inner, FaultyLink link) : IVersionedObject
+    private sealed class Record(IVersionedObject inner, FaultyLink link, bool isNames) : IVersionedObject
     {
         public string Name => inner.Name;
 
+        private LinkFault FailsWith => isNames && link.Fault == LinkFault.NamesFail ? LinkFault.NamesFail : LinkFault.RecordFails;
+
         public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) =>
-            link.SendAsync(LinkFault.RecordFails, () => inner.ReadAsync(cancellationToken));
+            link.SendAsync(FailsWith, () => inner.ReadAsync(cancellationToken));
 
         public Task<string?> TryWriteAsync(ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
         {
+            if (isNames && link.Fault == LinkFault.NamesWritesFail)
+                return Task.FromException<string?>(new LeaderElectionException("no route", true));
             if (link.Fault != LinkFault.WritesConflict)
-                return link.SendAsync(LinkFault.RecordFails, () => inner.TryWriteAsync(content, expected, cancellationToken));
+                return link.SendAsync(FailsWith, () => inner.TryWriteAsync(content, expected, cancellationToken));
             Interlocked.Increment(ref link._refusedWrites);
             return Task.FromResult<string?>(null);
         }
@@ -99,6 +103,8 @@ internal enum LinkFault
     None,
     CutOff,
     RecordFails,
+    NamesFail,
+    NamesWritesFail,
     WatchesHang,
     WritesConflict,
     LeadersUnseen,

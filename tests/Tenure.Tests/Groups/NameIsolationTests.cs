@@ -5,6 +5,7 @@ using Tenure.Tests.Hosting;
 
 namespace Tenure.Tests.Groups;
 
+[Collection(nameof(Environment.ExitCode))] // With GroupHostTests, whose group has the same name in the gauges.
 public sealed class NameIsolationTests
 {
     [Fact]
@@ -107,6 +108,40 @@ public sealed class NameIsolationTests
         await hosts.LogsAsync(warning);
         await a.HealthAsync(health, "runs 1 name");
         ((await record.ReadAsync(default))!.Version == version).ShouldBe(health == HealthStatus.Degraded);
+    }
+
+    /// <summary>On Kubernetes, a permission that was withdrawn is such a failure.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Trait("Category", "Liveness")]
+    public async Task Names_run_although_a_transient_failure_of_the_second_record_never_ends(bool canRead)
+    {
+        LinkFault fault = canRead ? LinkFault.NamesWritesFail : LinkFault.NamesFail;
+        await using GroupHosts hosts = new() { Lease = TimeSpan.FromSeconds(1), FirstFault = fault };
+
+        GroupHost a = await StartAsync(hosts, () => ["acme"]);
+
+        await hosts.RunsAsync((a, 1));
+        await a.HealthAsync(HealthStatus.Degraded, "the record 'group-names' cannot be used");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task A_member_that_loses_the_second_record_joins_again_without_it_and_uses_it_when_it_returns()
+    {
+        await using GroupHosts hosts = new() { Lease = TimeSpan.FromSeconds(2) };
+        GroupHost a = await StartAsync(hosts, () => ["acme"]);
+        await hosts.RunsAsync((a, 1));
+        GroupHost b = await StartAsync(hosts, () => ["acme"]);
+
+        b.Link.Fault = LinkFault.NamesFail;
+        await a.Host.StopAsync();
+        await hosts.RunsAsync((b, 1));
+        b.Link.Fault = LinkFault.None;
+
+        await b.HealthAsync(HealthStatus.Healthy, "runs 1 name");
+        hosts.Overlaps.ShouldBeEmpty();
     }
 
     private static async Task<GroupHost> StartAsync(GroupHosts hosts, Func<IEnumerable<string>> names)

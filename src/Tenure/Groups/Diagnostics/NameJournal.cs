@@ -18,9 +18,9 @@ internal sealed class NameJournal(LeaderElection election) : IWorkloadMonitor
 
     public WorkloadStatus GetStatus() => new(_refusal is { } problem ? [problem] : []);
 
-    public void RecordRefused(Exception exception)
+    public void RecordRefused(string reason)
     {
-        if (_refusal is null) Log.NamesRecordRefused(election.Name, exception.Message);
+        if (_refusal is null) Log.NamesRecordRefused(election.Name, reason);
         _refusal = new(RecordProblem, $"the record '{NamesFormat.Key}' cannot be used, so a name can stop unnoticed");
     }
 
@@ -50,6 +50,6 @@ internal sealed class NameJournal(LeaderElection election) : IWorkloadMonitor
         NamePhase.UnknownToOwner => "its owner's list lacks it",
         NamePhase.Unowned => "no member takes it",
         NamePhase.Held or NamePhase.Stopping => "its last work was cancelled, and has not ended",
-        _ => "it waits for its turn or its fence",
+        _ => $"it waits for its turn, which crashes delay, for its fence, or for the record '{NamesFormat.Key}'",
     };
 }

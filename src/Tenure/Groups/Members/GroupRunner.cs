@@ -68,6 +68,9 @@ internal sealed class GroupRunner
 
     public NameJournal NameJournal { get; }
 
+    /// <summary>Outlasts a membership, so that the next one does not wait for <see cref="NamesChannel"/> to find that out again.</summary>
+    public bool IsNamesRecordSilent { get; set; }
+
     /// <summary>A membership changes them for the next one.</summary>
     public MemberSettings Settings { get; set; }
 

@@ -10,7 +10,7 @@ namespace Tenure.Groups;
 internal sealed class Membership
 {
     /// <summary>A member that has not read the record for this many leases may miss moves, so it gives up its seat.</summary>
-    private const int MaxSilentLeases = 3;
+    public const int MaxSilentLeases = 3;
 
     private const int MaxFormerIds = 8;
 
@@ -101,6 +101,7 @@ internal sealed class Membership
             return null;
         }
 
+        names?.CheckSilence(record.LastResponse, now);
         _core.Step(now, _effects);
         Runs.CarryOut(_effects);
         _effects.Clear();
@@ -112,7 +113,8 @@ internal sealed class Membership
         names?.Send(now, date);
 
         if (isStopping && Runs.Count == 0) _giveUpAt = MonotonicTime.Earlier(_giveUpAt, now + Options.Terms.RenewEvery);
-        return ((MonotonicTime[])[_core.NextDeadline, watchers.SweepEnd, silenceEnd, _giveUpAt]).Min();
+        MonotonicTime namesCheck = names?.NextCheck(now) ?? MonotonicTime.Never;
+        return ((MonotonicTime[])[_core.NextDeadline, watchers.SweepEnd, silenceEnd, namesCheck, _giveUpAt]).Min();
     }
 
     private void CheckNames(MonotonicTime now, long date)

@@ -4,12 +4,21 @@ using Tenure.Protocols.Groups;
 namespace Tenure.Groups;
 
 /// <summary>Connects a <see cref="MemberCore"/> with the second record of a group of names. Only the member's loop calls it.</summary>
+/// <remarks>
+/// A transient failure that lasts while other requests succeed counts as a refusal. A permission that was withdrawn on Kubernetes
+/// is one, and names would wait for ever.
+/// </remarks>
 internal sealed class NamesChannel : IDisposable
 {
+    /// <summary>A read succeeds between any two of them.</summary>
+    private const int MaxFailedWrites = 5;
+
     private readonly GroupRunner _runner;
     private readonly MemberCore _core;
     private readonly RecordChannel<NamesState> _record;
     private Exception? _refusal;
+    private int _failedWrites;
+    private MonotonicTime _sentAt = MonotonicTime.Never;
 
     /// <summary>The group's version when the present request began.</summary>
     private long _sentAfter;
@@ -21,22 +30,35 @@ internal sealed class NamesChannel : IDisposable
         _record = new(new NamesDocument(runner.Election, runner.NameJournal.RecordDamaged), runner.Election.Runtime, OnResponse, wake);
     }
 
+    private TimeSpan Lease => _runner.Election.Options.LeaseDuration;
+
+    private MonotonicTime SilenceEnd => MonotonicTime.Later(_sentAt, _record.LastResponse) + (Membership.MaxSilentLeases * Lease);
+
+    /// <summary>When <see cref="CheckSilence"/> is due.</summary>
+    public MonotonicTime NextCheck(MonotonicTime now) => SilenceEnd > now ? SilenceEnd : MonotonicTime.Never;
+
     /// <summary>Reports the result of the last request.</summary>
     public void Receive(MonotonicTime now)
     {
         NamesState? state = _record.Receive();
-        if (Interlocked.Exchange(ref _refusal, null) is { } refusal)
-        {
-            _core.Names!.Refused(now);
-            _runner.NameJournal.RecordRefused(refusal);
-        }
-
+        if (Interlocked.Exchange(ref _refusal, null) is { } refusal) Refuse(refusal.Message, now);
         if (state is null) return;
+        _runner.IsNamesRecordSilent = false;
         PartitionGroup group = _runner.Journal.Group;
         if (group.Names is { } before && before.Refreshes != state.Refreshes) _runner.Names!.Refresh();
         group.Names = state;
         _core.ObserveNames(state, _sentAfter, now);
         if (_core.Names is { HasReported: true, IsInDoubt: false }) _runner.NameJournal.RecordReached();
+    }
+
+    /// <summary>Call it only while the seat's lease holds, because a pause of the process also looks like silence.</summary>
+    /// <param name="groupResponse">When the service last returned the group's own record.</param>
+    /// <param name="now">The time.</param>
+    public void CheckSilence(MonotonicTime groupResponse, MonotonicTime now)
+    {
+        bool serviceResponds = groupResponse + (1.5 * Lease) >= now;
+        _runner.IsNamesRecordSilent |= now >= SilenceEnd && serviceResponds && !_core.Names!.IsBypassed;
+        if (_runner.IsNamesRecordSilent) Refuse($"no read has succeeded for {Membership.MaxSilentLeases} lease durations", now);
     }
 
     /// <summary>Begins the request that the core needs next.</summary>
@@ -45,14 +67,24 @@ internal sealed class NamesChannel : IDisposable
         if (_core.Names!.IsBypassed) return;
         NamesState? next = _record.CanWrite ? _core.ProposeNames(now, date) : null;
         if (next is not null) _record.Write(next);
-        if (next is not null || _record.Follow(readsNow: _core.NeedsNamesRead)) _sentAfter = _core.State?.Version ?? 0;
+        else if (!_record.Follow(readsNow: _core.NeedsNamesRead || _runner.IsNamesRecordSilent)) return;
+        _sentAfter = _core.State?.Version ?? 0;
+        _sentAt = now;
     }
 
     public void Dispose() => _record.Dispose();
 
+    private void Refuse(string reason, MonotonicTime now)
+    {
+        _core.Names!.Refused(now);
+        _runner.NameJournal.RecordRefused(reason);
+    }
+
     private void OnResponse(Exception? failure)
     {
-        if (failure is LeaderElectionException { IsTransient: false }) Volatile.Write(ref _refusal, failure);
+        _failedWrites = failure is null ? 0 : _failedWrites + 1;
+        bool isRefusal = failure is LeaderElectionException { IsTransient: false } || _failedWrites >= MaxFailedWrites;
+        if (isRefusal) Volatile.Write(ref _refusal, failure);
         else if (failure is not null) _runner.Journal.RequestFailed(failure);
     }
 }
