@@ -92,7 +92,7 @@ public abstract partial class EtcdElectionContract : RemoteElectionContract
     {
         EtcdCoordinator coordinator = await EtcdAsync();
         using EtcdCluster cluster = new(coordinator.Options);
-        LeaderElectionOptions options = new() { CandidateId = "a", LeaseDuration = Lease };
+        LeaderElectionOptions options = new() { CandidateId = "a", LeaseDuration = LongLease };
         LeaderElection dying = LeaderElection.CreateEtcd(Election, cluster, options);
         using LeaderElection other = LeaderElection.CreateEtcd($"{Election}-other", cluster, options);
         Leadership leadership = await CampaignAsync(dying);
