@@ -13,6 +13,9 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
     /// <summary>How long a drain waits for the members to read their lists again.</summary>
     private static readonly TimeSpan RefreshTime = TimeSpan.FromSeconds(5);
 
+    /// <summary>How often a drain looks for work that does not end.</summary>
+    private static readonly TimeSpan NoticeInterval = TimeSpan.FromSeconds(2);
+
     public PartitionGroup Group { get; } = new(election);
 
     public string Missing => $"there is no group '{Name}' {place}";
@@ -68,23 +71,18 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
         GroupMember member = Find(view.Group, name);
         if (!view.HasRunningMember) throw new CommandFailedException($"no member of '{Name}' runs, so no partition can move");
         await Group.DrainAsync(member, cancellationToken);
-        await foreach (GroupSnapshot group in Group.ObserveAsync(cancellationToken))
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task notices = view.Group.State.Layout == GroupLayout.Names ? ReportStoppingAsync(member, over.Token) : Task.CompletedTask;
+        try
         {
-            if (group.Members.FirstOrDefault(member.Equals) is not { } listed) break;
-            if (!listed.IsDraining) throw new CommandFailedException($"'{member}' was resumed before it was drained");
-            int[] owned = new GroupView(Name, group, []).PartitionsOf(member);
-            if (owned is []) return $"'{member}' is drained, and takes no partition until it is resumed or joins again";
-            if (!CanAnyMove(group.State, owned))
-                throw new CommandFailedException(
-                    $"'{member}' keeps {GroupView.Count(owned.Length)} that no other member can take now: {GroupView.Ranges(owned)}; "
-                    + "it goes on draining until you use --resume");
-            if (await KeepsNamesAsync(group.State, owned, cancellationToken))
-                throw new CommandFailedException(
-                    $"'{member}' keeps names that no other member lists, which `tenure partitions {Name} --all` shows; "
-                    + "it goes on draining until you use --resume");
+            return await WaitUntilDrainedAsync(member, cancellationToken);
         }
-
-        return $"'{member}' has left '{Name}'";
+        finally
+        {
+            await over.CancelAsync();
+            // A drain must also work without access to the status records.
+            await notices.SuppressThrowing();
+        }
     }
 
     public async Task<string> ResumeAsync(string name, CancellationToken cancellationToken)
@@ -126,6 +124,48 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
         if (await election.OpenRecord(GroupFormat.Key).ReadAsync(cancellationToken) is null) throw NoGroup();
         await GroupReset.RunAsync(election, cancellationToken);
         return $"'{Name}' is reset; the next member chooses the number of partitions";
+    }
+
+    private async Task<string> WaitUntilDrainedAsync(GroupMember member, CancellationToken cancellationToken)
+    {
+        await foreach (GroupSnapshot group in Group.ObserveAsync(cancellationToken))
+        {
+            if (group.Members.FirstOrDefault(member.Equals) is not { } listed) break;
+            if (!listed.IsDraining) throw new CommandFailedException($"'{member}' was resumed before it was drained");
+            int[] owned = new GroupView(Name, group, []).PartitionsOf(member);
+            if (owned is []) return $"'{member}' is drained, and takes no partition until it is resumed or joins again";
+            if (!CanAnyMove(group.State, owned))
+                throw new CommandFailedException(
+                    $"'{member}' keeps {GroupView.Count(owned.Length)} that no other member can take now: {GroupView.Ranges(owned)}; "
+                    + "it goes on draining until you use --resume");
+            if (await KeepsNamesAsync(group.State, owned, cancellationToken))
+                throw new CommandFailedException(
+                    $"'{member}' keeps names that no other member lists, which `tenure partitions {Name} --all` shows; "
+                    + "it goes on draining until you use --resume");
+        }
+
+        return $"'{member}' has left '{Name}'";
+    }
+
+    /// <summary>Names each work that two reads in a row show as stopping, up to a screenful.</summary>
+    private async Task ReportStoppingAsync(GroupMember member, CancellationToken over)
+    {
+        HashSet<string> reported = [];
+        string[] before = [];
+        while (reported.Count < NameTableView.MaxRows)
+        {
+            await election.Runtime.DelayAsync(NoticeInterval, over);
+            string[] stopping = [.. (await Group.GetNamesAsync(over)).Names
+                .Where(name => name.State == NameState.Stopping && member.Equals(name.Owner))
+                .Select(name => name.Name)];
+            foreach (string name in stopping.Intersect(before).Where(reported.Add).Take(NameTableView.MaxRows))
+            {
+                string notice = $"the work of '{name}' was cancelled, and has not ended on '{member}'";
+                Console.Error.WriteLine($"tenure: waiting: {OneLine.Of(notice)}");
+            }
+
+            before = stopping;
+        }
     }
 
     /// <summary>Whether the lists prevent all moves, also after a refresh: one of them may only be older.</summary>

@@ -67,7 +67,8 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
         ObserveForNames(before ?? Empty, state);
     }
 
-    public void Progressed(WorkKey key, WorkProgress progress) => _works.Find(key)!.Progress = progress;
+    /// <summary>An error comes with <see cref="WorkProgress.Ending"/>, because such work may never end.</summary>
+    public void Progressed(WorkKey key, WorkProgress progress, string? error = null) => _works.Progressed(key, progress, error);
 
     /// <summary>The work is <see cref="WorkProgress.Paused"/>. It counts as running until its end is reported.</summary>
     public void Paused(WorkKey key, WorkResult result, MonotonicTime now, string? error = null) => _works.Paused(key, result, error, now);

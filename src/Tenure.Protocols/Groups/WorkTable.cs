@@ -47,6 +47,13 @@ internal sealed class WorkTable(TimeSpan maxPause)
         }
     }
 
+    public void Progressed(WorkKey key, WorkProgress progress, string? error)
+    {
+        Work work = _works[key];
+        work.Progress = progress;
+        work.CountError(error);
+    }
+
     public void Ended(WorkKey key, WorkResult result, string? error, MonotonicTime now)
     {
         Work work = _works[key];
@@ -80,8 +87,7 @@ internal sealed class WorkTable(TimeSpan maxPause)
     private void BeginPause(Work work, WorkResult result, string? error, MonotonicTime now)
     {
         work.HasFailed = error is not null;
-        work.Error = error ?? work.Error;
-        if (work.HasFailed) work.TotalFailures++;
+        if (work.Progress != WorkProgress.Ending) work.CountError(error);
         TimeSpan pause = FirstPause * (1 << Math.Min(work.Restarts++, 20));
         work.NotBefore = now + (pause < maxPause ? pause : maxPause);
         work.Failures = result == WorkResult.Failed ? work.Failures + 1 : 0;
@@ -131,13 +137,20 @@ internal sealed class Work(WorkKey key)
     /// <summary>The failures in a row since it should last have moved.</summary>
     public int Failures { get; set; }
 
-    public int TotalFailures { get; set; }
+    public int TotalFailures { get; private set; }
 
     /// <summary>Whether its last run has ended with an error.</summary>
     public bool HasFailed { get; set; }
 
     /// <summary>The type of its last error.</summary>
-    public string? Error { get; set; }
+    public string? Error { get; private set; }
+
+    public void CountError(string? error)
+    {
+        if (error is null) return;
+        Error = error;
+        TotalFailures++;
+    }
 
     public void Begin(MonotonicTime now)
     {

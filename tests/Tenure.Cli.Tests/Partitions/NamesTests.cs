@@ -59,15 +59,33 @@ public sealed class NamesTests : IDisposable
         await Task.WhenAll(blue.StopAsync(), green.StopAsync());
     }
 
+    [Fact]
+    public async Task A_drain_says_for_which_name_it_waits()
+    {
+        _names = ["acme"];
+        TaskCompletionSource release = new();
+        using IHost blue = await JoinAsync("blue", stuckUntil: release.Task);
+        await RunAsync(1);
+        using IHost green = await JoinAsync("green");
+
+        await using ChildProcess drain = TenureCommand.Start(_group.Arguments("--drain", "blue"));
+        await Eventually.IsTrueAsync("it waits", () => drain.Errors.Lines.Count > 0);
+        release.SetResult();
+
+        (await drain.WaitForExitAsync()).ShouldBe(0);
+        drain.Errors.Lines.ShouldBe(["tenure: waiting: the work of 'acme' was cancelled, and has not ended on 'blue'"]);
+        await Task.WhenAll(blue.StopAsync(), green.StopAsync());
+    }
+
     private Task RunAsync(int count) => Eventually.IsTrueAsync(
         $"{count} names run",
         async over => (await _group.Group.GetNamesAsync(over)).Names
             .Count(name => name.State == NameState.Running) == count);
 
-    private Task<IHost> JoinAsync(string candidate = "web", string[]? fixedNames = null) =>
+    private Task<IHost> JoinAsync(string candidate = "web", string[]? fixedNames = null, Task? stuckUntil = null) =>
         _group.JoinAsync(candidate, builder => builder.RunForEachName(
             (_, _) => Task.FromResult<IEnumerable<string>>(fixedNames ?? _names),
-            (_, _, _, lost) => Task.Delay(Timeout.Infinite, lost),
+            (_, _, _, lost) => stuckUntil ?? Task.Delay(Timeout.Infinite, lost),
             group =>
             {
                 group.SettleTime = TimeSpan.Zero;

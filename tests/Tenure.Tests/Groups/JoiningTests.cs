@@ -127,6 +127,23 @@ public sealed class JoiningTests
         await hosts.RunsAsync((a, 2));
     }
 
+    [Fact]
+    public async Task The_log_and_the_health_check_follow_a_drain_its_end_and_the_stop()
+    {
+        await using GroupHosts hosts = new();
+        (GroupHost a, GroupHost b) = (await hosts.StartAsync(2), await hosts.StartAsync(2));
+        await hosts.RunsAsync((a, 1), (b, 1));
+
+        await b.Group.DrainAsync(a.Group.Self!);
+        await a.HealthAsync(HealthStatus.Healthy, "is drained, and runs 0 partitions");
+        await b.Group.ResumeAsync(a.Group.Self!);
+        await hosts.LogsAsync("'m0' was resumed");
+        await a.Host.StopAsync();
+
+        await a.HealthAsync(HealthStatus.Degraded, "is no longer a member; the host stops");
+        hosts.Log.Lines.Count(line => line.Text.Contains("'m0' was drained", StringComparison.Ordinal)).ShouldBe(1);
+    }
+
     private static LeaderElectionBuilder WithReadiness(LeaderElectionBuilder builder)
     {
         builder.Services.AddHealthChecks().AddGroupReadiness(builder.Name);

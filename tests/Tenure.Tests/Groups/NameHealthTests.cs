@@ -19,7 +19,7 @@ public sealed class NameHealthTests
         GroupHost[] all = [gateway, blue, green];
 
         foreach (GroupHost host in all)
-            await host.HealthAsync(HealthStatus.Degraded, "no member runs 1 name: 'globex'");
+            await host.HealthAsync(HealthStatus.Degraded, "1 name runs nowhere: 'globex'");
         await blue.HealthAsync(HealthStatus.Degraded, "its list lacks at least 1 name that other members list");
         await MeasuresAsync(
             (TenureDiagnostics.GroupNamesExpected, 2),

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Tenure.Tests.Groups;
 
+[Collection(nameof(Environment.ExitCode))] // With GroupHostTests, whose group has the same name in the gauges.
 public sealed class NameStatusTests
 {
     private static readonly string[] Tenants = [.. Enumerable.Range(0, 10).Select(number => $"t{number}")];
@@ -23,6 +24,24 @@ public sealed class NameStatusTests
         seen.Names.Select(name => name.Owner).Distinct().ShouldBe([member.Group.Self]);
         seen.Names[1].Since.ShouldNotBeNull().ShouldBe(DateTimeOffset.UtcNow, Eventually.Deadline);
         seen.UnreportedMembers.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task A_stall_is_one_failure_before_and_after_its_work_ends()
+    {
+        TaskCompletionSource release = new();
+        await using GroupHosts hosts = new() { Lease = TimeSpan.FromMinutes(10) };
+        hosts.Work = work => work.Partition.Name == "t7" && !release.Task.IsCompleted ? release.Task : work.Lost;
+        GroupHost member = await JoinAsync(hosts);
+        await hosts.RunsAsync((member, 10));
+
+        using Watchdog watchdog = member.Group.FindLeadership("t7")!.StartWatchdog(TimeSpan.FromMilliseconds(1));
+        NameStatus stalled = (await ShowsAsync(member, names => names.Names is [{ State: NameState.Stopping }, ..])).Names[0];
+        release.SetResult();
+
+        (stalled.Failures, stalled.Error).ShouldBe((1, "Stalled"));
+        await Eventually.IsTrueAsync("it runs again", () => member.Group.Member!.Membership!.Overview.Running == 10);
+        member.Group.Member!.Membership!.Overview.Entries.Sum(entry => entry.Failures).ShouldBe(1);
     }
 
     [Fact]

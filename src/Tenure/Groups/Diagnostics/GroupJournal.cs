@@ -85,6 +85,9 @@ internal sealed class GroupJournal
         if (!isDrained) _wasLetIn = true;
         if (before is null) _log.GroupJoined(Name, self.CandidateId, self.Seat, state.Members.Length);
         if (before is null && isDrained) _log.JoinedDrained(Name, self.CandidateId);
+        bool wasDrained = (before ?? state).MemberAt(self.Seat)!.IsDraining;
+        if (isDrained && !wasDrained && !_monitor.Stopping.IsCancellationRequested) _log.MemberDrained(Name, self.CandidateId);
+        if (wasDrained && !isDrained) _log.MemberResumed(Name, self.CandidateId);
         LogIfUnserved();
         foreach (GroupEvent change in state.Events.Except((before ?? state).Events).Where(change => change.Kind == GroupEventKind.Expired))
             _log.MemberExpired(Name, change.Member);

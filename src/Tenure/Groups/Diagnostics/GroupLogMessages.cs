@@ -90,4 +90,10 @@ internal static partial class GroupLogMessages
 
     [LoggerMessage(430, LogLevel.Warning, "Group '{Election}': this observer cannot report {Subject}: {Reason}")]
     public static partial void GroupPartlyObserved(this ILogger logger, string election, string subject, string reason);
+
+    [LoggerMessage(431, LogLevel.Information, "Group '{Election}': '{Candidate}' was drained, and gives its work to the other members")]
+    public static partial void MemberDrained(this ILogger logger, string election, string candidate);
+
+    [LoggerMessage(432, LogLevel.Information, "Group '{Election}': '{Candidate}' was resumed, and can get work")]
+    public static partial void MemberResumed(this ILogger logger, string election, string candidate);
 }

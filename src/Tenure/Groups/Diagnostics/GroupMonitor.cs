@@ -142,10 +142,11 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
     {
         if (isObserver) return $"observes {Members} members";
         GroupMember? self = group.Self;
-        if (self is null) return "is not a member yet";
+        if (self is null) return _endOfMembership is null ? "is not a member yet" : "is no longer a member";
         int running = Running;
         string unit = group.Member?.Names is null ? "partition" : "name";
-        string draining = self.IsDraining ? ", is draining" : "";
+        string draining = "";
+        if (self.IsDraining) draining = running == 0 ? ", is drained" : ", is draining";
         if (group.Member is { Admission.IsPending: true }) draining = ", is drained until it is resumed";
         return $"is one of {Members} members{draining}, and runs {running} {unit}{(running == 1 ? "" : "s")}";
     }

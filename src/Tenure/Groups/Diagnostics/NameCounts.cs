@@ -37,17 +37,18 @@ internal sealed record NameCounts(int Expected, NameSample Missing, NameSample S
 
     public IEnumerable<ElectionProblem> FindProblems()
     {
-        if (Missing.Count > 0) yield return new(NamesMissing, $"no member runs {Describe(Missing)}");
-        if (SetAside.Count > 0) yield return new(NamesSetAside, $"crashes have set aside {Describe(SetAside)}");
+        string run = Missing.Count == 1 ? "runs" : "run";
+        if (Missing.Count > 0) yield return new(NamesMissing, $"{Count(Missing.Count)} {run} nowhere: {List(Missing)}");
+        if (SetAside.Count > 0) yield return new(NamesSetAside, $"crashes have set aside {Count(SetAside.Count)}: {List(SetAside)}");
         if (Own.Lacks > 0)
             yield return new(NamesDiffer, $"its list lacks at least {Count(Own.Lacks)} that other members list");
     }
 
     private static string Count(int names) => names == 1 ? "1 name" : $"{names} names";
 
-    private static string Describe(NameSample names)
+    private static string List(NameSample names)
     {
         string more = names.Count > names.First.Length ? ", …" : "";
-        return $"{Count(names.Count)}: {string.Join(", ", names.First.Select(GroupJournal.Quote))}{more}";
+        return string.Join(", ", names.First.Select(GroupJournal.Quote)) + more;
     }
 }

@@ -105,7 +105,7 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
             if (_hasStarted)
             {
                 _work.BeginDrain();
-                if (result is WorkResult.Resigned or WorkResult.Failed) _runs.Progressed(Key, WorkProgress.Ending);
+                if (result is WorkResult.Resigned or WorkResult.Failed) _runs.Progressed(Key, WorkProgress.Ending, error);
                 if (IsPaused) Election.Runtime.StartWork(FinishAsync);
                 return;
             }

@@ -93,9 +93,9 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
     }
 
     /// <summary>Only names are paced and shown, so the progress of numbered partitions need not wake the loop.</summary>
-    public void Progressed(WorkKey key, WorkProgress progress)
+    public void Progressed(WorkKey key, WorkProgress progress, string? error = null)
     {
-        if (key.Name is not null) Report((core, _) => core.Progressed(key, progress));
+        if (key.Name is not null) Report((core, _) => core.Progressed(key, progress, error));
     }
 
     public void Paused(WorkKey key, WorkResult result, string? error) => Report((core, now) => core.Paused(key, result, now, error));
