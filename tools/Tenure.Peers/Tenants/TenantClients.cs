@@ -6,7 +6,7 @@ namespace Tenure.Peers.Tenants;
 internal sealed class TenantClients : IAsyncDisposable
 {
     private const int Clients = 64;
-    private const int MaxPauseMilliseconds = 150;
+    private const int MaxPauseMilliseconds = 20;
 
     private readonly ConcurrentDictionary<string, int> _failures = [];
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
