@@ -84,6 +84,23 @@ public sealed class GracefulStopTests : RoutedHosts
         (await PostAsync(gateway)).Body.ShouldContain("its owner cannot be reached");
     }
 
+    [Theory]
+    [InlineData(502)]
+    [InlineData(504)]
+    public async Task Nothing_is_sent_to_a_proxy_that_cannot_reach_its_replica(int status)
+    {
+        await using WebApplication proxy = await WebHost.StartAsync(_ => { }, app => app.Run(context =>
+        {
+            context.Response.StatusCode = status;
+            return Task.CompletedTask;
+        }));
+        await StartOwnerAsync(new("dead") { Address = proxy.Address().AbsoluteUri });
+        WebApplication gateway = await StartAsync(new("gateway") { Timeout = TimeSpan.FromMilliseconds(200) });
+        await Eventually.IsTrueAsync("it has read the group", () => Group(gateway).Current is not null);
+
+        (await PostAsync(gateway)).Body.ShouldContain("its owner cannot be reached");
+    }
+
     [Fact]
     public async Task A_sender_closes_its_link_when_the_receiver_stops()
     {

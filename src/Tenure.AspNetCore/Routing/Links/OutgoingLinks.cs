@@ -75,6 +75,8 @@ internal sealed class OutgoingLinks : IDisposable
             using HttpResponseMessage response = await OpenAsync(receiver, host, lifetime.Token);
             string? state = response.Headers.TryGetValues(Link.Header, out var values) ? values.First() : null;
             if (state == Link.Refused) return;
+            // A proxy cannot reach the receiver, so requests must wait for the next one.
+            if (response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.GatewayTimeout) response.EnsureSuccessStatusCode();
             _failures.Recovered();
 
             // Any other response is from an earlier version. It gets its requests without protection.
