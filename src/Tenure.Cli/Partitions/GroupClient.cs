@@ -80,7 +80,6 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
         finally
         {
             await over.CancelAsync();
-            // A drain must also work without access to the status records.
             await notices.SuppressThrowing();
         }
     }
@@ -155,7 +154,11 @@ internal sealed class GroupClient(LeaderElection election, string place, int? se
         while (reported.Count < NameTableView.MaxRows)
         {
             await election.Runtime.DelayAsync(NoticeInterval, over);
-            string[] stopping = [.. (await Group.GetNamesAsync(over)).Names
+            Task<NamesSnapshot> read = Group.GetNamesAsync(over);
+            // A drain must also work while the status cannot be read.
+            await read.SuppressThrowing();
+            if (!read.IsCompletedSuccessfully) continue;
+            string[] stopping = [.. (await read).Names
                 .Where(name => name.State == NameState.Stopping && member.Equals(name.Owner))
                 .Select(name => name.Name)];
             foreach (string name in stopping.Intersect(before).Where(reported.Add).Take(NameTableView.MaxRows))
