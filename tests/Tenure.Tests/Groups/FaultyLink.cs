@@ -84,12 +84,11 @@ internal sealed class FaultyLink(InMemoryElections elections)
 
         public Task<string?> TryWriteAsync(ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
         {
-            if (isNames && link.Fault == LinkFault.NamesWritesFail)
-                return Task.FromException<string?>(new LeaderElectionException("no route", true));
-            if (link.Fault != LinkFault.WritesConflict)
+            bool fails = isNames && link.Fault == LinkFault.NamesWritesFail;
+            if (!fails && link.Fault != LinkFault.WritesConflict)
                 return link.SendAsync(FailsWith, () => inner.TryWriteAsync(content, expected, cancellationToken));
             Interlocked.Increment(ref link._refusedWrites);
-            return Task.FromResult<string?>(null);
+            return fails ? Task.FromException<string?>(new LeaderElectionException("no route", true)) : Task.FromResult<string?>(null);
         }
 
         public Task WaitForChangeAsync(string? version, CancellationToken cancellationToken) => link.Fault == LinkFault.WatchesHang

@@ -144,6 +144,24 @@ public sealed class NameIsolationTests
         hosts.Overlaps.ShouldBeEmpty();
     }
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task A_member_that_joins_again_does_not_repeat_the_writes_that_have_failed()
+    {
+        string[] names = ["acme"];
+        await using GroupHosts hosts = new();
+        GroupHost a = await StartAsync(hosts, () => Volatile.Read(ref names));
+        a.Link.Fault = LinkFault.NamesWritesFail;
+        Volatile.Write(ref names, ["acme", "globex"]);
+        a.Group.RefreshNames();
+        await hosts.LogsAsync("it cannot use the record");
+        int writes = a.Link.RefusedWrites;
+
+        await Eventually.IsTrueAsync("both names run again", () => hosts.Started.Count == 4);
+
+        a.Link.RefusedWrites.ShouldBeLessThanOrEqualTo(writes + 1);
+    }
+
     private static async Task<GroupHost> StartAsync(GroupHosts hosts, Func<IEnumerable<string>> names)
     {
         GroupHost host = await hosts.StartAsync(each => each.RunForEachName((_, _) => Task.FromResult(names()), hosts.RunAsync, group =>

@@ -68,8 +68,10 @@ internal sealed class GroupRunner
 
     public NameJournal NameJournal { get; }
 
-    /// <summary>Outlasts a membership, so that the next one does not wait for <see cref="NamesChannel"/> to find that out again.</summary>
-    public bool IsNamesRecordSilent { get; set; }
+    /// <summary>
+    /// Whether the second record counts as refused until a read succeeds. It outlasts a membership, so that the next one joins at once.
+    /// </summary>
+    public bool IsNamesRecordDown { get; set; }
 
     /// <summary>A membership changes them for the next one.</summary>
     public MemberSettings Settings { get; set; }

@@ -96,6 +96,7 @@ internal sealed class Membership
         MonotonicTime silenceEnd = record.LastResponse + (MaxSilentLeases * Options.LeaseDuration);
         if (ReasonToEnd(now, silenceEnd) is { } reason)
         {
+            _runner.IsNamesRecordDown |= HasLostNamesRecord(now);
             if (_core.Listed is not null || _core.End is MemberEnd.Left or MemberEnd.Removed or MemberEnd.Restored)
                 _journal.MembershipEnded(Self, reason, isPlanned: _core.End == MemberEnd.Left);
             return null;
@@ -150,6 +151,9 @@ internal sealed class Membership
         if (isStopping) _core.Leave(now);
     }
 
+    /// <summary>The others rely on a member's report, so only a new membership can work without the second record.</summary>
+    private bool HasLostNamesRecord(MonotonicTime now) => _core.Names is { MayHaveReport: true } names && now >= names.RefusalEnd;
+
     /// <summary>Returns the end of a sentence for the log, or null while the membership lasts.</summary>
     private string? ReasonToEnd(MonotonicTime now, MonotonicTime silenceEnd) => _core.End switch
     {
@@ -159,7 +163,7 @@ internal sealed class Membership
         MemberEnd.Refused => "the group has another layout",
         _ when _seat.Remaining <= TimeSpan.Zero => "it has lost the lease of its seat",
         _ when now >= silenceEnd => $"it could not read the record for {MaxSilentLeases} lease durations",
-        _ when _core.Names is { MayHaveReport: true } names && now >= names.RefusalEnd => $"it cannot use the record '{NamesFormat.Key}'",
+        _ when HasLostNamesRecord(now) => $"it cannot use the record '{NamesFormat.Key}'",
         _ when now >= _giveUpAt => "it stops, and could not store that; the other members will remove it",
         _ => null,
     };

@@ -10,14 +10,14 @@ namespace Tenure.Groups;
 /// </remarks>
 internal sealed class NamesChannel : IDisposable
 {
-    /// <summary>A read succeeds between any two of them.</summary>
-    private const int MaxFailedWrites = 5;
+    /// <summary>Since the last successful write. A read retries by itself, so an outage adds only one.</summary>
+    private const int MaxFailures = 5;
 
     private readonly GroupRunner _runner;
     private readonly MemberCore _core;
     private readonly RecordChannel<NamesState> _record;
     private Exception? _refusal;
-    private int _failedWrites;
+    private int _failures;
     private MonotonicTime _sentAt = MonotonicTime.Never;
 
     /// <summary>The group's version when the present request began.</summary>
@@ -43,7 +43,7 @@ internal sealed class NamesChannel : IDisposable
         NamesState? state = _record.Receive();
         if (Interlocked.Exchange(ref _refusal, null) is { } refusal) Refuse(refusal.Message, now);
         if (state is null) return;
-        _runner.IsNamesRecordSilent = false;
+        _runner.IsNamesRecordDown = false;
         PartitionGroup group = _runner.Journal.Group;
         if (group.Names is { } before && before.Refreshes != state.Refreshes) _runner.Names!.Refresh();
         group.Names = state;
@@ -57,8 +57,8 @@ internal sealed class NamesChannel : IDisposable
     public void CheckSilence(MonotonicTime groupResponse, MonotonicTime now)
     {
         bool serviceResponds = groupResponse + (1.5 * Lease) >= now;
-        _runner.IsNamesRecordSilent |= now >= SilenceEnd && serviceResponds && !_core.Names!.IsBypassed;
-        if (_runner.IsNamesRecordSilent) Refuse($"no read has succeeded for {Membership.MaxSilentLeases} lease durations", now);
+        _runner.IsNamesRecordDown |= now >= SilenceEnd && serviceResponds && !_core.Names!.IsBypassed;
+        if (_runner.IsNamesRecordDown) Refuse("its reads keep failing; event 115 has the error", now);
     }
 
     /// <summary>Begins the request that the core needs next.</summary>
@@ -67,7 +67,7 @@ internal sealed class NamesChannel : IDisposable
         if (_core.Names!.IsBypassed) return;
         NamesState? next = _record.CanWrite ? _core.ProposeNames(now, date) : null;
         if (next is not null) _record.Write(next);
-        else if (!_record.Follow(readsNow: _core.NeedsNamesRead || _runner.IsNamesRecordSilent)) return;
+        else if (!_record.Follow(readsNow: _core.NeedsNamesRead || _runner.IsNamesRecordDown)) return;
         _sentAfter = _core.State?.Version ?? 0;
         _sentAt = now;
     }
@@ -82,8 +82,8 @@ internal sealed class NamesChannel : IDisposable
 
     private void OnResponse(Exception? failure)
     {
-        _failedWrites = failure is null ? 0 : _failedWrites + 1;
-        bool isRefusal = failure is LeaderElectionException { IsTransient: false } || _failedWrites >= MaxFailedWrites;
+        _failures = failure is null ? 0 : _failures + 1;
+        bool isRefusal = failure is LeaderElectionException { IsTransient: false } || _failures >= MaxFailures;
         if (isRefusal) Volatile.Write(ref _refusal, failure);
         else if (failure is not null) _runner.Journal.RequestFailed(failure);
     }
