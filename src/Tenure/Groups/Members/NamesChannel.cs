@@ -27,6 +27,7 @@ internal sealed class NamesChannel : IDisposable
     {
         _runner = runner;
         _core = core;
+        _failures = runner.IsNamesRecordDown ? MaxFailures : 0;
         _record = new(new NamesDocument(runner.Election, runner.NameJournal.RecordDamaged), runner.Election.Runtime, OnResponse, wake);
     }
 
