@@ -82,6 +82,7 @@ internal sealed partial class MemberCore
         MemberReport own = new(
             self.Seat, self.Token, _listedFrom, _list!.Count, IsListStale, _list.Summary, holds, Overview.Missing, Overview.SetAside);
         ImmutableArray<Suspect> suspects = crashes.Propose(seen, _list, partition => !IsLeaving && Owns(partition), now, date);
+        if (Listed is not null) suspects = [.. suspects.Select(NoteUnreportedStart)];
         WakeAt(crashes.NextDeadline, now);
 
         NamesState next = seen with { Reports = [.. others.Append(own).OrderBy(report => report.Seat)], Suspects = suspects };
@@ -91,6 +92,12 @@ internal sealed partial class MemberCore
         _names.View.Sent();
         return next.Next(date);
     }
+
+    /// <summary>An owner without a report starts suspects without saying so. They would wait for a step after their next move.</summary>
+    private Suspect NoteUnreportedStart(Suspect suspect) =>
+        suspect is { RunsOn: 0, IsSetAside: false } && Names!.OwnerWithoutReport(suspect.Id.Partition) is { } owner
+            ? suspect with { RunsOn = owner.Id }
+            : suspect;
 
     private void ObserveForNames(GroupState before, GroupState state)
     {

@@ -80,6 +80,21 @@ public sealed class CrashTests
     }
 
     [Fact]
+    public void Suspects_that_run_on_a_member_without_a_report_move_without_steps()
+    {
+        SteppedGroup group = new(GroupLayout.Names) { Names = Many(4) };
+        SteppedMember earlier = group.Join(isForbidden: true);
+        group.Advance(10);
+        Suspect[] suspects = [.. group.Names.Select(name => new Suspect(NameId.Of(name), Crashes: 3, CrashedOn: 1))];
+        group.Store(group.NamesRecord.Next(date: 0) with { Suspects = [.. suspects] });
+
+        group.Join();
+        group.Leave(earlier);
+
+        group.Loads.ShouldBe([4]);
+    }
+
+    [Fact]
     public void A_neighbour_with_more_crashes_from_the_past_does_not_hide_the_name()
     {
         string[] names = Neighbours(3);

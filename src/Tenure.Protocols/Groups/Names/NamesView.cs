@@ -119,6 +119,14 @@ internal sealed class NamesView(MemberState self)
     /// <summary>Whether a former owner may have holds in this partition that were not read yet.</summary>
     public bool IsUnread(int partition) => !IsBypassed && _gains.ContainsKey(partition);
 
+    /// <summary>Returns the partition's owner if it was never seen with a report. That of a crashed owner may only be gone.</summary>
+    public MemberState? OwnerWithoutReport(int partition)
+    {
+        if (IsComplete || AwaitsReports || partition >= _group.Owners.Length) return null;
+        MemberState? owner = _group.MemberAt(_group.Owners[partition]);
+        return owner is null || owner.Id == self.Id || _holds.ContainsKey(owner.Id) ? null : owner;
+    }
+
     public bool IsHeldByOther(WorkKey key) => _held.Contains(key.Partition) && _held[key.Partition].Contains(NameId.Of(key));
 
     public bool HasStoredHold(WorkKey key) => _ownHolds.Count > 0 && _ownHolds.Contains(NameId.Of(key));
