@@ -69,10 +69,8 @@ internal sealed class GroupProcess : RecordProcess
     /// <summary>Until then, the store refuses it the second record.</summary>
     public TimeSpan ForbiddenUntil { get; set; }
 
-    /// <summary>Whether it has had a reason to work without the second record.</summary>
-    public bool MayBeRefused => ForbiddenUntil > TimeSpan.Zero || NamesCutUntil > TimeSpan.Zero;
-
-    public bool SaysItIsRefused => MayBeRefused && Reports("names_record_refused", NamesFormat.Key);
+    public bool SaysItIsRefused =>
+        (ForbiddenUntil > TimeSpan.Zero || NamesCutUntil > TimeSpan.Zero) && Reports("names_record_refused", NamesFormat.Key);
 
     public bool Lists(string name) => _group.Names.List.Contains(name) && !Omitted.Contains(name);
 

@@ -111,7 +111,7 @@ internal sealed class OwnerChecker(RecordWorld world)
 
     private static bool MayMissHold(WorkRun next, WorkRun held)
     {
-        bool ignoresHolds = next.Process.MayBeRefused;
+        bool ignoresHolds = next.Process.ForbiddenUntil > TimeSpan.Zero || next.Process.SaysItIsRefused;
         return held.MayHaveLostHold || (held.HasOutlivedSuccessor && ignoresHolds);
     }
 
