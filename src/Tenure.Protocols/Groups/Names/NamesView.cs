@@ -119,7 +119,7 @@ internal sealed class NamesView(MemberState self)
     /// <summary>Whether a former owner may have holds in this partition that were not read yet.</summary>
     public bool IsUnread(int partition) => !IsBypassed && _gains.ContainsKey(partition);
 
-    /// <summary>Returns the partition's owner if it was never seen with a report. That of a crashed owner may only be gone.</summary>
+    /// <summary>Returns the partition's owner if it was never seen with a report. A crash removes a report.</summary>
     public MemberState? OwnerWithoutReport(int partition)
     {
         if (IsComplete || AwaitsReports || partition >= _group.Owners.Length) return null;
