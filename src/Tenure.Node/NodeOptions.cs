@@ -62,6 +62,12 @@ internal sealed record NodeOptions
 
     public HashCheckOptions HashChecks { get; init; } = HashCheckOptions.Off;
 
+    /// <summary>How often this member, while it leads, stores the remaining time of each lease; null for never.</summary>
+    public TimeSpan? LeaseCheckpointInterval { get; init; }
+
+    /// <summary>Whether a change of the members is refused if it would leave no live majority.</summary>
+    public bool ChecksReconfiguration { get; init; } = true;
+
     public Member Self => Members.Single(member => member.Id == Id);
 
     /// <summary>

@@ -24,14 +24,10 @@ namespace Tenure.Node.Loop;
 /// </remarks>
 internal sealed class NodeCore
 {
-    /// <summary>The most leases that one round revokes. The rest follows in the next round.</summary>
-    private const int MaxExpiriesAtOnce = 1000;
-
     private readonly RaftOptions _options;
     private readonly RaftNode _raft;
     private readonly Effects _effects = new();
     private readonly AppliedState _applied;
-    private readonly Grantor _grantor;
     private readonly ProposalHandler _proposals;
     private readonly ReadHandler _reads;
     private readonly ReadFallback _fallback;
@@ -56,6 +52,7 @@ internal sealed class NodeCore
     /// <param name="now">When the node starts.</param>
     /// <param name="maxProposalBytes">The memory limit for pending proposals.</param>
     /// <param name="hashChecks">When members compare hashes; by default only when another leader requests it.</param>
+    /// <param name="checkpoints">When this member writes checkpoints of leases while it leads; by default never.</param>
     public NodeCore(
         RaftOptions options,
         SnapshotPolicy policy,
@@ -63,7 +60,8 @@ internal sealed class NodeCore
         ulong seed,
         MonotonicTime now,
         long maxProposalBytes = long.MaxValue,
-        HashCheckOptions? hashChecks = null)
+        HashCheckOptions? hashChecks = null,
+        CheckpointPolicy? checkpoints = null)
     {
         (NodeSnapshot snapshot, RecoveredLog recovered) = (storage.Snapshot, storage.Recovered);
         Invariant.Holds(recovered.Base == snapshot.Last);
@@ -74,11 +72,10 @@ internal sealed class NodeCore
         _applied = new AppliedState(snapshot);
         var start = new LogBase(snapshot.Last, Members.Configuration);
         _raft = new RaftNode(options, recovered.State, start, recovered.Entries, seed, now);
-        _grantor = new Grantor(options.ElectionTimeoutMax);
         _reads = new ReadHandler(new SplitMix64(seed).Next());
         _fallback = new ReadFallback(_reads, _applied, options.ElectionTimeoutMax, now);
-        _leases = new LeaseHandler(_grantor, _reads, Outbox);
-        _membership = new MembershipHandler(_grantor, _applied, Outbox);
+        _leases = new LeaseHandler(options, checkpoints, _raft, _effects, _applied, _reads, Outbox);
+        _membership = new MembershipHandler(_leases.Grantor, _applied, Outbox);
         _snapshots = new SnapshotHandler(policy, snapshot.Last.Index, Outbox, timeout: options.ElectionTimeoutMax);
         _defragments = new DefragmentHandler(_snapshots);
         _integrity = new IntegrityChecks(hashChecks ?? HashCheckOptions.Off, options, _raft, _applied, _reads, Outbox, now);
@@ -131,7 +128,7 @@ internal sealed class NodeCore
     /// <summary>The time at which <see cref="Settle"/> must be called even without events.</summary>
     public MonotonicTime NextDeadline => MonotonicTime.Earlier(
         MonotonicTime.Earlier(MonotonicTime.Earlier(_handlersDue, _defragments.NextDeadline), _snapshots.NextDeadline),
-        MonotonicTime.Earlier(_raft.NextDeadline, _grantor.NextDeadline));
+        MonotonicTime.Earlier(_raft.NextDeadline, _leases.NextDeadline));
 
     /// <inheritdoc cref="ReadHandler.WasCurrent"/>
     public bool WasCurrent => _reads.WasCurrent;
@@ -160,7 +157,7 @@ internal sealed class NodeCore
                 else question.Succeed(null);
                 break;
             case ClientLeaseQuestion question:
-                _leases.Add(question, _raft.Id, _raft.Leader);
+                _leases.Add(question);
                 break;
             case ClientTransfer transfer:
                 _transfers.Begin(transfer, _raft, now + TransferTimeout, now, _effects);
@@ -238,15 +235,15 @@ internal sealed class NodeCore
     /// </summary>
     public void Settle(MonotonicTime now)
     {
-        _grantor.Observe(now);
+        _leases.Advance(now);
         _timeouts?.Tune(now);
         if (_raft.NextDeadline <= now) _raft.Tick(now, _effects);
         if (_handlersDue <= now) ExpireOverdue(now);
         if (_snapshots.NextDeadline <= now) _snapshots.ExpireOverdue(now);
-        StartExpiry(now);
         do
         {
             HandOverProposals(now);
+            _leases.HandOver(now);
             if (_reads.WantsRound && _raft.Leader != NodeId.None) _raft.Read(_reads.BeginRound(now), now, _effects);
         }
         while (CarryOut(now));
@@ -296,10 +293,8 @@ internal sealed class NodeCore
             case ProposalFrame forwarded:
                 _forwarded.Add(forwarded);
                 break;
-            case LeaseQuestionFrame question when IsLeader:
+            case LeaseQuestionFrame question:
                 _leases.HandleRequest(from, question);
-                break;
-            case LeaseQuestionFrame:
                 break;
             case LeaseResponseFrame response:
                 _leases.HandleResponse(response);
@@ -343,7 +338,6 @@ internal sealed class NodeCore
         _reads.Expire(now);
         _reads.Release();
         _leases.Expire(now);
-        if (!IsLeader) _leases.RouteAll(_raft.Id, _raft.Leader);
         _transfers.Expire(now);
         _membership.Expire(now);
         _membership.Route(_raft, Members, now, _effects);
@@ -415,10 +409,9 @@ internal sealed class NodeCore
     {
         RoleChanges.Add(change);
         _timeouts?.Became(change);
-        if (change.Role != Role.Leader) _grantor.Demote();
         if (change.Role != Role.Leader) _snapshots.StopSending();
         _reads.Release();
-        _leases.RouteAll(_raft.Id, change.Leader);
+        _leases.Became(change);
         _fallback.LeaderIs(change.Leader, now);
         _transfers.LeaderIs(change.Leader);
         _membership.LeadershipChanged();
@@ -440,7 +433,7 @@ internal sealed class NodeCore
         {
             _proposals.EntryApplied(entry.Term);
             if (_applied.Apply(entry) is { } command) Respond(command, now);
-            if (entry.Kind == EntryKind.NoOp && IsLeader && entry.Term == _raft.Term) _grantor.Promote(Root.Leases(), now);
+            _leases.Applied(entry, now);
             _snapshots.Applied(entry);
             _integrity.Applied();
             // Before the restart, the sweep had time between these entries. Without it they may not fit into memory.
@@ -452,33 +445,9 @@ internal sealed class NodeCore
 
     private void Respond(AppliedCommand applied, MonotonicTime now)
     {
-        if (applied.Result is { } result) NotifyGrantor(applied.Command!, result, now);
+        _leases.Applied(applied, now);
         if (applied is { Result: TransactionResult { Succeeded: false }, Command: TransactionCommand refused })
             Outbox.RefusedTransactions.Add(refused);
         if (applied.Origin == _raft.Id) _proposals.Applied(applied.Number, applied.Result);
-    }
-
-    private void NotifyGrantor(Command command, CommandResult result, MonotonicTime now)
-    {
-        if (result is LeaseGrantResult granted) _grantor.Add(granted.Lease, granted.TtlSeconds, now);
-        else if (result is LeaseRevokeResult && command is LeaseRevokeCommand revoked) _grantor.Remove(revoked.Lease);
-    }
-
-    private void StartExpiry(MonotonicTime now)
-    {
-        if (_grantor.NextDeadline > now) return;
-        List<LeaseId> due = _grantor.CollectDue(now, MaxExpiriesAtOnce);
-        if (due.Count > 0) _reads.Add(new ExpiryConfirmation(due, _grantor, Revoke));
-    }
-
-    /// <summary>
-    /// Proposes revocations, but only in the present term. A new leader grants all leases again, so a lease that
-    /// expired for this leader must not be revoked in a later term.
-    /// </summary>
-    private bool Revoke(IReadOnlyList<LeaseId> leases, MonotonicTime now)
-    {
-        ReadOnlyMemory<byte>[] envelopes = [.. leases.Select(lease => Envelope.Seal(
-            EnvelopeKind.StoreCommand, _raft.Id, Envelope.NoResponse, into => CommandCodec.Write(into, new LeaseRevokeCommand(lease))))];
-        return IsLeader && _raft.TryPropose(envelopes, now, _effects);
     }
 }

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Tenure.Node.Integrity;
+using Tenure.Node.Leases;
 using Tenure.Node.Log;
 using Tenure.Node.Observation;
 using Tenure.Node.Peers;
@@ -84,7 +85,10 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
             seed,
             Now(),
             options.Memory.ProposalBytes,
-            options.HashChecks);
+            options.HashChecks,
+            options.LeaseCheckpointInterval is { } interval
+                ? new CheckpointPolicy(interval, () => _network?.AllKnow(PeerVersions.WithLeaseCheckpoints) ?? true)
+                : null);
         Observer = new NodeObserver(options, time, logger);
         storage.Log.Synced = Observer.Synced;
         storage.Snapshots.RoomInMemory = () => options.Memory.RoomBeside(Core.Root.Size);

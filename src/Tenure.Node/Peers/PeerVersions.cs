@@ -11,7 +11,7 @@ internal readonly record struct PeerVersions(ushort Oldest, ushort Newest)
     /// continue to send older members only what they know. Raise the oldest version only when nobody may upgrade
     /// directly from a release that needs it.
     /// </summary>
-    public static readonly PeerVersions Known = new(2, 5);
+    public static readonly PeerVersions Known = new(2, 6);
 
     /// <summary>
     /// From this version on, members read commands and snapshots with alarms, users and roles. The frames between them are those of
@@ -30,6 +30,9 @@ internal readonly record struct PeerVersions(ushort Oldest, ushort Newest)
 
     /// <summary>From this version on, a leader with an automatic election timeout announces it.</summary>
     public const ushort WithTimings = 5;
+
+    /// <summary>From this version on, members read commands and snapshots with checkpoints of leases.</summary>
+    public const ushort WithLeaseCheckpoints = 6;
 
     public bool Contains(ushort version) => version >= Oldest && version <= Newest;
 

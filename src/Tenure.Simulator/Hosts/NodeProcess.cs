@@ -62,7 +62,8 @@ internal sealed class NodeProcess
             storage,
             machine.Random.Next(),
             Now,
-            hashChecks: machine.Settings.HashChecks);
+            hashChecks: machine.Settings.HashChecks,
+            checkpoints: machine.Settings.Checkpoints(machine.Id));
         _log = new SimulatedLog(_scheduler, storage.Log, machine.SyncTime, MadeDurable, _ => machine.DiskFailed(this))
         {
             MarksEnd = machine.Settings.ChecksIntegrity,

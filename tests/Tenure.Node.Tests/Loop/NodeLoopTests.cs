@@ -90,6 +90,8 @@ public sealed class NodeLoopTests
         {
         }
 
+        public bool AllKnow(ushort version) => true;
+
         public void Flush()
         {
         }
