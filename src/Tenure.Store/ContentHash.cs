@@ -66,6 +66,7 @@ internal sealed class ContentHash : IDisposable
         {
             Add(lease.Id.Value);
             Add(lease.TtlSeconds);
+            if (lease.HasCheckpoint) Add(lease.RemainingSeconds);
         }
         var scan = leases.Attachments.From(new Attachment(new LeaseId(long.MinValue), Bytes.Empty));
         while (scan.MoveNext())

@@ -14,6 +14,12 @@ internal sealed class LeaseTable(in LeaseView view)
 
     public void Grant(Lease lease) => _leases.Slot(lease.Id, out _) = lease;
 
+    /// <summary>Sets the checkpoint of a lease, if the lease exists.</summary>
+    public void SetRemaining(LeaseId id, long seconds)
+    {
+        if (Current.Find(id) is { } lease && lease.RemainingSeconds != seconds) Grant(lease with { RemainingSeconds = seconds });
+    }
+
     /// <summary>Removes a lease. No key may be attached to it any more.</summary>
     public void Remove(LeaseId id)
     {

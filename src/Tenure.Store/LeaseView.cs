@@ -1,7 +1,14 @@
 namespace Tenure.Store;
 
 /// <summary>A lease in the store. The store does not know when it expires. Only the leader's grantor knows that.</summary>
-internal sealed record Lease(LeaseId Id, long TtlSeconds);
+/// <param name="RemainingSeconds">Its checkpoint: the most time that its holder can still count on. 0 if it has none.</param>
+internal sealed record Lease(LeaseId Id, long TtlSeconds, long RemainingSeconds = 0)
+{
+    public bool HasCheckpoint => RemainingSeconds != 0;
+
+    /// <summary>The time that a new leader must give the lease.</summary>
+    public long OwedSeconds => HasCheckpoint ? RemainingSeconds : TtlSeconds;
+}
 
 /// <summary>The leases and their attached keys.</summary>
 internal readonly record struct LeaseView(
@@ -11,6 +18,8 @@ internal readonly record struct LeaseView(
     public static readonly LeaseView Empty = new(
         PersistentTree<LeaseId, Lease, LeaseOrder>.Empty,
         PersistentTree<Attachment, Nothing, AttachmentOrder>.Empty);
+
+    public Lease? Find(LeaseId id) => Leases.TryFind(id, out Lease? lease) ? lease : null;
 
     /// <summary>Returns all leases, in the order of their ids.</summary>
     public List<Lease> All() => [.. Scan()];

@@ -66,6 +66,7 @@ internal sealed class StoreMachine
         RevisionBumpCommand rise => Rise(rise),
         LeaseGrantCommand grant => Grant(grant),
         LeaseRevokeCommand revoke => Revoke(revoke),
+        LeaseCheckpointCommand checkpoints => Checkpoint(checkpoints),
         AlarmCommand alarm => Change(alarm),
         AccessCommand access => Change(access),
         _ => throw new InvariantException($"The store does not support {command}."),
@@ -106,6 +107,17 @@ internal sealed class StoreMachine
         foreach (Bytes key in _state.Leases.Current.KeysOf(revoke.Lease)) _state.Delete(KeyRange.Single(key));
         _state.Leases.Remove(revoke.Lease);
         return new LeaseRevokeResult(_state.Visible);
+    }
+
+    private LeaseCheckpointResult Checkpoint(LeaseCheckpointCommand command)
+    {
+        foreach ((LeaseId id, long remaining) in command.Checkpoints)
+        {
+            if (_state.Leases.Current.Find(id) is not { } lease) continue;
+            _state.Leases.SetRemaining(id, remaining == 0 || lease.HasCheckpoint ? remaining : lease.TtlSeconds);
+        }
+
+        return new(_state.Visible);
     }
 
     private AlarmResult Change(AlarmCommand command)

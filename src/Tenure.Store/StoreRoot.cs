@@ -99,6 +99,9 @@ internal sealed class StoreRoot
         return _keyspace.Find(key);
     }
 
+    /// <summary>Returns null if the lease does not exist.</summary>
+    public Lease? FindLease(LeaseId id) => _leases.Find(id);
+
     /// <summary>Returns all leases, in the order of their ids.</summary>
     public IReadOnlyList<Lease> Leases() => [.. ScanLeases()];
 
@@ -187,10 +190,13 @@ internal sealed class StoreRoot
     public StoreRoot RaisedTo(Revision revision)
     {
         Invariant.Holds(revision > Revision);
+        // A holder may have renewed its lease after this root.
+        LeaseTable leases = new(_leases);
+        foreach (Lease lease in _leases.Scan()) leases.SetRemaining(lease.Id, 0);
         return new(
             new Keyspace(_keyspace.Keys, revision, revision),
             _events,
-            _leases,
+            leases.Freeze(),
             AlarmList.Empty.With(Alarm.Restored),
             Access,
             _keysSize);

@@ -120,8 +120,28 @@ public class SnapshotTests
     public void A_snapshot_of_a_later_version_is_refused_with_a_reason()
     {
         byte[] later = Bytes(StoreRoot.Empty);
-        later[1] += 2;
-        Read([later]).Reason.ShouldNotBeNull().ShouldContain("its format has version 3, but this build reads 1 to 2");
+        later[1] += 3;
+        Read([later]).Reason.ShouldNotBeNull().ShouldContain("its format has version 4, but this build reads 1 to 3");
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void Only_a_store_with_a_checkpoint_needs_the_third_version(bool isCorrupt, byte usual)
+    {
+        var machine = new StoreMachine();
+        machine.Apply(new LeaseGrantCommand(new(7), 60));
+        machine.Apply(new AlarmCommand(new Alarm(1, AlarmKind.Corrupt), Raises: isCorrupt));
+        StoreRoot before = machine.Root;
+
+        foreach (long seconds in (long[])[21, 20]) machine.Apply(new LeaseCheckpointCommand([new(new(7), seconds), new(new(8), seconds)]));
+
+        (Bytes(before)[1], Bytes(machine.Root)[1]).ShouldBe((usual, (byte)3));
+        machine.Root.Hash().ShouldNotBe(before.Hash());
+        Restore(machine.Root).Leases().ShouldBe([new Lease(new(7), 60, 20)]);
+        Restore(machine.Root.RaisedTo(new(100))).Leases().ShouldBe(before.Leases());
+        machine.Apply(new LeaseCheckpointCommand([new(new(7), 0)]));
+        Bytes(machine.Root).ShouldBe(Bytes(before));
     }
 
     private static StoreMachine Random(int seed, int count)

@@ -11,7 +11,8 @@ namespace Tenure.Node.Leases;
 /// <remarks>
 /// The holder counts a lease from before it sent its renewal, and the grantor from when it executed the renewal. So the
 /// holder always stops first. A new leader cannot know which renewal the old one confirmed last. So it restarts every
-/// lease with its full time plus one election timeout. This class is pure: the caller passes in the time.
+/// lease with its full time, or that of its checkpoint, plus one election timeout. This class is pure: the
+/// caller passes in the time.
 /// </remarks>
 internal sealed class Grantor
 {
@@ -68,7 +69,7 @@ internal sealed class Grantor
         Demote();
         IsActive = true;
         _lastSeen = now;
-        foreach (Lease lease in leases) Start(lease.Id, lease.TtlSeconds, now + _electionTimeout);
+        foreach (Lease lease in leases) Start(lease, now + _electionTimeout);
     }
 
     public void Demote()
@@ -80,7 +81,7 @@ internal sealed class Grantor
 
     public void Add(LeaseId lease, long ttlSeconds, MonotonicTime now)
     {
-        if (IsActive) Start(lease, ttlSeconds, now);
+        if (IsActive) Start(new Lease(lease, ttlSeconds), now);
     }
 
     public void Remove(LeaseId lease) => _leases.Remove(lease);
@@ -151,18 +152,18 @@ internal sealed class Grantor
             if (!granted.IsEnding && granted.Deadline > stallBegan) granted.Deadline += stall;
     }
 
-    private void Start(LeaseId lease, long ttlSeconds, MonotonicTime from)
+    private void Start(Lease lease, MonotonicTime from)
     {
-        var granted = new Granted(TimeSpan.FromSeconds(ttlSeconds), from);
-        _leases[lease] = granted;
-        _byDeadline.Enqueue(lease, granted.Deadline.Ticks);
+        var granted = new Granted(TimeSpan.FromSeconds(lease.TtlSeconds), from + TimeSpan.FromSeconds(lease.OwedSeconds));
+        _leases[lease.Id] = granted;
+        _byDeadline.Enqueue(lease.Id, granted.Deadline.Ticks);
     }
 
-    private sealed class Granted(TimeSpan timeToLive, MonotonicTime from)
+    private sealed class Granted(TimeSpan timeToLive, MonotonicTime deadline)
     {
         public TimeSpan TimeToLive { get; } = timeToLive;
 
-        public MonotonicTime Deadline { get; set; } = from + timeToLive;
+        public MonotonicTime Deadline { get; set; } = deadline;
 
         /// <summary>When to try again to propose the revocation.</summary>
         public MonotonicTime ReturnsAt { get; set; } = MonotonicTime.LongAgo;

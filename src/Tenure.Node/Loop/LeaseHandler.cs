@@ -7,9 +7,8 @@ using Tenure.Store;
 namespace Tenure.Node.Loop;
 
 /// <summary>
-/// Handles questions about leases, from clients of this member and from other members for their clients. The leader
-/// responds to them after a quorum has confirmed that it leads. Any other member forwards a question, and repeats it until
-/// there is a response.
+/// The leases of a member. The leader renews them, ends them and writes their checkpoints. It responds to a question
+/// after a quorum has confirmed that it leads. Any other member forwards a question, and repeats it until there is a response.
 /// </summary>
 internal sealed class LeaseHandler(
     RaftOptions options,
@@ -24,17 +23,29 @@ internal sealed class LeaseHandler(
     /// The maximum number of pending questions. A further one is refused, and the client is notified that there are too many
     /// requests.
     /// </summary>
-    private const int Capacity = 16_384;
+    private const int Capacity = 32_768;
+
+    /// <summary>
+    /// The most questions that are forwarded and have no response. Further ones wait here, because each is a frame, and
+    /// a connection drops frames when its queue is full.
+    /// </summary>
+    private const int MaxForwarded = 2048;
 
     /// <summary>The most leases that one round revokes. The rest follows in the next round.</summary>
     private const int MaxExpiriesAtOnce = 1000;
 
     private readonly Dictionary<ulong, ClientLeaseQuestion> _open = [];
+
+    /// <summary>The open questions that wait for a leader or for room, oldest first.</summary>
     private readonly Queue<ClientLeaseQuestion> _unrouted = new();
 
-    public Grantor Grantor { get; } = new(options.ElectionTimeoutMax);
+    /// <summary>When each open question was last forwarded.</summary>
+    private readonly Dictionary<ulong, MonotonicTime> _forwarded = [];
 
-    public CheckpointPolicy? Checkpoints => checkpoints;
+    /// <summary>It exists while the grantor is active.</summary>
+    private Checkpointer? _checkpointer;
+
+    public Grantor Grantor { get; } = new(options.ElectionTimeoutMax);
 
     public MonotonicTime NextDeadline => Grantor.NextDeadline;
 
@@ -66,99 +77,143 @@ internal sealed class LeaseHandler(
     /// <summary>Passes on what has collected. Call it before a quorum round may begin, and after one has ended.</summary>
     public void HandOver(MonotonicTime now)
     {
-        while (_unrouted.TryDequeue(out ClientLeaseQuestion? question))
-            if (question.Deadline > now) Route(question, raft.Id, raft.Leader);
+        while (raft.Leader != NodeId.None && _forwarded.Count < MaxForwarded && _unrouted.TryDequeue(out ClientLeaseQuestion? question))
+            if (!question.IsCompleted) Route(question, now);
+
+        // The protocol may be in a later term, of which this handler has not been notified yet.
+        if (applied.Last.Term == raft.Term && _checkpointer?.Next(applied.Root, now) is { } command && TryPropose([command], now))
+            _checkpointer.Proposed(command);
     }
 
     public void Became(RoleChange change)
     {
-        if (change.Role != Role.Leader) Grantor.Demote();
-        RouteAgain();
+        if (change.Role != Role.Leader)
+        {
+            Grantor.Demote();
+            _checkpointer = null;
+        }
+
+        _forwarded.Clear();
+        _unrouted.Clear();
+        foreach (ClientLeaseQuestion question in _open.Values.OrderBy(question => question.Deadline.Ticks)) _unrouted.Enqueue(question);
     }
 
     /// <summary>Call it for every entry. With the first one of its own term, a leader knows all leases.</summary>
     public void Applied(in Entry entry, MonotonicTime now)
     {
-        if (entry.Kind == EntryKind.NoOp && IsLeader && entry.Term == raft.Term) Grantor.Promote(applied.Root.Leases(), now);
+        if (entry.Kind != EntryKind.NoOp || !IsLeader || entry.Term != raft.Term) return;
+        Grantor.Promote(applied.Root.Leases(), now);
+        _checkpointer = new Checkpointer(checkpoints, Grantor, applied.Root, now);
     }
 
     public void Applied(in AppliedCommand command, MonotonicTime now)
     {
-        if (command.Result is LeaseGrantResult granted) Grantor.Add(granted.Lease, granted.TtlSeconds, now);
-        else if (command is { Result: LeaseRevokeResult, Command: LeaseRevokeCommand revoked }) Grantor.Remove(revoked.Lease);
+        switch (command)
+        {
+            case { Result: LeaseGrantResult granted }:
+                Grantor.Add(granted.Lease, granted.TtlSeconds, now);
+                _checkpointer?.Restarted(granted.Lease);
+                break;
+            case { Result: LeaseRevokeResult, Command: LeaseRevokeCommand revoked }:
+                Grantor.Remove(revoked.Lease);
+                _checkpointer?.Remove(revoked.Lease);
+                break;
+            case { Command: LeaseCheckpointCommand written }:
+                _checkpointer?.Applied(written, applied.Root, now);
+                break;
+        }
     }
 
     /// <summary>A request of another member. If this member no longer leads when it could respond, it does not respond.</summary>
     public void HandleRequest(NodeId member, LeaseQuestionFrame question)
     {
-        if (!IsLeader) return;
-        reads.Add(new PendingResponse(Grantor, question.Kind, new LeaseId(question.Lease), response => outbox.Send(
-            member, new LeaseResponseFrame(question.Question, response?.GrantedSeconds ?? 0, response?.RemainingSeconds ?? -1))));
+        if (IsLeader) reads.Add(new PendingResponse(this, member, question));
     }
 
     /// <summary>The leader has responded. A second response to the same question has no effect.</summary>
-    public void HandleResponse(LeaseResponseFrame frame) => HandleResponse(
-        frame.Question,
-        frame.Remaining < 0 ? null : new LeaseResponse(frame.Granted, frame.Remaining));
+    public void HandleResponse(LeaseResponseFrame frame) =>
+        Close(frame.Question)?.Succeed(frame.Remaining < 0 ? null : new LeaseResponse(frame.Granted, frame.Remaining));
 
+    /// <summary>Fails the questions whose time is over, and forwards those again whose response is late.</summary>
     public void Expire(MonotonicTime now)
     {
-        foreach (ClientLeaseQuestion over in _open.Values.Where(question => question.Deadline <= now || question.IsCompleted).ToArray())
-        {
-            _open.Remove(over.Number);
-            over.Fail(NodeFailure.TimedOut);
-        }
-
-        if (!IsLeader) RouteAgain();
+        foreach (ClientLeaseQuestion over in _open.Values.Where(question => question.Deadline <= now).ToArray())
+            Close(over.Number)?.Fail(NodeFailure.TimedOut);
+        while (_unrouted.TryPeek(out ClientLeaseQuestion? oldest) && oldest.IsCompleted) _unrouted.Dequeue();
+        if (raft.Leader == NodeId.None) return;
+        foreach ((ulong late, _) in _forwarded.Where(sent => now - sent.Value >= options.ElectionTimeoutMin / 2).ToArray())
+            Route(_open[late], now);
     }
 
     public void FailAll(NodeFailure failure)
     {
-        foreach (ClientLeaseQuestion question in _open.Values) question.Fail(failure);
-        _open.Clear();
+        foreach (ulong number in _open.Keys.ToArray()) Close(number)?.Fail(failure);
+        _unrouted.Clear();
     }
 
+    private bool Revoke(IReadOnlyList<LeaseId> leases, MonotonicTime now) =>
+        TryPropose(leases.Select(lease => new LeaseRevokeCommand(lease)), now);
+
     /// <summary>
-    /// Proposes revocations, but only in the present term. A new leader grants all leases again, so a lease that
-    /// expired for this leader must not be revoked in a later term.
+    /// Proposes commands, but only in the present term. A new leader grants all leases again, so a lease that
+    /// expired for this leader must not be revoked or shortened in a later term.
     /// </summary>
-    private bool Revoke(IReadOnlyList<LeaseId> leases, MonotonicTime now)
+    private bool TryPropose(IEnumerable<Command> commands, MonotonicTime now)
     {
-        ReadOnlyMemory<byte>[] envelopes = [.. leases.Select(lease => Envelope.Seal(
-            EnvelopeKind.StoreCommand, raft.Id, Envelope.NoResponse, into => CommandCodec.Write(into, new LeaseRevokeCommand(lease))))];
+        ReadOnlyMemory<byte>[] envelopes = [.. commands.Select(
+            command => Envelope.Seal(EnvelopeKind.StoreCommand, raft.Id, Envelope.NoResponse, into => CommandCodec.Write(into, command)))];
         return raft.TryPropose(envelopes, now, effects);
     }
 
-    /// <summary>Sends every open question again, because the leader has changed or a response is late.</summary>
-    private void RouteAgain()
+    private void Route(ClientLeaseQuestion question, MonotonicTime now)
     {
-        _unrouted.Clear();
-        foreach (ClientLeaseQuestion question in _open.Values) _unrouted.Enqueue(question);
-    }
-
-    private void Route(ClientLeaseQuestion question, NodeId self, NodeId leader)
-    {
-        if (leader == self)
-            reads.Add(new PendingResponse(Grantor, question.Kind, question.Lease, response => HandleResponse(question.Number, response)));
-        else if (leader != NodeId.None)
-            outbox.Send(leader, new LeaseQuestionFrame(question.Number, question.Kind, question.Lease.Value));
-    }
-
-    private void HandleResponse(ulong number, LeaseResponse? response)
-    {
-        if (_open.Remove(number, out ClientLeaseQuestion? question)) question.Succeed(response);
-    }
-
-    /// <summary>A question that this member responds as soon as it is confirmed as the leader.</summary>
-    private sealed class PendingResponse(Grantor grantor, LeaseQuestionKind kind, LeaseId lease, Action<LeaseResponse?> response)
-        : Confirmation
-    {
-        public override void Confirmed(MonotonicTime now)
+        LeaseQuestionFrame frame = new(question.Number, question.Kind, question.Lease.Value);
+        if (IsLeader)
         {
-            // This member has lost the leadership. The other member will turn to the new leader.
-            if (!grantor.IsActive) return;
-            response(kind == LeaseQuestionKind.KeepAlive ? grantor.KeepAlive(lease, now) : grantor.TimeToLive(lease, now));
+            HandleRequest(raft.Id, frame);
+            return;
         }
+
+        _forwarded[question.Number] = now;
+        outbox.Send(raft.Leader, frame);
+    }
+
+    private ClientLeaseQuestion? Close(ulong number)
+    {
+        _forwarded.Remove(number);
+        return _open.Remove(number, out ClientLeaseQuestion? question) ? question : null;
+    }
+
+    private void Respond(PendingResponse pending, MonotonicTime now)
+    {
+        // This member has lost the leadership. The question goes to the new leader.
+        if (_checkpointer is null) return;
+        LeaseId lease = new(pending.Frame.Lease);
+        bool isRenewal = pending.Frame.Kind == LeaseQuestionKind.KeepAlive;
+        LeaseResponse? time = isRenewal ? Grantor.KeepAlive(lease, now) : Grantor.TimeToLive(lease, now);
+        if (isRenewal && time is not null)
+        {
+            _checkpointer.Restarted(lease);
+            if (_checkpointer.MayShorten(lease, applied.Root))
+            {
+                _checkpointer.Clear(lease, pending.Confirmed);
+                return;
+            }
+        }
+
+        LeaseResponseFrame response = new(pending.Frame.Question, time?.GrantedSeconds ?? 0, time?.RemainingSeconds ?? -1);
+        if (pending.Member == raft.Id) HandleResponse(response);
+        else outbox.Send(pending.Member, response);
+    }
+
+    /// <summary>A question to which this member responds as soon as it is confirmed as the leader.</summary>
+    private sealed class PendingResponse(LeaseHandler handler, NodeId member, LeaseQuestionFrame frame) : Confirmation
+    {
+        public NodeId Member => member;
+
+        public LeaseQuestionFrame Frame => frame;
+
+        public override void Confirmed(MonotonicTime now) => handler.Respond(this, now);
 
         /// <summary>Nothing to do, because the requesting member has its own deadline.</summary>
         public override void Failed(NodeFailure failure)

@@ -54,7 +54,16 @@ internal sealed class LeaseRules(int driftPpm, TimeSpan electionTimeout, TimeSpa
         if (life.HasEnded) return EndedTooSoon(lease, life, notBefore);
         if (notBefore > life.NotBefore) life.NotBefore = notBefore;
         if (now > life.LastTouched) life.LastTouched = now;
-        return null;
+        return ShortCheckpoint(lease, life, now);
+    }
+
+    /// <summary>A checkpoint was applied by the first member. Zero clears it, and the first one counts as the full time.</summary>
+    public Violation? Checkpointed(long lease, TimeSpan remaining, TimeSpan now)
+    {
+        if (!_leases.TryGetValue(lease, out LeaseLife? life) || life.HasEnded) return null;
+        life.Checkpoint = remaining == TimeSpan.Zero ? null : life.Checkpoint is null ? life.TimeToLive : remaining;
+        life.CheckpointedAt = now;
+        return ShortCheckpoint(lease, life, now);
     }
 
     /// <summary>
@@ -103,8 +112,9 @@ internal sealed class LeaseRules(int driftPpm, TimeSpan electionTimeout, TimeSpa
         foreach ((long id, LeaseLife lease) in _leases)
         {
             if (lease.HasEnded || !lease.HasBegun) continue;
-            TimeSpan from = lease.Open.Values.Append(lease.LastTouched).Append(_disturbed).Max();
-            TimeSpan longest = (lease.TimeToLive * 1_000_000 / (1_000_000 - driftPpm)) + (2 * electionTimeout) + slack;
+            TimeSpan from = lease.Open.Values.Append(lease.LastTouched).Append(lease.CheckpointedAt).Append(_disturbed).Max();
+            TimeSpan owed = lease.Checkpoint ?? lease.TimeToLive;
+            TimeSpan longest = (owed * 1_000_000 / (1_000_000 - driftPpm)) + (2 * electionTimeout) + slack;
             if (_areClocksTrue && now - from > longest)
                 return new Violation(
                     Name,
@@ -113,6 +123,13 @@ internal sealed class LeaseRules(int driftPpm, TimeSpan electionTimeout, TimeSpa
 
         return null;
     }
+
+    /// <summary>A new leader could begin at any moment, and would give the lease only the time of its checkpoint.</summary>
+    private Violation? ShortCheckpoint(long id, LeaseLife lease, TimeSpan now) =>
+        _areClocksTrue && lease.Checkpoint is { } left && now + left < lease.NotBefore
+            ? new Violation(
+                Name, $"lease {id:x} has a checkpoint of {Text(left)} at {Text(now)}, but its holder was promised {Text(lease.NotBefore)}")
+            : null;
 
     private Violation? EndedTooSoon(long id, LeaseLife lease, TimeSpan notBefore) =>
         lease.IsReturned || !_areClocksTrue || lease.EndedAt >= notBefore
@@ -133,6 +150,11 @@ internal sealed class LeaseRules(int driftPpm, TimeSpan electionTimeout, TimeSpa
 
         /// <summary>Requests without a response, each with the moment until which it may still be executed.</summary>
         public SortedDictionary<TimeSpan, TimeSpan> Open { get; } = [];
+
+        /// <summary>The remaining time that the store has, or null.</summary>
+        public TimeSpan? Checkpoint { get; set; }
+
+        public TimeSpan CheckpointedAt { get; set; }
 
         public bool HasBegun { get; set; }
 

@@ -110,6 +110,12 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
         }
 
         if (command is LeaseGrantCommand grant && _reference.Allows(caller, grant)) leases.Began(grant.Lease.Value);
+        if (command is LeaseCheckpointCommand written)
+        {
+            foreach ((LeaseId lease, long seconds) in written.Checkpoints)
+                if (leases.Checkpointed(lease.Value, TimeSpan.FromSeconds(seconds), at) is { } violation) return violation;
+        }
+
         // The keys of users are not in the history, and their lease is granted again and again.
         return command is LeaseRevokeCommand { Lease.Value: not UserClient.Lease } revoke
             ? Ended(revoke.Lease.Value, changes.Count, at)

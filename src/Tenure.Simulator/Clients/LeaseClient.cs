@@ -13,6 +13,9 @@ internal sealed class LeaseClient(SimulatedWorld world, string name, MemberCalle
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(1);
 
+    /// <summary>Checkpoints count whole seconds, so only a longer lease that is renewed late gets one.</summary>
+    private readonly bool _isSlow = SimulatedCheckpoints.AreIn(world.Seed);
+
     private bool _rests;
     private int _leases;
 
@@ -28,7 +31,7 @@ internal sealed class LeaseClient(SimulatedWorld world, string name, MemberCalle
     {
         if (_rests && caller.WaitingSince is null) return;
         long lease = (long)(random.Next() >> 1) | 1;
-        int seconds = random.Chance(300) ? 1 : 1 + random.Below(3);
+        int seconds = _isSlow ? 3 + random.Below(3) : random.Chance(300) ? 1 : 1 + random.Below(3);
         TimeSpan requestedAt = NoteRequest(lease, seconds);
         caller.Call(new ProposeCall(new LeaseGrantCommand(new LeaseId(lease), seconds)), WaitTimeout, reply =>
         {
@@ -39,7 +42,7 @@ internal sealed class LeaseClient(SimulatedWorld world, string name, MemberCalle
             }
 
             Publish(new LeaseRenewed(name, lease, TimeSpan.FromSeconds(seconds), requestedAt));
-            PutKey(lease, seconds, renewals: random.Below(12));
+            PutKey(lease, seconds, renewals: random.Below(_isSlow ? 4 : 12));
         });
     }
 
@@ -67,7 +70,7 @@ internal sealed class LeaseClient(SimulatedWorld world, string name, MemberCalle
             return;
         }
 
-        Later(TimeSpan.FromSeconds(seconds) / 6, TimeSpan.FromSeconds(seconds) / 3, () =>
+        Later(TimeSpan.FromSeconds(seconds) / 6, TimeSpan.FromSeconds(seconds) / (_isSlow ? 1.2 : 3), () =>
         {
             TimeSpan requestedAt = NoteRequest(lease, seconds);
             caller.Call(new KeepAliveCall(new LeaseId(lease)), WaitTimeout, reply =>

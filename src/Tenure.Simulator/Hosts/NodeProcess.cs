@@ -63,7 +63,7 @@ internal sealed class NodeProcess
             machine.Random.Next(),
             Now,
             hashChecks: machine.Settings.HashChecks,
-            checkpoints: machine.Settings.Checkpoints(machine.Id));
+            checkpoints: SimulatedCheckpoints.PolicyOf(machine.World.Seed, machine.Id));
         _log = new SimulatedLog(_scheduler, storage.Log, machine.SyncTime, MadeDurable, _ => machine.DiskFailed(this))
         {
             MarksEnd = machine.Settings.ChecksIntegrity,

@@ -1,6 +1,5 @@
 using Tenure.Node;
 using Tenure.Node.Integrity;
-using Tenure.Node.Leases;
 using Tenure.Node.Members;
 using Tenure.Node.Snapshots;
 using Tenure.Raft;
@@ -31,9 +30,6 @@ internal sealed record NodeSettings
 
     public HashCheckOptions HashChecks =>
         ChecksIntegrity ? HashCheckOptions.Default with { Interval = TimeSpan.FromSeconds(1) } : HashCheckOptions.Off;
-
-    /// <summary>When a member writes checkpoints of leases; null for never.</summary>
-    public Func<NodeId, CheckpointPolicy?> Checkpoints { get; init; } = _ => null;
 
     public SnapshotPolicy Snapshots { get; init; } = SnapshotPolicy.Default;
 

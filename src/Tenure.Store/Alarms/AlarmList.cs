@@ -36,11 +36,12 @@ internal sealed class AlarmList
     /// <remarks>
     /// What frees space stays possible: deletions, compactions and the end of leases. As in etcd, a transaction counts as a
     /// write if it contains a put anywhere, whether that put would run or not. A lease ends under every alarm, because the
-    /// leader proposes its end only once.
+    /// leader proposes its end only once. Checkpoints change too, because renewals wait for that.
     /// </remarks>
     public StoreError? Refuse(Command command)
     {
-        if (HasCorrupt && command is not (AlarmCommand or RangeQuery or LeaseRevokeCommand)) return StoreError.Corrupt;
+        if (HasCorrupt && command is not (AlarmCommand or RangeQuery or LeaseRevokeCommand or LeaseCheckpointCommand))
+            return StoreError.Corrupt;
         return HasNoSpace && StoreSize.Needed(command) > 0 ? StoreError.NoSpace : null;
     }
 }

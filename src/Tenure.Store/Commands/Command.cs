@@ -73,6 +73,15 @@ internal sealed record CompactCommand(Revision At) : Command;
 /// </summary>
 internal sealed record LeaseGrantCommand(LeaseId Lease, long TtlSeconds) : Command;
 
+/// <summary>
+/// Stores the remaining time of leases (ADR 57). The first checkpoint of a lease stores its full time, whatever it says:
+/// it may have been meant for an earlier lease with the same id. Only a leader proposes this command, one at a time.
+/// </summary>
+internal sealed record LeaseCheckpointCommand(IReadOnlyList<LeaseCheckpoint> Checkpoints) : Command;
+
+/// <param name="RemainingSeconds">0 clears the checkpoint.</param>
+internal readonly record struct LeaseCheckpoint(LeaseId Lease, long RemainingSeconds);
+
 /// <summary>Raises an alarm, or ends it.</summary>
 internal sealed record AlarmCommand(Alarm Alarm, bool Raises) : Command;
 

@@ -57,6 +57,9 @@ internal enum CommandKind : byte
     Caller = 9,
     Access = 10,
     Rise = 11,
+
+    /// <summary>Members know it from version 6 of the peers' protocol on.</summary>
+    LeaseCheckpoint = 12,
 }
 
 /// <summary>

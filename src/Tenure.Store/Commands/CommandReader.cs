@@ -3,7 +3,7 @@ namespace Tenure.Store;
 /// <summary>Reads the fields of commands in the format of <see cref="CommandCodec"/>.</summary>
 internal ref struct CommandReader(Bytes input)
 {
-    /// <summary>The minimum size of an operation or a comparison. It limits how many of them an input can contain.</summary>
+    /// <summary>The minimum size of an item of a list. It limits how many of them an input can contain.</summary>
     private const int MinItemLength = 2;
 
     private FieldReader _fields = new(input, "command");
@@ -26,12 +26,20 @@ internal ref struct CommandReader(Bytes input)
             CommandKind.Compact => new CompactCommand(new(_fields.Number())),
             CommandKind.LeaseGrant => new LeaseGrantCommand(new(_fields.Number()), _fields.Number()),
             CommandKind.LeaseRevoke => new LeaseRevokeCommand(new(_fields.Number())),
+            CommandKind.LeaseCheckpoint => LeaseCheckpoints(),
             CommandKind.Alarm => Alarm(),
             CommandKind.Caller => Caller(),
             CommandKind.Access => Access(),
             CommandKind.Rise => new RevisionBumpCommand(new(_fields.Number())),
             _ => Operation(kind, CommandRules.MaxDepth),
         };
+    }
+
+    private LeaseCheckpointCommand LeaseCheckpoints()
+    {
+        var checkpoints = new LeaseCheckpoint[_fields.Count(MinItemLength)];
+        for (int i = 0; i < checkpoints.Length; i++) checkpoints[i] = new(new(_fields.Number()), _fields.Number());
+        return new(checkpoints);
     }
 
     private AlarmCommand Alarm()

@@ -38,6 +38,8 @@ internal sealed record CompactResult(Revision Revision) : CommandResult(Revision
 
 internal sealed record LeaseGrantResult(Revision Revision, LeaseId Lease, long TtlSeconds) : CommandResult(Revision);
 
+internal sealed record LeaseCheckpointResult(Revision Revision) : CommandResult(Revision);
+
 internal sealed record LeaseRevokeResult(Revision Revision) : CommandResult(Revision);
 
 /// <param name="Changed">The alarm that was raised or ended; null if it had already been so.</param>

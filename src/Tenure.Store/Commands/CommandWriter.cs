@@ -14,6 +14,7 @@ internal readonly struct CommandWriter(FieldWriter fields)
             case CompactCommand compact: Compact(compact); break;
             case LeaseGrantCommand grant: LeaseGrant(grant); break;
             case LeaseRevokeCommand revoke: LeaseRevoke(revoke); break;
+            case LeaseCheckpointCommand checkpoints: LeaseCheckpoints(checkpoints); break;
             case AlarmCommand alarm: Alarm(alarm); break;
             case CallerCommand from: Caller(from); break;
             case AccessCommand access: Access(access); break;
@@ -98,6 +99,17 @@ internal readonly struct CommandWriter(FieldWriter fields)
     {
         Kind(CommandKind.LeaseRevoke);
         fields.Number(revoke.Lease.Value);
+    }
+
+    private void LeaseCheckpoints(LeaseCheckpointCommand command)
+    {
+        Kind(CommandKind.LeaseCheckpoint);
+        fields.Number(command.Checkpoints.Count);
+        foreach (LeaseCheckpoint checkpoint in command.Checkpoints)
+        {
+            fields.Number(checkpoint.Lease.Value);
+            fields.Number(checkpoint.RemainingSeconds);
+        }
     }
 
     private void Alarm(AlarmCommand alarm)

@@ -3,8 +3,8 @@ namespace Tenure.Store;
 /// <summary>
 /// The binary format of a whole store: a stream of records, which is divided into chunks. It contains a
 /// <see cref="SnapshotRecord.Begin"/>, the leases, the versions that were current just before the compact revision,
-/// every change since then, the alarms, the users and roles, and an <see cref="SnapshotRecord.End"/> with a digest of
-/// everything. Each version
+/// every change since then, the alarms, the users and roles, the checkpoints of leases, and an
+/// <see cref="SnapshotRecord.End"/> with a digest of everything. Each version
 /// is written only once, and a reader rebuilds the histories by repeating the changes. <see cref="SnapshotWriter"/> and
 /// <see cref="SnapshotReader"/> have the same structure.
 /// </summary>
@@ -14,7 +14,10 @@ internal static class SnapshotCodec
     /// The newest version. A store is written in the oldest version that can hold it, so that members of the release
     /// before can read it as long as possible.
     /// </summary>
-    public const byte Version = 2;
+    public const byte Version = 3;
+
+    /// <summary>The version that knows alarms, users and roles, but no checkpoints of leases.</summary>
+    public const byte WithoutCheckpoints = 2;
 
     /// <summary>The version that knows only keys and leases.</summary>
     public const byte KeysOnly = 1;
@@ -47,4 +50,5 @@ internal enum SnapshotRecord : byte
     Access = 7,
     Role = 8,
     User = 9,
+    Checkpoint = 10,
 }

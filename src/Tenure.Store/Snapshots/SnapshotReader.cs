@@ -63,6 +63,7 @@ internal sealed class SnapshotReader
             case SnapshotRecord.Access: Access(ref fields); break;
             case SnapshotRecord.Role: Role(ref fields); break;
             case SnapshotRecord.User: User(ref fields); break;
+            case SnapshotRecord.Checkpoint: _store.SetRemaining(new(fields.Number()), fields.Number()); break;
             case SnapshotRecord.End: _hash = (ulong)fields.Number(); break;
             default: fields.Fail($"a record {(byte)record} does not exist"); break;
         }

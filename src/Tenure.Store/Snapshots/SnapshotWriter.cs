@@ -49,6 +49,7 @@ internal sealed class SnapshotWriter
         if (!_root.Access.IsEmpty) yield return Access(_root.Access);
         foreach (AccessRole role in _root.Access.Roles.Values) yield return Role(role);
         foreach (AccessUser user in _root.Access.Users.Values) yield return User(user);
+        foreach (Lease lease in _leases.Scan().Where(lease => lease.HasCheckpoint)) yield return Checkpoint(lease);
         yield return End();
     }
 
@@ -63,7 +64,10 @@ internal sealed class SnapshotWriter
     private SnapshotRecord Begin()
     {
         _fields.Byte((byte)SnapshotRecord.Begin);
-        _fields.Byte(_root.Alarms.IsEmpty && _root.Access.IsEmpty ? SnapshotCodec.KeysOnly : SnapshotCodec.Version);
+        _fields.Byte(
+            _leases.Scan().Any(lease => lease.HasCheckpoint) ? SnapshotCodec.Version
+            : _root.Alarms.IsEmpty && _root.Access.IsEmpty ? SnapshotCodec.KeysOnly
+            : SnapshotCodec.WithoutCheckpoints);
         _fields.Number(_keyspace.Revision.Value);
         _fields.Number(_keyspace.CompactRevision.Value);
         return SnapshotRecord.Begin;
@@ -131,6 +135,14 @@ internal sealed class SnapshotWriter
         _fields.Number(user.Roles.Count);
         foreach (Bytes role in user.Roles) _fields.Bytes(role);
         return SnapshotRecord.User;
+    }
+
+    private SnapshotRecord Checkpoint(Lease lease)
+    {
+        _fields.Byte((byte)SnapshotRecord.Checkpoint);
+        _fields.Number(lease.Id.Value);
+        _fields.Number(lease.RemainingSeconds);
+        return SnapshotRecord.Checkpoint;
     }
 
     private SnapshotRecord End()

@@ -20,6 +20,9 @@ internal sealed class StoreBuilder
         Size += StoreSize.OfLeases(1);
     }
 
+    /// <inheritdoc cref="LeaseTable.SetRemaining"/>
+    public void SetRemaining(LeaseId lease, long seconds) => _leases.SetRemaining(lease, seconds);
+
     /// <summary>Adds a version that no watcher sees.</summary>
     public void AddBase(KeyValue version) => Add(version);
 

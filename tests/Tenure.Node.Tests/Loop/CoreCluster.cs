@@ -1,4 +1,5 @@
 using Tenure.Node.Integrity;
+using Tenure.Node.Leases;
 using Tenure.Node.Log;
 using Tenure.Node.Loop;
 using Tenure.Node.Members;
@@ -42,8 +43,10 @@ internal sealed class CoreCluster
         SnapshotPolicy? policy = null,
         HashCheckOptions? hashChecks = null,
         long maxInflightBytes = long.MaxValue,
-        Func<NodeId, TimeoutTuning?>? tuning = null)
+        Func<NodeId, TimeoutTuning?>? tuning = null,
+        CheckpointPolicy? checkpoints = null)
     {
+        Checkpoints = checkpoints;
         _tuning = tuning;
         HashChecks = hashChecks;
         _maxInflightBytes = maxInflightBytes;
@@ -75,6 +78,9 @@ internal sealed class CoreCluster
     /// <summary>The options of members that start from now on.</summary>
     public HashCheckOptions? HashChecks { get; set; }
 
+    /// <inheritdoc cref="HashChecks"/>
+    public CheckpointPolicy? Checkpoints { get; set; }
+
     /// <summary>What the integrity checks have reported, and at which member.</summary>
     public List<(NodeId At, IntegrityEffect Effect)> Integrity { get; } = [];
 
@@ -102,7 +108,8 @@ internal sealed class CoreCluster
             storage,
             seed: id.Value,
             Now,
-            hashChecks: HashChecks);
+            hashChecks: HashChecks,
+            checkpoints: Checkpoints);
     }
 
     public MemoryDisk DiskOf(NodeCore core) => _disks[core.Id];

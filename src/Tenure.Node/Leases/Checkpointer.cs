@@ -1,0 +1,104 @@
+using Tenure.Protocols;
+using Tenure.Store;
+
+namespace Tenure.Node.Leases;
+
+/// <summary>
+/// Chooses the checkpoints of leases that a leader writes in one term, and holds back each renewal until the lease's
+/// checkpoint is cleared (ADR 57). Only one command is in flight, so the store and that command are all that the next
+/// leader can find.
+/// </summary>
+internal sealed class Checkpointer
+{
+    /// <summary>The most checkpoints that one command writes, and the most that it clears.</summary>
+    private const int MaxAtOnce = 2048;
+
+    /// <summary>The most renewals that wait. A further one gets no response, so it is sent again or times out.</summary>
+    private const int MaxHeld = 65_536;
+
+    private readonly CheckpointPolicy? _policy;
+    private readonly Grantor _grantor;
+
+    /// <summary>The leases whose checkpoints must be cleared, with the renewals that wait for it.</summary>
+    private readonly Dictionary<LeaseId, List<Action<MonotonicTime>>> _clearing = [];
+
+    /// <summary>The leases that were granted or renewed in this interval.</summary>
+    private readonly HashSet<LeaseId> _active = [];
+
+    /// <summary>The leases that were not in the last one, each at most once.</summary>
+    private readonly Queue<LeaseId> _due = new();
+
+    private readonly HashSet<LeaseId> _inFlight = [];
+    private MonotonicTime _intervalBegan;
+    private int _held;
+
+    /// <param name="policy">Without one, all checkpoints are cleared, so that an earlier release can read the store again.</param>
+    public Checkpointer(CheckpointPolicy? policy, Grantor grantor, StoreRoot root, MonotonicTime now)
+    {
+        (_policy, _grantor, _intervalBegan) = (policy, grantor, now);
+        if (policy is not null) return;
+        foreach (Lease lease in root.ScanLeases().Where(lease => lease.HasCheckpoint)) _clearing.Add(lease.Id, []);
+    }
+
+    /// <summary>The lease was granted or renewed.</summary>
+    public void Restarted(LeaseId lease)
+    {
+        if (_policy is not null) _active.Add(lease);
+    }
+
+    public void Remove(LeaseId lease) => _active.Remove(lease);
+
+    /// <summary>Whether the next leader might give the lease less than its full time.</summary>
+    public bool MayShorten(LeaseId lease, StoreRoot root) => _inFlight.Contains(lease) || root.FindLease(lease) is { HasCheckpoint: true };
+
+    /// <summary>Clears the checkpoint of a lease, and calls back when that is committed in this term.</summary>
+    public void Clear(LeaseId lease, Action<MonotonicTime> cleared)
+    {
+        if (!_clearing.TryGetValue(lease, out List<Action<MonotonicTime>>? waiting)) _clearing.Add(lease, waiting = []);
+        if (_held == MaxHeld) return;
+        _held++;
+        waiting.Add(cleared);
+    }
+
+    /// <summary>Returns the command to propose now, or null. If it is not proposed, its leases wait for the next interval.</summary>
+    public LeaseCheckpointCommand? Next(StoreRoot root, MonotonicTime now)
+    {
+        if (_inFlight.Count > 0) return null;
+        if (_due.Count == 0 && now - _intervalBegan >= _policy?.Interval) EndInterval(root, now);
+        if (_due.Count > 0 && !_policy!.IsSupported()) _due.Clear();
+        if (_due.Count == 0 && _clearing.Count == 0) return null;
+
+        List<LeaseCheckpoint> checkpoints = [];
+        while (checkpoints.Count < MaxAtOnce && _due.TryDequeue(out LeaseId lease))
+        {
+            if (_active.Contains(lease) || _clearing.ContainsKey(lease) || _grantor.TimeToLive(lease, now) is not { } time) continue;
+            long roundedUp = time.RemainingSeconds + 1;
+            if (roundedUp < root.FindLease(lease)?.OwedSeconds) checkpoints.Add(new(lease, roundedUp));
+        }
+
+        checkpoints.AddRange(_clearing.Keys.Take(MaxAtOnce).Select(lease => new LeaseCheckpoint(lease, 0)));
+        return checkpoints.Count > 0 ? new(checkpoints) : null;
+    }
+
+    public void Proposed(LeaseCheckpointCommand command) => _inFlight.UnionWith(command.Checkpoints.Select(each => each.Lease));
+
+    public void Applied(LeaseCheckpointCommand command, StoreRoot root, MonotonicTime now)
+    {
+        _inFlight.Clear();
+        foreach ((LeaseId lease, long remaining) in command.Checkpoints)
+        {
+            // A first checkpoint has only stored the full time.
+            if (root.FindLease(lease)?.RemainingSeconds > remaining) _due.Enqueue(lease);
+            if (remaining != 0 || !_clearing.Remove(lease, out List<Action<MonotonicTime>>? waiting)) continue;
+            _held -= waiting.Count;
+            foreach (Action<MonotonicTime> cleared in waiting) cleared(now);
+        }
+    }
+
+    private void EndInterval(StoreRoot root, MonotonicTime now)
+    {
+        foreach (Lease lease in root.ScanLeases().Where(lease => !_active.Contains(lease.Id))) _due.Enqueue(lease.Id);
+        _active.Clear();
+        _intervalBegan = now;
+    }
+}
