@@ -57,7 +57,7 @@ async def count(ports):
 
 class Proxy:
     """Delays what it forwards by a random time, and keeps the order, as TCP would."""
-    max_delay = 0
+    min_delay = max_delay = 0
 
     async def serve(self, port, reader, writer):
         with contextlib.closing(writer), contextlib.suppress(OSError, asyncio.CancelledError):
@@ -68,7 +68,7 @@ class Proxy:
     async def forward(self, reader, writer):
         loop, due = asyncio.get_running_loop(), 0
         while data := await reader.read(65536):
-            due = max(due + 1e-6, loop.time() + random.uniform(0, self.max_delay))
+            due = max(due + 1e-6, loop.time() + random.uniform(self.min_delay, self.max_delay))
             loop.call_at(due, lambda data=data: writer.is_closing() or writer.write(data))
         await asyncio.sleep(due - loop.time())
         writer.close()

@@ -1,8 +1,8 @@
 namespace Tenure.Server.Connections;
 
 /// <summary>
-/// Counts the memory that one call keeps beyond <see cref="CallMemory.OfCall"/>: large headers, its last message, and its
-/// watches. All of it counts for the call's connection until the call ends.
+/// Counts the memory that one call keeps beyond <see cref="CallMemory.OfCall"/>: large headers, its last message, its
+/// pipelined requests, and its watches. All of it counts for the call's connection until the call ends.
 /// </summary>
 internal sealed class CallShare(ClientConnection client)
 {
@@ -17,6 +17,7 @@ internal sealed class CallShare(ClientConnection client)
 
     private long _headers;
     private long _message;
+    private long _pipeline;
     private long _watches;
     private bool _hasEnded;
 
@@ -34,16 +35,22 @@ internal sealed class CallShare(ClientConnection client)
     public void KeepMessage(long length, int parts)
     {
         client.CountMessage();
-        Keep(ref _message, Unusual(length + ((long)OfPart * parts)));
+        Keep(ref _message, Unusual(SizeOf(length, parts)));
     }
 
     /// <inheritdoc cref="ClientConnection.Keep" path="/exception"/>
     public void KeepWatches(long bytes) => Keep(ref _watches, bytes);
 
+    /// <inheritdoc cref="ClientConnection.Keep" path="/exception"/>
+    public void KeepPipeline(long bytes) => Keep(ref _pipeline, bytes);
+
+    /// <summary>The memory of a parsed message.</summary>
+    public static long SizeOf(long length, int parts) => length + ((long)OfPart * parts);
+
     public void End()
     {
         long kept;
-        lock (_gate) (kept, _hasEnded) = (_headers + _message + _watches, true);
+        lock (_gate) (kept, _hasEnded) = (_headers + _message + _pipeline + _watches, true);
         if (kept > 0) client.Keep(-kept);
     }
 

@@ -34,6 +34,8 @@ internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection
     public override ValueTask<Incoming<T>> ReadOnlyMessageAsync(CancellationToken cancellationToken) =>
         ReadAsync(isLast: true, cancellationToken);
 
+    public override void KeepPipeline(long bytes) => share.KeepPipeline(bytes);
+
     public override void KeepWatches(long bytes) => share.KeepWatches(bytes);
 
     /// <summary>Takes a message off the front of the buffer. Returns null if it needs more bytes, and these may still come.</summary>

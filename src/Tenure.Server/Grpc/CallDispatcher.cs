@@ -31,13 +31,7 @@ internal sealed class CallDispatcher(
     public ValueTask<GrpcStatus> RunAsync(HttpCall call, GrpcMethod method)
     {
         long began = method.Counts.Begin();
-        TimeSpan? timeout = null;
-        if (call.Timeout is { } text)
-        {
-            if (!GrpcTimeout.TryRead(text, out TimeSpan parsed)) return ValueTask.FromResult(method.Counts.End(Malformed(text), began));
-            timeout = parsed;
-        }
-
+        if (call.ReadTimeout(out TimeSpan? timeout) is { } ended) return ValueTask.FromResult(method.Counts.End(ended, began));
         if (call.NeedsLeader && !rules.HasLeader()) return ValueTask.FromResult(method.Counts.End(EtcdErrors.NoLeader, began));
         if (rules.Corrupt(method).IsCancellationRequested) return ValueTask.FromResult(method.Counts.End(EtcdErrors.Corrupt, began));
         return RunAsync(call, method, timeout, began);
@@ -90,7 +84,4 @@ internal sealed class CallDispatcher(
 
     private static bool IsDisconnection(Exception? exception) =>
         exception is ClientGoneException or ConnectionAbortedException or ConnectionResetException;
-
-    private static GrpcStatus Malformed(string timeout) =>
-        new(GrpcStatusCode.Internal, $"malformed grpc-timeout: {timeout}");
 }

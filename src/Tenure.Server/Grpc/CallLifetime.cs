@@ -43,12 +43,14 @@ internal sealed class CallLifetime : IDisposable
     /// <summary>The status of a call whose client is gone.</summary>
     public static GrpcStatus Cancelled => new(GrpcStatusCode.Cancelled, "context canceled");
 
+    public static GrpcStatus DeadlineExceeded => new(GrpcStatusCode.DeadlineExceeded, "context deadline exceeded");
+
     public CancellationToken Token => _any?.Token ?? _aborted;
 
     /// <summary>The status of a call that was ended from outside; null if nothing has ended it.</summary>
     public GrpcStatus? Ended =>
         _aborted.IsCancellationRequested ? Cancelled
-        : _deadline is { IsCancellationRequested: true } ? new(GrpcStatusCode.DeadlineExceeded, "context deadline exceeded")
+        : _deadline is { IsCancellationRequested: true } ? DeadlineExceeded
         : _stopping.IsCancellationRequested ? EtcdErrors.Stopped
         : _leaderAbsent.IsCancellationRequested ? EtcdErrors.NoLeader
         : _corrupt.IsCancellationRequested ? EtcdErrors.Corrupt

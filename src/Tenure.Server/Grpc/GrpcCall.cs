@@ -35,6 +35,15 @@ internal sealed class GrpcCall(IFeatureCollection features, GrpcTraffic traffic)
     public override RequestStream<T> Requests<T>() =>
         new GrpcRequestStream<T>(Features.GetRequiredFeature<IRequestBodyPipeFeature>().Reader, Features, Share, traffic);
 
+    public override GrpcStatus? ReadTimeout(out TimeSpan? timeout)
+    {
+        timeout = null;
+        if ((string?)Request.Headers.GrpcTimeout is not { } text) return null;
+        if (!GrpcTimeout.TryRead(text, out TimeSpan parsed)) return new(GrpcStatusCode.Internal, $"malformed grpc-timeout: {text}");
+        timeout = parsed;
+        return null;
+    }
+
     /// <summary>Responds to a request that is no gRPC call.</summary>
     public Task PassToAsync(HttpApplication pages) => pages.ProcessRequestAsync(pages.CreateContext(Features));
 

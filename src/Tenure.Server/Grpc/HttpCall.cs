@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 using Tenure.Server.Connections;
 using Tenure.Server.Responses;
 using Tenure.Wire.Etcd;
+using Tenure.Wire.Grpc;
 
 namespace Tenure.Server.Grpc;
 
@@ -12,15 +13,11 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 {
     private ResponseHold? _hold;
 
-    /// <summary>The header grpc-timeout; null if the caller has no deadline.</summary>
-    public string? Timeout => Request.Headers.GrpcTimeout;
-
     /// <summary>Whether the call shall fail if this member knows no leader.</summary>
-    public bool NeedsLeader => Request.Headers[EtcdMetadata.NeedsLeader] == EtcdMetadata.True;
+    public bool NeedsLeader => Metadata(EtcdMetadata.NeedsLeader) == EtcdMetadata.True;
 
     /// <summary>The token that says which user calls, or null.</summary>
-    public string? Token =>
-        First(EtcdMetadata.Token) ?? WithoutScheme(First(EtcdMetadata.Authorization)) ?? First(EtcdMetadata.GatewayToken);
+    public string? Token => Metadata(EtcdMetadata.Token) ?? WithoutScheme(Metadata(EtcdMetadata.Authorization));
 
     /// <summary>The common name in the client's certificate, or null.</summary>
     public virtual string? CertifiedName => null;
@@ -88,6 +85,13 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
         _hold?.Release();
     }
 
+    /// <summary>Reads the header grpc-timeout. Returns the call's status if the header ends it at once.</summary>
+    /// <param name="timeout">Null if the caller has no deadline.</param>
+    public abstract GrpcStatus? ReadTimeout(out TimeSpan? timeout);
+
+    /// <summary>Returns the first value of the call's metadata with this name, or null.</summary>
+    protected virtual string? Metadata(string name) => Request.Headers[name] is [var value, ..] ? value : null;
+
     /// <summary>Writes a whole message to the <see cref="Body"/>.</summary>
     /// <param name="length">Its length in protobuf.</param>
     /// <param name="isOnly">Whether it is the response of a call that has exactly one.</param>
@@ -98,6 +102,4 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 
     private static string? WithoutScheme(string? authorization) =>
         authorization?.Split(' ') is ["Bearer", var token] ? token : authorization;
-
-    private string? First(string header) => Request.Headers[header] is [var value, ..] ? value : null;
 }

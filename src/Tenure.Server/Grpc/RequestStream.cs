@@ -19,6 +19,12 @@ internal abstract class RequestStream<T>
     /// <summary>Reads the message of a call that has exactly one.</summary>
     public abstract ValueTask<Incoming<T>> ReadOnlyMessageAsync(CancellationToken cancellationToken);
 
+    /// <summary>Notes how much memory the requests take that were read and have no response yet.</summary>
+    public virtual void KeepPipeline(long bytes)
+    {
+        // A call from inside the process has no limit.
+    }
+
     /// <summary>Notes how much memory the watches take that the messages have requested.</summary>
     public virtual void KeepWatches(long bytes)
     {

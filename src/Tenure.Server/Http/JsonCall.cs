@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Tenure.Server.Connections;
 using Tenure.Server.Grpc;
 using Tenure.Server.Responses;
+using Tenure.Wire.Etcd;
 using Tenure.Wire.Grpc;
 
 namespace Tenure.Server.Http;
@@ -24,6 +25,22 @@ internal sealed class JsonCall(HttpContext http, int maxBytes) : HttpCall(http.F
         return base.Responses<T>();
     }
 
+    /// <summary>As in etcd's gateway, and unlike in gRPC, zero means that there is no deadline.</summary>
+    public override GrpcStatus? ReadTimeout(out TimeSpan? timeout)
+    {
+        timeout = null;
+        if (Request.Headers.GrpcTimeout is not [{ Length: > 0 } text, ..]) return null;
+        if (!GrpcTimeout.TryReadOfGateway(text, out TimeSpan parsed))
+        {
+            return new(
+                GrpcStatusCode.InvalidArgument,
+                $"invalid grpc-timeout: {text}; it must be a whole number and one of the units H, M, S, m, u and n, such as 500m");
+        }
+
+        if (parsed > TimeSpan.Zero) timeout = parsed;
+        return parsed < TimeSpan.Zero ? CallLifetime.DeadlineExceeded : null;
+    }
+
     /// <exception cref="ClientGoneException">The client has lost its connection.</exception>
     public async Task EndAsync(GrpcStatus status)
     {
@@ -39,6 +56,8 @@ internal sealed class JsonCall(HttpContext http, int maxBytes) : HttpCall(http.F
             await http.RespondAsync(JsonText.HttpStatus(status.Code), ContentType, JsonText.Of(status));
         }
     }
+
+    protected override string? Metadata(string name) => base.Metadata(name) ?? base.Metadata(EtcdMetadata.GatewayPrefix + name);
 
     protected override void Write(IMessage message, int length, bool isOnly)
     {

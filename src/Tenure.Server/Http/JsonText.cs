@@ -36,10 +36,12 @@ internal static class JsonText
         return $$"""{"error":{{text}},"message":{{text}},"code":{{(int)status.Code}}}""";
     }
 
-    /// <summary>Writes an error that follows after responses.</summary>
-    public static string OfLateError(GrpcStatus status) =>
-        $$$"""{"error":{"grpc_code":{{{(int)status.Code}}},"http_code":{{{HttpStatus(status.Code)}}},"message":{{{Quoted(status.Message)}}}}}"""
-            + "\n";
+    /// <summary>Writes an error that follows after responses. It contains the code twice, for the same clients.</summary>
+    public static string OfLateError(GrpcStatus status)
+    {
+        (int code, int http, string text) = ((int)status.Code, HttpStatus(status.Code), Quoted(status.Message));
+        return $$$"""{"error":{"grpc_code":{{{code}}},"http_code":{{{http}}},"message":{{{text}}},"code":{{{code}}}}}""" + "\n";
+    }
 
     public static int HttpStatus(GrpcStatusCode code) => code switch
     {

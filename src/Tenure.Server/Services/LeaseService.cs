@@ -11,11 +11,12 @@ using Tenure.Wire.Protos;
 namespace Tenure.Server.Services;
 
 /// <summary>
-/// Grants, renews and revokes leases. The store contains the leases. Only the leader knows their remaining time, and is
-/// requested it.
+/// Grants, renews and revokes leases. The store contains the leases. Only the leader knows their remaining time.
 /// </summary>
 internal sealed class LeaseService(IClusterNode node, Proposals proposals, ResponseHeaders headers, LeaseTerms terms, ScanRunner scans)
 {
+    private readonly PipelineLimit _limit = new();
+
     public async ValueTask<GrpcReply<LeaseGrantResponse>> GrantAsync(LeaseGrantRequest request, CancellationToken cancellationToken)
     {
         LeaseId lease = request.ID == 0 ? LeaseTerms.NewId() : new LeaseId(request.ID);
@@ -37,17 +38,18 @@ internal sealed class LeaseService(IClusterNode node, Proposals proposals, Respo
         ResponseStream<LeaseKeepAliveResponse> responses,
         CancellationToken cancellationToken)
     {
+        await using RequestPipeline<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewals =
+            new(requests, RenewAsync, _limit, cancellationToken);
         while (true)
         {
-            Incoming<LeaseKeepAliveRequest> incoming = await requests.ReadAsync(cancellationToken);
-            if (incoming.Message is not { } request) return incoming.Refusal ?? GrpcStatus.Ok;
+            Incoming<LeaseKeepAliveResponse> next = await renewals.NextAsync();
+            if (next.Message is not { } response) return next.Refusal ?? GrpcStatus.Ok;
 
-            await responses.WriteAsync(await KeepAliveAsync(request, cancellationToken), cancellationToken);
+            await responses.WriteAsync(response, cancellationToken);
         }
     }
 
-    /// <summary>Renews a lease once, as part of a stream.</summary>
-    public async ValueTask<LeaseKeepAliveResponse> KeepAliveAsync(LeaseKeepAliveRequest request, CancellationToken cancellationToken)
+    private async ValueTask<LeaseKeepAliveResponse> RenewAsync(LeaseKeepAliveRequest request, CancellationToken cancellationToken)
     {
         // Create the header first. Otherwise a renewal could have a later revision than the end of the lease.
         ResponseHeader header = headers.Now();

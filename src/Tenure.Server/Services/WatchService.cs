@@ -11,10 +11,12 @@ namespace Tenure.Server.Services;
 /// <param name="progressInterval">How often a quiet watch gets a progress report, if it requested them.</param>
 internal sealed class WatchService(IClusterNode node, ResponseHeaders headers, TimeSpan progressInterval, TimeProvider time)
 {
+    private readonly PipelineLimit _limit = new();
+
     public async ValueTask<GrpcStatus> WatchAsync(
         RequestStream<WatchRequest> requests, ResponseStream<IMessage> responses, CancellationToken cancellationToken)
     {
         using PeriodicTimer progress = new(progressInterval, time);
-        return await new WatchSession(node, headers, requests, responses, progress).RunAsync(cancellationToken);
+        return await new WatchSession(node, headers, requests, responses, progress, _limit).RunAsync(cancellationToken);
     }
 }

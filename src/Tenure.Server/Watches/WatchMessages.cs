@@ -140,7 +140,7 @@ internal static class WatchMessages
     /// Returns the range of a request. An empty key means the smallest possible key, so that a watch can include all
     /// keys.
     /// </summary>
-    private static KeyRange RangeOf(Proto.WatchCreateRequest request) => request.Key.IsEmpty
+    public static KeyRange RangeOf(Proto.WatchCreateRequest request) => request.Key.IsEmpty
         ? new KeyRange(KeyRange.All.Start, request.RangeEnd.ToBytes())
         : KvRequests.ToRange(request.Key, request.RangeEnd);
 }

@@ -20,7 +20,8 @@ internal sealed class WatchSession(
     ResponseHeaders headers,
     RequestStream<WatchRequest> requests,
     ResponseStream<IMessage> responses,
-    PeriodicTimer progressTimer)
+    PeriodicTimer progressTimer,
+    PipelineLimit limit)
 {
     public async ValueTask<GrpcStatus> RunAsync(CancellationToken cancellationToken)
     {
@@ -42,7 +43,8 @@ internal sealed class WatchSession(
 
     private async Task<GrpcStatus> LoopAsync(WatchStream stream, ChannelReader<bool> news, CancellationToken ended)
     {
-        Task<Incoming<WatchRequest>> request = requests.ReadAsync(ended).AsTask();
+        await using RequestPipeline<WatchRequest, WatchRequest> prepared = new(requests, PrepareAsync, limit, ended);
+        Task<Incoming<WatchRequest>> request = prepared.NextAsync();
         Task<bool> woken = news.ReadAsync(ended).AsTask();
         Task<bool> progress = progressTimer.WaitForNextTickAsync(ended).AsTask();
         while (true)
@@ -53,9 +55,9 @@ internal sealed class WatchSession(
             {
                 Incoming<WatchRequest> incoming = await request;
                 if (incoming.Refusal is { } refusal) return refusal;
-                if (incoming.Message is { } message) await SendAsync(await HandleAsync(stream, message, ended), ended);
+                if (incoming.Message is { } message) await SendAsync(Handle(stream, message), ended);
                 // A client that has sent all its requests still receives responses until it cancels the call.
-                request = incoming.Message is null ? NeverAsync(ended) : requests.ReadAsync(ended).AsTask();
+                request = incoming.Message is null ? NeverAsync(ended) : prepared.NextAsync();
             }
 
             if (woken.IsCompleted)
@@ -80,10 +82,10 @@ internal sealed class WatchSession(
         return Incoming<WatchRequest>.End;
     }
 
-    private async ValueTask<IEnumerable<WatchResult>> HandleAsync(WatchStream stream, WatchRequest request, CancellationToken ended) =>
+    private static IEnumerable<WatchResult> Handle(WatchStream stream, WatchRequest request) =>
         request.RequestUnionCase switch
         {
-            UnionCase.CreateRequest => await CreateAsync(stream, WatchMessages.ToRequest(request.CreateRequest), ended),
+            UnionCase.CreateRequest => stream.Create(WatchMessages.ToRequest(request.CreateRequest)),
             UnionCase.CancelRequest => stream.Cancel(request.CancelRequest.WatchId),
             UnionCase.ProgressRequest => stream.RespondWithProgress(),
             // etcd ignores unknown requests.
@@ -91,11 +93,10 @@ internal sealed class WatchSession(
         };
 
     /// <summary>The stream checks the caller by this member's own rules, so these must be recent first.</summary>
-    private async ValueTask<IEnumerable<WatchResult>> CreateAsync(
-        WatchStream stream, Node.Watches.WatchRequest request, CancellationToken ended)
+    private async ValueTask<WatchRequest> PrepareAsync(WatchRequest request, CancellationToken ended)
     {
-        await node.ReadLocalAsync(request.Range, ended);
-        return stream.Create(request);
+        if (request.CreateRequest is { } create) await node.ReadLocalAsync(WatchMessages.RangeOf(create), ended);
+        return request;
     }
 
     /// <summary>

@@ -14,6 +14,6 @@ internal static class EtcdMetadata
     /// <summary>The same token under the name that HTTP clients use.</summary>
     public const string Authorization = "authorization";
 
-    /// <summary>The same token in a request with JSON, whose headers with this prefix become metadata.</summary>
-    public const string GatewayToken = "grpc-metadata-token";
+    /// <summary>In a request with JSON, the headers with this prefix become metadata.</summary>
+    public const string GatewayPrefix = "grpc-metadata-";
 }

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Tenure.Wire.Grpc;
 
 /// <summary>
@@ -22,6 +24,16 @@ internal static class GrpcTimeout
 
         if (ToTicks(value, text[^1]) is not { } ticks) return false;
         timeout = new TimeSpan(ticks);
+        return true;
+    }
+
+    /// <summary>Reads the form that etcd's JSON gateway accepts, whose number may have a sign and more digits.</summary>
+    public static bool TryReadOfGateway(ReadOnlySpan<char> text, out TimeSpan timeout)
+    {
+        timeout = default;
+        if (text.IsEmpty || ToTicks(1, text[^1]) is not { } unit) return false;
+        if (!long.TryParse(text[..^1], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long value)) return false;
+        timeout = value < 0 ? TimeSpan.MinValue : new TimeSpan(ToTicks(Math.Min(value, long.MaxValue / unit), text[^1])!.Value);
         return true;
     }
 

@@ -59,7 +59,7 @@ internal sealed class EchoServer : IAsyncDisposable
 
     private static IReadOnlyCollection<GrpcMethod> Methods(Task<EchoServer> server) =>
     [
-        new UnaryMethod<LockRequest, LockResponse>(Unary, jsonPath: null, (request, _) => ValueTask.FromResult(Echo(request))),
+        new UnaryMethod<LockRequest, LockResponse>(Unary, "echo", (request, _) => ValueTask.FromResult(Echo(request))),
         new UnaryMethod<LockRequest, LockResponse>(
             Wait, jsonPath: null, async (_, cancellationToken) => await (await server).WaitAsync(cancellationToken), isLasting: true),
         new UnaryMethod<LockRequest, LockResponse>(

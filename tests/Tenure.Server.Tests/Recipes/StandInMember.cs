@@ -25,7 +25,7 @@ internal sealed class StandInMember(SharedStore store) : IClusterNode
 
     public StoreRoot Root => store.Root;
 
-    public bool IsRootRecent => true;
+    public bool IsRootRecent { get; init; } = true;
 
     public Revision WokenThrough => Root.Revision;
 
@@ -67,11 +67,9 @@ internal sealed class StandInMember(SharedStore store) : IClusterNode
 
     public IDisposable Watch(KeyRange range, IWatcher watcher, bool seesPast = false) => store.Watch(watcher);
 
-    public ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+    public ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken) => ReadAsync(cancellationToken);
 
-    public ValueTask<LeaseResponse?> KeepAliveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+    public ValueTask<LeaseResponse?> KeepAliveAsync(LeaseId lease, CancellationToken cancellationToken) => new(new LeaseResponse(60, 60));
 
     public ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken) =>
         throw new NotSupportedException();

@@ -15,6 +15,17 @@ public sealed class JsonGatewayTests : ServiceTest
     }
 
     [Fact]
+    public async Task Many_renewals_get_their_responses_in_order_before_the_error_of_a_malformed_one()
+    {
+        string requests = string.Concat(Enumerable.Range(1, 3000).Select(id => $$"""{"ID":{{id}}}"""));
+
+        string[] lines = (await PostAsync("lease/keepalive", requests + "{]")).Split('\n');
+
+        for (int id = 1; id <= 3000; id++) lines[id - 1].ShouldContain($"\"ID\":\"{id}\"");
+        lines[3000].ShouldEndWith("\"code\":3}}");
+    }
+
+    [Fact]
     public async Task A_request_may_be_as_large_as_with_grpc() =>
         (await PostAsync("kv/put", $$"""{"key":"YQ==","value":"{{new string('A', 6 << 20)}}"}""")).ShouldContain("\"revision\":\"2\"");
 
