@@ -16,7 +16,7 @@ internal static class GoFlags
     private static readonly string[] EmptyMeansDefault =
     [
         "--advertise-client-urls", "--auth-token", "--auto-compaction-mode", "--initial-advertise-peer-urls", "--initial-cluster-token",
-        "--listen-client-http-urls", "--listen-metrics-urls", "--listen-peer-urls", "--log-level",
+        "--listen-client-http-urls", "--listen-metrics-urls", "--listen-peer-urls", "--log-level", "--strict-reconfig-check",
     ];
 
     /// <summary>Words that are no known flags stay as they are, so that the parser names them.</summary>

@@ -37,7 +37,7 @@ internal static class OtherEtcdFlags
         "--initial-election-tick-advance", "--log-format", "--log-output", "--log-outputs", "--log-package-levels",
         "--log-rotation-config-json", "--logger", "--max-snapshots", "--max-wals", "--metrics", "--pre-vote", "--proxy-dial-timeout",
         "--proxy-failure-wait", "--proxy-read-timeout", "--proxy-refresh-interval", "--proxy-write-timeout", "--raft-read-timeout",
-        "--raft-write-timeout", "--socket-reuse-address", "--socket-reuse-port", "--strict-reconfig-check", "--unsafe-no-fsync",
+        "--raft-write-timeout", "--socket-reuse-address", "--socket-reuse-port", "--unsafe-no-fsync",
         "--v2-deprecation",
     ];
 
@@ -49,14 +49,29 @@ internal static class OtherEtcdFlags
         ["--enable-log-rotation"] = [Off],
         ["--enable-pprof"] = [Off],
         ["--enable-v2"] = [Off],
+        ["--grpc-keepalive-min-time"] = ["0", "0s"],
         ["--log-outputs"] = ["default", "stderr"],
         ["--logger"] = ["zap"],
+        ["--max-learners"] = ["1"],
+        ["--memory-mlock"] = [Off],
         ["--metrics"] = ["basic", "extensive"],
+        ["--peer-skip-client-san-verification"] = ["true"],
         ["--pre-vote"] = ["true"],
         ["--socket-reuse-address"] = [Off],
         ["--socket-reuse-port"] = [Off],
-        ["--strict-reconfig-check"] = ["true"],
         ["--unsafe-no-fsync"] = [Off],
+    };
+
+    /// <summary>The flags among them that request a protection or a limit, and what this server does instead.</summary>
+    private static readonly Dictionary<string, string> Protections = new()
+    {
+        ["--bcrypt-cost"] = "passwords are hashed with PBKDF2 at a fixed cost",
+        ["--enable-grpc-gateway"] = "the client port always serves JSON too, with the same checks of certificates and users as gRPC",
+        ["--grpc-keepalive-min-time"] = "a client that pings more often stays connected",
+        ["--max-learners"] = "a cluster can have one learner at a time",
+        ["--memory-mlock"] = "the data can be swapped out; switch swap off for this process",
+        ["--peer-skip-client-san-verification"] = "a member's certificate is not compared with the address from which it connects; "
+            + "restrict members with --peer-cert-allowed-cn or --peer-cert-allowed-hostname",
     };
 
     /// <summary>More such flags. In some versions of etcd, their names begin with <c>experimental-</c>.</summary>
@@ -66,7 +81,7 @@ internal static class OtherEtcdFlags
         "--compaction-batch-limit", "--compaction-sleep-interval", "--distributed-tracing-address",
         "--distributed-tracing-instance-id", "--distributed-tracing-sampling-rate",
         "--distributed-tracing-service-name", "--downgrade-check-time",
-        "--enable-distributed-tracing", "--enable-lease-checkpoint", "--enable-lease-checkpoint-persist", "--enable-v2v3",
+        "--enable-distributed-tracing", "--enable-v2v3",
         "--max-learners", "--memory-mlock", "--peer-skip-client-san-verification", "--snapshot-catchup-entries",
         "--stop-grpc-service-on-defrag",
         "--txn-mode-write-with-shared-buffer", "--warning-apply-duration", "--warning-unary-request-duration",
@@ -86,12 +101,17 @@ internal static class OtherEtcdFlags
 
     /// <summary>Whether an allowed setting requires something that this server does not do.</summary>
     public static bool IsWithoutEffect(string flag, string value) =>
-        !Relied.ContainsKey(flag) && !AsHere.GetValueOrDefault(flag, []).Any(same => IsHarmless(value, same));
+        !Relied.ContainsKey(flag) && !AsHere.GetValueOrDefault(StableName(flag), []).Any(same => IsHarmless(value, same));
+
+    /// <summary>Returns what happens instead of the protection that a flag requests, or null if it requests none.</summary>
+    public static string? Consequence(string flag) => Protections.GetValueOrDefault(StableName(flag));
+
+    private static string StableName(string flag) => flag.Replace("--experimental-", "--", StringComparison.Ordinal);
 
     private static IEnumerable<string> Names() =>
         [.. Relied.Keys, .. WithoutEffect, .. Experimental, .. Experimental.Select(name => $"--experimental-{name[2..]}")];
 
-    /// <summary>Compares values. Go accepts several words for false.</summary>
+    /// <summary>Compares values. Go accepts several words for true and false.</summary>
     private static bool IsHarmless(string value, string harmless) =>
-        value.Length == 0 || value == harmless || (harmless == Off && value is "0" or "f" or "F" or "FALSE" or "False");
+        value.Length == 0 || value == harmless || (bool.TryParse(harmless, out bool isOn) && TlsOptions.ParseSwitch(value) == isOn);
 }

@@ -81,13 +81,20 @@ internal sealed class ServeArguments
             (
                 "empty variables count as not set",
                 _served.Select(EtcdVariables.NameOf).Where(name => _variables.GetValueOrDefault(name) is "")),
-            ("these etcd settings have no effect here", _others.Select(WithoutEffect).OfType<string>()),
+            (
+                "these etcd settings have no effect here",
+                _others.Where(other => OtherEtcdFlags.Consequence(other.Name) is null).Select(WithoutEffect).OfType<string>()),
             (
                 "etcd has no such variables, so they are ignored",
                 _variables.Keys.Except(known).Order(StringComparer.Ordinal).Select(name => WithHint(name, known))),
         ];
-        return _fileWarnings.Concat(Lines(ignored));
+        return _fileWarnings.Concat(Lines(ignored)).Concat(_others.Select(MissingProtection).OfType<string>());
     }
+
+    private string? MissingProtection(Option<string?> other) =>
+        WithoutEffect(other) is { } name && OtherEtcdFlags.Consequence(other.Name) is { } consequence
+            ? $"{name} has no effect here: {consequence}"
+            : null;
 
     private static IEnumerable<string> Lines(params (string Reason, IEnumerable<string> Names)[] ignored) =>
         ignored.Where(each => each.Names.Any()).Select(each => $"{each.Reason}: {string.Join(", ", each.Names)}");

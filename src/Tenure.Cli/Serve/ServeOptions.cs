@@ -146,13 +146,20 @@ internal sealed class ServeOptions
 
     private readonly CorruptionCheckOptions _corruption = new();
 
+    private readonly FeatureGates _gates = new();
+
+    private readonly LeaseCheckpointOptions _checkpoints = new();
+
+    private readonly Option<string?> _strict = TlsOptions.Switch(
+        "--strict-reconfig-check", "Refuse a change of the members that would leave no live majority; by default true.");
+
     private readonly IReadOnlyList<Option<string?>> _others = OtherEtcdFlags.Create();
 
     private Option[] Served => [
         _name, _dataDirectory, _listenClient, _listenHttp, _advertiseClient, _listenPeer, _advertisePeer, _configFile,
         _initialCluster, _token, _state, _force, _snapshotCount, .. _timing.All, _authToken, _authTokenTtl,
-        _logLevel, _ledger, _metrics, _streams,
-        _connections, .. _maintenance.All, .. _corruption.All, .. _keepAlive.All, .. _tls.All];
+        _logLevel, _ledger, _metrics, _streams, _strict,
+        _connections, .. _maintenance.All, .. _corruption.All, .. _gates.All, _checkpoints.Interval, .. _keepAlive.All, .. _tls.All];
 
     public void AddTo(Command command)
     {
@@ -214,12 +221,15 @@ internal sealed class ServeOptions
             Ledger = arguments.Get(_ledger),
             ListenMetricsUrls = metrics,
             Maintenance = _maintenance.Read(arguments),
-            HashChecks = _corruption.Read(arguments),
+            HashChecks = _corruption.Read(arguments, _gates),
+            LeaseCheckpointInterval = _checkpoints.Read(arguments, _gates),
+            ChecksReconfiguration = arguments.Get(_strict) is null or PortFlags.On,
             MaxConcurrentStreams = (int)Math.Min(arguments.Get(_streams), int.MaxValue),
             MaxClientConnections = arguments.Get(_connections),
             KeepAlive = _keepAlive.Read(arguments),
             Tls = tls,
-            Warnings = [.. arguments.Warnings(), .. _maintenance.Warnings(arguments), .. _corruption.Warnings(arguments),
+            Warnings = [.. arguments.Warnings(), .. _maintenance.Warnings(arguments), .. _gates.Warnings(arguments),
+                .. _checkpoints.Warnings(arguments, _gates),
                 .. tls.Warnings(listenClient, listenPeer), .. Unreachable(name, advertiseClient, reachable, advertisePeer ?? listenPeer)],
         };
     }

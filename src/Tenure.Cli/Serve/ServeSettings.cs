@@ -71,6 +71,12 @@ internal sealed record ServeSettings
 
     public HashCheckOptions HashChecks { get; init; } = HashCheckOptions.Default;
 
+    /// <inheritdoc cref="NodeOptions.LeaseCheckpointInterval"/>
+    public TimeSpan? LeaseCheckpointInterval { get; init; }
+
+    /// <inheritdoc cref="NodeOptions.ChecksReconfiguration"/>
+    public bool ChecksReconfiguration { get; init; } = true;
+
     public required int MaxConcurrentStreams { get; init; }
 
     public required int MaxClientConnections { get; init; }
@@ -129,6 +135,8 @@ internal sealed record ServeSettings
         Members = members,
         IsJoining = IsJoining,
         HashChecks = HashChecks,
+        LeaseCheckpointInterval = LeaseCheckpointInterval,
+        ChecksReconfiguration = ChecksReconfiguration,
         ListenForPeers = PeerEndPoints(),
         Snapshots = SnapshotPolicy.Default with { Entries = (ulong)SnapshotCount },
         HeartbeatInterval = TimeSpan.FromMilliseconds(HeartbeatMilliseconds),

@@ -28,8 +28,8 @@ public sealed class CorruptionCheckOptionsTests
 
     [Fact]
     public void Other_feature_gates_get_a_warning() =>
-        ServeOptions.ReadFlags("--feature-gates", "LeaseCheckpoint=true,InitialCorruptCheck=true").Warnings
-            .ShouldBe(["these --feature-gates have no effect here: LeaseCheckpoint"]);
+        ServeOptions.ReadFlags("--feature-gates", "SetMemberLocalAddr=true,InitialCorruptCheck=true").Warnings
+            .ShouldBe(["these --feature-gates have no effect here: SetMemberLocalAddr"]);
 
     [Theory]
     [InlineData("--corrupt-check-time 5", "--corrupt-check-time '5': it must be 0, or a time of at least 100ms, such as 5m")]

@@ -1,0 +1,48 @@
+using Tenure.Cli.Serve;
+
+namespace Tenure.Cli.Tests.Serve;
+
+/// <summary>A flag that requests a check or a protection either gets it, or a warning that says what happens instead.</summary>
+public sealed class SafetyFlagTests
+{
+    [Theory]
+    [InlineData("--name n", null)]
+    [InlineData("--experimental-enable-lease-checkpoint --experimental-enable-lease-checkpoint-persist", 30.0)]
+    [InlineData("--feature-gates LeaseCheckpoint=true,LeaseCheckpointPersist=true --lease-checkpoint-interval 5m", 300.0)]
+    [InlineData("--experimental-enable-lease-checkpoint --feature-gates LeaseCheckpoint=false", null)]
+    public void Checkpoints_have_the_flags_of_both_versions_of_etcd(string flags, double? seconds)
+    {
+        (Read(flags).ToNodeOptions().LeaseCheckpointInterval?.TotalSeconds).ShouldBe(seconds);
+        Read(flags).Warnings.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void An_interval_below_a_second_is_refused() =>
+        Should.Throw<CommandFailedException>(() => Read("--lease-checkpoint-interval 0")).Message.ShouldContain("at least 1s");
+
+    [Theory]
+    [InlineData("--name n", true)]
+    [InlineData("--strict-reconfig-check", true)]
+    [InlineData("--strict-reconfig-check=false", false)]
+    public void Changes_of_members_are_checked_unless_that_is_switched_off(string flags, bool isChecked) =>
+        Read(flags).ToNodeOptions().ChecksReconfiguration.ShouldBe(isChecked);
+
+    [Theory]
+    [InlineData("--experimental-peer-skip-client-san-verification=false", "is not compared with the address")]
+    [InlineData("--enable-grpc-gateway=false", "always serves JSON")]
+    [InlineData("--experimental-memory-mlock", "can be swapped out")]
+    [InlineData("--max-learners 0", "one learner at a time")]
+    [InlineData("--peer-client-cert-auth", "does not protect http://localhost:2380")]
+    [InlineData("--peer-client-cert-auth", "certificates of every authority")]
+    [InlineData("--experimental-enable-lease-checkpoint-persist", "without --feature-gates LeaseCheckpoint=true")]
+    [InlineData("--lease-checkpoint-interval 1m", "without --feature-gates LeaseCheckpoint=true")]
+    public void A_missing_protection_is_named(string flags, string warning) =>
+        string.Join('\n', Read(flags).Warnings).ShouldContain(warning);
+
+    [Fact]
+    public void Values_that_describe_this_server_get_no_warning() =>
+        Read("--experimental-peer-skip-client-san-verification --experimental-max-learners 1 --enable-grpc-gateway=True")
+            .Warnings.ShouldBeEmpty();
+
+    private static ServeSettings Read(string flags) => ServeOptions.ReadFlags(flags.Split(' '));
+}
