@@ -29,10 +29,10 @@ internal static class SourceDirectory
             StoppedMember member = StoppedMember.Read(disk) ?? throw Refusal(path, FileKinds.OfDirectory(path));
             // An empty or partial backup must not replace a good one unnoticed.
             if (member.IsEmpty)
-                throw Refusal(path, $"{member.Loss ?? "its member has stored nothing yet"}; use the directory of another member");
+                throw Refusal(path, $"{member.Damage ?? "its member has stored nothing yet"}; use the directory of another member");
             if (member.Loss is { } loss && !allowsLoss)
-                throw Refusal(path, $"{loss}; use the directory of another member, or save what is left, up to "
-                    + $"revision {member.Store.Revision}, with --allow-data-loss");
+                throw Refusal(path, $"{member.Damage}, so {loss}; use the directory of another member, or save what is left "
+                    + "with --allow-data-loss");
             WarnOfDoubts(member, path);
             return member;
         }
@@ -40,17 +40,16 @@ internal static class SourceDirectory
         {
             throw Refusal(path, exception.Message);
         }
-        catch (OutOfMemoryException)
-        {
-            throw Refusal(path, "its data does not fit into the memory limit of this process");
-        }
     }
 
     public static void WarnOfDoubts(StoppedMember member, string path)
     {
-        if (member.Loss is { } damage)
-            Warning.Say($"'{path}': {damage}, so writes after revision {member.Store.Revision} may be missing");
-        else if (member.Id is { } id && !member.Members.Configuration.Contains(id))
+        if (member.Loss is { } loss)
+            Warning.Say($"'{path}': {member.Damage}, so {loss}");
+        else if (member.Damage is { } damage)
+            Warning.Say($"'{path}': {damage}; all writes that this member had stored are kept, up to revision {member.Store.Revision}");
+        // Without its snapshot, a member does not know the first members.
+        if (member is { Loss: null, Id: { } id, Members.Members.Count: > 0 } && !member.Members.Configuration.Contains(id))
             Warning.Say($"the member of '{path}' was removed or had not caught up yet, so writes may be missing");
         if (member.Store.Alarms.HasCorrupt)
             Warning.Say($"the cluster of '{path}' had the alarm CORRUPT, so the data of this member may be wrong");

@@ -42,7 +42,7 @@ internal static class DirectoryPreparation
     private static void Force(DirectoryDisk disk, ServeSettings settings, ILogger logger)
     {
         string path = settings.DataDirectory;
-        if (StoppedMember.Read(disk) is not { } old || old is { IsEmpty: true, Loss: null })
+        if (StoppedMember.Read(disk) is not { } old || old is { IsEmpty: true, Damage: null })
         {
             Warning.Say($"--force-new-cluster has no effect, because '{path}' contains no data");
             return;

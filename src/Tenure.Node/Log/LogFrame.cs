@@ -63,13 +63,18 @@ internal readonly ref struct LogFrame
     {
         frame = default;
         if (ClaimedSize(bytes, bytes.Length) == 0) return false;
+        if (SaltOf(bytes) != salt) return false;
 
         uint length = BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]);
-        uint checksum = Crc32C.Of(bytes[4..16], bytes.Slice(HeaderSize, (int)length)) ^ salt;
-        if (checksum != BinaryPrimitives.ReadUInt32LittleEndian(bytes[16..])) return false;
-
         frame = new LogFrame(BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]), (int)length);
         return true;
+    }
+
+    /// <summary>Returns the salt with which a frame of its <see cref="ClaimedSize"/> is valid.</summary>
+    public static uint SaltOf(ReadOnlySpan<byte> frame)
+    {
+        int length = BinaryPrimitives.ReadInt32LittleEndian(frame[4..]);
+        return Crc32C.Of(frame[4..16], frame.Slice(HeaderSize, length)) ^ BinaryPrimitives.ReadUInt32LittleEndian(frame[16..]);
     }
 
     /// <summary>

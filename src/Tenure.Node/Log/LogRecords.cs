@@ -10,11 +10,13 @@ namespace Tenure.Node.Log;
 /// </summary>
 internal static class LogRecords
 {
+    /// <summary>Every write ends with the whole hard state, so no payload is shorter.</summary>
+    public const int HardStateSize = 1 + 8 + 8 + 8;
+
     private const byte HardStateRecord = 1;
     private const byte TruncateRecord = 2;
     private const byte EntryRecord = 3;
     private const byte RestartRecord = 4;
-    private const int HardStateSize = 1 + 8 + 8 + 8;
     private const int IndexSize = 1 + 8;
     private const int EntryHeaderSize = 1 + 8 + 8 + 1 + 4;
 

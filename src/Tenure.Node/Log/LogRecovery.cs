@@ -4,27 +4,47 @@ using Tenure.Raft;
 namespace Tenure.Node.Log;
 
 /// <summary>
-/// Reads the segments in order. It removes an incomplete write at the end of the last one. After any other damage the
+/// Reads the segments in order. It removes an incomplete write at the end of the last one, and skips damaged frames
+/// whose entries are in the snapshot. Their term and vote are in every later frame (ADR 58). After any other damage the
 /// node does not start, because a member that has forgotten its promises can damage the whole cluster.
 /// </summary>
-internal static class LogRecovery
+internal sealed class LogRecovery
 {
+    /// <summary>The size of a frame that changes no entry, such as that of a vote.</summary>
+    private static readonly int HardStateFrameSize = LogFrame.Padded(LogFrame.HeaderSize + LogRecords.HardStateSize);
+
+    private readonly RecoveredLog _log;
+    private readonly Action<RecoveredLog>? _frameRead;
+    private readonly bool _infersSalts;
+    private readonly List<Segment> _segments = [];
+    private ulong _nextFrame = 1;
+    private uint _salt;
+
+    /// <summary>The error for the damage with which the last gap began.</summary>
+    private NodeStartException? _gap;
+
+    private LogRecovery(RecoveredLog log, Action<RecoveredLog>? frameRead, bool infersSalts) =>
+        (_log, _frameRead, _infersSalts) = (log, frameRead, infersSalts);
+
     /// <param name="disk">The directory with the segments.</param>
     /// <param name="identity">The expected identity of the log.</param>
     /// <param name="snapshot">The end of the newest snapshot. The log must begin there or earlier.</param>
     /// <param name="frameRead">Called after each frame. It may take the committed entries.</param>
+    /// <param name="infersSalts">Whether to read the frames after a damaged header. That is for a salvage only, because
+    /// nothing proves that they belong to this log.</param>
     /// <returns>The log, whether it continues after the snapshot, and the position for the next frame.</returns>
     /// <exception cref="NodeStartException">The log belongs to another member, has another version, or is damaged.</exception>
     public static (RecoveredLog Log, bool IsKept, LogEnd End) Run(
-        IDisk disk, LogIdentity identity, LogPosition snapshot, Action<RecoveredLog>? frameRead = null)
+        IDisk disk, LogIdentity identity, LogPosition snapshot, Action<RecoveredLog>? frameRead = null, bool infersSalts = false)
     {
         var log = new RecoveredLog(snapshot);
         RemoveUnfinishedSegments(disk);
         ulong[] all = [.. disk.Files().Select(SegmentHeader.NumberIn).OfType<ulong>()];
         ReadOnlySpan<ulong> run = all.AsSpan(BeginOfNewestRun(all));
 
-        var end = new LogEnd([], NextFrame: 1, snapshot.Index.Next, Salt: 0);
-        foreach (ulong segment in run) end = ReadSegment(disk, segment, identity, end, isLast: segment == run[^1], log, frameRead);
+        var recovery = new LogRecovery(log, frameRead, infersSalts);
+        foreach (ulong segment in run) recovery.ReadSegment(disk, segment, identity, isLast: segment == run[^1]);
+        var end = new LogEnd(recovery._segments, recovery._nextFrame, run.IsEmpty ? snapshot.Index.Next : log.Next, recovery._salt);
         if (!log.TryFollow(out bool isKept))
             throw Damaged(SegmentHeader.FileName(run[0]), 0, "the previous segment is missing, or the newest snapshot");
         if (!isKept && log.Base != snapshot) throw Damaged(SegmentHeader.FileName(run[^1]), 0, "it replaces committed entries");
@@ -55,72 +75,118 @@ internal static class LogRecovery
         return begin;
     }
 
-    private static LogEnd ReadSegment(
-        IDisk disk, ulong segment, LogIdentity identity, LogEnd before, bool isLast, RecoveredLog log, Action<RecoveredLog>? frameRead)
+    private void ReadSegment(IDisk disk, ulong segment, LogIdentity identity, bool isLast)
     {
         string name = SegmentHeader.FileName(segment);
         using IDiskFile file = disk.Open(name);
         if (file.Length > Array.MaxLength) throw Damaged(name, 0, "the file is larger than any segment");
         var reader = new SegmentReader(file);
-        SegmentHeader header = ReadHeader(name, reader.Read(0, SegmentHeader.Size), identity);
-        if (before.Segments.Count == 0)
+        uint? salt;
+        if (SegmentHeader.TryRead(reader.Read(0, SegmentHeader.Size), out SegmentHeader header, out string? fault))
         {
-            log.State = header.State;
-            log.RestartAt(header.Next);
-            before = before with { NextFrame = header.FirstFrame };
+            header.Identity.MustBe(identity);
+            Continue(name, segment, header);
+            salt = header.Salt;
+        }
+        else
+        {
+            salt = SkipHeader(reader, SegmentHeader.Unreadable(name, fault), isLast);
         }
 
-        if (header.Segment != segment || header.FirstFrame != before.NextFrame || header.Next != log.Next)
-            throw Damaged(name, 0, "it does not continue where the previous segment ends");
+        LogIndex next = _log.Next;
+        if (salt is not null)
+        {
+            _salt = salt.Value;
+            ReadFrames(reader, name, isLast, isSaltInferred: fault is not null);
+        }
 
-        ulong frameNumber = ReadFrames(reader, name, header, isLast, log, frameRead);
-        return new LogEnd([.. before.Segments, new Segment(segment, header.Next, file.Length)], frameNumber, log.Next, header.Salt);
+        _segments.Add(new Segment(segment, next, file.Length));
     }
 
-    private static SegmentHeader ReadHeader(string name, ReadOnlySpan<byte> bytes, LogIdentity identity)
+    private void Continue(string name, ulong segment, SegmentHeader header)
     {
-        if (!SegmentHeader.TryRead(bytes, out SegmentHeader header, out string? fault))
-            throw SegmentHeader.Unreadable(name, fault);
-        header.Identity.MustBe(identity);
-        return header;
+        const string Mismatch = "it does not continue where the previous segment ends";
+        if (header.Segment != segment || header.FirstFrame < _nextFrame) throw Damaged(name, 0, Mismatch);
+        if (_segments.Count == 0) _log.RestartAt(header.Next);
+        else if (header.FirstFrame > _nextFrame) BeginGap(Damaged(name, 0, Mismatch));
+
+        if (_segments.Count == 0 || _log.IsInGap) _log.State = header.State;
+        if (!_log.TryResumeAt(header.Next)) throw _gap!;
+        if (header.Next != _log.Next) throw Damaged(name, 0, Mismatch);
+        _nextFrame = header.FirstFrame;
     }
 
-    private static ulong ReadFrames(
-        SegmentReader reader, string name, SegmentHeader header, bool isLast, RecoveredLog log, Action<RecoveredLog>? frameRead)
+    /// <summary>Returns the salt, or null if the frames are skipped too.</summary>
+    private uint? SkipHeader(SegmentReader reader, NodeStartException error, bool isLast)
     {
-        ulong frameNumber = header.FirstFrame;
+        // A segment of another version is not damaged.
+        if (error.Damage is null) throw error;
+        uint? salt = _infersSalts ? reader.InferSalt() : null;
+        if (salt is null && isLast) throw error;
+        if (salt is null || _segments.Count == 0) BeginGap(error);
+        else Note(error);
+        return salt;
+    }
+
+    private void ReadFrames(SegmentReader reader, string name, bool isLast, bool isSaltInferred)
+    {
         int at = SegmentHeader.Size;
         int newest = at;
         while (at < reader.Length)
         {
             ReadOnlySpan<byte> bytes = reader.ReadFrame(at);
-            if (!LogFrame.TryRead(bytes, header.Salt, out LogFrame frame))
+            bool isValid = LogFrame.TryRead(bytes, _salt, out LogFrame frame);
+            if (isValid && frame.Number == _nextFrame)
             {
-                CutTornTail(reader, name, at, frameNumber, header.Salt, isLast, log);
+                if (!LogRecords.TryApply(bytes.Slice(LogFrame.HeaderSize, frame.PayloadLength), _log))
+                    throw _log.IsInGap ? _gap! : Damaged(name, at, $"frame {_nextFrame} does not fit to the previous frames");
+                _frameRead?.Invoke(_log);
+                _nextFrame++;
+                newest = at;
+                at += frame.Size;
+            }
+            else if (!TrySkipFrames(reader, name, ref at))
+            {
+                if (!isLast) BeginGap(Damaged(name, at, "the frame is damaged, but later segments follow it"));
+                else if (isValid) throw Damaged(name, at, $"found frame {frame.Number}, but expected frame {_nextFrame}");
                 break;
             }
-
-            if (frame.Number != frameNumber) throw Damaged(name, at, $"found frame {frame.Number}, but expected frame {frameNumber}");
-            if (!LogRecords.TryApply(bytes.Slice(LogFrame.HeaderSize, frame.PayloadLength), log))
-                throw Damaged(name, at, $"frame {frameNumber} does not fit to the previous frames");
-            frameRead?.Invoke(log);
-            frameNumber++;
-            newest = at;
-            at += frame.Size;
         }
 
-        if (isLast) MakeDurable(reader.File, newest, reader.Read(newest, at - newest));
-        return frameNumber;
+        if (!isLast) return;
+        if (_log.NeedsLostFrames) throw _gap!;
+        if (at < reader.Length) CutTornTail(reader, name, at, isSaltInferred);
+        MakeDurable(reader.File, newest, reader.Read(newest, at - newest));
     }
 
-    private static void CutTornTail(SegmentReader reader, string name, int at, ulong frameNumber, uint salt, bool isLast, RecoveredLog log)
+    /// <summary>Moves to the next valid frame of this segment. Returns false if there is none.</summary>
+    private bool TrySkipFrames(SegmentReader reader, string name, ref int at)
     {
-        if (!isLast) throw Damaged(name, at, "the frame is damaged, but later segments follow it");
-        if (LogFrame.FindAbove(frameNumber, reader.Read(at, reader.Length - at), LogFrame.Alignment, salt) is var later and >= 0)
-            throw Damaged(name, at, $"the frame is damaged, but a valid one follows it at byte {at + later}");
+        if (reader.FindFrameAbove(_nextFrame, at, _salt) is not var (later, number)) return false;
+        NodeStartException error = Damaged(name, at, later == at
+            ? $"found frame {number}, but expected frame {_nextFrame}"
+            : $"the frame is damaged, but a valid one follows it at byte {later}");
+        if (number == _nextFrame + 1 && later - at == HardStateFrameSize) Note(error);
+        else BeginGap(error);
+        (at, _nextFrame) = (later, number);
+        return true;
+    }
 
+    private void BeginGap(NodeStartException error)
+    {
+        if (!_log.IsInGap) _gap = error;
+        _log.BeginGap();
+        Note(error);
+    }
+
+    private void Note(NodeStartException error) => _log.SkippedDamage ??= error.Damage!.Problem;
+
+    private void CutTornTail(SegmentReader reader, string name, int at, bool isSaltInferred)
+    {
         // Zeros at the end were written ahead, and are no sign of a crash.
-        log.TornBytes = reader.Read(at, reader.Length - at).LastIndexOfAnyExcept((byte)0) + 1;
+        _log.TornBytes = reader.Read(at, reader.Length - at).LastIndexOfAnyExcept((byte)0) + 1;
+        // With a wrong salt, intact frames would pass for a torn write.
+        if (isSaltInferred && _log.TornBytes > 0) throw Damaged(name, at, "the frame is damaged, and so is the segment's header");
         reader.File.Truncate(at);
     }
 

@@ -9,6 +9,9 @@ internal sealed class RecoveredLog(LogPosition snapshot = default)
     private readonly List<Entry> _entries = [];
     private LogIndex _first = LogIndex.Zero.Next;
 
+    /// <summary>The first index after the last gap; null if there was none.</summary>
+    private LogIndex? _resumedAt;
+
     public HardState State { get; set; }
 
     /// <summary>The position before the first entry, where the snapshot or the entries that were taken end.</summary>
@@ -26,8 +29,41 @@ internal sealed class RecoveredLog(LogPosition snapshot = default)
     /// <summary>The length of an incomplete write at the end of the log, which was removed.</summary>
     public long TornBytes { get; set; }
 
+    /// <summary>The first damage that the recovery has passed without a loss, as a sentence without its period.</summary>
+    public string? SkippedDamage { get; set; }
+
+    /// <summary>Whether frames were lost, and no record has named an index since.</summary>
+    public bool IsInGap { get; private set; }
+
+    /// <summary>
+    /// Whether lost frames matter. They may have contained later entries, or another entry than the snapshot's last one.
+    /// The latter is ruled out if that entry was committed, or if the next one comes from the same leader.
+    /// </summary>
+    public bool NeedsLostFrames =>
+        IsInGap
+        || (_resumedAt == _first && _first > Base.Index && State.Commit < Base.Index
+            && _entries.Count > 0 && _entries[0].Term != Base.Term);
+
+    /// <summary>Notes that frames were lost here. They may have replaced any entry so far, so none is kept.</summary>
+    public void BeginGap()
+    {
+        RestartAt(Next);
+        IsInGap = true;
+    }
+
+    /// <summary>Ends a gap, if there is one. Returns false if the snapshot lacks some of the earlier entries.</summary>
+    public bool TryResumeAt(LogIndex next)
+    {
+        if (!IsInGap) return true;
+        if (next > Base.Index.Next) return false;
+        RestartAt(next);
+        _resumedAt = next;
+        return true;
+    }
+
     public bool TryAppend(in Entry entry)
     {
+        if (!TryResumeAt(entry.Index)) return false;
         if (entry.Index != Next) return false;
         if (entry.Index < Base.Index)
         {
@@ -57,7 +93,7 @@ internal sealed class RecoveredLog(LogPosition snapshot = default)
     /// </summary>
     public bool TryTruncate(LogIndex from)
     {
-        if (from == LogIndex.Zero || from > Next) return false;
+        if (from == LogIndex.Zero || !TryResumeAt(from) || from > Next) return false;
         if (from <= _first) RestartAt(from);
         else Remove(Offset(from), _entries.Count - Offset(from));
         return true;
@@ -68,6 +104,7 @@ internal sealed class RecoveredLog(LogPosition snapshot = default)
     {
         Remove(0, _entries.Count);
         _first = next;
+        IsInGap = false;
     }
 
     /// <summary>

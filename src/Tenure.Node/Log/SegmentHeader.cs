@@ -49,7 +49,11 @@ internal readonly record struct SegmentHeader(
     {
         header = default;
         fault = Common.FaultOf(from);
-        if (fault is not null) return false;
+        if (fault is not null)
+        {
+            if (IsValidInThisFormat(from)) fault = "its header is damaged";
+            return false;
+        }
 
         header = new SegmentHeader(
             new LogIdentity(Field(from, 16), new NodeId(Field(from, 24))),
@@ -57,13 +61,34 @@ internal readonly record struct SegmentHeader(
             Field(from, 40),
             new HardState(new Term(Field(from, 48)), new NodeId(Field(from, 56)), new LogIndex(Field(from, 64))),
             new LogIndex(Field(from, 72)),
-            BinaryPrimitives.ReadUInt32LittleEndian(from[12..]));
+            SaltIn(from));
         return true;
     }
+
+    /// <summary>Reads the header of a file. If it is not valid, the fault is part of a sentence.</summary>
+    public static SegmentHeader? Read(IDisk disk, string name, out string? fault)
+    {
+        using IDiskFile file = disk.Open(name);
+        byte[] bytes = new byte[Math.Min(file.Length, Size)];
+        file.Read(0, bytes);
+        return TryRead(bytes, out SegmentHeader header, out fault) ? header : null;
+    }
+
+    public static uint SaltIn(ReadOnlySpan<byte> header) => BinaryPrimitives.ReadUInt32LittleEndian(header[12..]);
 
     /// <summary>The error for a fault of <see cref="TryRead"/>.</summary>
     public static NodeStartException Unreadable(string name, string? fault) =>
         DamagedDirectory.Error(name, 0, $"cannot read the log segment {name}: {fault}");
+
+    /// <summary>A flipped bit in the format must not pass for another version, which would have another checksum.</summary>
+    private static bool IsValidInThisFormat(ReadOnlySpan<byte> from)
+    {
+        if (from.Length < Size) return false;
+        Span<byte> header = stackalloc byte[Size];
+        Common.Begin(header);
+        from[12..Size].CopyTo(header[12..]);
+        return Common.FaultOf(header) is null;
+    }
 
     private static ulong Field(ReadOnlySpan<byte> from, int at) => BinaryPrimitives.ReadUInt64LittleEndian(from[at..]);
 }

@@ -38,4 +38,38 @@ internal sealed class SegmentReader(IDiskFile file)
 
     /// <summary>Returns the bytes of the frame that begins here, as far as its header can be trusted.</summary>
     public ReadOnlySpan<byte> ReadFrame(int at) => Read(at, LogFrame.ClaimedSize(Read(at, LogFrame.HeaderSize), Length - at));
+
+    /// <summary>Returns where the first valid frame with a higher number begins, from this byte on; null if none does.</summary>
+    public (int At, ulong Number)? FindFrameAbove(ulong number, int from, uint salt)
+    {
+        // It is usually near, and the rest of the file may not fit into memory beside the store.
+        for (long count = MinReadBytes; ; count *= 2)
+        {
+            ReadOnlySpan<byte> bytes = Read(from, (int)Math.Min(count, Length));
+            int at = LogFrame.FindAbove(number, bytes, 0, salt);
+            if (at >= 0 && LogFrame.TryRead(bytes[at..], salt, out LogFrame frame)) return (from + at, frame.Number);
+            if (from + count >= Length) return null;
+        }
+    }
+
+    /// <summary>
+    /// Returns the salt of a segment whose header is damaged: the first one on which a frame agrees with the previous
+    /// frame, or with what is left of the header. Returns null if there is none.
+    /// </summary>
+    public uint? InferSalt()
+    {
+        if (Length < SegmentHeader.Size) return null;
+        uint previous = SegmentHeader.SaltIn(Read(0, SegmentHeader.Size));
+        for (int at = SegmentHeader.Size; at < Length;)
+        {
+            ReadOnlySpan<byte> frame = ReadFrame(at);
+            at += Math.Max(frame.Length, LogFrame.Alignment);
+            if (frame.IsEmpty) continue;
+            uint salt = LogFrame.SaltOf(frame);
+            if (salt == previous) return salt;
+            previous = salt;
+        }
+
+        return null;
+    }
 }

@@ -86,12 +86,7 @@ internal sealed class WriteAheadLog : IDisposable
     public static LogIdentity? IdentityIn(IDisk disk)
     {
         if (disk.Files().LastOrDefault(name => SegmentHeader.NumberIn(name) is not null) is not { } newest) return null;
-        using IDiskFile file = disk.Open(newest);
-        byte[] bytes = new byte[Math.Min(file.Length, SegmentHeader.Size)];
-        file.Read(0, bytes);
-        return SegmentHeader.TryRead(bytes, out SegmentHeader header, out string? fault)
-            ? header.Identity
-            : throw SegmentHeader.Unreadable(newest, fault);
+        return SegmentHeader.Read(disk, newest, out string? fault)?.Identity ?? throw SegmentHeader.Unreadable(newest, fault);
     }
 
     /// <summary>Recovers the durable log and opens it for new writes.</summary>

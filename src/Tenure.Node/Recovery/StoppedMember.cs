@@ -25,12 +25,16 @@ internal sealed record StoppedMember(ulong ClusterId, NodeId? Id, LogPosition La
     /// <summary>Whether the member has stored no entry yet, or has lost all of them.</summary>
     public bool IsEmpty => Last.Index == LogIndex.Zero;
 
-    /// <summary>What is damaged or missing, so that the member would not start; null if nothing is.</summary>
+    /// <summary>What is damaged or missing, as a sentence without its period; null if nothing is.</summary>
+    public string? Damage { get; init; }
+
+    /// <summary>What the damage costs, as a sentence without its period; null if all writes are here.</summary>
     public string? Loss { get; init; }
 
     /// <summary>
     /// Reads a directory without changing it. From a damaged one it reads the newest intact snapshot, and the log up to
-    /// its first damage. Returns null if no member has ever used the directory.
+    /// the first entry that neither has. Later entries could have other results without that one (ADR 58). Returns null if
+    /// no member has ever used the directory.
     /// </summary>
     /// <exception cref="NodeStartException">The data has another version, or the log has no snapshot to
     /// continue.</exception>
@@ -50,12 +54,12 @@ internal sealed record StoppedMember(ulong ClusterId, NodeId? Id, LogPosition La
             try
             {
                 StoppedMember member = ReadIntact(disk);
-                if (member.IsEmpty && NewestSnapshot(disk) is null
-                    && directory.Files().Any(name => SegmentHeader.NumberIn(name) is not null))
+                if (member.IsEmpty && NewestSnapshot(disk) is null && Segments(directory).Any())
                     throw new NodeStartException(
                         $"{damage}, and the log cannot be used without it. Run 'tenure restore' with a backup and an empty directory. "
                         + "To begin without any keys and users, delete the files *.wal, and start with --force-new-cluster");
-                return member with { Loss = damage ?? member.Loss };
+                damage ??= member.Damage;
+                return damage is null ? member : member with { Damage = damage, Loss = member.LossIn(directory, disk) };
             }
             catch (NodeStartException exception) when (exception.Damage is { } found)
             {
@@ -68,19 +72,54 @@ internal sealed record StoppedMember(ulong ClusterId, NodeId? Id, LogPosition La
     private static StoppedMember ReadIntact(ReadOnlyDisk disk)
     {
         (ulong cluster, LogReplay replay) = BeginReplay(disk);
-        if (WriteAheadLog.IdentityIn(disk) is not { } identity)
-        {
-            LogIdentity? marked = LogEndMark.IdentityIn(disk);
-            if (cluster == 0) cluster = marked?.ClusterId ?? 0;
-            return Of(cluster, marked?.ClusterId == cluster ? marked.Value.Member : null, new AppliedState(replay.Snapshot));
-        }
-
-        if (cluster != 0 && cluster != identity.ClusterId)
+        LogIdentity? marked = LogEndMark.IdentityIn(disk) is { } mark && (cluster == 0 || mark.ClusterId == cluster) ? mark : null;
+        LogIdentity? identity = IdentityOfLog(disk) ?? marked;
+        if (cluster == 0) cluster = identity?.ClusterId ?? 0;
+        if (identity is { } known && known.ClusterId != cluster)
             throw new NodeStartException("the snapshot and the log belong to different clusters");
-        (RecoveredLog log, _, LogEnd end) = LogRecovery.Run(disk, identity, replay.Last, replay.Advance);
+        if (!Segments(disk).Any()) return Of(cluster, identity?.Member, new AppliedState(replay.Snapshot));
+
+        (RecoveredLog log, _, LogEnd end) = LogRecovery.Run(disk, identity ?? default, replay.Last, replay.Advance, infersSalts: true);
         var state = new AppliedState(replay.Snapshot);
         foreach (Entry entry in log.Entries) state.Apply(entry);
-        return Of(identity.ClusterId, identity.Member, state) with { Loss = LogEndMark.LostWrites(disk, identity, end) };
+        return Of(cluster, identity?.Member, state) with
+        {
+            Damage = LogEndMark.LostWrites(disk, identity ?? default, end) ?? log.SkippedDamage,
+        };
+    }
+
+    private static LogIdentity? IdentityOfLog(IDisk disk) =>
+        Segments(disk).Select(name => SegmentHeader.Read(disk, name, out _)?.Identity).LastOrDefault(identity => identity is not null);
+
+    /// <summary>Compares this member with what the directory shows to have existed.</summary>
+    /// <param name="intact">The part of the directory that was used.</param>
+    private string? LossIn(IDisk directory, IDisk intact)
+    {
+        string missing = $"writes after revision {Store.Revision} may be missing";
+        if (EndOfLog(directory) is not { } end) return $"{missing}: the log is kept up to entry {Last.Index}, and its end is lost";
+
+        LogIndex last = LogIndex.Larger(end.Next.Previous, directory.Files().Max(SnapshotHeader.IndexIn) ?? LogIndex.Zero);
+        if (last > Last.Index)
+            return $"{missing}: entry {Last.Index.Next} of the log is lost, and all entries from there to {last} are dropped";
+        // Frames that were cut off may have replaced entries, without making the log longer.
+        return EndOfLog(intact)?.NextFrame == end.NextFrame ? null : $"{missing}: the log is kept up to entry {Last.Index}";
+    }
+
+    /// <summary>Returns where the log ends, whatever is lost before that; null if the end itself is lost.</summary>
+    private LogEnd? EndOfLog(IDisk directory)
+    {
+        if (!Segments(directory).Any()) return null;
+        var identity = new LogIdentity(ClusterId, Id ?? NodeId.None);
+        var everything = new LogPosition(Term.Zero, new LogIndex(long.MaxValue));
+        try
+        {
+            LogEnd end = LogRecovery.Run(new ReadOnlyDisk(directory), identity, everything, infersSalts: true).End;
+            return LogEndMark.LostWrites(directory, identity, end) is null ? end : null;
+        }
+        catch (NodeStartException)
+        {
+            return null;
+        }
     }
 
     /// <summary>
@@ -102,6 +141,8 @@ internal sealed record StoppedMember(ulong ClusterId, NodeId? Id, LogPosition La
         if (damage.Offset == 0) disk.Delete(damage.File);
         else file.Truncate(damage.Offset);
     }
+
+    private static IEnumerable<string> Segments(IDisk disk) => disk.Files().Where(name => SegmentHeader.NumberIn(name) is not null);
 
     private static string? NewestSnapshot(IDisk disk) => disk.Files().LastOrDefault(name => SnapshotHeader.IndexIn(name) is not null);
 

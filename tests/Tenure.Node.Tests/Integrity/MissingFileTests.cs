@@ -58,7 +58,8 @@ public sealed class MissingFileTests
             Should.Throw<NodeStartException>(() => Open(disk, Identity)).Message.ShouldContain("--force-new-cluster");
 
         StoppedMember rest = StoppedMember.Read(disk).ShouldNotBeNull();
-        rest.Loss.ShouldNotBeNull();
+        rest.Damage.ShouldNotBeNull();
+        (rest.Loss is null).ShouldBe(minKept == Puts);
         (rest.Store.Revision.Value - 1).ShouldBeInRange(minKept, maxKept);
         ulong cluster = NewCluster.Force(disk, rest, Self, "token", origin: new NodeId(7));
         Open(disk, new LogIdentity(cluster, Self.Id)).Snapshot.Store.Alarms.AwaitsRise.ShouldBeTrue();
@@ -88,7 +89,7 @@ public sealed class MissingFileTests
         byte[] mark = disk[LogEndMark.FileName];
         disk[LogEndMark.FileName] = new byte[length];
 
-        StoppedMember.Read(disk)!.Loss.ShouldBeNull();
+        StoppedMember.Read(disk)!.Damage.ShouldBeNull();
         Open(disk, Identity);
 
         disk[LogEndMark.FileName].ShouldBe(mark);

@@ -215,6 +215,7 @@ public sealed class WriteAheadLogTests
         Open().Log.Dispose();
         byte[] later = _disk[FirstSegment];
         later[8] = 4;
+        BitConverter.TryWriteBytes(later.AsSpan(SegmentHeader.Size - 8), Crc32C.Of(later.AsSpan(0, SegmentHeader.Size - 8)));
         _disk[FirstSegment] = later;
 
         Should.Throw<NodeStartException>(() => Open()).Message.ShouldContain("written by a later version (format 4; this version reads 3)");
