@@ -27,6 +27,12 @@ internal sealed class ResponseHold(ClientConnection client)
     /// </summary>
     public bool IsSeries { get; private set; }
 
+    /// <summary>
+    /// Whether the series has reserved no memory, like that of a stream of watches. While such a stream waits, each of its
+    /// watches keeps the root that woke it.
+    /// </summary>
+    public bool KeepsLaterRoots { get; private set; }
+
     /// <summary>Whether only a part of a message was sent. Nothing else may follow it in the body.</summary>
     public bool IsInsideMessage { get; private set; }
 
@@ -44,6 +50,7 @@ internal sealed class ResponseHold(ClientConnection client)
     public ValueTask BeginSeriesAsync(long bytes, CancellationToken cancellationToken)
     {
         IsSeries = true;
+        KeepsLaterRoots = bytes == 0;
         return bytes > 0 ? Memory.ReserveAsync(this, PartBytes + bytes, cancellationToken) : ValueTask.CompletedTask;
     }
 

@@ -15,9 +15,6 @@ namespace Tenure.Server.Connections;
 internal sealed class ResponseMemory(
     long maxBytes, long storeBytes, Func<StoreRoot> root, TimeProvider time, Action<ClientConnection, bool> drop)
 {
-    /// <summary>What a revision copies of the index. An old root keeps the originals.</summary>
-    private const int IndexBytesPerRevision = 1024;
-
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _gate = new();
@@ -79,8 +76,7 @@ internal sealed class ResponseMemory(
     private Entry Enter(ResponseHold hold)
     {
         if (hold.Entry is { } known) return known;
-        StoreRoot now = root();
-        Entry entry = new(hold, now.Revision, now.Size, now.FreedSize);
+        Entry entry = new(hold, new OldRoot(root(), hold.KeepsLaterRoots));
         _timer ??= time.CreateTimer(_ => Check(), null, CheckInterval, CheckInterval);
         entry.Place = _entries.AddLast(entry);
         return hold.Entry = entry;
@@ -112,21 +108,10 @@ internal sealed class ResponseMemory(
         lock (_gate)
         {
             StoreRoot now = root();
-            Entry? oldest = null;
-            long kept = 0;
-            Revision later = now.Revision;
-            for (LinkedListNode<Entry>? place = _entries.Last; place is not null; place = place.Previous)
-            {
-                if (place.Value.Hold.Client.IsDropped) continue;
-                oldest = place.Value;
-                // The index is less than an eighth of the store.
-                kept += Math.Min(later.Value - oldest.Revision.Value, oldest.Size / 8 / IndexBytesPerRevision) * IndexBytesPerRevision;
-                later = oldest.Revision;
-            }
-
-            if (oldest is null) return null;
-            kept += now.FreedSize - oldest.FreedSize;
-            if (kept <= (storeBytes / 2) + Math.Max(0, Math.Max(storeBytes, oldest.Size) - now.Size)) return null;
+            Entry[] open = [.. _entries.Where(entry => !entry.Hold.Client.IsDropped)];
+            if (open is not [var oldest, ..]) return null;
+            long kept = OldRoot.KeptBy(Array.ConvertAll(open, entry => entry.Root), now);
+            if (kept <= (storeBytes / 2) + Math.Max(0, Math.Max(storeBytes, oldest.Root.Size) - now.Size)) return null;
             oldest.Hold.Client.IsDropped = true;
             return oldest.Hold.Client;
         }
@@ -165,15 +150,11 @@ internal sealed class ResponseMemory(
     }
 
     /// <summary>A call, with the store's figures at the time when it began to wait or to send.</summary>
-    internal sealed class Entry(ResponseHold hold, Revision revision, long size, long freedSize)
+    internal sealed class Entry(ResponseHold hold, OldRoot root)
     {
         public ResponseHold Hold => hold;
 
-        public Revision Revision => revision;
-
-        public long Size => size;
-
-        public long FreedSize => freedSize;
+        public OldRoot Root => root;
 
         public long Wanted { get; set; }
 
