@@ -27,16 +27,16 @@ internal sealed class SpaceQuota(ClusterNode node, long? configured, SizeCompact
     /// <summary>The size at which a write was last refused without an alarm, or -1.</summary>
     private long _refusedAt = -1;
 
-    /// <summary>The quota; null if there is none.</summary>
-    public long? Bytes => configured switch
-    {
-        null => node.HasDefaultQuota ? node.Memory.DefaultQuotaBytes : node.Memory.MaxStoreBytes,
-        None => null,
-        _ => configured,
-    };
+    /// <summary>The quota to report, so that an alert on it comes before the alarm; null if it is switched off.</summary>
+    public long? Bytes => configured == None ? null : Limit;
 
     /// <summary>The size that raises the alarm. Whatever the quota says, that is before the memory runs out.</summary>
-    public long Limit => Math.Min(Bytes ?? long.MaxValue, MaxSize);
+    public long Limit => configured switch
+    {
+        null when node.HasDefaultQuota => Math.Min(node.Memory.DefaultQuotaBytes, MaxSize),
+        null or None => MaxSize,
+        { } bytes => Math.Min(bytes, MaxSize),
+    };
 
     /// <summary>The size above which the operator is warned.</summary>
     public long Budget => configured is null ? node.Memory.DefaultQuotaBytes : node.Memory.StoreBytes;
