@@ -149,6 +149,10 @@ internal static class CommandLine
         {
             return Complain(exception.Message, ExitCode.WrongUsage);
         }
+        catch (OutOfMemoryException) when (parsed.CommandResult.Command.Name is "serve" or "dev" or "backup" or "restore" or "import")
+        {
+            return Complain(MemoryBudget.TooSmall, ExitCode.WrongUsage);
+        }
         catch (CommandFailedException exception)
         {
             return Complain(exception.Message, exception.ExitCode);

@@ -11,6 +11,9 @@ internal static class Crc32C
     /// <summary>Returns the checksum of two pieces as if they were one.</summary>
     public static uint Of(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second) => ~Continue(Continue(~0u, first), second);
 
+    /// <summary>Returns the checksum after more bytes.</summary>
+    public static uint Append(uint checksum, ReadOnlySpan<byte> bytes) => ~Continue(~checksum, bytes);
+
     private static uint Continue(uint crc, ReadOnlySpan<byte> bytes)
     {
         while (bytes.Length >= sizeof(ulong))

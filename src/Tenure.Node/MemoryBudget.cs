@@ -15,6 +15,11 @@ internal sealed record MemoryBudget(long Bytes)
     /// <summary>The budget of a member that has this process to itself.</summary>
     public static MemoryBudget OfProcess { get; } = ForProcess();
 
+    /// <summary>What to say when the data cannot be loaded, as a sentence without its period.</summary>
+    public static string TooSmall =>
+        $"the data does not fit into the memory limit of this process, {GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20} MiB; "
+        + "nothing is lost: raise the limit of its container or service, or DOTNET_GCHeapHardLimit, and try again";
+
     /// <summary>
     /// The largest store with which the member still runs and starts, if nothing else uses its share. It raises the alarm
     /// whatever the quota is.

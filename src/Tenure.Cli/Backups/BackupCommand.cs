@@ -21,18 +21,22 @@ internal static class BackupCommand
             BackupArguments.Create(" Instead of URLs: the data directory of a stopped member. FILE - is standard output.");
         Option<bool> allowsLoss = new("--allow-data-loss")
         {
-            Description = "From a damaged data directory, save the newest intact snapshot and the log up to its first damage.",
+            Description = "From a damaged data directory, save the newest intact snapshot and the log up to the first lost entry.",
         };
         Option<bool> json = CommonOptions.Json();
         var command = new Command("backup", """
-            Save the data of a cluster of tenure serve to a file, for tenure restore.
+            Save the data of a cluster of tenure serve to a file for tenure restore, or verify such a file.
 
             With URLs it needs one running member, and no majority. etcdctl's variables apply. Its snapshot save writes the same file.
             With the data directory of a stopped member it needs no login either, and does not change the directory.
+
+            tenure backup verify FILE checks a backup as tenure restore does, and writes nothing. FILE - is standard input.
             """) { where, allowsLoss, json };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             string[] words = parsed.GetValue(where)!;
+            if (words[0] == BackupVerification.Word)
+                return await BackupVerification.RunAsync(words[1..], parsed.GetValue(json), cancellationToken);
             (string[]? endpoints, string file) = BackupArguments.Split(words);
             if (BackupOutput.IsStandard(file))
             {

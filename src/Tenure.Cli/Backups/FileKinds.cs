@@ -26,14 +26,15 @@ internal static class FileKinds
 
     /// <param name="start">The first bytes of a file that is no backup.</param>
     /// <param name="path">Null for a pipe.</param>
-    public static string OfFile(ReadOnlySpan<byte> start, string? path)
+    /// <param name="command">The command that was given the file.</param>
+    public static string OfFile(ReadOnlySpan<byte> start, string? path, string command)
     {
         if (start.IsEmpty) return "it is empty";
         if (Backup.StartsWith(start)) return "it is truncated";
         string file = path is null ? "FILE" : Quoted(path);
         foreach ((byte[] magic, string kind, string unpack) in Packed)
         {
-            if (start.StartsWith(magic)) return $"it is {kind}; run `{unpack} {file} | tenure restore -` with the same flags";
+            if (start.StartsWith(magic)) return $"it is {kind}; run `{unpack} {file} | {command} -` with the same flags";
         }
 
         if (Has(start, 257, "ustar"u8)) return $"it is a tar archive; unpack it with `tar -xf {file}`";
@@ -55,10 +56,13 @@ internal static class FileKinds
     {
         if (Directory.Exists(Path.Combine(path, "member", "snap")) || File.Exists(Path.Combine(path, "snap", "db")))
             return $"it is a data directory of etcd; start etcd with it, and {Import}";
-        return Directory.EnumerateFiles(path).Any(file => NewCluster.IsData(Path.GetFileName(file)))
+        return IsDataDirectory(path)
             ? $"it is the data directory of a member; {SaveFirst(Quoted(path))}"
             : "it is a directory without the data of a member";
     }
+
+    public static bool IsDataDirectory(string path) =>
+        Directory.Exists(path) && Directory.EnumerateFiles(path).Any(file => NewCluster.IsData(Path.GetFileName(file)));
 
     /// <summary>Quotes a path for a shell, if it needs that.</summary>
     public static string Quoted(string path) =>

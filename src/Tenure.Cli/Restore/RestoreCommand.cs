@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Tenure.Cli.Backups;
 using Tenure.Cli.Output;
 using Tenure.Cli.Parsing;
 using Tenure.Cli.Processes;
@@ -95,8 +96,7 @@ internal static class RestoreCommand
         {
             RestoreDirectory.MustBeEmpty(directory);
             NodeOptions options = settings.ToNodeOptions();
-            // A read from a pipe cannot be cancelled, and may wait forever.
-            Backup backup = await Task.Run(() => BackupInput.Read(file), cancellationToken).WaitAsync(cancellationToken);
+            Backup backup = await BackupInput.ReadAsync(file, "tenure restore", cancellationToken);
             return RestoreDirectory.Fill(directory, disk => NewCluster.Restore(disk, options, settings.Token, backup, rise));
         }
         catch (Exception exception) when (NamedDirectory.IsAboutThePath(exception))

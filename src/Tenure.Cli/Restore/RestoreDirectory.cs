@@ -50,7 +50,7 @@ internal static class RestoreDirectory
             MustBeEmpty(path);
             return Fill(disk, path, write);
         }
-        catch (Exception exception) when (NamedDirectory.IsAboutThePath(exception))
+        catch (Exception exception) when (exception is OutOfMemoryException || NamedDirectory.IsAboutThePath(exception))
         {
             File.Delete(Path.Combine(path, DirectoryDisk.LockName));
             if (!existed) Directory.Delete(path);
@@ -71,7 +71,7 @@ internal static class RestoreDirectory
             disk.SyncDirectory();
             return store;
         }
-        catch (Exception exception) when (NamedDirectory.IsAboutThePath(exception))
+        catch (Exception exception) when (exception is OutOfMemoryException || NamedDirectory.IsAboutThePath(exception))
         {
             DeleteData(disk);
             disk.Delete(DirectoryMarks.Restoring);

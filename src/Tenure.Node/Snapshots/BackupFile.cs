@@ -58,6 +58,7 @@ internal static class BackupFile
         if (start.Length < SnapshotHeader.Size || !BackupHeader.TryRead(start, out BackupHeader header, out fault)) return null;
         using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(start);
+        long length = start.Length;
         try
         {
             StoreRoot? store = ReadStore(new PieceReader(ReadAndHash, length: null), out fault);
@@ -68,7 +69,7 @@ internal static class BackupFile
             rest.ReadExactly(digest);
             if (!digest.AsSpan().SequenceEqual(hash.GetHashAndReset())) fault = "it is damaged: its content does not match its digest";
             else if (rest.ReadByte() >= 0) fault = "there is more data after its end";
-            return fault is null ? new Backup(header, store, digest) : null;
+            return fault is null ? new Backup(header, store, digest) { Length = length + digest.Length } : null;
         }
         catch (EndOfStreamException)
         {
@@ -80,6 +81,7 @@ internal static class BackupFile
         {
             rest.ReadExactly(into);
             hash.AppendData(into);
+            length += into.Length;
         }
     }
 
@@ -97,4 +99,8 @@ internal static class BackupFile
 }
 
 /// <summary>A backup that was read completely.</summary>
-internal sealed record Backup(BackupHeader Header, StoreRoot Store, ReadOnlyMemory<byte> Digest);
+internal sealed record Backup(BackupHeader Header, StoreRoot Store, ReadOnlyMemory<byte> Digest)
+{
+    /// <summary>The size of its file in bytes.</summary>
+    public long Length { get; init; }
+}

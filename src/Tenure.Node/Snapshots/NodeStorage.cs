@@ -17,12 +17,24 @@ internal sealed record NodeStorage(SnapshotFolder Snapshots, WriteAheadLog Log, 
     /// <param name="salt">A random number that must stay secret: see <see cref="LogFrame"/>.</param>
     /// <param name="segmentBytes">The length of a segment of the log.</param>
     /// <param name="maxLogBytes">If the entries take more memory than this, the committed ones are applied.</param>
-    /// <exception cref="NodeStartException">The directory belongs to another member, has another version, or is
-    /// damaged.</exception>
+    /// <exception cref="NodeStartException">The directory belongs to another member, has another version, is damaged,
+    /// or does not fit into memory.</exception>
     /// <exception cref="IOException">The disk failed.</exception>
     public static NodeStorage Open(
         IDisk disk, LogIdentity identity, NodeSnapshot first, uint salt, long segmentBytes = WriteAheadLog.DefaultSegmentBytes,
         long maxLogBytes = long.MaxValue)
+    {
+        try
+        {
+            return Recover(disk, identity, first, salt, segmentBytes, maxLogBytes);
+        }
+        catch (OutOfMemoryException)
+        {
+            throw new NodeStartException($"cannot load the data directory: {MemoryBudget.TooSmall}");
+        }
+    }
+
+    private static NodeStorage Recover(IDisk disk, LogIdentity identity, NodeSnapshot first, uint salt, long segmentBytes, long maxLogBytes)
     {
         // A process that was killed may have left names that the kernel knows but the disk does not. The following
         // steps rely on these names.
@@ -39,6 +51,16 @@ internal sealed record NodeStorage(SnapshotFolder Snapshots, WriteAheadLog Log, 
 
         (WriteAheadLog log, RecoveredLog recovered) =
             WriteAheadLog.Open(disk, identity, replay.Last, segmentBytes, salt, replay.Advance, mark);
+        try
+        {
+            replay.CheckMemory(recovered);
+        }
+        catch (OutOfMemoryException)
+        {
+            log.Dispose();
+            throw;
+        }
+
         log.WritesAhead = true;
         return new NodeStorage(snapshots, log, replay.Snapshot, recovered) { IsSnapshotSaved = !replay.HasApplied };
     }

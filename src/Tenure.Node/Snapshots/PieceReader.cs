@@ -27,7 +27,7 @@ internal sealed class PieceReader(Action<long, Span<byte>> read, long? length)
         if (!SnapshotChunk.TryRead(_header, length - _at - SnapshotChunk.HeaderSize ?? long.MaxValue, out SnapshotChunk chunk))
             return Stop("it is incomplete");
 
-        if (_buffer.Length < chunk.PayloadLength) _buffer = new byte[chunk.PayloadLength + (chunk.PayloadLength / 8)];
+        if (!TryGrowFor(chunk)) return Stop("the checksum does not match");
         Memory<byte> payload = _buffer.AsMemory(0, chunk.PayloadLength);
         read(_at + SnapshotChunk.HeaderSize, payload.Span);
         if (!chunk.IsSound(_header, payload.Span, _checksum)) return Stop("the checksum does not match");
@@ -37,6 +37,30 @@ internal sealed class PieceReader(Action<long, Span<byte>> read, long? length)
         if (IsAtEnd && _at < length) return Stop("there is more data after its end");
         if (IsAtEnd) return default;
         return chunk.Kind == expected ? payload : Stop($"a piece of kind {(uint)chunk.Kind} is out of place");
+    }
+
+    /// <summary>Returns false if a piece is too large for the memory only because its length is damaged.</summary>
+    private bool TryGrowFor(SnapshotChunk chunk)
+    {
+        try
+        {
+            if (_buffer.Length < chunk.PayloadLength) _buffer = new byte[chunk.PayloadLength + (chunk.PayloadLength / 8)];
+            return true;
+        }
+        catch (OutOfMemoryException)
+        {
+            Span<byte> buffer = new byte[4096];
+            uint checksum = SnapshotChunk.Sum(_header, [], _checksum);
+            for (int done = 0; done < chunk.PayloadLength; done += buffer.Length)
+            {
+                Span<byte> part = buffer[..Math.Min(buffer.Length, chunk.PayloadLength - done)];
+                read(_at + SnapshotChunk.HeaderSize + done, part);
+                checksum = Crc32C.Append(checksum, part);
+            }
+
+            if (checksum == chunk.Checksum) throw;
+            return false;
+        }
     }
 
     private ReadOnlyMemory<byte> Stop(string fault)

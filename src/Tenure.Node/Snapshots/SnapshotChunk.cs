@@ -48,7 +48,7 @@ internal readonly record struct SnapshotChunk(SnapshotChunkKind Kind, int Payloa
 
     public bool IsSound(ReadOnlySpan<byte> header, ReadOnlySpan<byte> payload, uint before) => Sum(header, payload, before) == Checksum;
 
-    private static uint Sum(ReadOnlySpan<byte> header, ReadOnlySpan<byte> payload, uint before)
+    public static uint Sum(ReadOnlySpan<byte> header, ReadOnlySpan<byte> payload, uint before)
     {
         Span<byte> covered = stackalloc byte[sizeof(uint) + ChecksumAt];
         BinaryPrimitives.WriteUInt32LittleEndian(covered, before);

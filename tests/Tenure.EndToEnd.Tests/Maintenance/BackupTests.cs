@@ -80,16 +80,19 @@ public sealed class BackupTests : IDisposable
         await File.WriteAllBytesAsync(_folder["flipped"], bytes);
         await File.WriteAllTextAsync(_folder["other"], "no backup");
 
+        const string Advice = "copy it again from its source, or use another backup";
         foreach ((string name, string reason) in new[]
         {
-            ("cut", "it is truncated"),
-            ("flipped", "it is damaged: the checksum does not match at byte 48"),
+            ("cut", $"it is truncated; {Advice}"),
+            ("flipped", $"it is damaged: the checksum does not match at byte 48; {Advice}"),
             ("other", "it does not begin like a backup of tenure"),
         })
         {
             CommandOutput output = await TenureCommand.RunAsync("restore", _folder[name], "--data-dir", _folder["data"]);
             output.ExitCode.ShouldBe(2);
             output.ErrorLines.ShouldHaveSingleItem().ShouldBe($"tenure: '{_folder[name]}' cannot be restored: {reason}");
+            CommandOutput verified = await TenureCommand.RunAsync("backup", "verify", _folder[name]);
+            (verified.ExitCode, verified.ErrorText).ShouldBe((2, output.ErrorText));
         }
 
         Directory.GetDirectories(_folder.FullName).ShouldBeEmpty();

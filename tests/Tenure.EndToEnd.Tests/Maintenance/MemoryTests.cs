@@ -131,6 +131,7 @@ public sealed class MemoryTests
         await FillAsync(member, new TxnRequest { Success = { new RequestOp { RequestPut = Put("a") } } });
 
         (await StatusAsync(member)).DbSize.ShouldBeGreaterThan(Heap * 7 / 10);
+        (await StatusAsync(member)).DbSizeQuota.ShouldBe(Heap * 3 / 4);
         cluster.Flags = [];
         await RestartAsync(cluster);
         member.Process.Errors.Lines.ShouldNotContain(line => line.Contains("--quota-backend-bytes"));
@@ -206,6 +207,51 @@ public sealed class MemoryTests
 
         (await StatusAsync(follower)).DbSize.ShouldBe((await StatusAsync(leader)).DbSize);
         follower.Process.Errors.Lines.ShouldContain(line => line.Contains("does not fit into memory beside the present store"));
+    }
+
+    [SkippableFact]
+    public async Task Too_little_memory_for_the_data_gets_one_line_and_loses_nothing()
+    {
+        using TempFolder folder = new(inMemory: true);
+        await using TenureCluster cluster = await StartAsync(members: 1);
+        ClusterMember member = cluster.Members[0];
+        await PutAsync(member, "a", times: 30);
+        long revision = (await StatusAsync(member)).Header.Revision;
+        (await TenureCommand.RunAsync("backup", member.ClientUrl, folder["saved"])).ExitCode.ShouldBe(0);
+        await member.KillAsync();
+        string[] serve =
+        [
+            "serve", "--name", member.Name, "--data-dir", member.DataFolder,
+            "--listen-client-urls", member.ClientUrl, "--listen-peer-urls", member.PeerUrl,
+        ];
+        string[] verify = ["backup", "verify", folder["saved"], "--json"];
+        string[] save = ["backup", member.DataFolder, folder["saved"]];
+        string[] restore = ["restore", folder["saved"], "--data-dir", folder["new"]];
+
+        foreach (string[] command in (string[][])[serve, [.. serve, "--force-new-cluster"], verify, save, restore])
+            (await RefusedAsync(megabytes: 24, command)).ShouldContain("does not fit into the memory limit of this process, 24 MiB");
+        // Here the data can be loaded, but leaves no room to run.
+        (await RefusedAsync(megabytes: 38, serve)).ShouldStartWith("tenure: cannot load the data directory");
+
+        Directory.GetFileSystemEntries(folder.FullName).ShouldBe([folder["saved"]]);
+        byte[] saved = await File.ReadAllBytesAsync(folder["saved"]);
+        (await TenureCommand.RunAsync(verify)).Text.ShouldContain($"\"bytes\":{saved.Length},\"revision\":{revision},\"keys\":1,");
+        await member.RestartAsync();
+        await cluster.UntilHealthyAsync();
+        (await StatusAsync(member)).Header.Revision.ShouldBe(revision);
+
+        // A flipped bit adds 16 MiB to the length of the first piece. More memory would not help.
+        saved[55] ^= 1;
+        await File.WriteAllBytesAsync(folder["saved"], saved);
+        (await RefusedAsync(megabytes: 16, verify)).ShouldContain("it is damaged");
+    }
+
+    private static async Task<string> RefusedAsync(int megabytes, string[] arguments)
+    {
+        Dictionary<string, string> limit = new() { ["DOTNET_GCHeapHardLimit"] = $"{megabytes << 20:x}" };
+        CommandOutput output = await Command.RunAsync(TenureCommand.Program, [TenureCommand.File, .. arguments], environment: limit);
+        output.ExitCode.ShouldBe(2, output.ErrorText);
+        return output.ErrorLines.ShouldHaveSingleItem();
     }
 
     private static Task<TenureCluster> StartAsync(int members, string? file = null, params string[] flags) =>

@@ -77,7 +77,7 @@ public sealed partial class BackupAndRestoreTests : IDisposable
 
     [Theory]
     [InlineData("rm data/*.wal")]
-    [InlineData("printf damage | dd of=data/0000000000000001.wal bs=1 seek=200 conv=notrunc status=none")]
+    [InlineData("truncate -s 200 data/0000000000000001.wal")]
     public async Task A_damaged_directory_is_saved_only_on_request(string damage)
     {
         await RunAsync($"cp -r '{Released.Previous["cluster/n0"]}' data; {damage}; cp saved before");
@@ -86,6 +86,26 @@ public sealed partial class BackupAndRestoreTests : IDisposable
 
         (await RunAsync($"cmp saved before; tenure backup data saved {said.Split(' ')[^1]} 2>&1")).ShouldContain("may be missing");
         (await RunAsync("tenure restore saved")).ShouldContain(Ready);
+    }
+
+    [Fact]
+    public async Task Damage_that_costs_no_write_gets_a_warning_and_the_same_backup()
+    {
+        await RunAsync($"cp -r '{Released.Previous["cluster/n0"]}' data; tenure backup data whole; "
+            + "printf damage | dd of=data/0000000000000001.wal bs=1 seek=200 conv=notrunc status=none");
+
+        (await RunAsync("tenure backup data saved 2>&1; cmp whole saved")).ShouldContain("all writes that this member had stored are kept");
+    }
+
+    [Fact]
+    public async Task A_directory_or_file_with_the_name_verify_is_not_taken_for_the_command()
+    {
+        await RunAsync("tenure restore saved --data-dir verify; cp saved before");
+
+        (await RefusedAsync("tenure backup verify saved")).ShouldContain("write ./verify to save it");
+
+        (await RunAsync("cmp saved before; mkdir other; cd other; tenure backup ../verify verify; cat verify | tenure backup verify -"))
+            .ShouldContain("standard input is intact");
     }
 
     [Fact]
@@ -137,6 +157,9 @@ public sealed partial class BackupAndRestoreTests : IDisposable
     [InlineData(@"printf '\377\376T\0E\0N\0' | tenure restore -", "it was converted to UTF-16 text")]
     [InlineData("script -qec 'tenure restore -' /dev/null >&2", "it is a terminal; pipe the backup into this command, or name its file")]
     [InlineData("script -qec 'tenure backup ./data -' /dev/null >&2", "standard output is a terminal; redirect it, or name a file")]
+    [InlineData("tenure backup verify <saved", "needs one FILE")]
+    [InlineData("tenure backup verify saved saved", "needs one FILE")]
+    [InlineData("gzip <saved | tenure backup verify -", "`gzip -dc FILE | tenure backup verify -`")]
     [InlineData("tenure restore saved --wal-dir log", "--wal-dir: the log is always in --data-dir")]
     [InlineData("tenure restore saved --data-dir saved", "--data-dir 'saved' is a file")]
     [InlineData("tenure restore saved --data-dir .", "--data-dir '.' exists and contains 'saved', and nothing is overwritten")]
