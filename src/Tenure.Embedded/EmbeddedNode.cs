@@ -4,6 +4,7 @@ using Microsoft.Extensions.Options;
 using Tenure.Embedded;
 using Tenure.Etcd;
 using Tenure.Node;
+using Tenure.Node.Observation;
 
 namespace Tenure;
 
@@ -19,7 +20,9 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _loggers;
     private readonly Lock _gate = new();
+    private readonly CancellationTokenSource _stop = new();
     private Task<RunningNode>? _running;
+    private Task _supervision = Task.CompletedTask;
     private Task? _stopped;
     private string? _election;
     private EtcdCluster? _store;
@@ -116,24 +119,64 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
 
     private async Task<RunningNode> RunAsync()
     {
+        // The node's loop must never wait for a log provider.
+        BackgroundLogger logger = new(_loggers.CreateLogger<ClusterNode>(), _runtime);
+        RunningNode first = await StartNodeAsync(logger);
+        _supervision = SuperviseAsync(first, logger);
+        return first;
+    }
+
+    private async Task<RunningNode> StartNodeAsync(ILogger logger)
+    {
         MemberSetup membership = new(_options);
         try
         {
             await membership.RefuseIfForgottenAsync(_time, CancellationToken.None);
-            ClusterNode node = ClusterNode.Start(membership.ToNodeOptions(), _time, _loggers.CreateLogger<ClusterNode>());
-            return new RunningNode(node, _options, _runtime, _time, _loggers.CreateLogger<ClusterNode>());
+            return new RunningNode(ClusterNode.Start(membership.ToNodeOptions(), _time, logger), _options, _runtime, _time, logger);
         }
-        catch (NodeStartException exception)
+        catch (Exception exception) when (exception is NodeStartException or IOException)
         {
             throw new LeaderElectionException(
                 $"The embedded member '{_options.Name}' cannot start: {exception.Message}", isTransient: false, exception);
         }
     }
 
+    /// <summary>Disposes of each node when it has ended or must stop, and starts the next one where that helps.</summary>
+    private async Task SuperviseAsync(RunningNode first, ILogger logger)
+    {
+        NodeSupervisor supervisor = new(_options.DataDirectory, _time);
+        for (RunningNode? running = first; running is not null; running = await RestartAsync(supervisor, running.Node.Failure, logger))
+        {
+            await running.Node.Completion.WaitAsync(_stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await running.DisposeAsync();
+        }
+    }
+
+    /// <summary>Until the next node runs, callers get the former one, which says why it cannot serve.</summary>
+    private async Task<RunningNode?> RestartAsync(NodeSupervisor supervisor, Exception? failure, ILogger logger)
+    {
+        while (await supervisor.WaitForRestartAsync(failure, _stop.Token) is { } reason)
+        {
+            IncidentLog.Restarting(logger, reason);
+            Task<RunningNode> start = StartNodeAsync(logger);
+            await ((Task)start).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            failure = start.Exception?.InnerException?.GetBaseException();
+            if (!NodeSupervisor.IsTemporary(failure))
+            {
+                lock (_gate) _running = start;
+            }
+
+            if (failure is null) return await start;
+            IncidentLog.TaskFailed(logger, "start again", failure.Message);
+        }
+
+        return null;
+    }
+
     private async Task StopAsync()
     {
-        if (_running is null) return;
-        await ((Task)_running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_running.IsCompletedSuccessfully) await (await _running).DisposeAsync();
+        if (_running is not null) await ((Task)_running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _stop.CancelAsync();
+        await _supervision;
     }
 }

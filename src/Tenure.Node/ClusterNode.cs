@@ -23,6 +23,9 @@ namespace Tenure.Node;
 /// </summary>
 internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
 {
+    /// <summary>How long a stop waits for the disk. Everything that was acknowledged is durable already.</summary>
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(20);
+
     private readonly NodeOptions _options;
     private readonly NodeLoop _loop;
     private readonly TcpPeerNetwork? _network;
@@ -30,6 +33,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     private readonly TimeProvider _time;
     private ulong _lastNumber;
     private Task<bool>? _handOver;
+    private Task? _disconnected;
 
     private ClusterNode(
         NodeOptions options,
@@ -43,13 +47,14 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         (_options, _loop, _network, _disk, _time, _lastNumber) = (options, loop, network, disk, time, firstNumber);
         Integrity = new IntegrityMonitor(this, loop, (peer, version) => network?.Knows(peer, version) ?? false, time, logger);
         loop.IntegrityEffect += Integrity.CarryOut;
+        loop.IsDifferent = () => Integrity.IsDifferent;
     }
 
-    /// <inheritdoc cref="NodeLoop.RoleChanged"/>
-    public event Action? RoleChanged
+    /// <inheritdoc cref="NodeLoop.StatusChanged"/>
+    public event Action? StatusChanged
     {
-        add => _loop.RoleChanged += value;
-        remove => _loop.RoleChanged -= value;
+        add => _loop.StatusChanged += value;
+        remove => _loop.StatusChanged -= value;
     }
 
     /// <inheritdoc cref="NodeLoop.TransactionRefused"/>
@@ -112,11 +117,8 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     /// </summary>
     public Task<bool> Published { get; private set; } = Task.FromResult(false);
 
-    /// <summary>Whether the node stopped because there was no space left on its disk.</summary>
-    public bool HasFullDisk => Completion.Exception?.InnerException is IOException failure && FullDisk.IsReasonOf(failure);
-
-    /// <inheritdoc cref="SnapshotTooLargeException"/>
-    public bool MustLoadSnapshot => Completion.Exception?.InnerException is SnapshotTooLargeException;
+    /// <inheritdoc cref="NodeLoop.Failure"/>
+    public Exception? Failure => _loop.Failure;
 
     /// <summary>Whether the node stopped because the cluster has removed it.</summary>
     public bool IsRemoved => _loop.IsRemoved;
@@ -206,9 +208,10 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
             await PostAsync(read, cancellationToken);
             return await read.WaitAsync(cancellationToken);
         }
-        catch (NodeException exception) when (exception.Failure == NodeFailure.Stopped && HasFullDisk && _loop.Core.WasCurrent)
+        catch (NodeException) when (Status is { IsUnavailable: true } status
+            && !status.Condition.HasFlag(MemberCondition.Stopped) && _loop.Core.WasCurrent)
         {
-            // A member whose disk is full is like one that is cut off, and must still give a backup.
+            // A member whose disk is full or stalls is like one that is cut off, and must still give a backup.
             return Root;
         }
     }
@@ -234,12 +237,8 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         MoveLeaderAsync(target, term: null, cancellationToken);
 
     /// <inheritdoc cref="ClientTransfer"/>
-    public async ValueTask MoveLeaderAsync(NodeId target, Term? term, CancellationToken cancellationToken)
-    {
-        var transfer = new ClientTransfer(target, term);
-        await PostAsync(transfer, cancellationToken);
-        await transfer.WaitAsync(cancellationToken);
-    }
+    public ValueTask MoveLeaderAsync(NodeId target, Term? term, CancellationToken cancellationToken) =>
+        RunAsync(new ClientTransfer(target, term), cancellationToken);
 
     public ValueTask DefragmentAsync(CancellationToken cancellationToken) => RunAsync(new ClientDefragment(), cancellationToken);
 
@@ -269,20 +268,29 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     /// </summary>
     public async Task StepDownAsync()
     {
-        if (Status.Role != Role.Leader || !await (_handOver = HandOverAsync())) return;
-        using CancellationTokenSource late = new(ElectionTimeoutMax, _time);
-        await ((Task)ReadAsync(late.Token).AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (Status.Role == Role.Leader && await (_handOver = HandOverAsync())) await TryReadAsync();
     }
+
+    /// <summary>Closes the port for peers. They then know at once that this member is gone.</summary>
+    public Task DisconnectAsync() => _disconnected ??= _network?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
     /// <summary>Hands the leadership over, if this member has it, and then stops.</summary>
     public async ValueTask DisposeAsync()
     {
         await (_handOver ?? HandOverAsync());
-        if (_network is not null) await _network.DisposeAsync();
+        await DisconnectAsync();
         await _loop.DisposeAsync();
-        _disk.Dispose();
+        try
+        {
+            await UnlockAsync().WaitAsync(Status.Condition.HasFlag(MemberCondition.DiskStalled) ? ElectionTimeoutMax : CloseTimeout, _time);
+        }
+        catch (TimeoutException exception)
+        {
+            Observer.TaskFailed($"close the files in '{_options.DataDirectory}'", exception);
+        }
+
         // The process may start the member again, and a timer or a pooled object may refer to this node for a while.
-        if (HasFullDisk || MustLoadSnapshot) _loop.Core.DropStore();
+        if (NodeSupervisor.IsTemporary(Failure)) _loop.Core.DropStore();
     }
 
     private static ClusterNode Start(NodeOptions options, List<Socket> listeners, DirectoryDisk disk, TimeProvider time, ILogger logger)
@@ -297,6 +305,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
             options.FittedSnapshots.Bytes);
         LogMessages.Recovered(logger, storage.Recovered.State.Term, storage.Snapshot.Last, storage.Recovered.Entries.Count);
         if (storage.Recovered.TornBytes > 0) LogMessages.TornTailCut(logger, storage.Recovered.TornBytes);
+        if (storage.Recovered.SkippedDamage is { } damage) LogMessages.DamageSkipped(logger, damage);
 
         ulong seed = (ulong)Random.Shared.NextInt64();
         var loop = new NodeLoop(options, storage, seed, time, logger);
@@ -318,9 +327,21 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     }
 
     /// <summary>A member that begins with more data than the default quota must not stop its cluster.</summary>
-    private void ChooseQuota() => HasDefaultQuota = HasDefaultQuota || (Root.Size <= Memory.DefaultQuotaBytes && QuotaMark.TryWrite(_disk));
+    private void ChooseQuota()
+    {
+        if (HasDefaultQuota || Root.Size > Memory.DefaultQuotaBytes) return;
+        HasDefaultQuota = true;
+        try
+        {
+            QuotaMark.Write(_disk);
+        }
+        catch (IOException exception)
+        {
+            Observer.TaskFailed("store that the default quota applies, so set --quota-backend-bytes for the next start", exception);
+        }
+    }
 
-    private async ValueTask RunAsync(ClientDefragment request, CancellationToken cancellationToken)
+    private async ValueTask RunAsync(ClientRequest<bool> request, CancellationToken cancellationToken)
     {
         await PostAsync(request, cancellationToken);
         await request.WaitAsync(cancellationToken);
@@ -344,7 +365,8 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
             }
             catch (NodeException exception) when (exception.Failure != NodeFailure.Stopped)
             {
-                // There was no quorum in time. The next attempt waits again.
+                Observer.TaskFailed("publish this member's name, which needs a majority of the members", exception);
+                if (exception.Failure != NodeFailure.TimedOut) await Task.Delay(ElectionTimeoutMax, _time);
             }
             catch (NodeException)
             {
@@ -409,21 +431,36 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     /// <returns>Whether another member has taken over.</returns>
     private async Task<bool> HandOverAsync()
     {
-        if (Status.Role != Role.Leader || _network is null) return false;
-        foreach (NodeId successor in Connected)
+        for (int attempts = Connected.Count(); attempts > 0 && Status.Role == Role.Leader; attempts--)
         {
+            // A round of heartbeats shows which voters respond now.
+            await TryReadAsync();
             try
             {
-                await MoveLeaderAsync(successor, CancellationToken.None);
+                await RunAsync(new ClientTransfer(Target: null), CancellationToken.None);
                 return true;
             }
-            catch (NodeException)
+            catch (NodeException exception)
             {
-                // This member does not respond or is behind. Try the next one.
+                if (exception.Failure != NodeFailure.TransferTimedOut) break;
+                Observer.TaskFailed("hand the leadership over", exception);
             }
         }
 
         return false;
+    }
+
+    private async Task TryReadAsync()
+    {
+        using CancellationTokenSource late = new(ElectionTimeoutMax, _time);
+        await ((Task)ReadAsync(late.Token).AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>The directory stays locked as long as a thread may still write to it.</summary>
+    private async Task UnlockAsync()
+    {
+        await _loop.FilesClosed;
+        _disk.Dispose();
     }
 
     private sealed class Watching(ClusterNode node, KeyRange range, IWatcher watcher) : IDisposable

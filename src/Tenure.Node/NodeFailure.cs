@@ -54,6 +54,12 @@ internal enum NodeFailure : byte
 
     /// <summary>The leader has checked the caller, and refuses it. Only a member that has sent a caller gets this.</summary>
     PermissionDenied = 17,
+
+    /// <summary>Too few voters are alive for this change of the members.</summary>
+    Unhealthy = 18,
+
+    /// <summary>This member cannot serve now. The request has had no effect, so the client may send it to another member.</summary>
+    Unavailable = 19,
 }
 
 /// <summary>Passes a <see cref="NodeFailure"/> to the caller that waits for the response.</summary>

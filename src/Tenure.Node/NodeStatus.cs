@@ -11,4 +11,12 @@ internal sealed record NodeStatus(
     NodeId Leader,
     LogIndex Commit,
     LogIndex Applied,
-    long LogBytes);
+    long LogBytes)
+{
+    public MemberCondition Condition { get; init; }
+
+    /// <summary>Whether clients must use another member, because this one has stopped or the cluster continues without it.</summary>
+    public bool IsUnavailable { get; init; }
+
+    public bool ServesData => !IsUnavailable && !Condition.HasFlag(MemberCondition.DataDiffers);
+}

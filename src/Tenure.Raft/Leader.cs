@@ -130,6 +130,11 @@ internal sealed class Leader : RoleState
     /// <inheritdoc cref="Replication.ConfirmedRound"/>
     public ulong ConfirmedRound(RaftState state) => _replication.ConfirmedRound(state);
 
+    /// <inheritdoc cref="Replication.Successor"/>
+    public NodeId? Successor(RaftState state, MonotonicTime now) => _replication.Successor(state, now)?.Id;
+
+    public LogIndex? MatchOf(NodeId follower) => _replication.Find(follower)?.Match;
+
     public override void Leave(Turn turn) => _reads.Fail(_self, turn);
 
     /// <summary>
@@ -306,7 +311,8 @@ internal sealed class Leader : RoleState
     /// </summary>
     private Follower StepDown(RaftState state, Turn turn)
     {
-        if (Reconfiguration.Heir(state, _replication) is { } heir) turn.Send(new TimeoutNow(state.Id, heir, state.Term));
+        if (_replication.Successor(state, turn.Now) is { } successor && successor.Match == state.Log.Last.Index)
+            turn.Send(new TimeoutNow(state.Id, successor.Id, state.Term));
         return Follower.Enter(state, RoleCause.Removed, turn);
     }
 }

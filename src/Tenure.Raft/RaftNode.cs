@@ -119,6 +119,9 @@ internal sealed class RaftNode
 
     public LogIndex CommitIndex => _state.Commit;
 
+    /// <inheritdoc cref="Journal.DurableIndex"/>
+    public LogIndex DurableIndex => _state.Journal.DurableIndex;
+
     public LogPosition LastPosition => _state.Log.Last;
 
     /// <summary>The configuration in effect, committed or not.</summary>
@@ -150,6 +153,12 @@ internal sealed class RaftNode
 
     /// <inheritdoc cref="RaftLog.LowestWithin"/>
     public LogIndex LowestWithin(long bytes) => _state.Log.LowestWithin(bytes);
+
+    /// <summary>How much of the log a member has durably. Only a leader knows this of other members.</summary>
+    public LogIndex DurableIndexOf(NodeId member) => member == Id ? DurableIndex : (_role as Leader)?.MatchOf(member) ?? LogIndex.Zero;
+
+    /// <summary>The best target of a transfer; null if this node does not lead, or if no other voter responds.</summary>
+    public NodeId? Successor(MonotonicTime now) => (_role as Leader)?.Successor(_state, now);
 
     /// <summary>Returns an independent copy of the node.</summary>
     public RaftNode Copy() => new(this);

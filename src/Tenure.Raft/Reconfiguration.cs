@@ -33,14 +33,6 @@ internal static class Reconfiguration
         return null;
     }
 
-    /// <summary>Returns a voter that can take over from a leader that is no longer a member.</summary>
-    public static NodeId? Heir(RaftState state, Replication replication)
-    {
-        foreach (Progress follower in replication.Followers)
-            if (state.Configuration.IsVoter(follower.Id) && follower.Match == state.Log.Last.Index) return follower.Id;
-        return null;
-    }
-
     /// <summary>
     /// Whether a learner can become a voter without slowing the others down: it has caught up, and it responds
     /// (dissertation §4.2.1).

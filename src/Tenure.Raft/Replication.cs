@@ -123,6 +123,23 @@ internal sealed class Replication
         return state.Configuration.ReachedByQuorum<MonotonicTime>(times);
     }
 
+    /// <summary>
+    /// Returns the voter that is furthest along among those that respond, if there is one. Of voters with the same entries,
+    /// one that has missed the last heartbeats may be paused.
+    /// </summary>
+    public Progress? Successor(RaftState state, MonotonicTime now)
+    {
+        Progress? best = null;
+        foreach (Progress follower in _followers)
+        {
+            if (!state.Configuration.IsLastingVoter(follower.Id) || now >= follower.LastContact + state.QuorumTimeout) continue;
+            if (best is null || (follower.Match, follower.AcknowledgedRound).CompareTo((best.Match, best.AcknowledgedRound)) > 0)
+                best = follower;
+        }
+
+        return best;
+    }
+
     /// <summary>Sends entries. Followers at the same position, which is the usual case, share one array.</summary>
     private void SendEntries(RaftState state, Progress progress, ref Entry[] batch, Turn turn)
     {

@@ -11,6 +11,7 @@ using Tenure.Server.Mapping;
 using Tenure.Server.Metrics;
 using Tenure.Server.Responses;
 using Tenure.Server.Maintenance;
+using Tenure.Server.Services;
 
 namespace Tenure.Server;
 
@@ -28,6 +29,7 @@ internal sealed class EtcdServer : IAsyncDisposable
     private readonly GrpcHost _host;
     private readonly GrpcHost? _pages;
     private readonly LeaderPresence _leader;
+    private readonly CallGate _gate;
     private readonly DashboardPages _dashboard;
     private readonly PeerPings _pings;
     private readonly SpaceQuota _quota;
@@ -39,12 +41,13 @@ internal sealed class EtcdServer : IAsyncDisposable
         _node = node;
         _traffic = new GrpcTraffic(options.Limits.MessageLength);
         _leader = new LeaderPresence(node, options.ElectionTimeoutMax, time);
-        _dashboard = new DashboardPages(node, options.OtherMembers, time);
+        _gate = new CallGate(node, time);
         _pings = new PeerPings(node, time);
         ILogger logger = loggers.CreateLogger<EtcdServer>();
         SizeCompaction? bySize = options.CompactsBySize ? new SizeCompaction(node, logger) : null;
         _quota = new SpaceQuota(node, options.QuotaBytes, bySize, logger);
         if (options.QuotaBytes > _quota.Budget) logger.QuotaAboveBudget(options.QuotaBytes.Value, _quota.Budget, _quota.Limit);
+        _dashboard = new DashboardPages(node, _quota, options.OtherMembers, time);
         _space = new SpaceWatch(node, _quota, bySize, time, logger);
         _compaction = options.Compaction is { } policy ? new AutoCompaction(node, policy, time, logger) : null;
         _host = new GrpcHost(options, time, loggers, _traffic, () => node.Root);
@@ -74,11 +77,12 @@ internal sealed class EtcdServer : IAsyncDisposable
                 MethodTable.Watch(node, options.WatchProgressInterval, time),
                 .. MethodTable.Auth(node, tokens, server._quota),
             ];
-            methods = [.. methods, .. MethodTable.About(methods)];
+            methods = [.. methods, .. MethodTable.About(methods, new HealthService(node))];
             CallRules rules = new(Failures.ToStatus, () => server._leader.HasLeader, () => server._leader.Absent)
             {
                 Admit = new Callers(node, tokens, options.CertificatesNameUsers).Admit,
-                Corrupt = method => CorruptMember.TokenFor(method, node.Integrity),
+                Refusal = server._gate.TokenFor,
+                Refuse = server._gate.Refuse,
             };
             FrozenDictionary<string, RequestDelegate> pages = server.Pages(methods, options);
             await server._host.StartAsync(
@@ -100,11 +104,6 @@ internal sealed class EtcdServer : IAsyncDisposable
     /// <summary>Ends long calls, waits a moment for the others, and stops listening.</summary>
     public Task StopAsync() => _host.StopAsync();
 
-    /// <summary>
-    /// Goes on serving a node that has stopped. Its clients are instructed to use another member, and the health pages show why.
-    /// </summary>
-    public Task OutliveNodeAsync() => _host.EndLongCallsAsync();
-
     public async ValueTask DisposeAsync()
     {
         await _host.DisposeAsync();
@@ -114,6 +113,7 @@ internal sealed class EtcdServer : IAsyncDisposable
         await _space.DisposeAsync();
         if (_compaction is not null) await _compaction.DisposeAsync();
         await _leader.DisposeAsync();
+        _gate.Dispose();
     }
 
     private FrozenDictionary<string, RequestDelegate> Pages(GrpcMethod[] methods, EtcdServerOptions options)

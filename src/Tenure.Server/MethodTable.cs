@@ -89,14 +89,14 @@ internal static class MethodTable
     /// Returns the methods for probes and tools, which only a server on the network needs: whether it takes calls, and
     /// which methods it has.
     /// </summary>
-    public static IEnumerable<GrpcMethod> About(IEnumerable<GrpcMethod> served)
+    public static IEnumerable<GrpcMethod> About(IEnumerable<GrpcMethod> served, HealthService health)
     {
         ReflectionService reflection = new(
             [.. served.Select(method => method.Path), EtcdMethods.HealthCheck, EtcdMethods.Reflection, EtcdMethods.ReflectionAlpha]);
         return
         [
-            new UnaryMethod<HealthCheckRequest, HealthCheckResponse>(EtcdMethods.HealthCheck, null, HealthService.CheckAsync),
-            new ServerStreamingMethod<HealthCheckRequest, HealthCheckResponse>(EtcdMethods.HealthWatch, null, HealthService.WatchAsync),
+            new UnaryMethod<HealthCheckRequest, HealthCheckResponse>(EtcdMethods.HealthCheck, null, health.CheckAsync),
+            new ServerStreamingMethod<HealthCheckRequest, HealthCheckResponse>(EtcdMethods.HealthWatch, null, health.WatchAsync),
             new BidirectionalMethod<ServerReflectionRequest, ServerReflectionResponse>(
                 EtcdMethods.Reflection, null, reflection.RespondAsync),
             // The messages of both versions have the same bytes.
@@ -148,7 +148,7 @@ internal static class MethodTable
             EtcdMethods.Defragment, "maintenance/defragment", maintenance.DefragmentAsync, isLasting: true),
         new UnaryMethod<HashRequest, HashResponse>(EtcdMethods.Hash, "maintenance/hash", maintenance.HashAsync),
         new UnaryMethod<HashKVRequest, HashKVResponse>(EtcdMethods.HashKv, "maintenance/hashkv", maintenance.HashKvAsync),
-        // A member whose disk is full ends lasting calls, but it must still give a backup.
+        // A backup is finite, so a member that stops gives it a moment to complete.
         new ServerStreamingMethod<SnapshotRequest, SnapshotResponse>(
             EtcdMethods.Snapshot, "maintenance/snapshot", maintenance.SnapshotAsync, isLasting: false),
         new UnaryMethod<DowngradeRequest, DowngradeResponse>(

@@ -1,5 +1,7 @@
 using Tenure.Etcd;
+using Tenure.Node;
 using Tenure.Wire.Protos;
+using Member = Tenure.Wire.Protos.Member;
 
 namespace Tenure.Cli.Clients;
 
@@ -8,6 +10,12 @@ internal sealed record MemberResponse(string Url, StatusResponse? Status, TimeSp
 {
     /// <summary>The failure of the call, if it failed.</summary>
     public EtcdException? Error { get; init; }
+
+    /// <summary>What the member reports to be wrong with it, beginning with the cause.</summary>
+    public IEnumerable<ConditionText> Conditions => ConditionText.In(Status?.Errors ?? []);
+
+    /// <summary>Why the member acknowledges no entries; null if it does.</summary>
+    public ConditionText? Fault => Conditions.FirstOrDefault(text => MemberCondition.Unwritable.HasFlag(text.Condition));
 
     /// <summary>The error of a command whose URLs all failed, with the reason for each.</summary>
     public static CommandFailedException NoneResponds(IEnumerable<MemberResponse> responses) =>

@@ -1,8 +1,10 @@
 using System.Net.Security;
 using Google.Protobuf;
 using Tenure.Cli.Clients;
+using Tenure.Cli.Output;
 using Tenure.Etcd;
 using Tenure.Etcd.Grpc;
+using Tenure.Node;
 using Tenure.Wire.Etcd;
 using Tenure.Wire.Protos;
 
@@ -19,7 +21,7 @@ internal sealed class SourceMember(MemberClient client) : IDisposable
 
     public string Url => client.Url;
 
-    /// <summary>Chooses the member that has the newest data. etcd's learners refuse most requests, so they come last.</summary>
+    /// <summary>Chooses the member that has the newest data. etcd's learners and members that differ come last.</summary>
     /// <exception cref="CommandFailedException">No member responds.</exception>
     public static async Task<SourceMember> FindAsync(EtcdOptions options, CancellationToken cancellationToken)
     {
@@ -29,8 +31,12 @@ internal sealed class SourceMember(MemberClient client) : IDisposable
             ? new MemberClient(url!, StatusTimeout, security, credentials) { CallTimeout = WaitTimeout }
             : throw new ArgumentException(endpoint))];
         MemberResponse[] responses = await Task.WhenAll(members.Select(each => each.StatusAsync(cancellationToken)));
-        (int index, MemberResponse best) = responses.Index()
-            .MaxBy(each => (each.Item.Status?.IsLearner == false, each.Item.Status?.Header.Revision ?? -1));
+        (int index, MemberResponse best) = responses.Index().MaxBy(each => (
+            each.Item.Status?.IsLearner == false && each.Item.Conditions.All(text => text.Condition != MemberCondition.DataDiffers),
+            each.Item.Status?.Header.Revision ?? -1,
+            !each.Item.Conditions.Any()));
+        if (best.Conditions.FirstOrDefault() is { } cause)
+            Warning.Say($"{best.Url} {cause.Predicate}, so its data may be older than the cluster's; name a healthy member if there is one");
         foreach (MemberClient other in members.Where((_, i) => i != index || best.Status is null)) other.Dispose();
         return best.Status is null ? throw MemberResponse.NoneResponds(responses) : new SourceMember(members[index]);
     }
@@ -83,7 +89,9 @@ internal sealed class SourceMember(MemberClient client) : IDisposable
         }
     }
 
-    public CommandFailedException Failure(EtcdException exception) => new($"{Url}: {EtcdctlVariables.Explain(exception)}");
+    public CommandFailedException Failure(EtcdException exception) => exception.GetBaseException() is OutOfMemoryException
+        ? new(MemoryBudget.TooSmall, ExitCode.WrongUsage)
+        : new($"{Url}: {EtcdctlVariables.Explain(exception)}");
 
     public void Dispose() => client.Dispose();
 }

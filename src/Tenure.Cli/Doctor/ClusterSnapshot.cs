@@ -1,4 +1,5 @@
 using Tenure.Cli.Clients;
+using Tenure.Node;
 using Tenure.Wire.Protos;
 
 namespace Tenure.Cli.Doctor;
@@ -61,6 +62,9 @@ internal sealed record MemberSnapshot(MemberView View)
 
     /// <summary>The status that it reported at the end.</summary>
     public StatusResponse? Later { get; init; }
+
+    /// <inheritdoc cref="MemberResponse.Fault"/>
+    public ConditionText? Fault => (View.Response with { Status = Later ?? Status }).Fault;
 
     /// <summary>Reads that the member serves alone.</summary>
     public Reading<RoundTrips> LocalReads { get; init; } = Reading<RoundTrips>.Missing("it was not asked");

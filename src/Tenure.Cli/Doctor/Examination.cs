@@ -30,7 +30,7 @@ internal sealed class Examination(EtcdOptions options, CancellationToken limit, 
         // Sorting all keys is work for a member, so we prefer one that does not lead.
         MemberView reader = view.Members
             .Where(member => member.IsReachable)
-            .OrderByDescending(member => member.IsVoter)
+            .OrderByDescending(member => member.IsVoter && member.Response.Fault is null)
             .ThenBy(member => member.IsLeader)
             .First();
         KeySurvey keys = new(ProbeOf(reader).Client, reader.Response.Status!);

@@ -5,7 +5,6 @@ using Tenure.Cli.Output;
 using Tenure.Cli.Processes;
 using Tenure.Embedded;
 using Tenure.Node;
-using Tenure.Node.Disk;
 using Tenure.Node.Tls;
 using Tenure.Server;
 using Tenure.Server.Grpc;
@@ -19,8 +18,7 @@ internal static class NodeHost
     private const int OwnFiles = 400;
 
     private static readonly TimeSpan FirstCheckTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan PauseWithoutSpace = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ConsoleTimeout = TimeSpan.FromSeconds(2);
 
     public static async Task<int> RunAsync(
         ServeSettings settings, bool isControlled, ILoggerFactory loggers, CancellationToken cancellationToken)
@@ -29,25 +27,21 @@ internal static class NodeHost
         OpenedTls tls = settings.Tls.Open(settings, loggers.CreateLogger<ClusterNode>());
         DirectoryPreparation.Run(settings, loggers.CreateLogger<ClusterNode>());
         using ExpiryWarnings expiry = new(tls.Certificates, TimeProvider.System, loggers.CreateLogger<ClusterNode>());
-        // If the member needs more space than there is, it must not start again and again and disturb the others.
-        for (TimeSpan pause = PauseWithoutSpace; await RunOnceAsync(
-            settings, tls, isControlled, loggers, pause, cancellationToken) is { } reason; pause = Longer(pause))
-            Console.Error.WriteLine($"tenure: member {settings.Name} starts again, because {reason}");
+        NodeSupervisor supervisor = new(settings.DataDirectory, TimeProvider.System);
+        while (await RunOnceAsync(settings, tls, isControlled, loggers, supervisor, cancellationToken) is { } reason)
+            await SayAsync(Console.Error, $"member {settings.Name} starts again, because {reason}");
         return ExitCode.Done;
     }
 
     private static int RoomForClients(int files) => Math.Max(files - OwnFiles, files / 4);
 
-    private static TimeSpan Longer(TimeSpan pause) => 2 * pause < LongestPause ? 2 * pause : LongestPause;
-
     /// <summary>Returns why the member must start again, or null if the process ends.</summary>
-    /// <param name="pause">How long to wait at least after a full disk.</param>
     private static async Task<string?> RunOnceAsync(
         ServeSettings settings,
         OpenedTls tls,
         bool isControlled,
         ILoggerFactory loggers,
-        TimeSpan pause,
+        NodeSupervisor supervisor,
         CancellationToken cancellationToken)
     {
         NodeOptions options = await ClusterEntry.FindAsync(settings, tls.Peers, cancellationToken) with { PeerStreams = tls.Peers };
@@ -56,7 +50,7 @@ internal static class NodeHost
         if (options.HashChecks.StopsIfDifferent) await WaitForFirstCheckAsync(node, cancellationToken);
         await using EtcdServer server = await StartServerAsync(node, settings, tls, loggers, cancellationToken);
         string serves = $"serves clients at {string.Join(",", settings.ListenClientUrls)}";
-        Console.Out.WriteLine($"tenure: member {settings.Name} ({options.Id}) {serves}");
+        await SayAsync(Console.Out, $"member {settings.Name} ({options.Id}) {serves}");
         _ = NotifyWhenReadyAsync(node, serves);
         foreach (Member member in node.Members) loggers.CreateLogger<ClusterNode>().MemberNamed(member.Id, member.Name);
         if (isControlled) TestControl.Start(node);
@@ -64,10 +58,7 @@ internal static class NodeHost
 
         await OtherCluster.WatchAsync(node, options, settings, cancellationToken);
         await WaitForEndAsync(node, cancellationToken);
-        if (node.HasFullDisk)
-            return await WaitForSpaceAsync(settings, server, pause, cancellationToken) ? "there is space on the disk" : null;
-        if (node.MustLoadSnapshot && !cancellationToken.IsCancellationRequested)
-            return "it has received a snapshot that replaces its store";
+        if (NodeSupervisor.IsTemporary(node.Failure)) return await WaitForRestartAsync(node, settings, supervisor, cancellationToken);
         if (cancellationToken.IsCancellationRequested) loggers.CreateLogger<ClusterNode>().ToldToStop();
         ServiceManager.Notify("STOPPING=1");
         await node.StepDownAsync();
@@ -153,25 +144,25 @@ internal static class NodeHost
             + "increases the majority. Use an odd number of voters.");
     }
 
-    /// <summary>
-    /// Keeps the server for clients, so that they and the health pages learn the reason. A new process could do no more: the
-    /// member must read its data again, because nobody knows which part of the last write is on the disk.
-    /// </summary>
-    private static async Task<bool> WaitForSpaceAsync(
-        ServeSettings settings, EtcdServer server, TimeSpan pause, CancellationToken cancellationToken)
+    /// <summary>The server for clients stays, so that the health pages and the status show the reason.</summary>
+    private static async Task<string?> WaitForRestartAsync(
+        ClusterNode node, ServeSettings settings, NodeSupervisor supervisor, CancellationToken cancellationToken)
     {
-        string full = $"the disk of '{settings.DataDirectory}' is full, so member {settings.Name} confirms nothing until there is space";
-        Console.Error.WriteLine($"tenure: {full}");
-        ServiceManager.Notify($"STATUS={full}");
-        await server.OutliveNodeAsync();
-        while (!cancellationToken.IsCancellationRequested)
+        await node.DisconnectAsync();
+        if (node.Status.Condition.HasFlag(MemberCondition.DiskFull))
         {
-            await Task.Delay(pause, TimeProvider.System, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!cancellationToken.IsCancellationRequested && FullDisk.IsOver(settings.DataDirectory)) return true;
+            string full =
+                $"the disk of '{settings.DataDirectory}' is full, so member {settings.Name} confirms nothing until there is space";
+            ServiceManager.Notify($"STATUS={full}");
+            await SayAsync(Console.Error, full);
         }
 
-        return false;
+        return await supervisor.WaitForRestartAsync(node.Failure, cancellationToken);
     }
+
+    /// <summary>The console may be a file on the full disk, or a pipe that nobody reads. Neither may keep the member down.</summary>
+    private static async Task SayAsync(TextWriter console, string text) => await Task.Run(() => console.WriteLine($"tenure: {text}"))
+        .WaitAsync(ConsoleTimeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private static async Task WaitForEndAsync(ClusterNode node, CancellationToken cancellationToken)
     {
@@ -183,7 +174,7 @@ internal static class NodeHost
         {
             // Somebody asked the member to stop. It now stops properly.
         }
-        catch (Exception) when (node.HasFullDisk || node.MustLoadSnapshot)
+        catch (Exception) when (NodeSupervisor.IsTemporary(node.Failure))
         {
             // The caller starts the member again.
         }

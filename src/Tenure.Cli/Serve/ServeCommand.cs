@@ -37,7 +37,12 @@ internal static class ServeCommand
 
     private static ILoggingBuilder AddConsole(ILoggingBuilder logging, string level)
     {
-        logging.Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
+        logging.Services.Configure<ConsoleLoggerOptions>(console =>
+        {
+            console.LogToStandardErrorThreshold = LogLevel.Trace;
+            // The node's loop must not wait for a console that nobody reads. The log says later how many lines it has dropped.
+            console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
+        });
         LogLevel min = level switch
         {
             "debug" => LogLevel.Debug,

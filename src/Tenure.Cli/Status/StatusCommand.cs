@@ -44,6 +44,9 @@ internal static class StatusCommand
         foreach (string alarm in errors.SelectMany(error => error.Split("alarm:").Skip(1)).Select(name => name.Trim()).Distinct())
             Warning.Say($"the cluster has the alarm {alarm} and refuses writes; `tenure doctor` says what to do");
 
+        foreach (MemberView member in view.Members.Where(member => member.Response.Fault is not null))
+            Warning.Say($"{member.Title} {member.Response.Fault!.Predicate}; `tenure doctor` says what to do");
+
         if (view.Leader is not null) return ExitCode.Done;
         throw new CommandFailedException(view.Members.Any(member => member.IsReachable)
             ? view.LostQuorum ?? "nobody leads the cluster"
@@ -87,7 +90,8 @@ internal static class StatusCommand
     }
 
     private static string[] Cells(MemberView member, StatusResponse status) => [
-        member.IsLeader ? "[green]yes[/]" : "",
+        member.Response.Fault is { } fault ? $"[red]{(member.IsLeader ? "yes, " : "")}{fault.HealthReason}[/]"
+            : member.IsLeader ? "[green]yes[/]" : "",
         $"{status.RaftTerm}",
         $"{status.RaftIndex}",
         $"{status.Header.Revision}",
@@ -109,5 +113,6 @@ internal static class StatusCommand
         ["latencyMs"] = member.IsReachable ? Math.Round(member.Response.Latency.TotalMilliseconds, 1) : null,
         ["problem"] = member.Response.Problem,
         ["autoElectionTimeoutMs"] = timeout is { } time ? Math.Round(time.TotalMilliseconds) : null,
+        ["conditions"] = new JsonArray([.. member.Response.Conditions.Select(text => JsonValue.Create(text.Name))]),
     };
 }

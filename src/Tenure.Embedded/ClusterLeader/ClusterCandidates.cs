@@ -25,6 +25,9 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     private readonly ITimer _leaseEnd;
     private Task _loop = Task.CompletedTask;
 
+    /// <summary>The member to which the last handover failed. It may be connected although its disk stalls, so others come first.</summary>
+    private NodeId _failedSuccessor = NodeId.None;
+
     private ClusterCandidates(ClusterNode node, EmbeddedOptions options, ElectionRuntime runtime)
     {
         _node = node;
@@ -33,7 +36,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
         _self = node.Status.Member;
         _leaseEnd = runtime.Time.CreateTimer(_ => Step(_ => _seat.Tick(Now)), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _watch = node.Watch(CandidateRecords.All, _changed);
-        node.RoleChanged += _changed.Raise;
+        node.StatusChanged += _changed.Raise;
     }
 
     /// <summary>
@@ -62,7 +65,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     /// <exception cref="LeaderElectionException">The member has stopped.</exception>
     public bool TryTakeSeat(CampaignId campaign, string election, string candidate) => Step(view => _seat.IsClosed
         ? throw new LeaderElectionException(
-            $"The embedded member '{_options.Name}' has stopped, so it cannot join an election", isTransient: false)
+            $"The embedded member '{_options.Name}' has stopped, so it cannot join an election", NodeSupervisor.IsTemporary(_node.Failure))
         : _seat.TryTake(campaign, election, candidate, view));
 
     /// <inheritdoc cref="CandidateSeat.TermOf"/>
@@ -91,7 +94,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     {
         Step(_ => _seat.Close());
         using (CancellationTokenSource late = new(Lease + _options.ElectionTimeout, _runtime.Time)) await FreeAsync(late.Token);
-        _node.RoleChanged -= _changed.Raise;
+        _node.StatusChanged -= _changed.Raise;
         await _stop.CancelAsync();
         await _loop;
         _watch.Dispose();
@@ -109,7 +112,7 @@ internal sealed class ClusterCandidates : IAsyncDisposable
         while (!late.IsCancellationRequested)
         {
             Task changed = Changed;
-            if (Step(view => _seat.Record is null && view.Published is null)) return;
+            if (Step(view => _seat.Record is null && (view.Published is null || _node.Status.IsUnavailable))) return;
             await changed.WaitAsync(late).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -149,13 +152,29 @@ internal sealed class ClusterCandidates : IAsyncDisposable
                 if (notify.Record is null) Step(_ => _seat.Deleted());
                 return true;
             case HandOver { Successors: [] }:
+                _failedSuccessor = NodeId.None;
                 throw new NodeException(NodeFailure.BadTransferee);
             case HandOver handOver:
                 NodeId successor = handOver.Successors[_runtime.Random.Next(handOver.Successors.Count)];
-                await _node.MoveLeaderAsync(successor, handOver.Term, _stop.Token);
+                await HandOverAsync(successor, handOver.Term);
                 return false;
             default:
                 return false;
+        }
+    }
+
+    private async Task HandOverAsync(NodeId successor, Term term)
+    {
+        _failedSuccessor = NodeId.None;
+        try
+        {
+            await _node.MoveLeaderAsync(successor, term, _stop.Token);
+        }
+        catch (NodeException exception) when (exception.Failure == NodeFailure.TransferTimedOut)
+        {
+            _node.Observer.TaskFailed($"hand the leadership over to member {successor}", exception);
+            _failedSuccessor = successor;
+            throw;
         }
     }
 
@@ -200,6 +219,6 @@ internal sealed class ClusterCandidates : IAsyncDisposable
             Leads: status.Role == Role.Leader ? status.Term : null,
             Published: CandidateRecords.Of(_self, root),
             Waiting: [.. CandidateRecords.In(root, _node).Select(entry => entry.Member).Where(member => member != _self)],
-            Connected: [.. _node.Connected]);
+            Connected: [.. _node.Connected.Where(member => member != _failedSuccessor)]);
     }
 }

@@ -34,20 +34,22 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
         }
         catch (NodeException exception)
         {
-            throw ToError(exception);
+            throw ToError(exception, running);
         }
     }
 
-    /// <summary>Returns first what a quorum knows, and then what this member learns.</summary>
+    /// <summary>Returns first what a quorum knows, and then what this member learns. After an outage it starts again.</summary>
     public async IAsyncEnumerable<LeaderInfo?> ObserveAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        RunningNode running = await RunningAsync(cancellationToken);
-        yield return await runtime.RetryAsync(GetLeaderAsync, new RetryPolicy(), cancellationToken);
         while (true)
         {
-            Task changed = running.Candidates.Changed;
-            yield return CandidateRecords.LeaderIn(running.Node.Root, running.Node);
-            await changed.WaitAsync(cancellationToken);
+            yield return await runtime.RetryAsync(GetLeaderAsync, new RetryPolicy(), cancellationToken);
+            RunningNode running = await RunningAsync(cancellationToken);
+            for (Task changed = running.Candidates.Changed; !running.Node.Status.IsUnavailable; changed = running.Candidates.Changed)
+            {
+                yield return CandidateRecords.LeaderIn(running.Node.Root, running.Node);
+                await changed.WaitAsync(cancellationToken);
+            }
         }
     }
 
@@ -67,7 +69,14 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
         return await node.RunningAsync().WaitAsync(cancellationToken);
     }
 
-    public LeaderElectionException ToError(NodeException failed) => failed.Failure == NodeFailure.Stopped
-        ? new LeaderElectionException($"{Name} has stopped", isTransient: false, failed)
-        : new LeaderElectionException($"{Name} got no response from a quorum: {failed.Failure}", isTransient: true, failed);
+    public LeaderElectionException ToError(NodeException failed, RunningNode running) =>
+        OutageOf(running) ?? failed.Failure switch
+        {
+            NodeFailure.Stopped => new LeaderElectionException($"{Name} has stopped", isTransient: false, failed),
+            NodeFailure.Unavailable => new LeaderElectionException($"{Name} cannot make progress", isTransient: true, failed),
+            _ => new LeaderElectionException($"{Name} got no response from a quorum: {failed.Failure}", isTransient: true, failed),
+        };
+
+    public LeaderElectionException? OutageOf(RunningNode running) =>
+        running.Outage is { } outage ? new LeaderElectionException($"{Name} {outage}", isTransient: true) : null;
 }

@@ -16,6 +16,7 @@ internal sealed class ClusterLeaderSession(
     {
         RunningNode running = await backend.RunningAsync(cancellationToken);
         Task changed = running.Candidates.Changed;
+        if (backend.OutageOf(running) is { } outage) throw outage;
         ThrowIfElectionIsAnother(running.Node);
         if (!running.Candidates.TryTakeSeat(campaign, election, candidateId) || running.Candidates.TermOf(campaign) is not { } term)
         {
@@ -54,7 +55,7 @@ internal sealed class ClusterLeaderSession(
         }
         catch (NodeException exception)
         {
-            throw backend.ToError(exception);
+            throw backend.ToError(exception, running);
         }
     }
 
@@ -79,6 +80,8 @@ internal sealed class ClusterLeaderSession(
     {
         RunningNode running = await backend.RunningAsync(cancellationToken);
         running.Candidates.Leave(campaign);
+        // Such a member does not lead, and deletes its record when it recovers.
+        if (running.Outage is not null) return;
         using TimeoutScope timeout = runtime.StartTimeout(backend.WaitTimeout, cancellationToken);
         try
         {
@@ -127,7 +130,7 @@ internal sealed class ClusterLeaderSession(
         }
         catch (NodeException exception)
         {
-            throw backend.ToError(exception);
+            throw backend.ToError(exception, running);
         }
     }
 }

@@ -11,20 +11,34 @@ internal sealed class RunningNode : IAsyncDisposable
     /// <summary>Elections need only the latest changes, and nobody else could compact this store.</summary>
     private static readonly RevisionCompaction History = new(Kept: 10_000);
 
+    /// <summary>
+    /// The store keeps each version of a record in the application's memory, and a limit in revisions alone would allow more
+    /// than a gigabyte of them. A compaction is due when half of what the last one left free of this size is used.
+    /// </summary>
+    private const long HistoryBytes = 64 << 20;
+
     private readonly ClusterCandidates? _candidates;
     private readonly AutoCompaction _compaction;
-    private readonly HistoryLimit _historyLimit;
+    private readonly PeriodicTask _historyLimit;
 
     public RunningNode(ClusterNode node, EmbeddedOptions options, ElectionRuntime runtime, TimeProvider time, ILogger logger)
     {
         Node = node;
         _compaction = new AutoCompaction(node, History, time, logger);
-        _historyLimit = new HistoryLimit(node, time, logger);
+        SizeCompaction bySize = new(node, logger);
+        _historyLimit = new PeriodicTask(
+            "compact the history", TimeSpan.FromSeconds(1), stop => bySize.CompactIfDueAsync(HistoryBytes, stop), node.Observer, time);
         Api = new DirectApi(node, options.ElectionTimeout);
         if (options.Elections == EmbeddedElections.ClusterLeader) _candidates = ClusterCandidates.Start(node, options, runtime);
     }
 
     public ClusterNode Node { get; }
+
+    /// <summary>Why the member cannot serve until it recovers by itself, as a sentence without its subject; otherwise null.</summary>
+    public string? Outage => Node.Status is { IsUnavailable: true } status
+        && (!status.Condition.HasFlag(MemberCondition.Stopped) || NodeSupervisor.IsTemporary(Node.Failure))
+            ? ConditionText.Of(status.Condition).First().Predicate
+            : null;
 
     /// <summary>The store's API, for elections on the store.</summary>
     public DirectApi Api { get; }

@@ -44,7 +44,17 @@ internal sealed class LocalChannel(EmbeddedNode node) : IEtcdChannel
     public void Dispose() => _disposed.Cancel();
 
     /// <summary>Returns the node, and starts it if necessary.</summary>
-    public Task<RunningNode> RunningAsync(CancellationToken cancellationToken) => node.RunningAsync().WaitAsync(cancellationToken);
+    public async Task<RunningNode> RunningAsync(CancellationToken cancellationToken)
+    {
+        RunningNode running = await node.RunningAsync().WaitAsync(cancellationToken);
+        ThrowIfOutage(running);
+        return running;
+    }
+
+    public void ThrowIfOutage(RunningNode running)
+    {
+        if (running.Outage is { } outage) throw new EtcdException(new GrpcStatus(GrpcStatusCode.Unavailable, $"it {outage}"), Name);
+    }
 
     public CancellationToken Disposed => _disposed.Token;
 

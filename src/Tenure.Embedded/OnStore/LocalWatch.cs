@@ -36,12 +36,14 @@ internal sealed class LocalWatch(LocalChannel channel, WatchCreateRequest reques
     public ValueTask DisposeAsync()
     {
         _stream?.Dispose();
+        if (_running is not null) _running.Node.StatusChanged -= _news.Raise;
         return ValueTask.CompletedTask;
     }
 
     private async Task<IEnumerator<WatchResult>> BeginAsync(CancellationToken cancellationToken)
     {
         _running = await channel.RunningAsync(cancellationToken);
+        _running.Node.StatusChanged += _news.Raise;
         _stream = _running.Api.Watch(_news.Raise);
         _next = _news.Next;
         return _stream.Create(WatchMessages.ToRequest(request)).GetEnumerator();
@@ -50,6 +52,7 @@ internal sealed class LocalWatch(LocalChannel channel, WatchCreateRequest reques
     private async Task NewsAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, channel.Disposed);
+        channel.ThrowIfOutage(_running!);
         Task news = Task.WhenAny(_next, _running!.Node.Completion);
         await news.WaitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();

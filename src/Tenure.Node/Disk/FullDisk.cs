@@ -15,7 +15,7 @@ internal static class FullDisk
     /// <summary>Enough for a segment of the log.</summary>
     private const long Plenty = 64 << 20;
 
-    public static bool IsReasonOf(IOException failure) => failure.HResult switch
+    public static bool IsReasonOf(Exception? failure) => (failure as IOException)?.HResult switch
     {
         NoSpaceOnUnix => !OperatingSystem.IsWindows(),
         QuotaOnLinux => OperatingSystem.IsLinux(),

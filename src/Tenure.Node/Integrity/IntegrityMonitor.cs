@@ -18,7 +18,6 @@ internal sealed class IntegrityMonitor(
     private readonly TaskCompletionSource _firstResult = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly long[] _results = new long[Enum.GetValues<HashResult>().Length];
     private volatile HashResult _known = HashResult.Inconclusive;
-    private volatile CancellationTokenSource _foundDifferent = new();
     private long _logsWentBack;
 
     /// <summary>Completes with the first result of a comparison, unless that stops the member.</summary>
@@ -32,9 +31,6 @@ internal sealed class IntegrityMonitor(
         HashResult.Inconclusive => node.Root.Alarms is { HasCorrupt: true } alarms && alarms.Contains(AlarmAbout(node.Status.Member)),
         var known => known == HashResult.Different,
     };
-
-    /// <summary>Cancelled when a comparison finds that this member differs.</summary>
-    public CancellationToken FoundDifferent => _foundDifferent.Token;
 
     /// <summary>How long each hash took. The buckets are etcd's.</summary>
     public Histogram Durations { get; } = new(Histogram.Doubling(0.01, 15));
@@ -93,10 +89,7 @@ internal sealed class IntegrityMonitor(
     private void Record(HashChecked result)
     {
         Interlocked.Increment(ref _results[(int)result.Result]);
-        // A snapshot from the leader can repair a member.
-        if (result.Result == HashResult.Same && _foundDifferent.IsCancellationRequested) _foundDifferent = new();
         if (result.Result != HashResult.Inconclusive) _known = result.Result;
-        if (result.Result == HashResult.Different) _ = _foundDifferent.CancelAsync();
         if (result.MustStop)
         {
             loop.Fail(new InvalidDataException($"its data differs from that of the majority; {DamagedDirectory.Replace}"));

@@ -14,8 +14,6 @@ internal sealed class LogBatch
 
     private readonly List<Write> _writes = [];
 
-    public bool IsEmpty => _writes.Count == 0;
-
     public void Add(in Write write) => _writes.Add(write);
 
     /// <summary>Makes all collected writes durable and removes them from the batch. Returns the id of the last one.</summary>

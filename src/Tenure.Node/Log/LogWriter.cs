@@ -8,9 +8,6 @@ namespace Tenure.Node.Log;
 /// </summary>
 internal sealed class LogWriter : IDisposable
 {
-    /// <summary>The most writes that may wait for the disk. With more, the loop must wait, too.</summary>
-    public const int Capacity = 4096;
-
     /// <summary>
     /// How far the <see cref="LogEndMark"/> may lag. Marking each frame would cost a system call for each write of a client.
     /// </summary>
@@ -24,7 +21,6 @@ internal sealed class LogWriter : IDisposable
 
     private readonly Lock _gate = new();
     private readonly AutoResetEvent _hasWork = new(false);
-    private readonly AutoResetEvent _hasRoom = new(false);
     private readonly WriteAheadLog _log;
     private readonly Action<WriteId, bool> _durable;
     private readonly Action<Exception> _failed;
@@ -57,16 +53,21 @@ internal sealed class LogWriter : IDisposable
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>
-    /// Adds a write to the queue, and waits if the queue is full. If the log's own thread runs the loop, it cannot wait
-    /// for itself. In that case it moves the queue into its next batch. After a failure of the disk, writes are dropped.
+    /// Adds a write to the queue, and never waits. The core limits the queue: a leader by the memory of its pending entries,
+    /// and a follower by the leader's window. After a failure of the disk, writes are dropped.
     /// </summary>
     public void Append(Write write)
     {
-        while (!TryAdd(write))
+        bool wakes;
+        lock (_gate)
         {
-            if (Thread.CurrentThread == _thread) TakeQueued();
-            else _hasRoom.WaitOne();
+            if (_isClosed) return;
+            _queue.Add(write);
+            (wakes, _isAsleep) = (_isAsleep, false);
         }
+
+        // Outside the lock, because the woken thread may run before this one continues.
+        if (wakes) _hasWork.Set();
     }
 
     /// <summary>
@@ -83,34 +84,17 @@ internal sealed class LogWriter : IDisposable
         _log.Dispose();
     }
 
-    private bool TryAdd(in Write write)
-    {
-        bool wakes;
-        lock (_gate)
-        {
-            if (_isClosed) return true;
-            if (_queue.Count == Capacity) return false;
-            _queue.Add(write);
-            (wakes, _isAsleep) = (_isAsleep, false);
-        }
-
-        // Outside the lock, because the woken thread may run before this one continues.
-        if (wakes) _hasWork.Set();
-        return true;
-    }
-
     private void Close()
     {
         lock (_gate) _isClosed = true;
         _hasWork.Set();
-        _hasRoom.Set();
     }
 
     private void Run()
     {
         try
         {
-            while (!_batch.IsEmpty || WaitForWrite())
+            while (WaitForWrite())
             {
                 TakeQueued();
                 WriteBatch();
@@ -145,15 +129,11 @@ internal sealed class LogWriter : IDisposable
 
     private void TakeQueued()
     {
-        bool wasFull;
         lock (_gate)
         {
-            wasFull = _queue.Count == Capacity;
             foreach (Write write in _queue) _batch.Add(write);
             _queue.Clear();
         }
-
-        if (wasFull) _hasRoom.Set();
     }
 
     private void WriteBatch()

@@ -16,11 +16,12 @@ internal sealed class ForwardedProposals(long maxBytes)
     private readonly Queue<ProposalFrame> _frames = new();
     private long _bytes;
 
-    public void Add(ProposalFrame frame)
+    public bool TryAdd(ProposalFrame frame)
     {
-        if (_frames.Count >= MaxFrames || _bytes >= maxBytes) return;
+        if (_frames.Count >= MaxFrames || _bytes >= maxBytes) return false;
         _frames.Enqueue(frame);
         _bytes += SizeOf(frame);
+        return true;
     }
 
     /// <summary>

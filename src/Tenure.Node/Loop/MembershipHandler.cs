@@ -13,7 +13,7 @@ namespace Tenure.Node.Loop;
 /// checks the caller's rights and etcd's rules, and begins the change. The requesting member sees in its own applied
 /// configuration when the change is complete, and repeats its request until then.
 /// </summary>
-internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, Outbox outbox)
+internal sealed class MembershipHandler(RaftNode raft, Effects effects, Grantor grantor, AppliedState applied, Outbox outbox)
 {
     /// <summary>
     /// The maximum number of pending requests. A further one is refused, and the client is notified that there are too many requests.
@@ -23,10 +23,19 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     private readonly SortedDictionary<ulong, ClientMemberChange> _open = [];
 
     /// <summary>
-    /// The changes that this leader has begun, with their entries. So a repeated request does not begin a second
-    /// change.
+    /// The changes that this leader has begun, or refused after a check of the voters. So a repeated request begins
+    /// neither a second change, nor one whose client has got a refusal.
     /// </summary>
-    private readonly Dictionary<(NodeId Requester, ulong Number), LogIndex> _begun = [];
+    private readonly Dictionary<(NodeId Requester, ulong Number), Verdict> _decided = [];
+
+    /// <summary>The requests that wait until this leader knows which voters are alive.</summary>
+    private readonly SortedDictionary<(NodeId Requester, ulong Number), (MembershipFrame Question, LiveVoterCheck.Probe Probe)> _probed =
+        [];
+
+    private readonly LiveVoterCheck _liveVoters = new(raft, effects, applied, outbox);
+
+    /// <inheritdoc cref="NodeOptions.ChecksReconfiguration"/>
+    public bool IsStrict { get; set; } = true;
 
     public bool HasOpen => _open.Count > 0;
 
@@ -37,23 +46,31 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     }
 
     /// <summary>Sends every request that no leader has begun yet to the leader, perhaps again.</summary>
-    public void Route(RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
+    public void Route(MonotonicTime now)
     {
         foreach (ClientMemberChange request in _open.Values.ToArray())
         {
             var question = new MembershipFrame(request.Number, request.Change, request.WasSent, request.Caller);
-            if (raft.Role == Role.Leader) HandleResponse(request.Number, Judge(raft.Id, question, raft, members, now, effects));
+            if (raft.Role == Role.Leader) HandleRequest(raft.Id, question, now);
             else if (raft.Leader != NodeId.None) outbox.Send(raft.Leader, question);
             request.WasSent |= raft.Leader != NodeId.None;
         }
     }
 
-    /// <summary>Another member forwards its client's request. If there is no response yet, it will retry.</summary>
-    public void HandleRequest(
-        NodeId member, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
+    /// <summary>Decides about the request of a member's client. If there is no response yet, that member will retry.</summary>
+    public void HandleRequest(NodeId member, MembershipFrame question, MonotonicTime now)
     {
-        if (Judge(member, question, raft, members, now, effects) is { } verdict)
-            outbox.Send(member, new MembershipResponseFrame(question.Number, verdict.Refusal, verdict.Begun));
+        if (Judge(member, question, now) is not { } verdict) return;
+        _probed.Remove((member, question.Number));
+        if (member == raft.Id) HandleResponse(question.Number, verdict);
+        else outbox.Send(member, new MembershipResponseFrame(question.Number, verdict.Refusal, verdict.Begun));
+    }
+
+    /// <summary>Continues with the requests that wait for the voters.</summary>
+    public void Advance(MonotonicTime now)
+    {
+        if (_probed.Count == 0) return;
+        foreach (((NodeId member, _), (MembershipFrame question, _)) in _probed.ToArray()) HandleRequest(member, question, now);
     }
 
     public void HandleResponse(MembershipResponseFrame response) =>
@@ -62,6 +79,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     /// <summary>Responds to all requests that are complete in the applied configuration.</summary>
     public void Applied(LogIndex through, MemberTable members)
     {
+        if (!HasOpen) return;
         foreach (ClientMemberChange request in _open.Values.ToArray())
         {
             // Another leader may have removed the entry from the log. In that case we request the change again.
@@ -72,7 +90,11 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     }
 
     /// <summary>Forgets the changes, because a leader of another term does not know what the last one began.</summary>
-    public void LeadershipChanged() => _begun.Clear();
+    public void LeadershipChanged()
+    {
+        _decided.Clear();
+        _probed.Clear();
+    }
 
     public void Expire(MonotonicTime now)
     {
@@ -89,9 +111,9 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
         _open.Clear();
     }
 
-    private void HandleResponse(ulong number, Verdict? verdict)
+    private void HandleResponse(ulong number, Verdict final)
     {
-        if (verdict is not { } final || !_open.TryGetValue(number, out ClientMemberChange? request)) return;
+        if (!_open.TryGetValue(number, out ClientMemberChange? request)) return;
         request.Begun = final.Begun;
         if (final.Refusal is not { } refusal) return;
         _open.Remove(number);
@@ -102,26 +124,48 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     /// Decides about a request. Returns null if this member cannot respond now, for example because a new leader must
     /// first learn what the last one began.
     /// </summary>
-    private Verdict? Judge(
-        NodeId requester, MembershipFrame question, RaftNode raft, MemberTable members, MonotonicTime now, Effects effects)
+    private Verdict? Judge(NodeId requester, MembershipFrame question, MonotonicTime now)
     {
+        MemberTable members = applied.Members;
         (ulong number, ConfigurationChange change, _, Caller? caller) = question;
-        if (_begun.TryGetValue((requester, number), out LogIndex begun)) return new Verdict(null, begun);
-        if (!grantor.IsActive) return null;
+        if (_decided.TryGetValue((requester, number), out Verdict decided)) return decided;
+        if (!grantor.IsActive || raft.Role != Role.Leader) return null;
         if (IsOwnWork(question, raft.Configuration, members)) return new Verdict(null, raft.LastPosition.Index);
         if ((Refusal(caller) ?? Refusal(change, raft.Configuration, members)) is { } refusal) return new Verdict(refusal, LogIndex.Zero);
+        if (AreEnoughAlive(requester, question, now) is not { } areAlive) return null;
+        if (!areAlive) return Remember((requester, number), new Verdict(NodeFailure.Unhealthy, LogIndex.Zero));
 
         switch (raft.TryChange(change, now, effects))
         {
             case ChangeRefusal.None:
-                if (_begun.Count >= Capacity) _begun.Clear();
-                _begun.Add((requester, number), raft.LastPosition.Index);
-                return new Verdict(null, raft.LastPosition.Index);
+                return Remember((requester, number), new Verdict(null, raft.LastPosition.Index));
             case ChangeRefusal.NotLeader or ChangeRefusal.Transferring or ChangeRefusal.TermNotOpen or ChangeRefusal.ChangeUnderWay:
                 return null;
             case var refused:
                 return new Verdict(Failure(refused), LogIndex.Zero);
         }
+    }
+
+    /// <summary>Returns null if that is not known yet. A result counts only once, so a change that has to wait is checked again.</summary>
+    private bool? AreEnoughAlive(NodeId requester, MembershipFrame question, MonotonicTime now)
+    {
+        if (!IsStrict || LiveVoterCheck.RuleFor(question.Change, raft.Configuration) is not { } rule) return true;
+        (NodeId, ulong) key = (requester, question.Number);
+        if (!_probed.TryGetValue(key, out (MembershipFrame, LiveVoterCheck.Probe Probe) begun))
+        {
+            if (_probed.Count < Capacity && _liveVoters.Begin(now) is { } probe) _probed.Add(key, (question, probe));
+            return null;
+        }
+
+        bool? areAlive = _liveVoters.Decide(begun.Probe, rule, now);
+        if (areAlive is not null) _probed.Remove(key);
+        return areAlive;
+    }
+
+    private Verdict Remember((NodeId, ulong) request, Verdict verdict)
+    {
+        if (_decided.Count >= Capacity) _decided.Clear();
+        return _decided[request] = verdict;
     }
 
     /// <summary>
@@ -149,7 +193,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
     }
 
     /// <summary>Returns the reason if etcd would refuse the change, although the protocol allows it.</summary>
-    private static NodeFailure? Refusal(ConfigurationChange change, Configuration configuration, MemberTable members)
+    private NodeFailure? Refusal(ConfigurationChange change, Configuration configuration, MemberTable members)
     {
         switch (change)
         {
@@ -162,7 +206,7 @@ internal sealed class MembershipHandler(Grantor grantor, AppliedState applied, O
             // Only one learner at a time, because each costs the leader work and does not make the cluster safer.
             case AddLearner when configuration.Members.ToArray().Any(member => member.Suffrage == Suffrage.Learner):
                 return NodeFailure.TooManyLearners;
-            case RemoveMember when configuration.IsVoter(change.Member) && !IsEnoughLeft(change.Member, members):
+            case RemoveMember when IsStrict && configuration.IsVoter(change.Member) && !IsEnoughLeft(change.Member, members):
                 return NodeFailure.NotEnoughStarted;
             default:
                 return null;

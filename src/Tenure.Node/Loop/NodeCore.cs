@@ -2,6 +2,7 @@ using Tenure.Node.Integrity;
 using Tenure.Node.Leases;
 using Tenure.Node.Log;
 using Tenure.Node.Members;
+using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Protocols;
@@ -32,7 +33,8 @@ internal sealed class NodeCore
     private readonly ReadHandler _reads;
     private readonly ReadFallback _fallback;
     private readonly LeaseHandler _leases;
-    private readonly TransferHandler _transfers = new();
+    private readonly TransferHandler _transfers;
+    private readonly DiskMonitor _disk;
     private readonly MembershipHandler _membership;
     private readonly SnapshotHandler _snapshots;
     private readonly DefragmentHandler _defragments;
@@ -75,7 +77,9 @@ internal sealed class NodeCore
         _reads = new ReadHandler(new SplitMix64(seed).Next());
         _fallback = new ReadFallback(_reads, _applied, options.ElectionTimeoutMax, now);
         _leases = new LeaseHandler(options, checkpoints, _raft, _effects, _applied, _reads, Outbox);
-        _membership = new MembershipHandler(_leases.Grantor, _applied, Outbox);
+        _membership = new MembershipHandler(_raft, _effects, _leases.Grantor, _applied, Outbox);
+        _transfers = new TransferHandler(_raft, _effects, Outbox, options.ElectionTimeoutMax);
+        _disk = new DiskMonitor(_raft, options.ElectionTimeoutMax, now);
         _snapshots = new SnapshotHandler(policy, snapshot.Last.Index, Outbox, timeout: options.ElectionTimeoutMax);
         _defragments = new DefragmentHandler(_snapshots);
         _integrity = new IntegrityChecks(hashChecks ?? HashCheckOptions.Off, options, _raft, _applied, _reads, Outbox, now);
@@ -86,6 +90,9 @@ internal sealed class NodeCore
     }
 
     public Outbox Outbox { get; } = new();
+
+    /// <inheritdoc cref="NodeOptions.ChecksReconfiguration"/>
+    public bool ChecksReconfiguration { init => _membership.IsStrict = value; }
 
     /// <summary>Changes of the role, the term or the leader since the driver last cleared this list.</summary>
     public List<RoleChange> RoleChanges { get; } = [];
@@ -135,14 +142,23 @@ internal sealed class NodeCore
 
     private bool IsLeader => _raft.Role == Role.Leader;
 
+    public NodeStatus ToStatus(ulong clusterId, long logBytes) => new(clusterId, Id, Role, Term, Leader, Commit, Applied, logBytes)
+    {
+        Condition = (_disk.IsStalled ? MemberCondition.DiskStalled : 0) | (Leader == NodeId.None ? MemberCondition.NoLeader : 0),
+        IsUnavailable = _disk.IsLeftBehind,
+    };
+
     /// <inheritdoc cref="IClusterNode.IsRootRecent"/>
     public bool IsRootRecent(MonotonicTime now) => now < _reads.CurrentAt + _options.ElectionTimeoutMin;
 
     public void Handle(NodeEvent happened, MonotonicTime now)
     {
-        if (happened is ClientRequest request) request.Deadline = now + RequestTimeout;
+        if (happened is ClientRequest request) request.Deadline = MonotonicTime.Earlier(request.Deadline, now + RequestTimeout);
         switch (happened)
         {
+            case ClientRequest refused when _disk.IsLeftBehind || (_disk.MustHandOver && refused is ClientLeadership):
+                refused.Fail(NodeFailure.Unavailable);
+                break;
             case ClientProposal proposal:
                 _proposals.Add(proposal);
                 break;
@@ -153,6 +169,7 @@ internal sealed class NodeCore
                 _reads.Add(new ReadConfirmation(read, _applied));
                 break;
             case ClientLeadership question:
+                _transfers.HoldForLease(now);
                 if (IsLeader) _reads.Add(new LeadershipConfirmation(question, _raft));
                 else question.Succeed(null);
                 break;
@@ -160,11 +177,11 @@ internal sealed class NodeCore
                 _leases.Add(question);
                 break;
             case ClientTransfer transfer:
-                _transfers.Begin(transfer, _raft, now + TransferTimeout, now, _effects);
+                _transfers.Begin(transfer, now);
                 break;
             case ClientMemberChange change:
                 _membership.Add(change);
-                _membership.Route(_raft, Members, now, _effects);
+                _membership.Route(now);
                 break;
             case ClientDefragment defragment:
                 _defragments.Add(defragment);
@@ -185,14 +202,9 @@ internal sealed class NodeCore
             case WatchRemoved removed:
                 _applied.Watchers.Remove(removed.Range, removed.Watcher);
                 break;
-            case SnapshotSaved saved:
-                _snapshots.Saved(saved, _raft);
-                break;
-            case SnapshotPartRead read:
-                _snapshots.Happened(read);
-                break;
-            case SnapshotPartReceived received:
-                _snapshots.Happened(received);
+            case SnapshotResult result:
+                _disk.SnapshotTaskEnded();
+                _snapshots.Handle(result, _raft);
                 break;
             default:
                 throw new InvariantException($"{happened.GetType().Name} is not an event of a node.");
@@ -213,6 +225,7 @@ internal sealed class NodeCore
     public void Written(WriteId through, MonotonicTime now)
     {
         Outbox.Durable(through);
+        _disk.Written(through);
         _raft.Written(through, now, _effects);
     }
 
@@ -240,6 +253,8 @@ internal sealed class NodeCore
         if (_raft.NextDeadline <= now) _raft.Tick(now, _effects);
         if (_handlersDue <= now) ExpireOverdue(now);
         if (_snapshots.NextDeadline <= now) _snapshots.ExpireOverdue(now);
+        CheckDisk(now);
+        _membership.Advance(now);
         do
         {
             HandOverProposals(now);
@@ -252,6 +267,7 @@ internal sealed class NodeCore
         _snapshots.TakeIfDue(_applied);
         _integrity.Advance(now);
         _timeouts?.Announce(now);
+        _disk.Issued(Outbox, Root.Size);
         ScheduleHandlers(now);
     }
 
@@ -273,11 +289,17 @@ internal sealed class NodeCore
     /// <summary>The timeout of a request. As in etcd, it is five seconds plus two election timeouts.</summary>
     public TimeSpan RequestTimeout => TimeSpan.FromSeconds(5) + (2 * _options.ElectionTimeoutMax);
 
-    /// <summary>
-    /// The timeout of a transfer. The protocol gives up after one election timeout, and this member must also learn of
-    /// the new leader.
-    /// </summary>
-    private TimeSpan TransferTimeout => 3 * _options.ElectionTimeoutMax;
+    /// <summary>Applies the consequences of a stalled disk.</summary>
+    private void CheckDisk(MonotonicTime now)
+    {
+        _disk.Advance(now, blocksWrites: IsLeader && !_snapshots.HasRoomForProposals(_raft));
+        if (_disk.MustHandOver) _transfers.HandOver(now);
+        if (_disk.IsSnapshotOverdue) _snapshots.FailAll(NodeFailure.TimedOut);
+        if (!_disk.IsLeftBehind) return;
+        _proposals.RefuseUnsent();
+        _reads.FailAll(NodeFailure.Unavailable);
+        _leases.FailAll(NodeFailure.Unavailable);
+    }
 
     private void Receive(NodeId from, PeerFrame frame, MonotonicTime now)
     {
@@ -286,12 +308,13 @@ internal sealed class NodeCore
             case RaftFrame { Message: var message }:
                 if (MayReceive(from, message)) _raft.Step(message, now, _effects);
                 _timeouts?.Received(message, now);
+                _disk.Received(message);
                 break;
             case TimingFrame timing:
                 _timeouts?.Received(from, timing);
                 break;
             case ProposalFrame forwarded:
-                _forwarded.Add(forwarded);
+                if (!_forwarded.TryAdd(forwarded)) Outbox.Incidents.Add(new CoreIncident(IncidentKind.ProposalsDropped, from));
                 break;
             case LeaseQuestionFrame question:
                 _leases.HandleRequest(from, question);
@@ -306,7 +329,7 @@ internal sealed class NodeCore
                 _snapshots.Receive(from, response, now);
                 break;
             case MembershipFrame question:
-                _membership.HandleRequest(from, question, _raft, Members, now, _effects);
+                _membership.HandleRequest(from, question, now);
                 break;
             case MembershipResponseFrame response:
                 _membership.HandleResponse(response);
@@ -318,11 +341,12 @@ internal sealed class NodeCore
 
     /// <summary>
     /// Whether the protocol may get a message. The sender must speak for itself and to this member, and a snapshot must
-    /// be durable here first. Entries need room in the log. Other messages are dropped.
+    /// be durable here first. Entries need room in the log, and a successor needs its disk. Other messages are dropped.
     /// </summary>
     private bool MayReceive(NodeId from, Message message) =>
         message.From == from
         && message.To == _raft.Id
+        && !(message is TimeoutNow && _disk.IsStalled)
         && !(message is AppendRequest { Entries.Length: > 0 } && _snapshots.IsLogFull(_raft))
         && (message is not InstallSnapshot install || _snapshots.TryAdmit(install.Snapshot.Last, _applied));
 
@@ -340,7 +364,7 @@ internal sealed class NodeCore
         _leases.Expire(now);
         _transfers.Expire(now);
         _membership.Expire(now);
-        _membership.Route(_raft, Members, now, _effects);
+        _membership.Route(now);
     }
 
     private void ScheduleHandlers(MonotonicTime now)
@@ -415,7 +439,7 @@ internal sealed class NodeCore
         _fallback.LeaderIs(change.Leader, now);
         _transfers.LeaderIs(change.Leader);
         _membership.LeadershipChanged();
-        _membership.Route(_raft, Members, now, _effects);
+        _membership.Route(now);
     }
 
     /// <summary>Replaces the applied state, because the protocol has replaced the log by a snapshot.</summary>

@@ -22,22 +22,31 @@ internal sealed record WatchAdded(KeyRange Range, IWatcher Watcher, bool SeesPas
 
 internal sealed record WatchRemoved(KeyRange Range, IWatcher Watcher) : NodeEvent;
 
+/// <summary>The result of a <see cref="SnapshotTask"/>.</summary>
+internal abstract record SnapshotResult : NodeEvent;
+
 /// <summary>A snapshot of this member is durable.</summary>
-internal sealed record SnapshotSaved(bool IsWritten) : NodeEvent;
+internal sealed record SnapshotSaved(bool IsWritten) : SnapshotResult;
+
+/// <param name="Fault">What is wrong with the snapshot's file; null if nothing is.</param>
+internal sealed record SnapshotChecked(LogPosition Snapshot, string? Fault) : SnapshotResult;
 
 /// <summary>A part of a snapshot is ready to be sent.</summary>
 /// <param name="Total">The length of the snapshot's file; 0 if the snapshot no longer exists.</param>
-internal sealed record SnapshotPartRead(NodeId To, LogPosition Snapshot, long Offset, ReadOnlyMemory<byte> Bytes, long Total) : NodeEvent;
+internal sealed record SnapshotPartRead(NodeId To, LogPosition Snapshot, long Offset, ReadOnlyMemory<byte> Bytes, long Total)
+    : SnapshotResult;
 
 /// <summary>A part of a snapshot from another member has been stored.</summary>
 /// <param name="Next">How much of the file is here.</param>
 /// <param name="Whole">The snapshot, when all of it is here and durable.</param>
-internal sealed record SnapshotPartReceived(NodeId From, LogPosition Snapshot, long Next, NodeSnapshot? Whole) : NodeEvent;
+/// <param name="Fault">Why the complete file was discarded.</param>
+internal sealed record SnapshotPartReceived(NodeId From, LogPosition Snapshot, long Next, NodeSnapshot? Whole, string? Fault = null)
+    : SnapshotResult;
 
 /// <summary>A request of a client that waits for the response. It gets exactly one response, a value or a failure.</summary>
 internal abstract record ClientRequest : NodeEvent
 {
-    /// <summary>When the request times out. It is set when the node accepts the request.</summary>
+    /// <summary>When the request times out. The time in the queue of events counts.</summary>
     public MonotonicTime Deadline { get; set; } = MonotonicTime.Never;
 
     public abstract void Fail(NodeFailure failure);
@@ -101,7 +110,8 @@ internal sealed record ClientLeadership : ClientRequest<Term?>;
 internal sealed record ClientLeaseQuestion(ulong Number, LeaseQuestionKind Kind, LeaseId Lease) : ClientRequest<Leases.LeaseResponse?>;
 
 /// <summary>Asks to move the leadership to this member. With a term, it fails in any other term.</summary>
-internal sealed record ClientTransfer(NodeId Target, Term? Term = null) : ClientRequest<bool>;
+/// <param name="Target">Null for the voter that is furthest along.</param>
+internal sealed record ClientTransfer(NodeId? Target, Term? Term = null) : ClientRequest<bool>;
 
 /// <summary>
 /// Asks to free memory and disk space that nobody needs any more. It has no deadline, because a snapshot may take long.

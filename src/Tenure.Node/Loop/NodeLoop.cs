@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
+using Tenure.Node.Disk;
 using Tenure.Node.Integrity;
 using Tenure.Node.Leases;
 using Tenure.Node.Log;
@@ -45,6 +46,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
     private readonly AutoResetEvent _wake = new(false);
     private readonly CommitNotices _notices;
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _filesClosed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly NodeInbox _inbox = new();
     private readonly List<NodeEvent> _batch = [];
     private IPeerNetwork? _network;
@@ -88,7 +90,10 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
             options.HashChecks,
             options.LeaseCheckpointInterval is { } interval
                 ? new CheckpointPolicy(interval, () => _network?.AllKnow(PeerVersions.WithLeaseCheckpoints) ?? true)
-                : null);
+                : null)
+        {
+            ChecksReconfiguration = options.ChecksReconfiguration,
+        };
         Observer = new NodeObserver(options, time, logger);
         storage.Log.Synced = Observer.Synced;
         storage.Snapshots.RoomInMemory = () => options.Memory.RoomBeside(Core.Root.Size);
@@ -102,10 +107,10 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
     }
 
     /// <summary>
-    /// The role, the term or the leader has changed, and <see cref="Status"/> already shows it. The event is raised on
-    /// the loop, so handlers must return at once.
+    /// The role, the term, the leader or the condition has changed, and <see cref="Status"/> already shows it. The event
+    /// is raised on the loop, so handlers must return at once.
     /// </summary>
-    public event Action? RoleChanged;
+    public event Action? StatusChanged;
 
     /// <summary>Raised on the loop after each transaction whose comparisons failed. Handlers must return at once.</summary>
     public event Action<TransactionCommand>? TransactionRefused;
@@ -119,18 +124,29 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
 
     public NodeStatus Status => _status;
 
+    /// <summary>Completes when the loop has stopped. It does not wait for the disk.</summary>
     public Task Completion => _completion.Task;
+
+    /// <summary>Completes after that, when no thread uses the data directory any more.</summary>
+    public Task FilesClosed => _filesClosed.Task;
+
+    /// <summary>Returns whether this member's data differs from the majority's.</summary>
+    public Func<bool> IsDifferent { private get; set; } = () => false;
 
     /// <summary>Whether the loop stops because the cluster has removed this member.</summary>
     public bool IsRemoved { get; private set; }
 
-    private bool IsOver => _isStopping || Volatile.Read(ref _failure) is not null;
+    /// <summary>Why the node stops or has stopped; null if it has not failed.</summary>
+    public Exception? Failure => Volatile.Read(ref _failure);
+
+    private bool IsOver => _isStopping || Failure is not null;
 
     public MonotonicTime Now() => new(_time.GetElapsedTime(0).Ticks);
 
     public void Start(IPeerNetwork? network)
     {
         _network = network;
+        _status = CurrentStatus();
         Volatile.Write(ref _isRunning, 0);
         _keeper.Start();
     }
@@ -139,6 +155,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
     /// <exception cref="ChannelClosedException">The node has stopped.</exception>
     public async ValueTask PostAsync(NodeEvent happened, CancellationToken cancellationToken)
     {
+        if (happened is ClientRequest request) request.Deadline = Now() + Core.RequestTimeout;
         await _inbox.PutAsync(happened, cancellationToken);
         RunHere();
     }
@@ -301,13 +318,21 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
         if (Core.Outbox.Restored is { } snapshot) LogMessages.Restored(_logger, snapshot);
         foreach (TransactionCommand refused in Core.Outbox.RefusedTransactions) TransactionRefused?.Invoke(refused);
         foreach (IntegrityEffect effect in Core.Outbox.Integrity) IntegrityEffect?.Invoke(effect);
+        foreach (CoreIncident incident in Core.Outbox.Incidents) Observer.Report(incident);
         Core.Outbox.Clear();
         foreach (RoleChange change in Core.RoleChanges) Observer.Became(change);
         bool isOtherRole = Core.RoleChanges.Count > 0;
         Core.RoleChanges.Clear();
-        _status = CurrentStatus();
-        if (isOtherRole) RoleChanged?.Invoke();
+        Publish(CurrentStatus(), isOtherRole);
         if (Core.IsRemoved) StopRemoved();
+    }
+
+    private void Publish(NodeStatus status, bool isOtherRole)
+    {
+        NodeStatus before = _status;
+        _status = status;
+        Observer.ConditionChanged(before.Condition, status.Condition);
+        if (isOtherRole || before.Condition != status.Condition || before.IsUnavailable != status.IsUnavailable) StatusChanged?.Invoke();
     }
 
     private void StopRemoved()
@@ -318,8 +343,11 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
         _wake.Set();
     }
 
-    private NodeStatus CurrentStatus() =>
-        new(_clusterId, Core.Id, Core.Role, Core.Term, Core.Leader, Core.Commit, Core.Applied, _log.Bytes);
+    private NodeStatus CurrentStatus()
+    {
+        NodeStatus status = Core.ToStatus(_clusterId, _log.Bytes);
+        return IsDifferent() ? status with { Condition = status.Condition | MemberCondition.DataDiffers } : status;
+    }
 
     /// <summary>
     /// The work of the loop's own thread. It runs a batch when one is due or when another thread requests it, and
@@ -336,8 +364,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
             Volatile.Write(ref _wakesAt, long.MinValue);
             if (Volatile.Read(ref _isNews) == 1 || Volatile.Read(ref _nextDeadline) <= Now().Ticks) RunHere();
 
-            // Another thread runs the loop, perhaps waiting for a slow disk, and will find the events. So do not check
-            // at full speed.
+            // Another thread runs the loop, and will find the events. So do not check at full speed.
             if (Volatile.Read(ref _isRunning) == 1) _wake.WaitOne(GracePeriod);
         }
 
@@ -369,14 +396,18 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
     {
         // No new batch begins. A batch that is running comes to its end.
         SpinWait.SpinUntil(() => Interlocked.Exchange(ref _isRunning, 1) == 0);
+        MemberCondition cause = FullDisk.IsReasonOf(_failure) ? MemberCondition.DiskFull : MemberCondition.Stopped;
+        NodeStatus last = _status with { Condition = _status.Condition | cause | MemberCondition.NoLeader, IsUnavailable = true };
+        Publish(last with { Role = Role.Follower, Leader = NodeId.None }, isOtherRole: true);
         _inbox.Close();
         while (_inbox.TryTake(out NodeEvent? late)) _batch.Add(late!);
         // An interrupted batch has left events that it had already taken.
         foreach (ClientRequest pending in _batch.OfType<ClientRequest>()) pending.Fail(NodeFailure.Stopped);
         Core.FailAll(NodeFailure.Stopped);
-        _log.Dispose();
-        _snapshots.Dispose();
         if (_failure is { } failure) _completion.SetException(failure);
         else _completion.SetResult();
+        _log.Dispose();
+        _snapshots.Dispose();
+        _filesClosed.SetResult();
     }
 }

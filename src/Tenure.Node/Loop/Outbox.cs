@@ -1,4 +1,5 @@
 using Tenure.Node.Integrity;
+using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Raft;
@@ -12,6 +13,12 @@ namespace Tenure.Node.Loop;
 /// </summary>
 internal sealed class Outbox
 {
+    /// <summary>
+    /// While a term cannot become durable, even the responses to heartbeats wait. Beyond this number they are dropped, which
+    /// the protocol tolerates.
+    /// </summary>
+    private const int MaxWaiting = 4096;
+
     private readonly List<Send> _waiting = [];
     private WriteId _durable;
 
@@ -39,12 +46,14 @@ internal sealed class Outbox
 
     public List<IntegrityEffect> Integrity { get; } = [];
 
+    public List<CoreIncident> Incidents { get; } = [];
+
     public void Send(NodeId to, PeerFrame frame) => Frames.Add((to, frame));
 
     public void Send(in Send send)
     {
         if (send.After <= _durable) Send(send.Message.To, new RaftFrame(send.Message));
-        else _waiting.Add(send);
+        else if (_waiting.Count < MaxWaiting) _waiting.Add(send);
     }
 
     /// <summary>All writes up to this one are durable, so the messages that waited for them may be sent.</summary>
@@ -69,6 +78,7 @@ internal sealed class Outbox
         SnapshotTasks.Clear();
         RefusedTransactions.Clear();
         Integrity.Clear();
+        Incidents.Clear();
         Peers = null;
         Restored = null;
         FirstNeeded = null;

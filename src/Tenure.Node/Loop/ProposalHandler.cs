@@ -167,6 +167,16 @@ internal sealed class ProposalHandler(long maxBytes)
         if (_open.Count < open) DropCompleted();
     }
 
+    /// <summary>Refuses the proposals that no leader has. Their clients may repeat them at another member.</summary>
+    public void RefuseUnsent()
+    {
+        while (_ready.TryDequeue(out ClientProposal? proposal))
+        {
+            Forget(proposal);
+            proposal.Fail(NodeFailure.Unavailable);
+        }
+    }
+
     public void FailAll(NodeFailure failure)
     {
         foreach (ClientProposal proposal in _open.Values.OrderBy(proposal => proposal.Number)) proposal.Fail(failure);

@@ -18,6 +18,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
     private LogBase? _saving;
     private LogIndex _newest = newest;
     private long _bytesSince;
+    private bool _isDamaged;
 
     /// <summary>Who waits for a snapshot of the present state, and who for the one that is being written.</summary>
     private readonly List<ClientDefragment> _defragmentRequests = [];
@@ -41,6 +42,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
     {
         _receiving.Applied(applied.Last.Index);
         bool isDue = _defragmentRequests.Count > 0
+            || _isDamaged
             || applied.Last.Index.Value - _newest.Value >= policy.Entries
             || _bytesSince >= policy.Bytes;
         if (!isDue || _saving is not null) return;
@@ -53,6 +55,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
     {
         _saving = new LogBase(applied.Last, applied.Members.Configuration);
         _bytesSince = 0;
+        _isDamaged = false;
         outbox.SnapshotTasks.Add(new SaveSnapshot(applied.Capture(), KeepFrom: Needed(applied.Last.Index)));
     }
 
@@ -61,7 +64,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
     /// sent, because the receiver needs them next. If they are too many, the transfer starts again with this snapshot. If
     /// a newer snapshot had arrived from another member, this one was not written, and cannot be sent.
     /// </summary>
-    public void Saved(SnapshotSaved happened, RaftNode raft)
+    private void Saved(SnapshotSaved happened, RaftNode raft)
     {
         LogBase saved = _saving!;
         _saving = null;
@@ -96,9 +99,25 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
 
     public void Receive(NodeId from, SnapshotPartResponseFrame response, MonotonicTime now) => _sending.HandleResponse(from, response, now);
 
-    public void Happened(SnapshotPartRead read) => _sending.Read(read);
-
-    public void Happened(SnapshotPartReceived received) => _receiving.Received(received);
+    public void Handle(SnapshotResult result, RaftNode raft)
+    {
+        switch (result)
+        {
+            case SnapshotSaved saved:
+                Saved(saved, raft);
+                break;
+            case SnapshotPartRead read:
+                _sending.Read(read);
+                break;
+            case SnapshotPartReceived received:
+                _receiving.Received(received);
+                break;
+            case SnapshotChecked check:
+                _sending.Checked(check);
+                _isDamaged |= check.Fault is not null;
+                break;
+        }
+    }
 
     /// <summary>
     /// Whether the protocol may get the message about a snapshot. The snapshot must be durable here, or not needed.

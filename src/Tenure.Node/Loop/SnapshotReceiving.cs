@@ -1,3 +1,4 @@
+using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Raft;
@@ -41,6 +42,7 @@ internal sealed class SnapshotReceiving(Outbox outbox)
     public void Received(SnapshotPartReceived part)
     {
         _underWay--;
+        if (part.Fault is { } fault) outbox.Incidents.Add(new CoreIncident(IncidentKind.SnapshotRejected, part.From, fault));
         if (part.Whole is { } whole) _whole = whole;
         outbox.Send(part.From, new SnapshotPartResponseFrame(part.Snapshot, part.Next));
     }

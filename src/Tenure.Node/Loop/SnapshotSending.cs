@@ -1,3 +1,4 @@
+using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Protocols;
@@ -20,7 +21,12 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
     private const int MaxStalls = 20;
     private const int MaxRestarts = 3;
 
+    /// <summary>The most parts that wait for this member's own disk. Further ones are requested after a timeout.</summary>
+    private const int MaxReads = 64;
+
     private readonly SortedDictionary<NodeId, Stream> _streams = [];
+    private int _reads;
+    private bool _isChecking;
 
     public MonotonicTime NextDeadline => _streams.Count == 0 ? MonotonicTime.Never : _streams.Values.Min(stream => stream.Deadline);
 
@@ -46,7 +52,9 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
 
     public void Read(SnapshotPartRead part)
     {
+        _reads--;
         if (!_streams.TryGetValue(part.To, out Stream? stream) || stream.Snapshot != part.Snapshot) return;
+        if (part.Total == 0) Check(stream);
         if (part.Total == 0) _streams.Remove(part.To);
         else outbox.Send(part.To, new SnapshotPartFrame(part.Snapshot, part.Offset, part.Total, part.Bytes));
         stream.Total = part.Total;
@@ -64,18 +72,20 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
             return;
         }
 
-        if (response.Next == stream.HandleResponse) return;
-        bool isProgress = response.Next > stream.HandleResponse;
+        // The receiver has discarded the whole file. The fault may be on either side.
+        if (response.Next == 0 && stream.Requested >= stream.Total) Check(stream);
+        if (response.Next == stream.Acknowledged) return;
+        bool isProgress = response.Next > stream.Acknowledged;
         if (isProgress) (stream.Stalls, stream.Deadline) = (0, now + timeout);
         if (!isProgress && response.Next == 0 && ++stream.Restarts > MaxRestarts)
         {
             // A snapshot that is never complete at the receiver must not be sent forever.
-            _streams.Remove(from);
+            Abandon(stream, "the member has discarded it several times");
             return;
         }
 
         stream.Requested = isProgress ? Math.Max(stream.Requested, response.Next) : response.Next;
-        stream.HandleResponse = response.Next;
+        stream.Acknowledged = response.Next;
         RequestParts(stream);
     }
 
@@ -85,8 +95,8 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         foreach (Stream stream in _streams.Values.Where(stream => stream.Deadline <= now).ToArray())
         {
             stream.Deadline = now + timeout;
-            stream.Requested = stream.HandleResponse;
-            if (++stream.Stalls > MaxStalls) _streams.Remove(stream.Message.To);
+            stream.Requested = stream.Acknowledged;
+            if (++stream.Stalls > MaxStalls) Abandon(stream, "the member does not acknowledge its parts");
             else RequestParts(stream);
         }
     }
@@ -98,16 +108,38 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
     public void StopBefore(LogIndex index)
     {
         foreach (Stream stream in _streams.Values.Where(stream => stream.Snapshot.Index < index).ToArray())
+            Abandon(stream, "more was written meanwhile than the log can keep");
+    }
+
+    /// <summary>Ends the transfers of a damaged snapshot. The protocol then requests its replacement.</summary>
+    public void Checked(SnapshotChecked result)
+    {
+        _isChecking = false;
+        if (result.Fault is not { } fault) return;
+        outbox.Incidents.Add(new CoreIncident(IncidentKind.SnapshotDamaged, NodeId.None, fault));
+        foreach (Stream stream in _streams.Values.Where(stream => stream.Snapshot == result.Snapshot).ToArray())
             _streams.Remove(stream.Message.To);
+    }
+
+    private void Check(Stream stream)
+    {
+        if (!_isChecking) outbox.SnapshotTasks.Add(new CheckSnapshot(stream.Snapshot));
+        _isChecking = true;
+    }
+
+    private void Abandon(Stream stream, string reason)
+    {
+        _streams.Remove(stream.Message.To);
+        outbox.Incidents.Add(new CoreIncident(IncidentKind.SnapshotAbandoned, stream.Message.To, reason));
     }
 
     private void RequestParts(Stream stream)
     {
         // The length of the file is known after the first part.
-        long end = stream.HandleResponse + (PartsUnderWay * SnapshotTask.MaxPartBytes);
+        long end = stream.Acknowledged + (PartsUnderWay * SnapshotTask.MaxPartBytes);
         if (stream.Total == 0) end = SnapshotTask.MaxPartBytes;
         else end = Math.Min(end, stream.Total);
-        for (; stream.Requested < end; stream.Requested += SnapshotTask.MaxPartBytes)
+        for (; stream.Requested < end && _reads < MaxReads; stream.Requested += SnapshotTask.MaxPartBytes, _reads++)
             outbox.SnapshotTasks.Add(new ReadSnapshotPart(stream.Message.To, stream.Snapshot, stream.Requested));
     }
 
@@ -121,7 +153,7 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         public long Total { get; set; }
 
         /// <summary>How much the receiver has.</summary>
-        public long HandleResponse { get; set; }
+        public long Acknowledged { get; set; }
 
         /// <summary>The position from which nothing was sent yet.</summary>
         public long Requested { get; set; }

@@ -11,6 +11,11 @@ internal readonly record struct RoleRecord(DateTimeOffset At, RoleChange Change)
 /// <param name="Length">How long it took, or by how much the clock jumped.</param>
 internal readonly record struct Incident(DateTimeOffset At, IncidentKind Kind, TimeSpan Length);
 
+/// <summary>Something that the core has dropped, refused or given up. The driver must report it.</summary>
+/// <param name="Peer">The other member that it concerns.</param>
+internal readonly record struct CoreIncident(IncidentKind Kind, NodeId Peer, string Reason = "");
+
+/// <summary>Metrics contain these names, so they never change.</summary>
 internal enum IncidentKind : byte
 {
     /// <summary>The process or its machine was paused, or too busy.</summary>
@@ -21,4 +26,28 @@ internal enum IncidentKind : byte
 
     /// <summary>The machine's clock was set, or the machine was suspended.</summary>
     ClockJumped,
+
+    // The remaining kinds are only logged and counted. The dashboard of an older member could not read them.
+    DiskStalled,
+
+    /// <summary>The leader hands over, because it cannot make progress.</summary>
+    NoProgress,
+
+    /// <summary>The leader had no room for forwarded proposals.</summary>
+    ProposalsDropped,
+
+    /// <summary>The leader has given up a transfer of a snapshot.</summary>
+    SnapshotAbandoned,
+
+    /// <summary>A snapshot from the leader was damaged.</summary>
+    SnapshotRejected,
+
+    /// <summary>This member's own snapshot was damaged.</summary>
+    SnapshotDamaged,
+
+    /// <summary>A change of the members was refused, because a voter is not alive.</summary>
+    ChangeRefused,
+
+    /// <summary>Work in the background has failed, such as a compaction.</summary>
+    TaskFailed,
 }

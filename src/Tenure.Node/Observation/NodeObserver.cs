@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Tenure.Node.Tls;
 using Tenure.Protocols;
 using Tenure.Raft;
 
@@ -23,6 +24,7 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
 
     private readonly RecentList<RoleRecord> _roles = new(Kept);
     private readonly RecentList<Incident> _failures = new(Kept);
+    private readonly RecentWords _reported = new(time);
     private readonly SlowSyncs _slowSyncs = new(options.HeartbeatInterval, time);
 
     /// <summary>A leader that does nothing for this time may be taken for dead, because its last heartbeat was a little earlier.</summary>
@@ -110,6 +112,40 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
         if (!_slowSyncs.IsNews(duration)) return;
         _failures.Add(new Incident(time.GetUtcNow(), IncidentKind.DiskSlow, duration));
         LogMessages.DiskSlow(logger, Milliseconds(duration), Milliseconds(options.HeartbeatInterval));
+    }
+
+    public void ConditionChanged(MemberCondition before, MemberCondition now)
+    {
+        bool isStalled = now.HasFlag(MemberCondition.DiskStalled);
+        if (isStalled == before.HasFlag(MemberCondition.DiskStalled)) return;
+        if (isStalled) _counts[(int)IncidentKind.DiskStalled]++;
+        if (isStalled) IncidentLog.DiskStalled(logger, options.DataDirectory);
+        else IncidentLog.DiskResumed(logger, options.DataDirectory);
+    }
+
+    /// <summary>Counts an incident, and logs it unless the same one was logged within the last minute.</summary>
+    public void Report(CoreIncident incident)
+    {
+        (IncidentKind kind, NodeId peer, string reason) = incident;
+        _counts[(int)kind]++;
+        if (!_reported.IsNew($"{incident}")) return;
+        if (kind == IncidentKind.NoProgress) IncidentLog.NoProgress(logger, peer);
+        else if (kind == IncidentKind.ProposalsDropped) IncidentLog.ProposalsDropped(logger, peer);
+        else if (kind == IncidentKind.SnapshotAbandoned) IncidentLog.SnapshotAbandoned(logger, peer, reason);
+        else if (kind == IncidentKind.SnapshotRejected) IncidentLog.SnapshotRejected(logger, peer, reason);
+        else if (kind == IncidentKind.SnapshotDamaged) IncidentLog.SnapshotDamaged(logger, options.DataDirectory, reason);
+        else if (kind == IncidentKind.ChangeRefused) IncidentLog.ChangeRefused(logger, peer);
+        else throw new InvariantException($"The core does not report {kind}.");
+    }
+
+    /// <summary>Reports a failure of work that no client waits for. Any thread may call it.</summary>
+    /// <param name="action">What was tried, as the words after "could not".</param>
+    public void TaskFailed(string action, Exception failure)
+    {
+        // The reason of a stop has its own message.
+        if (failure is NodeException { Failure: NodeFailure.Stopped }) return;
+        Interlocked.Increment(ref _counts[(int)IncidentKind.TaskFailed]);
+        if (_reported.IsNew(action)) IncidentLog.TaskFailed(logger, action, failure.Message);
     }
 
     private void Stalled(TimeSpan duration)

@@ -90,7 +90,8 @@ internal static class PeerFrameCodec
             case MembershipResponseFrame f:
                 into.Byte((byte)Kind.MembershipResponse);
                 into.UInt64(f.Number);
-                into.Byte((byte)(f.Refusal ?? 0));
+                bool isUnknown = f.Refusal == NodeFailure.Unhealthy && version < PeerVersions.WithLiveVoterChecks;
+                into.Byte((byte)(isUnknown ? NodeFailure.NotEnoughStarted : f.Refusal ?? 0));
                 into.UInt64(f.Begun.Value);
                 break;
             case IntegrityFrame f:

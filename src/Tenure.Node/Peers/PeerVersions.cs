@@ -34,6 +34,9 @@ internal readonly record struct PeerVersions(ushort Oldest, ushort Newest)
     /// <summary>From this version on, members read commands and snapshots with checkpoints of leases.</summary>
     public const ushort WithLeaseCheckpoints = 6;
 
+    /// <summary>From this version on, members know <see cref="NodeFailure.Unhealthy"/>.</summary>
+    public const ushort WithLiveVoterChecks = 6;
+
     public bool Contains(ushort version) => version >= Oldest && version <= Newest;
 
     /// <summary>Returns the highest version that both support, or null if there is none.</summary>

@@ -15,18 +15,10 @@ internal static class QuotaMark
     /// <summary>Whether the directory is new or restored, and has no entry of its own yet.</summary>
     public static bool IsFirstRun(NodeStorage storage) => storage.Snapshot.Last.Index.Value <= 1 && storage.Recovered.Entries.Count == 0;
 
-    /// <summary>Returns false if the disk has failed. The log notices that too, and reports it.</summary>
-    public static bool TryWrite(IDisk disk)
+    /// <exception cref="IOException">The disk has failed.</exception>
+    public static void Write(IDisk disk)
     {
-        try
-        {
-            disk.Create(FileName).Dispose();
-            disk.SyncDirectory();
-            return true;
-        }
-        catch (IOException)
-        {
-            return false;
-        }
+        disk.Create(FileName).Dispose();
+        disk.SyncDirectory();
     }
 }

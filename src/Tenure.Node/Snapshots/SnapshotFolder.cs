@@ -25,10 +25,15 @@ internal sealed class SnapshotFolder : IDisposable
     /// <summary>The end of the newest durable snapshot; null if there is none.</summary>
     private LogIndex? _newest;
 
+    private bool _isNewestDamaged;
+
     private SnapshotFolder(IDisk disk, ulong clusterId) => (_disk, _clusterId) = (disk, clusterId);
 
     /// <summary>Returns how large a received store may be to be loaded now.</summary>
     public Func<long> RoomInMemory { private get; set; } = () => long.MaxValue;
+
+    /// <summary>Why the last call of <see cref="ReceivePart"/> has discarded the complete file; null if it has not.</summary>
+    public string? ReceivedFault { get; private set; }
 
     /// <summary>Finds the newest snapshot. It deletes older ones and incomplete ones from before a crash.</summary>
     /// <exception cref="NodeStartException">The newest snapshot is damaged. It was durable once, and the log before its
@@ -63,7 +68,7 @@ internal sealed class SnapshotFolder : IDisposable
     /// <returns>False if nothing was written, because a newer snapshot has arrived from another member.</returns>
     public bool Save(NodeSnapshot snapshot, LogIndex keepFrom)
     {
-        if (snapshot.Last.Index <= _newest) return false;
+        if (!IsWorthKeeping(snapshot.Last.Index)) return false;
         string name = SnapshotHeader.FileName(snapshot.Last.Index);
         string unfinished = Path.ChangeExtension(name, null) + UnfinishedSuffix;
         using (IDiskFile file = _disk.Create(unfinished))
@@ -99,6 +104,7 @@ internal sealed class SnapshotFolder : IDisposable
     /// <exception cref="SnapshotTooLargeException">The snapshot is durable, but was not loaded.</exception>
     public (long Next, NodeSnapshot? Whole) ReceivePart(LogPosition snapshot, long offset, ReadOnlyMemory<byte> bytes, long total)
     {
+        ReceivedFault = null;
         if (offset == 0) BeginReceiving(snapshot);
         if (_received is null || _receiving != snapshot) return (0, null);
         if (offset != _received.Length) return (_received.Length, null);
@@ -110,6 +116,19 @@ internal sealed class SnapshotFolder : IDisposable
         _received.Sync();
         NodeSnapshot? whole = FinishReceiving();
         return (whole is null ? 0 : next, whole);
+    }
+
+    /// <summary>
+    /// Returns what is wrong with a snapshot's file; null if it is intact, or if a newer snapshot has replaced it. A damaged
+    /// file stays until <see cref="Save"/> replaces it, so that a restart never takes the directory for an empty one.
+    /// </summary>
+    public string? Check(LogIndex last)
+    {
+        string name = SnapshotHeader.FileName(last);
+        string? fault = _disk.Files().Contains(name) ? FaultOf(name) : last == _newest ? "the file is missing" : null;
+        if (fault is null) return null;
+        _isNewestDamaged |= last == _newest;
+        return $"{name}: {fault}";
     }
 
     public void Dispose() => _received?.Dispose();
@@ -136,11 +155,13 @@ internal sealed class SnapshotFolder : IDisposable
         _received = null;
         try
         {
-            if (TryRead(ReceivedName, out NodeSnapshot? snapshot, out _) && snapshot.Last == _receiving)
+            if (TryRead(ReceivedName, out NodeSnapshot? snapshot, out string? fault) && snapshot.Last == _receiving)
             {
                 KeepReceived();
                 return snapshot;
             }
+
+            ReceivedFault = fault;
         }
         catch (SnapshotTooLargeException exception) when (exception.Last == _receiving)
         {
@@ -148,27 +169,46 @@ internal sealed class SnapshotFolder : IDisposable
             throw;
         }
 
+        ReceivedFault ??= "it ends at another entry than was announced";
         _disk.Delete(ReceivedName);
         return null;
     }
 
     private void KeepReceived()
     {
-        if (_receiving.Index <= _newest) return;
+        if (!IsWorthKeeping(_receiving.Index)) return;
         Publish(ReceivedName, _receiving);
         DeleteBefore(_receiving.Index);
     }
+
+    private bool IsWorthKeeping(LogIndex last) => _newest is null || last > _newest || (last == _newest && _isNewestDamaged);
 
     private void Publish(string unfinished, LogPosition last)
     {
         _disk.Rename(unfinished, SnapshotHeader.FileName(last.Index));
         _disk.SyncDirectory();
         _newest = last.Index;
+        _isNewestDamaged = false;
     }
 
     private void DeleteBefore(LogIndex index)
     {
         foreach (LogIndex old in Indexes().Where(old => old < index)) _disk.Delete(SnapshotHeader.FileName(old));
+    }
+
+    private string? FaultOf(string name)
+    {
+        using IDiskFile file = _disk.Open(name);
+        try
+        {
+            SnapshotFile.Read(file, _clusterId, out string? fault, maxBytes: 0);
+            return fault;
+        }
+        catch (SnapshotTooLargeException)
+        {
+            // All checksums match. The store is not loaded, because there may be no memory for a second one.
+            return null;
+        }
     }
 
     private LogIndex[] Indexes() => [.. _disk.Files().Select(SnapshotHeader.IndexIn).OfType<LogIndex>()];

@@ -48,7 +48,7 @@ internal sealed class SnapshotKeeper : IDisposable
         }
         catch (Exception exception)
         {
-            if (exception is IOException failure && FullDisk.IsReasonOf(failure)) MakeSpace();
+            if (FullDisk.IsReasonOf(exception)) MakeSpace();
             _failed(exception);
         }
     }

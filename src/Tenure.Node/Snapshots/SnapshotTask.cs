@@ -22,6 +22,12 @@ internal sealed record SaveSnapshot(NodeSnapshot Snapshot, LogIndex KeepFrom) : 
     public override NodeEvent CarryOut(SnapshotFolder folder) => new SnapshotSaved(IsWritten: folder.Save(Snapshot, KeepFrom));
 }
 
+/// <summary>Checks a snapshot that could not be sent, or that its receiver has discarded.</summary>
+internal sealed record CheckSnapshot(LogPosition Snapshot) : SnapshotTask
+{
+    public override NodeEvent CarryOut(SnapshotFolder folder) => new SnapshotChecked(Snapshot, folder.Check(Snapshot.Index));
+}
+
 /// <summary>Reads the next part for a member.</summary>
 internal sealed record ReadSnapshotPart(NodeId To, LogPosition Snapshot, long Offset) : SnapshotTask
 {
@@ -38,6 +44,6 @@ internal sealed record ReceiveSnapshotPart(NodeId From, LogPosition Snapshot, lo
     public override NodeEvent CarryOut(SnapshotFolder folder)
     {
         (long next, NodeSnapshot? whole) = folder.ReceivePart(Snapshot, Offset, Bytes, Total);
-        return new SnapshotPartReceived(From, Snapshot, next, whole);
+        return new SnapshotPartReceived(From, Snapshot, next, whole, folder.ReceivedFault);
     }
 }

@@ -25,15 +25,15 @@ internal sealed class ClusterReports : IDisposable
     private const int MaxBytes = 1 << 20;
 
     private readonly ClusterNode _node;
-    private readonly StoreWatch _store;
+    private readonly Func<MemberReport> _ownReport;
     private readonly TimeProvider _time;
     private readonly HttpClient _http;
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeId, MemberProbe> _probes = [];
 
-    public ClusterReports(ClusterNode node, StoreWatch store, PeerStreams streams, TimeProvider time)
+    public ClusterReports(ClusterNode node, Func<MemberReport> ownReport, PeerStreams streams, TimeProvider time)
     {
-        (_node, _store, _time) = (node, store, time);
+        (_node, _ownReport, _time) = (node, ownReport, time);
         HostConnector hosts = new(streams.Sockets, ConnectTimeout, time);
         // The members are at the addresses that the cluster has agreed on, and never behind a proxy.
         SocketsHttpHandler handler = new()
@@ -77,7 +77,7 @@ internal sealed class ClusterReports : IDisposable
         _probes.TryGetValue(member, out MemberProbe? probe) ? probe : _probes[member] = new MemberProbe(_http, _time);
 
     private MemberState StateOf(Member member, NodeId self) => member.Id == self
-        ? new MemberState(member, MemberReport.Of(_node, _store, _time.GetUtcNow()), null, false)
+        ? new MemberState(member, _ownReport(), null, false)
         : new MemberState(member, ProbeOf(member.Id).Report, ProbeOf(member.Id).Problem, ProbeOf(member.Id).IsSilent);
 }
 

@@ -4,6 +4,7 @@ using Tenure.Dashboard;
 using Tenure.Node;
 using Tenure.Node.Peers;
 using Tenure.Server.Http;
+using Tenure.Server.Maintenance;
 
 namespace Tenure.Server.Dashboard;
 
@@ -16,16 +17,15 @@ internal sealed class DashboardPages : IAsyncDisposable
     /// <summary>The path where a member reports about itself to the other members.</summary>
     public const string MemberPath = "/dashboard/member";
 
-    private readonly ClusterNode _node;
-    private readonly TimeProvider _time;
+    private readonly Func<MemberReport> _ownReport;
     private readonly ClusterReports _reports;
     private readonly DashboardView _view;
 
-    public DashboardPages(ClusterNode node, PeerStreams streams, TimeProvider time)
+    public DashboardPages(ClusterNode node, SpaceQuota quota, PeerStreams streams, TimeProvider time)
     {
-        (_node, _time) = (node, time);
         Store = new StoreWatch(node, time);
-        _reports = new ClusterReports(node, Store, streams, time);
+        _ownReport = () => MemberReport.Of(node, Store, quota, time.GetUtcNow());
+        _reports = new ClusterReports(node, _ownReport, streams, time);
         _view = new DashboardView(node, Store, _reports, new LeaseTimes(node, time), time);
     }
 
@@ -68,7 +68,7 @@ internal sealed class DashboardPages : IAsyncDisposable
     }
 
     private Task MemberAsync(HttpContext http) =>
-        RespondAsync(http, JsonSerializer.Serialize(MemberReport.Of(_node, Store, _time.GetUtcNow()), DashboardJson.Default.MemberReport));
+        RespondAsync(http, JsonSerializer.Serialize(_ownReport(), DashboardJson.Default.MemberReport));
 
     private static Task RespondAsync(HttpContext http, string json, int status = StatusCodes.Status200OK)
     {

@@ -33,7 +33,7 @@ internal sealed record MemberRow(
     ulong Commit,
     ulong Applied,
     long LogBytes,
-    DateTimeOffset? StartedAt, IReadOnlyList<IncidentEntry> Troubles);
+    DateTimeOffset? StartedAt, IReadOnlyList<IncidentEntry> Troubles, MemberHealth? Health);
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(DashboardState))]

@@ -51,7 +51,8 @@ internal sealed class DashboardView(ClusterNode node, StoreWatch store, ClusterR
             report is null ? null : $"{report.Role}",
             report?.Term ?? 0,
             report?.Leader, report?.Commit ?? 0, report?.Applied ?? 0, report?.LogBytes ?? 0, report?.StartedAt,
-            report is null ? [] : [.. report.Troubles.TakeLast(MaxIncidents)]);
+            report is null ? [] : [.. report.Troubles.TakeLast(MaxIncidents)],
+            report?.Health);
     }
 
     private async ValueTask<ElectionPage> ElectionsAsync(PageQuery query, HashSet<string> groups, HashSet<string> onDemand)

@@ -2,6 +2,7 @@ using Tenure.Dashboard;
 using Tenure.Node;
 using Tenure.Node.Observation;
 using Tenure.Raft;
+using Tenure.Server.Maintenance;
 
 namespace Tenure.Server.Dashboard;
 
@@ -21,7 +22,10 @@ internal sealed record MemberReport(
     long LogBytes,
     IReadOnlyList<RoleEntry> Roles, IReadOnlyList<IncidentEntry> Troubles, DateTimeOffset? WatchedSince, IReadOnlyList<RefusedRow> Refused)
 {
-    public static MemberReport Of(ClusterNode node, StoreWatch store, DateTimeOffset now)
+    /// <summary>Null in the report of an older version.</summary>
+    public MemberHealth? Health { get; init; }
+
+    public static MemberReport Of(ClusterNode node, StoreWatch store, SpaceQuota quota, DateTimeOffset now)
     {
         NodeStatus status = node.Status;
         return new MemberReport(
@@ -29,7 +33,14 @@ internal sealed record MemberReport(
             status.Commit.Value, status.Applied.Value, status.LogBytes,
             [.. node.Observer.Roles.Select(ToEntry)],
             [.. node.Observer.Incidents.Select(failure => new IncidentEntry(failure.At, failure.Kind, failure.Length.TotalMilliseconds))],
-            store.Since, node.Root.Access.IsEnabled ? [] : store.Refused());
+            store.Since, node.Root.Access.IsEnabled ? [] : store.Refused())
+        {
+            Health = new MemberHealth(
+                ConditionText.Of(status.Condition & ~MemberCondition.NoLeader).FirstOrDefault()?.Predicate,
+                node.Root.Size,
+                quota.Bytes,
+                AlarmNames.Active(node.Root, quota)),
+        };
     }
 
     /// <summary>Corrects all times by the difference between the member's clock and the reader's.</summary>
@@ -57,6 +68,10 @@ internal sealed record MemberReport(
 
     private static string? NameOf(NodeId member) => member == NodeId.None ? null : $"{member}";
 }
+
+/// <param name="Fault">What is wrong with the member itself, as a sentence without its subject; null if nothing is.</param>
+/// <param name="QuotaBytes">Null if there is no quota.</param>
+internal sealed record MemberHealth(string? Fault, long DataBytes, long? QuotaBytes, IReadOnlyList<string> Alarms);
 
 /// <param name="Silence">For how many milliseconds the member had known of no live leader; null if it never had one.</param>
 internal sealed record RoleEntry(DateTimeOffset At, Role Role, ulong Term, string? Leader, RoleCause Cause, double? Silence);

@@ -72,7 +72,8 @@ internal sealed class StoreWatch : IAsyncDisposable
             }
             catch (NodeException exception) when (exception.Failure != NodeFailure.Stopped)
             {
-                // There was no quorum in time. The next attempt waits again.
+                // The page says that this member has not reached a majority yet.
+                await Task.Delay(Interval, _time, _stop.Token);
             }
         }
     }

@@ -32,17 +32,25 @@ internal sealed class CallDispatcher(
     {
         long began = method.Counts.Begin();
         if (call.ReadTimeout(out TimeSpan? timeout) is { } ended) return ValueTask.FromResult(method.Counts.End(ended, began));
+        if (rules.Refusal(method).IsCancellationRequested) return RefuseAsync(call, method, began);
         if (call.NeedsLeader && !rules.HasLeader()) return ValueTask.FromResult(method.Counts.End(EtcdErrors.NoLeader, began));
-        if (rules.Corrupt(method).IsCancellationRequested) return ValueTask.FromResult(method.Counts.End(EtcdErrors.Corrupt, began));
         return RunAsync(call, method, timeout, began);
+    }
+
+    private async ValueTask<GrpcStatus> RefuseAsync(HttpCall call, GrpcMethod method, long began)
+    {
+        GrpcStatus status = rules.Refuse(call);
+        if (method.IsStream && status.Code == GrpcStatusCode.Unavailable)
+            await Task.Delay(StreamRefusalDelay, time, call.Aborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return method.Counts.End(status, began);
     }
 
     private async ValueTask<GrpcStatus> RunAsync(HttpCall call, GrpcMethod method, TimeSpan? timeout, long began)
     {
         CancellationToken serverStops = method.IsLasting ? stopping : CancellationToken.None;
         CancellationToken leaderAbsent = method.IsStream && call.NeedsLeader ? rules.LeaderAbsent() : CancellationToken.None;
-        CancellationToken corrupt = method.IsLasting ? rules.Corrupt(method) : CancellationToken.None;
-        using CallLifetime lifetime = new(timeout, time, call.Aborted, serverStops, leaderAbsent, corrupt);
+        CancellationToken refusal = method.IsLasting ? rules.Refusal(method) : CancellationToken.None;
+        using CallLifetime lifetime = new(timeout, time, call.Aborted, serverStops, leaderAbsent, refusal);
         call.Cancellation = lifetime.Token;
         try
         {
@@ -58,6 +66,7 @@ internal sealed class CallDispatcher(
         {
             // If the call has ended, any exception from a read or a write is only a result of that.
             GrpcStatus status = lifetime.Ended ?? rules.Explain(exception) ?? Unforeseen(exception, method);
+            if (status == EtcdErrors.MemberUnavailable) status = rules.Refuse(call);
             if (method.IsStream && status == EtcdErrors.RulesUnknown)
                 await Task.Delay(StreamRefusalDelay, time, lifetime.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return method.Counts.End(status, began);

@@ -4,8 +4,8 @@ using Tenure.Wire.Grpc;
 namespace Tenure.Server.Grpc;
 
 /// <summary>
-/// The time until a call must end: the client disconnects, its deadline passes, the server stops or finds its data
-/// corrupt (for long calls), or there is no leader (for calls that need one). Most calls have only the first condition,
+/// The time until a call must end: the client disconnects, its deadline passes, the server stops or can no longer
+/// serve (for long calls), or there is no leader (for calls that need one). Most calls have only the first condition,
 /// which costs almost nothing.
 /// </summary>
 internal sealed class CallLifetime : IDisposable
@@ -16,7 +16,7 @@ internal sealed class CallLifetime : IDisposable
     private readonly CancellationToken _aborted;
     private readonly CancellationToken _stopping;
     private readonly CancellationToken _leaderAbsent;
-    private readonly CancellationToken _corrupt;
+    private readonly CancellationToken _refusal;
     private readonly CancellationTokenSource? _deadline;
     private readonly CancellationTokenSource? _any;
 
@@ -26,17 +26,17 @@ internal sealed class CallLifetime : IDisposable
         CancellationToken aborted,
         CancellationToken stopping,
         CancellationToken leaderAbsent,
-        CancellationToken corrupt)
+        CancellationToken refusal)
     {
         _aborted = aborted;
         _stopping = stopping;
         _leaderAbsent = leaderAbsent;
-        _corrupt = corrupt;
+        _refusal = refusal;
         if (timeout < LongestTimer) _deadline = new CancellationTokenSource(timeout.Value, time);
-        if (_deadline is not null || stopping.CanBeCanceled || leaderAbsent.CanBeCanceled || corrupt.CanBeCanceled)
+        if (_deadline is not null || stopping.CanBeCanceled || leaderAbsent.CanBeCanceled || refusal.CanBeCanceled)
         {
             _any = CancellationTokenSource.CreateLinkedTokenSource(
-                [aborted, stopping, leaderAbsent, corrupt, _deadline?.Token ?? CancellationToken.None]);
+                [aborted, stopping, leaderAbsent, refusal, _deadline?.Token ?? CancellationToken.None]);
         }
     }
 
@@ -53,7 +53,7 @@ internal sealed class CallLifetime : IDisposable
         : _deadline is { IsCancellationRequested: true } ? DeadlineExceeded
         : _stopping.IsCancellationRequested ? EtcdErrors.Stopped
         : _leaderAbsent.IsCancellationRequested ? EtcdErrors.NoLeader
-        : _corrupt.IsCancellationRequested ? EtcdErrors.Corrupt
+        : _refusal.IsCancellationRequested ? EtcdErrors.MemberUnavailable
         : null;
 
     public void Dispose()

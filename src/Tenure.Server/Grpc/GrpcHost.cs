@@ -82,9 +82,6 @@ internal sealed class GrpcHost : IAsyncDisposable
             Endpoints.Concat(_options.Listen.Union(_options.ListenWithTls).Where(endpoint => endpoint is not IPEndPoint))));
     }
 
-    /// <summary>Ends long calls, now and as soon as they come, and goes on with everything else.</summary>
-    public Task EndLongCallsAsync() => _stopping.CancelAsync();
-
     /// <summary>Accepts no new calls, ends long ones, and gives the others a moment to complete.</summary>
     public async Task StopAsync()
     {

@@ -2,10 +2,8 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Tenure.Node;
-using Tenure.Raft;
 using Tenure.Server.Maintenance;
 using Tenure.Server.Mapping;
-using Tenure.Store;
 
 namespace Tenure.Server.Http;
 
@@ -20,21 +18,21 @@ internal sealed class HealthPages(ClusterNode node, SpaceQuota quota)
 
     public IEnumerable<KeyValuePair<string, RequestDelegate>> All()
     {
-        // A read of the store in memory cannot fail, so every response is a success.
-        (string, Check) serializable = ("serializable_read", _ => Task.FromResult<string?>(null));
         return
         [
             new("/health", HealthAsync),
-            .. Pages("/livez", serializable),
+            // A new process would repair no disk, and a read of the store in memory cannot fail.
+            .. Pages("/livez", ("serializable_read", _ => Task.FromResult<string?>(null))),
             .. Pages(
                 "/readyz",
-                ("data_corruption", _ =>
-                    Task.FromResult(node.Root.Alarms.HasCorrupt || node.Integrity.IsDifferent ? "alarm activated: CORRUPT" : null)),
-                serializable,
+                ("data_corruption", _ => Task.FromResult(IsCorrupt ? "alarm activated: CORRUPT" : null)),
+                ("serializable_read", _ => Task.FromResult(node.Status.IsUnavailable ? ReasonAmong(MemberCondition.Unwritable) : null)),
                 ("linearizable_read", ReadAsync),
                 ("non_learner", _ => Task.FromResult(IsLearner ? "not supported for learner" : null))),
         ];
     }
+
+    private bool IsCorrupt => node.Root.Alarms.HasCorrupt || node.Status.Condition.HasFlag(MemberCondition.DataDiffers);
 
     private bool IsLearner => node.Members.Any(member => member.Id == node.Status.Member && member.IsLearner);
 
@@ -43,13 +41,11 @@ internal sealed class HealthPages(ClusterNode node, SpaceQuota quota)
     /// </summary>
     private async Task HealthAsync(HttpContext http)
     {
-        string[] alarms = [.. node.Root.Alarms.All.Select(alarm => AlarmNames.Of(alarm.Kind))];
-        if (quota.IsRefusing) alarms = [.. alarms, AlarmNames.Of(AlarmKind.NoSpace)];
-        string? failure = node.HasFullDisk ? "DISK FULL"
-            : alarms.Except(http.Request.Query["exclude"]).FirstOrDefault() is { } alarm ? $"ALARM {alarm}"
-            : node.Integrity.IsDifferent ? "ALARM CORRUPT"
+        string? failure = ReasonAmong(MemberCondition.Unwritable) is { } disk ? disk
+            : AlarmNames.Active(node.Root, quota).Except(http.Request.Query["exclude"]).FirstOrDefault() is { } alarm ? $"ALARM {alarm}"
+            : ReasonAmong(MemberCondition.DataDiffers) is { } differs ? differs
             : http.Request.Query["serializable"] == "true" ? null
-            : node.Status.Leader == NodeId.None ? "RAFT NO LEADER"
+            : ReasonAmong(MemberCondition.NoLeader) is { } leaderless ? leaderless
             : await ReadAsync(http.RequestAborted) is { } problem ? $"RANGE ERROR:{problem}"
             : null;
         string response = $$"""{"health":"{{(failure is null ? "true" : "false")}}","reason":"{{failure}}"}""";
@@ -59,8 +55,12 @@ internal sealed class HealthPages(ClusterNode node, SpaceQuota quota)
             response);
     }
 
+    private string? ReasonAmong(MemberCondition conditions) =>
+        ConditionText.Of(node.Status.Condition & conditions).FirstOrDefault()?.HealthReason;
+
     private async Task<string?> ReadAsync(CancellationToken cancellationToken)
     {
+        if (ReasonAmong(MemberCondition.Unwritable) is { } reason) return reason;
         try
         {
             await node.ReadAsync(cancellationToken);

@@ -12,4 +12,8 @@ internal static class AlarmNames
         AlarmKind.Restored => "RESTORED",
         _ => "NONE",
     };
+
+    /// <summary>The cluster's alarms, and NOSPACE if this member refuses writes without having raised it.</summary>
+    public static string[] Active(StoreRoot root, SpaceQuota quota) =>
+        [.. root.Alarms.All.Select(alarm => alarm.Kind).Union(quota.IsRefusing ? [AlarmKind.NoSpace] : []).Select(Of)];
 }

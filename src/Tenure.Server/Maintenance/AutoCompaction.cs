@@ -17,73 +17,65 @@ internal sealed class AutoCompaction : IAsyncDisposable
     private static readonly TimeSpan LongestInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan RevisionInterval = TimeSpan.FromMinutes(5);
 
-    private readonly IClusterNode _node;
+    private readonly ClusterNode _node;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly CancellationTokenSource _stop = new();
-    private readonly Task _running;
+    private readonly PeriodicTask _task;
+    private Revision _done = Revision.None;
 
-    public AutoCompaction(IClusterNode node, CompactionPolicy policy, TimeProvider time, ILogger logger)
+    public AutoCompaction(ClusterNode node, CompactionPolicy policy, TimeProvider time, ILogger logger)
     {
         (_node, _time, _logger) = (node, time, logger);
-        _running = policy switch
+        _task = policy switch
         {
-            PeriodicCompaction periodic => RunAsync(periodic.Kept),
-            RevisionCompaction revisions => RunAsync(revisions.Kept),
+            PeriodicCompaction periodic => Start(periodic.Kept),
+            RevisionCompaction revisions => Start(revisions.Kept),
             _ => throw new InvariantException($"There is no {policy}."),
         };
     }
 
     private bool IsLeader => _node.Status.Role == Role.Leader;
 
-    public async ValueTask DisposeAsync()
-    {
-        await _stop.CancelAsync();
-        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _stop.Dispose();
-    }
+    public ValueTask DisposeAsync() => _task.DisposeAsync();
 
     /// <summary>The first compaction waits until the whole time has passed. Then there is one in each interval.</summary>
-    private async Task RunAsync(TimeSpan kept)
+    private PeriodicTask Start(TimeSpan kept)
     {
         TimeSpan interval = kept < LongestInterval ? kept : LongestInterval;
         TimeSpan pause = interval / NotesInInterval;
         int max = (int)(kept / pause) + 1;
-        Queue<Revision> noted = new();
+        Queue<Revision> noted = new([_node.Root.Revision]);
         long last = _time.GetTimestamp();
         TimeSpan wait = kept;
-        Revision done = Revision.None;
-        while (true)
+        return Every(pause, async cancellationToken =>
         {
+            Revision due = noted.Peek();
             noted.Enqueue(_node.Root.Revision);
             if (noted.Count > max) noted.Dequeue();
-            await Task.Delay(pause, _time, _stop.Token);
-            if (!IsLeader || _time.GetElapsedTime(last) < wait || noted.Peek() == done) continue;
+            if (!IsLeader || _time.GetElapsedTime(last) < wait || due == _done) return;
 
             wait = interval;
-            if (!await TryCompactAsync(noted.Peek())) continue;
-            done = noted.Peek();
+            if (!await TryCompactAsync(due, cancellationToken)) return;
+            _done = due;
             last = _time.GetTimestamp();
-        }
+        });
     }
 
-    private async Task RunAsync(long kept)
+    private PeriodicTask Start(long kept) => Every(RevisionInterval, async cancellationToken =>
     {
-        Revision done = Revision.None;
-        while (true)
-        {
-            await Task.Delay(RevisionInterval, _time, _stop.Token);
-            Revision due = new(_node.Root.Revision.Value - kept);
-            if (IsLeader && due > Revision.None && due != done && await TryCompactAsync(due)) done = due;
-        }
-    }
+        Revision due = new(_node.Root.Revision.Value - kept);
+        if (IsLeader && due > Revision.None && due != _done && await TryCompactAsync(due, cancellationToken)) _done = due;
+    });
+
+    private PeriodicTask Every(TimeSpan interval, Func<CancellationToken, Task> step) =>
+        new("compact the history", interval, step, _node.Observer, _time);
 
     /// <summary>Returns whether the store is compacted now, by this member or another one.</summary>
-    private async Task<bool> TryCompactAsync(Revision at)
+    private async Task<bool> TryCompactAsync(Revision at, CancellationToken cancellationToken)
     {
         try
         {
-            CommandResult result = await _node.ProposeAsync(new CompactCommand(at), _stop.Token);
+            CommandResult result = await _node.ProposeAsync(new CompactCommand(at), cancellationToken);
             if (result is CompactResult) _logger.Compacted(at.Value);
             return result is CompactResult or CommandFailure { Error: StoreError.Compacted };
         }

@@ -15,43 +15,28 @@ internal sealed class SpaceWatch : IAsyncDisposable
     private readonly SpaceQuota _quota;
     private readonly SizeCompaction? _compaction;
     private readonly ILogger _logger;
-    private readonly CancellationTokenSource _stop = new();
-    private readonly Task _watching;
+    private readonly PeriodicTask _task;
+    private long _seen;
     private bool _hasWarned;
 
     public SpaceWatch(ClusterNode node, SpaceQuota quota, SizeCompaction? compaction, TimeProvider time, ILogger logger)
     {
         (_node, _quota, _compaction, _logger) = (node, quota, compaction, logger);
-        _watching = WatchAsync(time);
+        _seen = node.Root.Size;
+        WarnIfAboveBudget();
+        _task = new PeriodicTask("keep the data within its quota", Interval, CheckAsync, node.Observer, time);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _stop.CancelAsync();
-        await _watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _stop.Dispose();
-    }
+    public ValueTask DisposeAsync() => _task.DisposeAsync();
 
-    private async Task WatchAsync(TimeProvider time)
+    private async Task CheckAsync(CancellationToken cancellationToken)
     {
-        for (long seen = _node.Root.Size; ;)
-        {
-            WarnIfAboveBudget();
-            await Task.Delay(Interval, time, _stop.Token);
-            long size = _node.Root.Size;
-            try
-            {
-                if (_compaction is not null) await _compaction.CompactIfDueAsync(_quota.Limit, _stop.Token);
-                // After an operator has ended the alarm, only a further write raises it again.
-                if (size > seen) await _quota.HasRoomAsync(needed: 0, _stop.Token);
-            }
-            catch (NodeException)
-            {
-                // There is no quorum, so there are no writes either. The next one is noticed.
-            }
-
-            seen = size;
-        }
+        long size = _node.Root.Size;
+        if (_compaction is not null) await _compaction.CompactIfDueAsync(_quota.Limit, cancellationToken);
+        // After an operator has ended the alarm, only a further write raises it again.
+        if (size > _seen) await _quota.HasRoomAsync(needed: 0, cancellationToken);
+        _seen = size;
+        WarnIfAboveBudget();
     }
 
     private void WarnIfAboveBudget()

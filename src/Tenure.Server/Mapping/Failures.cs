@@ -67,6 +67,8 @@ internal static class Failures
         NodeFailure.TooManyLearners => EtcdErrors.TooManyLearners,
         NodeFailure.NotEnoughStarted => EtcdErrors.NotEnoughStarted,
         NodeFailure.TooManyMembers => EtcdErrors.TooManyMembers,
+        NodeFailure.Unhealthy => EtcdErrors.Unhealthy,
+        NodeFailure.Unavailable => EtcdErrors.MemberUnavailable,
         NodeFailure.MembersTooOld => EtcdErrors.NotCapable,
         NodeFailure.RulesUnknown => EtcdErrors.RulesUnknown,
         NodeFailure.PermissionDenied => EtcdErrors.PermissionDenied,

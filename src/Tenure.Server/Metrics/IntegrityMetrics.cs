@@ -25,7 +25,8 @@ internal sealed class IntegrityMetrics(ClusterNode node)
         text.Sample(Checks, "result=\"same\"", integrity.CountOf(HashResult.Same));
         text.Sample(Checks, "result=\"different\"", integrity.CountOf(HashResult.Different));
         text.Sample(Checks, "result=\"inconclusive\"", integrity.CountOf(HashResult.Inconclusive));
-        text.Gauge("tenure_data_differs", "Whether this member's data differs from that of the majority.", integrity.IsDifferent ? 1 : 0);
+        bool differs = node.Status.Condition.HasFlag(MemberCondition.DataDiffers);
+        text.Gauge("tenure_data_differs", "Whether this member's data differs from that of the majority.", differs ? 1 : 0);
         text.Counter(
             "tenure_log_regressions_total",
             "How often this member has learned that its log, or a follower's, went back.",

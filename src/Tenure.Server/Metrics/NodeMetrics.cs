@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Tenure.Node;
 using Tenure.Node.Observation;
 using Tenure.Raft;
@@ -18,6 +19,7 @@ internal sealed class NodeMetrics(ClusterNode node, SpaceQuota quota, bool compa
         WriteProposals(text);
         WriteStore(text);
         WriteIncidents(text);
+        WriteCondition(text);
     }
 
     private void WriteRole(MetricsText text)
@@ -96,10 +98,18 @@ internal sealed class NodeMetrics(ClusterNode node, SpaceQuota quota, bool compa
     private void WriteIncidents(MetricsText text)
     {
         const string Name = "tenure_troubles_total";
-        text.Family(Name, "counter", "What this member has noticed that can cost the cluster its leader.");
-        foreach ((IncidentKind kind, string label) in (ReadOnlySpan<(IncidentKind, string)>)[
-            (IncidentKind.StoodStill, "stood_still"), (IncidentKind.DiskSlow, "disk_slow"), (IncidentKind.ClockJumped, "clock_jumped")])
-            text.Sample(Name, $"kind=\"{label}\"", node.Observer.CountOf(kind));
+        text.Family(Name, "counter", "What this member has noticed, dropped or given up.");
+        foreach (IncidentKind kind in Enum.GetValues<IncidentKind>())
+            text.Sample(Name, $"kind=\"{JsonNamingPolicy.SnakeCaseLower.ConvertName($"{kind}")}\"", node.Observer.CountOf(kind));
+    }
+
+    private void WriteCondition(MetricsText text)
+    {
+        const string Name = "tenure_member_condition";
+        MemberCondition condition = node.Status.Condition;
+        text.Family(Name, "gauge", "Whether this is wrong with the member.");
+        foreach (ConditionText each in ConditionText.All)
+            text.Sample(Name, $"condition=\"{each.Name}\"", condition.HasFlag(each.Condition) ? 1 : 0);
     }
 
     private long CountKeys(StoreRoot root)

@@ -59,7 +59,7 @@ internal sealed class MaintenanceService(
             RaftAppliedIndex = status.Applied.Value,
             IsLearner = node.Members.Any(member => member.Id == status.Member && member.IsLearner),
         };
-        if (status.Leader == NodeId.None) response.Errors.Add(EtcdErrors.NoLeader.Message);
+        response.Errors.Add(ConditionText.Of(status.Condition).Select(text => text.StatusError));
         response.Errors.Add(root.Alarms.All.Select(alarm => $"memberID:{alarm.Member} alarm:{AlarmNames.Of(alarm.Kind)} "));
         return ValueTask.FromResult<GrpcReply<StatusResponse>>(response);
     }

@@ -17,16 +17,7 @@ internal sealed class ServedNode(NodeProcess process, NodeSettings settings) : I
 
     public Revision WokenThrough => process.Core.WokenThrough;
 
-    public NodeStatus Status =>
-        new(
-            settings.ClusterId,
-            process.Core.Id,
-            process.Core.Role,
-            process.Core.Term,
-            process.Core.Leader,
-            process.Core.Commit,
-            process.Core.Applied,
-            0);
+    public NodeStatus Status => process.Core.ToStatus(settings.ClusterId, logBytes: 0);
 
     public IReadOnlyList<Member> Members => process.Core.Members.Members;
 

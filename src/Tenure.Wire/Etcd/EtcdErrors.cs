@@ -98,6 +98,10 @@ internal static class EtcdErrors
         Unavailable,
         "this member has not caught up with a majority, so it cannot check permissions; "
             + "use another member, or stop this one and save its data with 'tenure backup DATA-DIR FILE'");
+    /// <summary>Tenure's own. The request has had no effect. The message may continue with the cause.</summary>
+    public static readonly GrpcStatus MemberUnavailable = Error(Unavailable, "this member cannot serve requests");
+
+    public static readonly GrpcStatus Unhealthy = Error(Unavailable, "unhealthy cluster");
     public static readonly GrpcStatus Stopped = Error(Unavailable, "server stopped");
     public static readonly GrpcStatus TimedOut = Error(Unavailable, "request timed out");
 

@@ -12,7 +12,7 @@ public sealed class LogWriterTests
     private readonly MemoryDisk _disk = new();
 
     [Fact]
-    public async Task The_logs_own_thread_can_append_more_than_the_queue_holds()
+    public async Task The_logs_own_thread_can_append()
     {
         const int Burst = 10_000;
         var lent = new TaskCompletionSource<LogWriter>();
@@ -37,10 +37,10 @@ public sealed class LogWriterTests
     }
 
     [Fact]
-    public async Task Another_thread_can_append_more_than_the_queue_holds_while_the_log_is_busy()
+    public async Task Another_thread_never_waits_while_the_log_is_busy()
     {
         const int Burst = 10_000;
-        var queueIsFull = new TaskCompletionSource();
+        var allQueued = new TaskCompletionSource();
         var isBusy = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var writer = new LogWriter(WriteAheadLog.Open(_disk, Identity).Log, Durable, _ => { });
         writer.Append(Write(1));
@@ -48,12 +48,8 @@ public sealed class LogWriterTests
 
         await Task.Run(() =>
         {
-            for (ulong id = 2; id <= Burst; id++)
-            {
-                writer.Append(Write(id));
-                if (id == 1 + LogWriter.Capacity) queueIsFull.SetResult();
-            }
-
+            for (ulong id = 2; id <= Burst; id++) writer.Append(Write(id));
+            allQueued.SetResult();
             writer.Dispose();
         }).WaitAsync(WaitTimeout);
 
@@ -62,7 +58,7 @@ public sealed class LogWriterTests
         void Durable(WriteId through, bool isMoreToWrite)
         {
             isBusy.TrySetResult();
-            queueIsFull.Task.Wait();
+            allQueued.Task.Wait();
         }
     }
 

@@ -3,6 +3,7 @@ using Tenure.Node.Leases;
 using Tenure.Node.Log;
 using Tenure.Node.Loop;
 using Tenure.Node.Members;
+using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Tests.Log;
@@ -36,6 +37,7 @@ internal sealed class CoreCluster
     /// <summary>Who was connected to by somebody whom it does not know, and may respond as long as that lasts.</summary>
     private readonly HashSet<(NodeId From, NodeId To)> _guests = [];
     private readonly List<(NodeCore Core, WriteId Write, MonotonicTime Done)> _syncs = [];
+    private readonly Dictionary<NodeCore, Write[]> _stuck = [];
     private ulong _lastNumber;
 
     public CoreCluster(
@@ -83,6 +85,8 @@ internal sealed class CoreCluster
 
     /// <summary>What the integrity checks have reported, and at which member.</summary>
     public List<(NodeId At, IntegrityEffect Effect)> Integrity { get; } = [];
+
+    public List<(NodeId At, IncidentKind Kind)> Incidents { get; } = [];
 
     public NodeCore this[NodeId id] => _cores[id];
 
@@ -225,11 +229,17 @@ internal sealed class CoreCluster
         Write[] writes = [.. core.Outbox.Writes];
         LogIndex? firstNeeded = core.Outbox.FirstNeeded;
         IntegrityEffect[] integrity = [.. core.Outbox.Integrity];
+        Incidents.AddRange(core.Outbox.Incidents.Select(incident => (core.Id, incident.Kind)));
         core.Outbox.Clear();
         Integrity.AddRange(integrity.Select(effect => (core.Id, effect)));
         foreach (ComputeHash compute in integrity.OfType<ComputeHash>()) core.Handle(new HashComputed(compute.Root.Hash()), Now);
         core.RoleChanges.Clear();
-        if (StuckDisks.Contains(core.Id)) return;
+        if (_stuck.Remove(core, out Write[]? earlier)) writes = [.. earlier, .. writes];
+        if (StuckDisks.Contains(core.Id))
+        {
+            _stuck[core] = writes;
+            return;
+        }
 
         if (writes.Length > 0) storage.Log.Append(writes);
         if (writes.Length > 0) _syncs.Add((core, writes[^1].Id, Now + SyncTime));

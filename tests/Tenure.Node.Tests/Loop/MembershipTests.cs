@@ -156,6 +156,8 @@ public sealed class MembershipTests
         NodeCore asked = _cluster.Follower;
         ClientMemberChange change = _cluster.Change(asked, new AddLearner(Fourth, Context));
         _cluster.Kill(leader);
+        _cluster.ElectLeader();
+        _cluster.Start(leader.Id, leader.Members);
 
         _cluster.Finish(change).Select(member => member.Id).ShouldContain(Fourth);
     }
@@ -179,6 +181,29 @@ public sealed class MembershipTests
         cluster.RunUntil(() => joined.Root.Find(Bytes.Utf8("a"))?.Value == Bytes.Utf8("39"), "the learner to get a snapshot");
         joined.Members.Configuration.IsVoter(Fourth).ShouldBeFalse("a snapshot keeps who is a learner");
         joined.Members.Members.Single(member => member.Id == Fourth).IsLearner.ShouldBeTrue();
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void From_the_moment_a_voter_fails_only_that_one_can_be_removed_and_none_added(bool isLeaderAsked, bool isKilled)
+    {
+        NodeCore leader = _cluster.ElectLeader();
+        Publish(leader);
+        NodeCore[] followers = [.. _cluster.Alive.Where(core => core != leader)];
+        NodeCore asked = isLeaderAsked ? leader : followers[1];
+        if (isKilled) _cluster.Kill(followers[0]);
+        else _cluster.StuckDisks.Add(followers[0].Id);
+
+        Refusal(_cluster.Change(asked, new RemoveMember(followers[1].Id))).ShouldBe(NodeFailure.Unhealthy);
+        Refusal(_cluster.Change(asked, new RemoveMember(leader.Id))).ShouldBe(NodeFailure.Unhealthy);
+        Refusal(_cluster.Change(asked, new AddVoter(Fourth, Context))).ShouldBe(NodeFailure.Unhealthy);
+
+        _cluster.Finish(_cluster.Change(asked, new RemoveMember(followers[0].Id))).Count.ShouldBe(2);
+        _cluster.Finish(_cluster.Change(asked, new AddVoter(Fourth, Context))).Count.ShouldBe(3);
+        leader.Root.Revision.ShouldBe(Revision.First, "the checks change no data");
     }
 
     private NodeFailure Refusal(ClientMemberChange change) => Refusal(_cluster, change);

@@ -1,5 +1,6 @@
 using Tenure.Node.Loop;
 using Tenure.Node.Members;
+using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Watches;
@@ -204,6 +205,33 @@ public sealed class SnapshotTests
 
         StoreRoot root = cluster.Finish(cluster.Read(cluster.ElectLeader()));
         for (int i = 0; i < 30; i++) root.Find(Bytes.Utf8($"k{i}")).ShouldNotBeNull($"k{i}");
+    }
+
+    [Theory]
+    [InlineData("flipped", 10)]
+    [InlineData("flipped", 2_000_000)]
+    [InlineData("cut", 10)]
+    [InlineData("deleted", 10)]
+    public void A_leader_reports_its_damaged_snapshot_and_writes_it_again(string damage, int valueBytes)
+    {
+        NodeCore leader = _cluster.ElectLeader();
+        NodeCore behind = _cluster.Follower;
+        _cluster.CutOff(behind);
+        _cluster.Finish(_cluster.Propose(leader, new PutCommand(Bytes.Utf8("value"), new Bytes(new byte[valueBytes]))));
+        Put(leader, 18);
+        _cluster.Run(TimeSpan.FromMilliseconds(50));
+        const string Name = "0000000000000014.snap";
+        byte[] file = _cluster.DiskOf(leader)[Name];
+        if (damage == "flipped") file[file.Length / 2] ^= 1;
+        _cluster.DiskOf(leader)[Name] = damage == "cut" ? file[..^9] : file;
+        if (damage == "deleted") _cluster.DiskOf(leader).Delete(Name);
+
+        _cluster.Heal();
+
+        _cluster.RunUntil(() => behind.Applied == leader.Applied, "the follower");
+        _cluster.Incidents.ShouldContain((leader.Id, IncidentKind.SnapshotDamaged));
+        _cluster.Incidents.Contains((behind.Id, IncidentKind.SnapshotRejected)).ShouldBe(damage != "deleted");
+        _cluster.Restart(leader, _cluster.DiskOf(leader)).Root.Hash().ShouldBe(behind.Root.Hash());
     }
 
     private static IEnumerable<NodeId> Ids(params ulong[] ids) => ids.Select(id => new NodeId(id));

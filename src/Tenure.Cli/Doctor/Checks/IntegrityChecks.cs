@@ -47,8 +47,9 @@ internal static class IntegrityChecks
     public static IEnumerable<Finding> Stalled(ClusterSnapshot seen, MemberSnapshot leader)
     {
         MemberSnapshot[] stalled = [.. seen.Responding.Where(member => member is { Later: { Leader: not 0 } later, QuorumReads.Value: null }
-            && later.RaftIndex == member.Status!.RaftIndex && later.RaftIndex < leader.Status!.RaftIndex)];
-        MemberSnapshot? successor = seen.Responding.Except(stalled).FirstOrDefault(member => member != leader && member.View.IsVoter);
+            && member.Fault is null && later.RaftIndex == member.Status!.RaftIndex && later.RaftIndex < leader.Status!.RaftIndex)];
+        MemberSnapshot? successor = seen.Responding.Except(stalled)
+            .FirstOrDefault(member => member != leader && member is { View.IsVoter: true, Fault: null });
         foreach (MemberSnapshot member in stalled)
         {
             Finding finding = new(

@@ -41,7 +41,7 @@ internal static class LeaderChecks
             };
         }
 
-        foreach (MemberSnapshot lost in seen.Responding.Where(member => Latest(member)!.Leader == 0))
+        foreach (MemberSnapshot lost in seen.Responding.Where(member => Latest(member)!.Leader == 0 && member.Fault is null))
         {
             yield return new Finding(Severity.Danger, $"{lost.Name} knows of no leader, but {now[0].Name} leads")
             {
@@ -96,6 +96,8 @@ internal static class LeaderChecks
             Rule = "one member leads; this needs a majority of the voters. "
                 + "Without a leader there are no writes, and no election has a new leader",
         };
+        if (!seen.HasLostMajority && seen.Voters.Any(member => member.Fault is not null))
+            return finding with { Advice = "repair the members that the check condition names" };
         if (!seen.HasLostMajority) return finding with { Advice = "check the members' logs, and the network between their peer URLs" };
 
         // Every command that changes the members needs a majority, so the way out begins at a data directory.

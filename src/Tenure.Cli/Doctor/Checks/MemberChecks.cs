@@ -1,4 +1,5 @@
 using Tenure.Cli.Output;
+using Tenure.Node;
 
 namespace Tenure.Cli.Doctor.Checks;
 
@@ -49,6 +50,35 @@ internal static class MemberChecks
 
         if (seen.Responding.Count() == seen.Members.Count)
             yield return Finding.Ok($"{Figures.Count(seen.Members.Count, "member")} responded");
+    }
+
+    /// <summary>No member reports that it cannot write.</summary>
+    public static IEnumerable<Finding> Condition(ClusterSnapshot seen)
+    {
+        if (seen.Responding.All(member => member.Fault is null)) yield return Finding.Ok("no member reports a fault");
+        foreach (MemberSnapshot member in seen.Responding)
+        {
+            if (member.Fault is not { } fault) continue;
+            Finding finding = new(Severity.Broken, $"{member.Name} {fault.Predicate}")
+            {
+                Subject = member.Name,
+                Rule = "every member can write to its disk; this one does not count for the majority",
+            };
+            yield return fault.Condition switch
+            {
+                MemberCondition.DiskFull => finding with
+                {
+                    Advice = "enlarge the volume, or delete files outside the data directory; the member then continues by itself",
+                    Reference = "docs/server/recovery.md#a-disk-is-full",
+                },
+                MemberCondition.DiskStalled => finding with
+                {
+                    Advice = "check the volume and the kernel's log; the member continues when the disk does. Otherwise replace it",
+                    Reference = "docs/server/recovery.md#a-disk-stalls",
+                },
+                _ => finding with { Advice = "read the reason in its log" },
+            };
+        }
     }
 
     /// <summary>The number of voters is odd, and at least three.</summary>
@@ -108,7 +138,7 @@ internal static class MemberChecks
 
         // We compare the member's last status with the leader's first one. So the entries had time to arrive.
         (MemberSnapshot Member, long Entries)[] behind =
-            [.. seen.Responding.Where(member => member.Later is not null)
+            [.. seen.Responding.Where(member => member.Later is not null && member.Fault is null)
                 .Select(member => (member, (long)leader.RaftIndex - (long)member.Later!.RaftAppliedIndex))];
         foreach ((MemberSnapshot member, long entries) in behind.Where(each => each.Entries > ToleratedLag))
         {
@@ -121,6 +151,7 @@ internal static class MemberChecks
         }
 
         if (stalled.Length == 0 && behind.All(each => each.Entries <= ToleratedLag))
-            yield return Finding.Ok("no member is behind the leader");
+            yield return Finding.Ok(
+                $"no {(seen.Responding.Any(member => member.Fault is not null) ? "other " : "")}member is behind the leader");
     }
 }

@@ -83,24 +83,42 @@ function showHeadline() {
   const term = Math.max(...answering.map(member => member.term));
   const leader = answering.find(member => member.term === term && member.leader)?.leader;
   const last = leaderships[0];
+  const faulty = answering.filter(member => member.health?.fault);
+  const almostFull = answering.filter(isAlmostFull);
+  // A faulty member may have missed the end of an alarm.
+  const alarms = [...new Set(answering.filter(member => !faulty.includes(member)).flatMap(member => member.health?.alarms ?? []))];
   const voters = members.filter(member => !member.isLearner);
-  const spare = Math.floor((voters.length - 1) / 2) - voters.filter(member => member.isSilent).length;
+  const spare = Math.floor((voters.length - 1) / 2) - voters.filter(member => member.isSilent || faulty.includes(member)).length;
 
-  const parts = [];
+  const parts = alarms.map(alarm => `the alarm ${alarm} blocks writes`);
   if (leader && last) parts.push(`since ${moment(last.since)}`);
   if (!leader) parts.push(last ? `${nameOf(last.leader)} led last` : "none was elected yet");
   if (!leader && state.lostAt) parts.push(`no leader since ${moment(state.lostAt)}`);
   parts.push(silent.length === 0 ? (members.length === 1 ? "the only member" : `all ${members.length} members respond`)
     : `${silent.map(member => nameOf(member.id)).join(", ")} ${silent.length === 1 ? "does" : "do"} not respond`);
-  if (!leader && silent.length > 0) parts.push(`a leader needs ${Math.floor(voters.length / 2) + 1} of ${voters.length} voters`);
-  if (leader && silent.length > 0) parts.push(spare > 0 ? `${spare} more may fail` : "no other voter may fail");
-  if (leader) putHeadline(`${nameOf(leader)} leads the cluster`, parts, silent.length > 0 ? "warn" : "good");
+  parts.push(...faulty.map(member => `${nameOf(member.id)} ${member.health.fault}`));
+  if (alarms.length === 0 && almostFull.length > 0) parts.push("the data is near its quota");
+  const failed = silent.length + faulty.length;
+  if (!leader && failed > 0) parts.push(`a leader needs ${Math.floor(voters.length / 2) + 1} of ${voters.length} voters`);
+  if (leader && failed > 0) parts.push(spare > 0 ? `${spare} more may fail` : spare < 0 && faulty.length > 0 ? "too few voters are left for writes" : "no other voter may fail");
+  if (leader) putHeadline(`${nameOf(leader)} leads the cluster`, parts, alarms.length > 0 || (spare < 0 && faulty.length > 0) ? "bad" : failed + almostFull.length > 0 ? "warn" : "good");
   else putHeadline("The cluster has no leader", parts, "bad");
+}
+
+function isAlmostFull({ health }) {
+  return Boolean(health?.quotaBytes) && health.dataBytes > 0.8 * health.quotaBytes;
+}
+
+function describeData({ health }) {
+  return !health ? "" : health.quotaBytes ? `${size(health.dataBytes)} of ${size(health.quotaBytes)}` : size(health.dataBytes);
 }
 
 function condition(member) {
   if (member.problem) return [member.problem, member.isSilent ? "bad" : "warn"];
+  if (member.health?.fault) return [member.health.fault, "bad"];
   if (!member.leader) return ["waits for a leader", "warn"];
+  if (member.health?.alarms.length > 0) return [`alarm ${member.health.alarms.join(", ")}`, "bad"];
+  if (isAlmostFull(member)) return [`uses ${describeData(member)}`, "warn"];
   const recent = member.troubles.filter(trouble => new Date(state.now) - new Date(trouble.at) < 15 * minute).at(-1);
   return recent ? [`${describeTrouble(recent)} at ${moment(recent.at)}`, "warn"] : ["good", "good"];
 }
@@ -108,7 +126,7 @@ function condition(member) {
 function showMembers() {
   const commit = Math.max(...state.members.map(member => member.commit));
   const roles = { Leader: "leads", Follower: "follows", PreCandidate: "asks for votes", Candidate: "asks for votes" };
-  fill(byId("member-rows"), state.members, member => member.id, ["name", "", "number wide", "number wide", "number", "number wide", "wide", ""], (cells, member) => {
+  fill(byId("member-rows"), state.members, member => member.id, ["name", "", "number wide", "number wide", "number", "number wide", "number wide", "wide", ""], (cells, member) => {
     const known = member.role && !member.problem;
     put(cells[0], member.name || member.id);
     cells[0].title = member.id;
@@ -117,10 +135,11 @@ function showMembers() {
     put(cells[3], member.role ? number.format(member.applied) : "");
     put(cells[4], known ? number.format(commit - member.applied) : "?");
     put(cells[5], member.role ? size(member.logBytes) : "");
-    putTime(cells[6], member.startedAt, "");
+    put(cells[6], describeData(member));
+    putTime(cells[7], member.startedAt, "");
     const [text, kind] = condition(member);
-    put(cells[7], text);
-    mark(cells[7], kind);
+    put(cells[8], text);
+    mark(cells[8], kind);
   });
 }
 

@@ -91,7 +91,7 @@ internal sealed class EtcdClient : IDisposable
     /// Makes only one attempt. If it fails, the cluster may still carry out the request, perhaps after later ones.
     /// </summary>
     public Task<TxnResponse> TxnOnceAsync(TxnRequest request, CancellationToken cancellationToken) =>
-        AttemptAsync(EtcdMethods.Txn, request, TxnResponse.Parser, _members.Current, cancellationToken);
+        CallOnceAsync(EtcdMethods.Txn, request, TxnResponse.Parser, cancellationToken);
 
     public Task<LeaseGrantResponse> LeaseGrantAsync(LeaseGrantRequest request, CancellationToken cancellationToken) =>
         CallAsync(EtcdMethods.LeaseGrant, request, LeaseGrantResponse.Parser, cancellationToken);
@@ -111,16 +111,16 @@ internal sealed class EtcdClient : IDisposable
 
     /// <summary>Makes only one attempt, because a second one might add a second member.</summary>
     public Task<MemberAddResponse> MemberAddAsync(MemberAddRequest request, CancellationToken cancellationToken) =>
-        AttemptAsync(EtcdMethods.MemberAdd, request, MemberAddResponse.Parser, _members.Current, cancellationToken);
+        CallOnceAsync(EtcdMethods.MemberAdd, request, MemberAddResponse.Parser, cancellationToken);
 
     public Task<MemberRemoveResponse> MemberRemoveAsync(MemberRemoveRequest request, CancellationToken cancellationToken) =>
-        AttemptAsync(EtcdMethods.MemberRemove, request, MemberRemoveResponse.Parser, _members.Current, cancellationToken);
+        CallOnceAsync(EtcdMethods.MemberRemove, request, MemberRemoveResponse.Parser, cancellationToken);
 
     public Task<MemberUpdateResponse> MemberUpdateAsync(MemberUpdateRequest request, CancellationToken cancellationToken) =>
-        AttemptAsync(EtcdMethods.MemberUpdate, request, MemberUpdateResponse.Parser, _members.Current, cancellationToken);
+        CallOnceAsync(EtcdMethods.MemberUpdate, request, MemberUpdateResponse.Parser, cancellationToken);
 
     public Task<MemberPromoteResponse> MemberPromoteAsync(MemberPromoteRequest request, CancellationToken cancellationToken) =>
-        AttemptAsync(EtcdMethods.MemberPromote, request, MemberPromoteResponse.Parser, _members.Current, cancellationToken);
+        CallOnceAsync(EtcdMethods.MemberPromote, request, MemberPromoteResponse.Parser, cancellationToken);
 
     /// <summary>
     /// Makes one attempt to renew the lease once. Returns the lease's duration in seconds, or zero if the lease no
@@ -202,6 +202,24 @@ internal sealed class EtcdClient : IDisposable
             catch (EtcdException exception) when (exception.IsTransient && attempts > 1)
             {
                 await backoff.PauseAsync(cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Tries another member only if the last one says that it has not executed the request.</summary>
+    private async Task<T> CallOnceAsync<T>(string method, IMessage request, MessageParser<T> parser, CancellationToken cancellationToken)
+        where T : IMessage<T>
+    {
+        for (int attempts = _members.All.Count; ; attempts--)
+        {
+            try
+            {
+                return await AttemptAsync(method, request, parser, _members.Current, cancellationToken);
+            }
+            catch (EtcdException exception) when (attempts > 1
+                && exception.Status.Message.StartsWith(EtcdErrors.MemberUnavailable.Message, StringComparison.Ordinal))
+            {
+                // The attempt has logged the refusal, and chosen the next member.
             }
         }
     }
