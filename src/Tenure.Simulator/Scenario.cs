@@ -40,6 +40,9 @@ internal sealed record Scenario
     /// <summary>Whether connections may die silently, so that the members' keep-alives have to run.</summary>
     public bool HasKeepAlives { get; init; }
 
+    /// <summary>Whether the run ends with an <see cref="OutageTrial"/>.</summary>
+    public bool HasOutage { get; init; }
+
     /// <summary>The first member's options. Others differ only in their ids, and may have a fixed timeout.</summary>
     public RaftOptions Options => Nodes.RaftOptions(Nodes.Members[0].Id);
 
@@ -63,7 +66,7 @@ internal sealed record Scenario
         IReadOnlyList<Fault> faults = new FaultPlan(RandomStream.Of(seed, "faults"), size, spares, workload, unrest).Draw();
         if (RandomStream.Of(seed, "leases").Chance(500) && faults.All(fault => LeavesClocksWithin(options.ClockDriftPerMillion, fault)))
             options = WithLeaseReads(options);
-        return WithTuning(WithSilences(WithIntegrityChecks(WithEchoes(new Scenario
+        return WithOutage(WithTuning(WithSilences(WithIntegrityChecks(WithEchoes(new Scenario
         {
             Seed = seed,
             Nodes = new NodeSettings
@@ -82,7 +85,17 @@ internal sealed record Scenario
             Unrest = unrest,
             Calm = workload.Leases > 0 && random.Chance(300) ? LongCalm : TimeSpan.Zero,
             Faults = faults,
-        }))));
+        })))));
+    }
+
+    /// <summary>Some runs end with an outage, and in half of them disks stall before. This uses its own random numbers.</summary>
+    private static Scenario WithOutage(Scenario scenario)
+    {
+        RandomStream random = RandomStream.Of(scenario.Seed, "outages");
+        if (!random.Chance(150)) return scenario;
+        bool stalls = random.Chance(500) && !scenario.Faults.Any(fault => fault is NetworkPartition { IsAlone: true });
+        IEnumerable<Fault> more = stalls ? FaultPlan.Stalls(random, scenario.Nodes.Members.Count, scenario.Unrest) : [];
+        return scenario with { HasOutage = true, Faults = [.. scenario.Faults, .. more] };
     }
 
     /// <summary>

@@ -24,6 +24,7 @@ internal sealed class Simulation
     {
         _scenario = scenario;
         _world = new SimulatedWorld(scenario.Seed, scenario.Nodes, scenario.Workload.Clients, Checks.All(scenario), options.Story);
+        _world.ChecksReconfiguration = scenario.HasOutage;
         _world.Peers.Options = scenario.Network;
         _world.Clients.Options = scenario.Network with { IsOrdered = true, CutsHold = true, LossPermille = 0, DuplicatePermille = 0 };
         if (scenario.HasKeepAlives) _world.KeepAlives = new PeerKeepAlives(_world, scenario.Options.ElectionTimeoutMax);
@@ -53,7 +54,12 @@ internal sealed class Simulation
             TimeSpan calm = _progress.Begin();
             TimeSpan healed = _world.Scheduler.Now;
             TimeSpan length = calm > _scenario.Calm || calm == TimeSpan.Zero ? calm : _scenario.Calm;
-            if (RunUntil(healed + length, end) && calm > TimeSpan.Zero) DemandClients(healed);
+            if (RunUntil(healed + length, end) && calm > TimeSpan.Zero)
+            {
+                DemandClients(healed);
+                if (_scenario.HasOutage)
+                    new OutageTrial(_world, _scenario, _faults, time => RunUntil(_world.Scheduler.Now + time, end)).Run();
+            }
         }
 
         if (_world.Observations.Violation is null) _world.Observations.Finish();

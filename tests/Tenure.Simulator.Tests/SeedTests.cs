@@ -8,7 +8,7 @@ public sealed class SeedTests() : SeedSuite("simulator", firstSeeds: 30)
 
     private protected override string[] Situations =>
     [
-        "kill", "pause", "partition-isolate",
+        "kill", "pause", "partition-isolate", "stalled-disk", "full-disk", "damaged-snapshot", "incident NoProgress",
     ];
 
     private protected override SimulationResult Run(ulong seed) => Simulation.Run(new SimulationOptions(seed));

@@ -1,3 +1,5 @@
+using Tenure.Node.Disk;
+using Tenure.Node.Snapshots;
 using Tenure.Simulator.Disk;
 using Tenure.Simulator.Hosts;
 using Tenure.Simulator.World;
@@ -23,9 +25,26 @@ internal static class DiskFaults
                 return () => victim.Disk.Fault = null;
             case DiskDamage damage:
                 return Damage(damage, victim);
+            case StalledDisk stall:
+                List<DiskGate> gates = stall.IsSnapshotsOnly ? [victim.SnapshotGate] : [victim.LogGate, victim.SnapshotGate];
+                gates.ForEach(gate => gate.Stall());
+                return () => gates.ForEach(gate => gate.Resume());
+            case SnapshotDamage when victim.IsRunning:
+                DamageSnapshot(victim);
+                return () => { };
             default:
                 return null;
         }
+    }
+
+    private static void DamageSnapshot(NodeMachine victim)
+    {
+        using IDiskFile file = victim.Disk.Open(victim.Disk.Files().Last(name => SnapshotHeader.IndexIn(name) is not null));
+        int at = victim.Random.Below((int)file.Length);
+        byte[] bits = [0];
+        file.Read(at, bits);
+        bits[0] ^= (byte)(1 << victim.Random.Below(8));
+        file.Overwrite(at, bits);
     }
 
     private static DiskFault FailOneSync(SimulatedDisk disk, in DiskOperation operation)

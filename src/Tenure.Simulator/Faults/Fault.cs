@@ -112,6 +112,19 @@ internal sealed record SlowDisk(TimeSpan At, TimeSpan Length, Victim Victim, int
     public override string Kind => "slow-disk";
 }
 
+/// <summary>The disk completes nothing as long as the fault lasts.</summary>
+/// <param name="IsSnapshotsOnly">Whether the log still works, as if it had nothing to write while a snapshot hangs.</param>
+internal sealed record StalledDisk(TimeSpan At, TimeSpan Length, Victim Victim, bool IsSnapshotsOnly) : MemberFault(At, Length, Victim)
+{
+    public override string Kind => IsSnapshotsOnly ? "stalled-snapshot" : "stalled-disk";
+}
+
+/// <summary>A bit flips in the newest snapshot of a running member.</summary>
+internal sealed record SnapshotDamage(TimeSpan At, Victim Victim) : MemberFault(At, TimeSpan.Zero, Victim)
+{
+    public override string Kind => "damaged-snapshot";
+}
+
 /// <summary>The next sync fails once.</summary>
 internal sealed record SyncError(TimeSpan At, Victim Victim) : MemberFault(At, TimeSpan.Zero, Victim)
 {

@@ -80,7 +80,7 @@ internal sealed class FaultInjector(SimulatedWorld world, IReadOnlyList<ISimulat
         Compaction => Compact(victim!),
         ClockJump or ClockStrobe or ClockDrift => ClockFaults.Begin(fault, victim!, world.Scheduler),
         MemberAddition or LearnerPromotion or MemberRemoval => MembershipFaults.Begin(fault, victim!),
-        SlowDisk or SyncError or FullDisk or DiskDamage => DiskFaults.Begin(fault, victim!),
+        SlowDisk or SyncError or FullDisk or DiskDamage or StalledDisk or SnapshotDamage => DiskFaults.Begin(fault, victim!),
         LogRollback rollback => RollbackFaults.Begin(rollback, victim!),
         _ => BeginAtProcess(fault, victim!),
     };

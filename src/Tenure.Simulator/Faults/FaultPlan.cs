@@ -82,6 +82,16 @@ internal sealed class FaultPlan(RandomStream random, int machines, int spares, W
         }
     }
 
+    /// <summary>Chooses disks that stall, some for longer than their deadlines. Several may stall at once.</summary>
+    public static IEnumerable<Fault> Stalls(RandomStream random, int machines, TimeSpan end)
+    {
+        for (TimeSpan at = Prelude; (at += random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(7))) < end;)
+        {
+            TimeSpan length = random.Between(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(7));
+            yield return new StalledDisk(at, length, new Victim(random.Chance(600), random.Below(machines)), random.Chance(150));
+        }
+    }
+
     /// <summary>Adds the candidates' faults. They are independent of the members' faults.</summary>
     private void AddCandidates(List<Fault> faults)
     {

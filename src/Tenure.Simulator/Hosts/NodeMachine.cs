@@ -56,6 +56,10 @@ internal sealed class NodeMachine
 
     public SimulatedDisk Disk { get; private set; }
 
+    public DiskGate LogGate { get; } = new();
+
+    public DiskGate SnapshotGate { get; } = new();
+
     /// <summary>Whether the disk was ever replaced by an older copy.</summary>
     public bool WasPutBack { get; private set; }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Tenure.Node.Integrity;
 using Tenure.Node.Loop;
+using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Protocols;
@@ -63,12 +64,16 @@ internal sealed class NodeProcess
             machine.Random.Next(),
             Now,
             hashChecks: machine.Settings.HashChecks,
-            checkpoints: SimulatedCheckpoints.PolicyOf(machine.World.Seed, machine.Id));
-        _log = new SimulatedLog(_scheduler, storage.Log, machine.SyncTime, MadeDurable, _ => machine.DiskFailed(this))
+            checkpoints: SimulatedCheckpoints.PolicyOf(machine.World.Seed, machine.Id))
+        {
+            ChecksReconfiguration = machine.World.ChecksReconfiguration,
+        };
+        _log = new SimulatedLog(_scheduler, storage.Log, machine.LogGate, machine.SyncTime, MadeDurable, _ => machine.DiskFailed(this))
         {
             MarksEnd = machine.Settings.ChecksIntegrity,
         };
-        _snapshots = new SimulatedSnapshots(_scheduler, storage.Snapshots, machine.SyncTime, Post, _ => machine.DiskFailed(this));
+        _snapshots = new SimulatedSnapshots(
+            _scheduler, storage.Snapshots, machine.SnapshotGate, machine.SyncTime, Post, _ => machine.DiskFailed(this));
         _requests = new RequestTable(machine.Id, machine.Random.Next(), () => _core.Root, machine.Settings.HasUsers);
         _etcd = new EtcdHandler(this, machine.Settings, _scheduler, machine.Random);
         Rearm();
@@ -271,6 +276,8 @@ internal sealed class NodeProcess
 
         if (_core.Outbox.Peers is not null) _machine.World.PeersChosen(_machine);
         foreach (IntegrityEffect effect in _core.Outbox.Integrity) SimulatedIntegrity.CarryOut(effect, this, _machine);
+        foreach (CoreIncident incident in _core.Outbox.Incidents)
+            _machine.World.Observations.Publish(new SituationReached($"incident {incident.Kind}"));
         _core.Outbox.Clear();
         _log.Begin();
     }

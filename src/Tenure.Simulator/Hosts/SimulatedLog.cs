@@ -11,7 +11,12 @@ namespace Tenure.Simulator.Hosts;
 /// <param name="durable">Called with the writes that a sync has made durable.</param>
 /// <param name="failed">Called when the disk has failed. After that, nothing is written.</param>
 internal sealed class SimulatedLog(
-    Scheduler scheduler, WriteAheadLog log, Func<TimeSpan> syncTime, Action<IReadOnlyList<Write>> durable, Action<IOException> failed)
+    Scheduler scheduler,
+    WriteAheadLog log,
+    DiskGate gate,
+    Func<TimeSpan> syncTime,
+    Action<IReadOnlyList<Write>> durable,
+    Action<IOException> failed)
 {
     private const int FramesPerMark = 16;
 
@@ -39,7 +44,7 @@ internal sealed class SimulatedLog(
         if (_isOver || _isStopped || IsWriting || _queued.Count == 0) return;
         (_queued, _underWay) = (_underWay, _queued);
         TimeSpan duration = syncTime();
-        scheduler.After(duration, () => Complete(duration));
+        scheduler.After(duration, () => gate.Pass(() => Complete(duration)));
     }
 
     /// <summary>The process is stopped. The kernel completes the present frame, but nothing new begins.</summary>

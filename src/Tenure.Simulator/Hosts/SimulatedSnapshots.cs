@@ -8,7 +8,7 @@ namespace Tenure.Simulator.Hosts;
 /// <param name="done">Called with the result of each task.</param>
 /// <param name="failed">Called when the disk has failed. After that, no more tasks are done.</param>
 internal sealed class SimulatedSnapshots(
-    Scheduler scheduler, SnapshotFolder folder, Func<TimeSpan> syncTime, Action<NodeEvent> done, Action<IOException> failed)
+    Scheduler scheduler, SnapshotFolder folder, DiskGate gate, Func<TimeSpan> syncTime, Action<NodeEvent> done, Action<IOException> failed)
 {
     private readonly Queue<SnapshotTask> _tasks = new();
     private bool _isUnderWay;
@@ -35,7 +35,7 @@ internal sealed class SimulatedSnapshots(
     {
         if (_isOver || _isStopped || _isUnderWay || _tasks.Count == 0) return;
         _isUnderWay = true;
-        scheduler.After(syncTime(), Complete);
+        scheduler.After(syncTime(), () => gate.Pass(Complete));
     }
 
     private void Complete()

@@ -51,6 +51,9 @@ internal sealed class SimulatedWorld
     /// <summary>Null in runs whose connections cannot die silently.</summary>
     public PeerKeepAlives? KeepAlives { get; set; }
 
+    /// <summary>Off in most runs, so that the protocol also meets the changes that the check would refuse.</summary>
+    public bool ChecksReconfiguration { get; set; }
+
     /// <summary>From now on, the networks neither lose nor repeat nor delay messages.</summary>
     public void CalmNetworks()
     {
