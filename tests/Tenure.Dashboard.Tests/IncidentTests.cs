@@ -47,6 +47,31 @@ public sealed class IncidentTests(Browser browser)
     }
 
     [SkippableFact]
+    public async Task A_member_that_reaches_its_quota_and_then_fills_its_disk()
+    {
+        IBrowser chromium = await browser.StartAsync();
+        await using TenureCluster cluster = await TenureCluster.StartAsync(flags: ["--quota-backend-bytes", "2000000"]);
+        ClusterMember member = cluster.Members[0];
+        await member.StopAsync();
+        await using SmallDisk disk = await SmallDisk.MountAsync(member.DataFolder);
+        await member.RestartAsync();
+        await cluster.UntilHealthyAsync();
+        await using OpenPage open = await OpenPage.OpenAsync(chromium, member.ClientUrl);
+        using HttpClient http = new() { BaseAddress = new Uri(member.ClientUrl) };
+        using StringContent large = new($$"""{"key":"aw==","value":"{{Convert.ToBase64String(new byte[900_000])}}"}""");
+        Uri put = new("/v3/kv/put", UriKind.Relative);
+
+        for (int i = 0; i < 2; i++) await http.PostAsync(put, large);
+        await open.ShowsAsync("#member-rows tr", "uses 1.8 MB of 2.0 MB");
+        await http.PostAsync(put, large);
+        await open.ShowsAsync("#details", "the alarm NOSPACE blocks writes");
+        disk.Fill();
+        using StringContent empty = new("{}");
+        await http.PostAsync(new Uri("/v3/maintenance/defragment", UriKind.Relative), empty);
+        await open.ShowsAsync("#details", $"{member.Name} has a full disk");
+    }
+
+    [SkippableFact]
     public async Task A_cluster_without_a_leader()
     {
         IBrowser chromium = await browser.StartAsync();

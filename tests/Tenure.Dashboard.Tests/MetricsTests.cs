@@ -28,8 +28,8 @@ public sealed partial class MetricsTests
 
         named.Length.ShouldBeGreaterThan(10);
 
-        // The metric of alarms has no sample while there is none.
-        named.Where(
+        // The metric of alarms has no sample while there is none. That of certificates needs TLS, and has its own test.
+        named.Except(["tenure_certificate_expiry_timestamp_seconds"]).Where(
             name => !metrics.Contains($"\n{name}", StringComparison.Ordinal)
                 && !metrics.Contains($"# TYPE {name} ", StringComparison.Ordinal)).ShouldBeEmpty();
     }

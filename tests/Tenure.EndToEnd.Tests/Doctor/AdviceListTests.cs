@@ -19,6 +19,8 @@ public sealed partial class AdviceListTests
         ["run the command again"] = "the finding lasts only for one election timeout",
         ["check the network between"] = Search,
         ["check the members' logs"] = Search,
+        ["read the reason in its log"] = Search,
+        ["repair the members that the check"] = Search,
         ["check its disk and CPU"] = Search,
         ["check for a busy CPU"] = Search,
         ["see the checks round-trips"] = Search,

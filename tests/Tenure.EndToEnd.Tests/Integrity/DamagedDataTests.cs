@@ -20,10 +20,12 @@ public sealed class DamagedDataTests
         await site.StartAsync();
         await site.PutAsync("n0", "kept");
         long last = await site.PutAsync("n0", Text);
+        AlertRules alerts = await AlertRules.WatchAsync(site);
         await StopAsync(site, "n0");
         await site.RunAsync("n0", $"cd /var/lib/tenure; truncate -s $(grep -abo {Text} *.wal | cut -d: -f1) *.wal");
 
         (await site.RefusedAsync("n0")).ShouldContain("the end of the log is missing");
+        await alerts.FireAsync("TenureMemberIsDown");
         await site.FollowAsync("Files are missing or damaged");
         await site.RunAsync("n0", "test ! -L damaged; ls damaged/*.wal");
         (await site.KeysAsync("n0")).ShouldBe(["kept"]);
@@ -52,6 +54,7 @@ public sealed class DamagedDataTests
         await site.RunAsync("n2", $"{RecoveryPageTests.EnableUsers}; etcdctl --user root:SECRET role add {Text}");
         site.Variables["ETCDCTL_USER"] = "root:SECRET";
         await site.PutAsync("n2", "a");
+        AlertRules alerts = await AlertRules.WatchAsync(site);
         await StopAsync(site, "n2");
         DataFiles.Corrupt(site.DataOf("n2"), Text);
 
@@ -62,6 +65,7 @@ public sealed class DamagedDataTests
         await site.ServeAsync("n2");
         await site.UntilAsync("n0", "curl -s $ETCDCTL_ENDPOINTS/health | grep 'ALARM CORRUPT'");
         await site.UntilAsync("n2", "curl -s $ETCDCTL_ENDPOINTS/metrics | grep 'tenure_data_differs 1'");
+        await alerts.FireAsync("TenureHasAnAlarm", "TenureMemberIsFaulty");
         (await site.TryAsync("n2", "etcdctl get a --consistency s")).ErrorText.ShouldContain("corrupt cluster");
         (await site.TryAsync("n0", "etcdctl put c value")).ErrorText.ShouldContain("corrupt cluster");
         (await site.KeysAsync("n0")).ShouldBe(["a", "b"]);

@@ -1,4 +1,5 @@
 using Tenure.EndToEnd.Tests.Doctor;
+using Tenure.EndToEnd.Tests.Recovery;
 
 namespace Tenure.EndToEnd.Tests.Integrity;
 
@@ -19,11 +20,13 @@ public sealed class OlderCopyTests
         Installed.Program("etcdctl", "etcd-client");
         string file = isFollowerReleased ? Released.Previous.Command : TenureCommand.File;
         await using TenureCluster cluster = await TenureCluster.StartAsync(Three);
+        AlertRules alerts = await AlertRules.WatchAsync(cluster);
 
         (ClusterMember leader, ClusterMember follower) = await GoBackAsync(cluster, file);
 
         await cluster.UntilHealthyAsync();
         await leader.Process.Errors.WaitForAsync(line => line.Contains("went back", StringComparison.Ordinal), "the leader's warning");
+        await alerts.FireAsync("TenureLogWentBack");
         if (!isFollowerReleased)
             await follower.Process.Errors.WaitForAsync(
                 line => line.Contains("The log of this member went back", StringComparison.Ordinal), "the warning");

@@ -1,14 +1,17 @@
 using System.Net;
+using Tenure.EndToEnd.Tests.Doctor;
 using Tenure.EndToEnd.Tests.Etcdctl;
 using Tenure.EndToEnd.Tests.Failures;
+using Tenure.EndToEnd.Tests.Recovery;
 
 namespace Tenure.EndToEnd.Tests.Maintenance;
 
-/// <summary>A member whose disk is full, or fails.</summary>
+/// <summary>A member whose disk is full, stalls or fails.</summary>
 [Trait("Category", "Liveness")]
 public sealed class FullDiskTests
 {
     [SkippableFact]
+    [FollowsAdvice("enlarge the volume")]
     public async Task A_member_without_disk_space_confirms_nothing_and_goes_on_when_there_is_space()
     {
         await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(Members: 3));
@@ -23,15 +26,39 @@ public sealed class FullDiskTests
             line => line.Contains("is full, so member", StringComparison.Ordinal), "it says that its disk is full");
         (await HealthAsync(member)).ShouldBe((HttpStatusCode.ServiceUnavailable, """{"health":"false","reason":"DISK FULL"}"""));
         await writer.MakesProgressAsync(100);
-        using TempFolder other = new();
-        CommandOutput backup = await TenureCommand.RunAsync("backup", member.ClientUrl, other["backup"]);
-        backup.ShouldSucceed();
+        await IsReportedAndAvoidedAsync(cluster, member, "has a full disk");
 
         disk.MakeSpace();
         await Eventually.IsTrueAsync("it is healthy again", async _ => (await HealthAsync(member)).Status == HttpStatusCode.OK);
         await writer.MakesProgressAsync();
         await writer.LostNothingAsync();
         member.Process.HasExited.ShouldBeFalse();
+    }
+
+    [SkippableFact]
+    [FollowsAdvice("the member continues when the disk does")]
+    public async Task A_leader_whose_disk_stalls_hands_over_and_serves_again_when_the_disk_resumes()
+    {
+        await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(Members: 3));
+        await using Writer writer = new(cluster);
+        AlertRules alerts = await AlertRules.WatchAsync(cluster);
+        ClusterMember member = await cluster.LeaderAsync();
+
+        await using (ChildProcess disk = ChildProcess.Start(
+            Installed.Program("strace", "strace"),
+            ["-f", "-o", "/dev/null", "-e", "inject=fsync,fdatasync:delay_enter=900s", "-p", $"{member.Process.Id}"]))
+        {
+            await member.Process.Errors.WaitForAsync(line => line.Contains("[1240]", StringComparison.Ordinal), "the error");
+            (await HealthAsync(member)).Text.ShouldContain("DISK STALLED");
+            await cluster.LeaderAmongAsync([.. cluster.Members.Where(other => other != member)]);
+            await alerts.FireAsync("TenureMemberIsFaulty");
+            await IsReportedAndAvoidedAsync(cluster, member, "has a disk that does not respond");
+            (await TenureCommand.RunAsync("member", "remove", cluster.Members.First(other => other != member).Name,
+                "--endpoints", EndpointsFrom(member, cluster))).ErrorText.ShouldContain("unhealthy cluster; a member is down");
+        }
+
+        await Eventually.IsTrueAsync("it is healthy again", async _ => (await HealthAsync(member)).Status == HttpStatusCode.OK);
+        await writer.LostNothingAsync();
     }
 
     [SkippableFact]
@@ -86,6 +113,23 @@ public sealed class FullDiskTests
 
         (await ctl.RunAsync("get", "a")).ShouldBe(["a", "confirmed"]);
     }
+
+    private static async Task IsReportedAndAvoidedAsync(TenureCluster cluster, ClusterMember member, string predicate)
+    {
+        await Findings.UntilAsync(member.ClientUrl, "condition", $"broken: {member.Name} {predicate}");
+        (await TenureCommand.RunAsync("status", "--endpoints", member.ClientUrl)).ErrorText.ShouldContain(predicate);
+        using TempFolder other = new();
+        CommandOutput backup = await TenureCommand.RunAsync("backup", member.ClientUrl, other["backup"]);
+        backup.ShouldSucceed();
+        backup.ErrorText.ShouldContain($"{predicate}, so its data may be older");
+
+        // Each process of etcdctl begins with any of the members.
+        Client all = new(EndpointsFrom(member, cluster), "no prefix");
+        for (int i = 0; i < 12; i++) await all.RunAsync("put", "beside", $"{i}");
+    }
+
+    private static string EndpointsFrom(ClusterMember first, TenureCluster cluster) =>
+        string.Join(',', cluster.Members.OrderBy(member => member != first).Select(member => member.ClientUrl));
 
     private static async Task<SmallDisk> MoveToSmallDiskAsync(ClusterMember member)
     {

@@ -31,11 +31,13 @@ public sealed partial class MistypedPeerTests
     public async Task A_member_that_began_with_a_wrong_list_of_members_starts_again_with_an_empty_directory()
     {
         await using Site site = await Site.CreateAsync(members: 2);
+        AlertRules alerts = await AlertRules.WatchAsync(site);
         await site.ServeAsync("n0");
         await site.ServeAsync("n1", "tenure serve --initial-cluster $ETCD_INITIAL_CLUSTER,n2=http://10.0.0.3:2380");
         await site["n1"].Errors.WaitForAsync(
             line => line.Contains("start that member with an empty data directory", StringComparison.Ordinal),
             "the advice");
+        await alerts.FireAsync("TenureMemberHasNoLeader");
         (await site.TryAsync("n0", "tenure member remove n1")).ErrorText
             .ShouldContain("needs a majority of the members, and `tenure doctor` says");
         (await site.TryAsync("n0", "tenure doctor")).Text.ShouldContain("nobody leads: 1 of 2 voters respond");

@@ -1,6 +1,6 @@
 namespace Tenure.EndToEnd.Tests.Recovery;
 
-/// <summary>Causes each disaster of docs/server/recovery.md, and runs the commands of its section unchanged.</summary>
+/// <summary>Causes each disaster of docs/server/recovery.md, sees its alerts fire, and runs its commands unchanged.</summary>
 [Trait("Category", "Liveness")]
 public sealed class RecoveryPageTests
 {
@@ -27,7 +27,9 @@ public sealed class RecoveryPageTests
         await using Site site = await Site.CreateAsync();
         await site.StartAsync();
         await site.PutAsync("n0", "a");
+        AlertRules alerts = await AlertRules.WatchAsync(site);
         await site.LoseAsync("n2");
+        await alerts.FireAsync("TenureMemberIsDown");
         await site.UntilHealthyAsync("n0");
 
         await site.FollowAsync("A member is lost");
@@ -37,6 +39,7 @@ public sealed class RecoveryPageTests
         // The new member must have published its name, and be no learner any more.
         await site.UntilAsync("n0", "etcdctl member list | grep ', n2, .*, false$'");
         await site.KillAsync("n2");
+        await alerts.FireAsync("TenureMemberIsDown");
         await site.UntilHealthyAsync("n0");
         await site.FollowAsync("A member has a new address");
         await site.PutAsync("n0", "b");
@@ -52,11 +55,15 @@ public sealed class RecoveryPageTests
         site.Variables["ETCDCTL_USER"] = "root:SECRET";
         await site.PutAsync("n0", "a");
         await site.UntilStoredAsync("n0");
+        AlertRules alerts = await AlertRules.WatchAsync(site);
         await site.KillAsync("n0");
         await site.UntilHealthyAsync("n1");
         await site.PutAsync("n1", "lost");
         long last = await site.PutAsync("n1", "lost");
         await site.LoseAsync("n1", "n2");
+        await site.ServeAsync("n0");
+        await alerts.FireAsync("TenureHasNoLeader", "TenureMemberHasNoLeader");
+        await site.KillAsync("n0");
 
         await site.FollowAsync("The majority is lost");
 
@@ -74,7 +81,9 @@ public sealed class RecoveryPageTests
         await site.PutAsync("n0", "a");
         await site.RunAsync("n0", "tenure backup - | cat >cluster.backup");
         long last = await site.PutAsync("n0", "lost");
+        AlertRules alerts = await AlertRules.WatchAsync(site);
         await site.LoseAsync("n0", "n1", "n2");
+        await alerts.FireAsync("TenureHasNoLeader", "TenureMemberIsDown");
 
         await site.FollowAsync("Everything is lost");
 
@@ -106,9 +115,11 @@ public sealed class RecoveryPageTests
         await using Site site = await Site.CreateAsync(members: 1);
         site.Variables["ETCD_QUOTA_BACKEND_BYTES"] = "1000000";
         await site.StartAsync();
+        AlertRules alerts = await AlertRules.WatchAsync(site);
         await site.UntilAsync(
             "n0",
             "head -c 300000 /dev/zero | etcdctl put a 2>&1 | grep 'space exceeded' && etcdctl alarm list | grep NOSPACE");
+        await alerts.FireAsync("TenureHasAnAlarm", "TenureIsAlmostFull");
         await site.KillAsync("n0");
         await site.RunAsync("n0", "tenure backup /var/lib/tenure saved");
         await site.ServeAsync("n0");
@@ -125,8 +136,10 @@ public sealed class RecoveryPageTests
         await site.LimitDiskAsync("n0", "1m");
         await site.StartAsync();
         long last = await site.PutAsync("n0", "a");
+        AlertRules alerts = await AlertRules.WatchAsync(site);
         await site.TryAsync("n0", "head -c 1200000 /dev/zero | etcdctl put large");
         await site["n0"].Errors.WaitForAsync(line => line.Contains("is full", StringComparison.Ordinal), "the disk is full");
+        await alerts.FireAsync("TenureMemberIsFaulty", "TenureHasNoLeader");
         await site.KillAsync("n0");
         (await site.RunAsync("n0", "tenure backup /var/lib/tenure saved")).ShouldContain($"at revision {last} ");
 
@@ -147,11 +160,13 @@ public sealed class RecoveryPageTests
         await site.ServeAsync("n0", "tenure serve --listen-client-urls https://10.0.0.1:2379 --cert-file server.pem --key-file server.key");
         const string Health = "curl -fsS -m 5 --cacert ca.pem https://10.0.0.1:2379/health";
         await site.UntilAsync("n0", Health);
+        AlertRules alerts = await AlertRules.WatchAsync(site, "curl -fks https://10.0.0.1:2379/metrics");
         await site.RunAsync("n0", """
             openssl req -new -key server.key -subj /CN=n0 | openssl x509 -req -CA ca.pem -CAkey ca.key -days 0 -out old.pem; mv old.pem server.pem
             openssl x509 -in ca.pem -key ca.key -days 0 -out old.pem; mv old.pem ca.pem
             """);
         await site.UntilAsync("n0", $"{Health} 2>&1 | grep expired");
+        await alerts.FireAsync("TenureCertificateExpires");
 
         await site.FollowAsync("Certificates have expired");
 

@@ -35,6 +35,8 @@ internal sealed partial class Site : IAsyncDisposable
     /// <summary>More variables for the commands and members that start from now on.</summary>
     public Dictionary<string, string> Variables { get; } = new() { ["ETCDCTL_API"] = "3", ["no_proxy"] = "*", ["NO_PROXY"] = "*" };
 
+    public IReadOnlyList<string> Machines => _names;
+
     /// <summary>The process of the member that was started last on a machine.</summary>
     public ChildProcess this[string machine] => _members[machine];
 

@@ -1,7 +1,7 @@
-namespace Tenure.EndToEnd.Tests.Maintenance;
+namespace Tenure.Testing;
 
 /// <summary>A file system of 40 MiB in place of a folder, with the folder's files.</summary>
-internal sealed class SmallDisk : IAsyncDisposable
+public sealed class SmallDisk : IAsyncDisposable
 {
     private readonly string _folder;
 
@@ -39,5 +39,5 @@ internal sealed class SmallDisk : IAsyncDisposable
     public void MakeSpace() => File.Delete(Ballast);
 
     /// <summary>The member may still use its files, and they vanish when it has ended.</summary>
-    public async ValueTask DisposeAsync() => (await Command.RunAsync("umount", ["--lazy", _folder])).ExitCode.ShouldBe(0);
+    public async ValueTask DisposeAsync() => (await Command.RunAsync("umount", ["--lazy", _folder])).ShouldSucceed();
 }
