@@ -12,8 +12,8 @@ internal sealed class Follower : RoleState
     private MonotonicTime _lastContact;
     private MonotonicTime _electionDeadline;
 
-    /// <summary>The leader's port has refused a connection, so the next election need not wait for timeouts.</summary>
-    private bool _isFastTakeover;
+    /// <summary>The leader whose port has refused a connection, so that the next election need not wait for timeouts.</summary>
+    private NodeId _dead;
 
     private Follower(MonotonicTime electionDeadline)
     {
@@ -27,7 +27,7 @@ internal sealed class Follower : RoleState
         _leader = other._leader;
         _lastContact = other._lastContact;
         _electionDeadline = other._electionDeadline;
-        _isFastTakeover = other._isFastTakeover;
+        _dead = other._dead;
     }
 
     public override Role Role => Role.Follower;
@@ -35,6 +35,8 @@ internal sealed class Follower : RoleState
     public override NodeId KnownLeader => _leader;
 
     public override MonotonicTime Deadline => MonotonicTime.Earlier(_electionDeadline, _reads.Deadline);
+
+    private bool IsFastTakeover => _dead != NodeId.None;
 
     /// <summary>Creates the role in which a node starts. It knows only what is on its disk.</summary>
     public static Follower Start(RaftState state, MonotonicTime now)
@@ -61,7 +63,7 @@ internal sealed class Follower : RoleState
         hash.Add(_leader.Value);
         if (_leader != NodeId.None) hash.Add(_lastContact);
         hash.Add(_electionDeadline);
-        hash.Add(_isFastTakeover);
+        hash.Add(_dead.Value);
     }
 
     public override RoleState Step(RaftState state, Message message, Turn turn)
@@ -90,7 +92,7 @@ internal sealed class Follower : RoleState
     {
         _reads.FailOverdue(turn);
         if (turn.Now < _electionDeadline) return this;
-        if (state.MayCampaign) return Voting.Campaign(state, _isFastTakeover ? RoleCause.LeaderPortRefuses : state.CauseOfTimeout, turn);
+        if (state.MayCampaign) return Voting.Campaign(state, IsFastTakeover ? RoleCause.LeaderPortRefuses : state.CauseOfTimeout, turn);
 
         // A learner, a removed member, or a node that knows no other: it waits for a message.
         ForgetLeader(state, state.CauseOfTimeout, turn);
@@ -118,8 +120,8 @@ internal sealed class Follower : RoleState
         if (!state.Options.ActOnRefusedConnections || peer == NodeId.None || peer != _leader) return this;
 
         ForgetLeader(state, RoleCause.LeaderPortRefuses, turn);
-        _isFastTakeover = true;
-        _electionDeadline = turn.Now + state.Options.HeartbeatInterval / 5 * RankWithout(state, peer);
+        _dead = peer;
+        _electionDeadline = TurnAfter(NodeId.None, state, turn.Now);
         return Tick(state, turn);
     }
 
@@ -149,7 +151,7 @@ internal sealed class Follower : RoleState
     /// <summary>This node has given its vote, so it waits for the candidate to win.</summary>
     public void AwaitElection(RaftState state, Turn turn)
     {
-        _isFastTakeover = false;
+        _dead = NodeId.None;
         _electionDeadline = state.DrawElectionDeadline(turn.Now);
     }
 
@@ -159,16 +161,22 @@ internal sealed class Follower : RoleState
     /// </summary>
     public void YieldFastTakeover(RaftState state, Turn turn)
     {
-        if (_isFastTakeover) AwaitElection(state, turn);
+        if (IsFastTakeover) AwaitElection(state, turn);
     }
 
-    /// <summary>How many voters request pre-votes before this one.</summary>
-    private static int RankWithout(RaftState state, NodeId dead)
+    /// <summary>This node has refused a voter whose turn came first, so it waits only for the voters between the two.</summary>
+    public void SkipTurnOf(NodeId refused, RaftState state, Turn turn)
+    {
+        if (IsFastTakeover) _electionDeadline = MonotonicTime.Earlier(_electionDeadline, TurnAfter(refused, state, turn.Now));
+    }
+
+    /// <summary>When this node requests pre-votes, if the turns of all voters up to the given one are over.</summary>
+    private MonotonicTime TurnAfter(NodeId last, RaftState state, MonotonicTime now)
     {
         int rank = 0;
         foreach (ClusterMember member in state.Configuration.Members)
-            if (!member.IsLearner && member.Id != dead && member.Id.CompareTo(state.Id) < 0) rank++;
-        return rank;
+            if (!member.IsLearner && member.Id != _dead && member.Id.CompareTo(last) > 0 && member.Id.CompareTo(state.Id) < 0) rank++;
+        return now + (state.Options.HeartbeatInterval / 5 * rank);
     }
 
     private void Follow(RaftState state, NodeId leader, Turn turn)

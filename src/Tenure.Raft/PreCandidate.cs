@@ -6,48 +6,53 @@ namespace Tenure.Raft;
 /// </summary>
 internal sealed class PreCandidate : RoleState
 {
-    private readonly MonotonicTime _deadline;
+    /// <summary>In a fast takeover, the first repetition follows after this part of a heartbeat interval.</summary>
+    private const int FirstPauseDivisor = 64;
+
     private readonly RoleCause _cause;
+    private MonotonicTime _deadline;
     private VoterSet _granted;
 
-    private PreCandidate(MonotonicTime deadline, RoleCause cause, VoterSet granted)
-    {
-        _deadline = deadline;
-        _cause = cause;
-        _granted = granted;
-    }
+    /// <summary>The time between the last request and the next one, in a fast takeover.</summary>
+    private TimeSpan _pause;
+
+    private PreCandidate(RoleCause cause) => _cause = cause;
 
     public override Role Role => Role.PreCandidate;
 
     public override MonotonicTime Deadline => _deadline;
 
-    public override PreCandidate Copy() => new(_deadline, _cause, _granted);
+    private bool IsFastTakeover => _cause == RoleCause.LeaderPortRefuses;
+
+    public override PreCandidate Copy() => new(_cause) { _deadline = _deadline, _granted = _granted, _pause = _pause };
 
     public override void Describe(ref StateHash hash)
     {
         hash.Add(_deadline);
-        hash.Add(_cause == RoleCause.LeaderPortRefuses);
+        hash.Add(IsFastTakeover);
+        if (IsFastTakeover) hash.Add((ulong)_pause.Ticks);
         _granted.Describe(ref hash);
     }
 
     /// <param name="cause">Why the node campaigns. If the leader's port refuses connections, the leader is dead. Voters
-    /// that do not know this yet still hold their votes back. So this node then repeats its question after each heartbeat
-    /// interval, and not after each election timeout.</param>
+    /// that notice this a moment later still hold their votes back. So this node then repeats its question after pauses
+    /// that double up to a heartbeat interval, and not after each election timeout.</param>
     public static RoleState Enter(RaftState state, RoleCause cause, Turn turn)
     {
-        VoterSet granted = default(VoterSet).With(state.Configuration.IndexOf(state.Id));
-        if (state.Configuration.IsQuorum(granted)) return Candidate.Enter(state, cause, turn);
+        if (state.Configuration.IsQuorum(OwnVote(state))) return Candidate.Enter(state, cause, turn);
 
         state.Announce(Role.PreCandidate, NodeId.None, cause, turn);
-        foreach (ClusterMember member in state.Configuration.Members)
-            if (!member.IsLearner && member.Id != state.Id)
-                turn.Send(new PreVoteRequest(state.Id, member.Id, state.Term.Next, state.Log.Last), state.Journal.AfterHardState);
-
-        MonotonicTime deadline = cause == RoleCause.LeaderPortRefuses
-            ? turn.Now + state.Options.HeartbeatInterval
-            : state.DrawElectionDeadline(turn.Now);
-        return new PreCandidate(deadline, cause, granted);
+        var role = new PreCandidate(cause) { _granted = OwnVote(state), _pause = state.Options.HeartbeatInterval / FirstPauseDivisor };
+        role.Request(state, turn);
+        return role;
     }
+
+    /// <summary>
+    /// Whether this node refuses a rival that campaigns in the same moment. If each granted the other's request, both would
+    /// become candidates and split the votes. This ends with the short pauses, because this node may be unable to win.
+    /// </summary>
+    public bool Outranks(RaftState state, PreVoteRequest rival) =>
+        IsEarly(state) && rival.Last == state.Log.Last && state.Id.CompareTo(rival.From) < 0;
 
     public override RoleState Step(RaftState state, Message message, Turn turn)
     {
@@ -65,5 +70,24 @@ internal sealed class PreCandidate : RoleState
         }
     }
 
-    public override RoleState Tick(RaftState state, Turn turn) => turn.Now < _deadline ? this : Enter(state, _cause, turn);
+    public override RoleState Tick(RaftState state, Turn turn)
+    {
+        if (turn.Now < _deadline) return this;
+        if (IsEarly(state)) _pause = new TimeSpan(Math.Min(2 * _pause.Ticks, state.Options.HeartbeatInterval.Ticks));
+        else _granted = OwnVote(state);
+        Request(state, turn);
+        return this;
+    }
+
+    private static VoterSet OwnVote(RaftState state) => default(VoterSet).With(state.Configuration.IndexOf(state.Id));
+
+    private bool IsEarly(RaftState state) => IsFastTakeover && _pause < state.Options.HeartbeatInterval;
+
+    private void Request(RaftState state, Turn turn)
+    {
+        foreach (ClusterMember member in state.Configuration.Members)
+            if (!member.IsLearner && member.Id != state.Id)
+                turn.Send(new PreVoteRequest(state.Id, member.Id, state.Term.Next, state.Log.Last), state.Journal.AfterHardState);
+        _deadline = IsFastTakeover ? turn.Now + _pause : state.DrawElectionDeadline(turn.Now);
+    }
 }

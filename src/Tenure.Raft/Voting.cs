@@ -24,7 +24,9 @@ internal static class Voting
         bool granted = request.Term > state.Term
             && request.Last >= state.Log.Last
             && !HoldsBack(state, role, turn.Now);
+        if (role is PreCandidate own && own.Outranks(state, request)) granted = false;
         if (granted && role is Follower follower) follower.YieldFastTakeover(state, turn);
+        if (!granted && role is Follower next) next.SkipTurnOf(request.From, state, turn);
 
         Term term = granted ? request.Term : state.Term;
         turn.Send(new PreVoteResponse(state.Id, request.From, term, granted), state.Journal.AfterHardState);
