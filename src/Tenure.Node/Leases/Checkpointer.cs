@@ -5,8 +5,8 @@ namespace Tenure.Node.Leases;
 
 /// <summary>
 /// Chooses the checkpoints of leases that a leader writes in one term, and holds back each renewal until the lease's
-/// checkpoint is cleared (ADR 57). Only one command is in flight, so the store and that command are all that the next
-/// leader can find.
+/// checkpoint is cleared (ADR 57). Only one command is in flight, and it can shorten only the leases that already have
+/// a checkpoint in the store.
 /// </summary>
 internal sealed class Checkpointer
 {
@@ -25,10 +25,10 @@ internal sealed class Checkpointer
     /// <summary>The leases that were granted or renewed in this interval.</summary>
     private readonly HashSet<LeaseId> _active = [];
 
-    /// <summary>The leases that were not in the last one, each at most once.</summary>
+    /// <summary>The leases that wait for a checkpoint, each at most once.</summary>
     private readonly Queue<LeaseId> _due = new();
 
-    private readonly HashSet<LeaseId> _inFlight = [];
+    private bool _isInFlight;
     private MonotonicTime _intervalBegan;
     private int _held;
 
@@ -48,9 +48,6 @@ internal sealed class Checkpointer
 
     public void Remove(LeaseId lease) => _active.Remove(lease);
 
-    /// <summary>Whether the next leader might give the lease less than its full time.</summary>
-    public bool MayShorten(LeaseId lease, StoreRoot root) => _inFlight.Contains(lease) || root.FindLease(lease) is { HasCheckpoint: true };
-
     /// <summary>Clears the checkpoint of a lease, and calls back when that is committed in this term.</summary>
     public void Clear(LeaseId lease, Action<MonotonicTime> cleared)
     {
@@ -63,7 +60,7 @@ internal sealed class Checkpointer
     /// <summary>Returns the command to propose now, or null. If it is not proposed, its leases wait for the next interval.</summary>
     public LeaseCheckpointCommand? Next(StoreRoot root, MonotonicTime now)
     {
-        if (_inFlight.Count > 0) return null;
+        if (_isInFlight) return null;
         if (_due.Count == 0 && now - _intervalBegan >= _policy?.Interval) EndInterval(root, now);
         if (_due.Count > 0 && !_policy!.IsSupported()) _due.Clear();
         if (_due.Count == 0 && _clearing.Count == 0) return null;
@@ -80,11 +77,11 @@ internal sealed class Checkpointer
         return checkpoints.Count > 0 ? new(checkpoints) : null;
     }
 
-    public void Proposed(LeaseCheckpointCommand command) => _inFlight.UnionWith(command.Checkpoints.Select(each => each.Lease));
+    public void Proposed() => _isInFlight = true;
 
     public void Applied(LeaseCheckpointCommand command, StoreRoot root, MonotonicTime now)
     {
-        _inFlight.Clear();
+        _isInFlight = false;
         foreach ((LeaseId lease, long remaining) in command.Checkpoints)
         {
             // A first checkpoint has only stored the full time.

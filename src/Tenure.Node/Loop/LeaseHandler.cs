@@ -82,7 +82,7 @@ internal sealed class LeaseHandler(
 
         // The protocol may be in a later term, of which this handler has not been notified yet.
         if (applied.Last.Term == raft.Term && _checkpointer?.Next(applied.Root, now) is { } command && TryPropose([command], now))
-            _checkpointer.Proposed(command);
+            _checkpointer.Proposed();
     }
 
     public void Became(RoleChange change)
@@ -194,7 +194,7 @@ internal sealed class LeaseHandler(
         if (isRenewal && time is not null)
         {
             _checkpointer.Restarted(lease);
-            if (_checkpointer.MayShorten(lease, applied.Root))
+            if (applied.Root.FindLease(lease) is { HasCheckpoint: true })
             {
                 _checkpointer.Clear(lease, pending.Confirmed);
                 return;

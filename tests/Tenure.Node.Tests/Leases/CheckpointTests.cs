@@ -42,11 +42,11 @@ public sealed class CheckpointTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_renewal_is_confirmed_only_when_no_checkpoint_is_stored_or_in_flight(bool isInFlight)
+    public void A_renewal_is_confirmed_only_when_its_checkpoint_is_cleared(bool isNextInFlight)
     {
         _cluster.SyncTime = TimeSpan.FromMilliseconds(150);
         _cluster.RunUntil(() => Stored!.HasCheckpoint, "the first checkpoint");
-        if (!isInFlight) _cluster.Run(Interval / 2);
+        if (!isNextInFlight) _cluster.Run(Interval / 2);
 
         _cluster.Finish(_cluster.Ask(_cluster.Follower, LeaseQuestionKind.KeepAlive, Id)).ShouldBe(new LeaseResponse(60, 60));
 

@@ -93,6 +93,8 @@ public sealed class RequestPipelineTests : IDisposable
     private StandInCall Open(string method, IEnumerable<IMessage> requests)
     {
         StandInCall call = new(requests) { Cancellation = _deadline.Token };
+        // The test framework's context is slow with thousands of continuations.
+        SynchronizationContext.SetSynchronizationContext(null);
         _ = _methods[method].RunAsync(call).AsTask();
         return call;
     }
