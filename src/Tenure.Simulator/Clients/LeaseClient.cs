@@ -70,7 +70,9 @@ internal sealed class LeaseClient(SimulatedWorld world, string name, MemberCalle
             return;
         }
 
-        Later(TimeSpan.FromSeconds(seconds) / 6, TimeSpan.FromSeconds(seconds) / (_isSlow ? 1.2 : 3), () =>
+        // After a failure, a long pause would count as time in which the cluster has not served this client.
+        TimeSpan period = TimeSpan.FromSeconds(_isSlow && WaitingSince is not null ? 1 : seconds);
+        Later(period / 6, period / (_isSlow ? 1.2 : 3), () =>
         {
             TimeSpan requestedAt = NoteRequest(lease, seconds);
             caller.Call(new KeepAliveCall(new LeaseId(lease)), WaitTimeout, reply =>

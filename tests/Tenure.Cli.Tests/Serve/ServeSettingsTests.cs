@@ -331,7 +331,8 @@ public sealed class ServeSettingsTests
         settings.Warnings.ShouldBe([
             "only --config-file counts, so these settings are ignored: --name, ETCD_DATA_DIR",
             $"etcd has no such settings, so they are ignored in '{folder["etcd.yaml"]}': colour",
-            "--peer-client-cert-auth without --peer-trusted-ca-file accepts the certificates of every authority that this machine trusts",]);
+            "--peer-client-cert-auth without --peer-trusted-ca-file accepts the certificates of every authority "
+                    + "that this machine trusts",]);
     }
 
     [Fact]
