@@ -1,4 +1,5 @@
 using Tenure.Node.Leases;
+using Tenure.Node.Loop;
 using Tenure.Protocols;
 using Tenure.Store;
 
@@ -9,6 +10,23 @@ public sealed class GrantorTests
     private static readonly TimeSpan ElectionTimeout = TimeSpan.FromMilliseconds(500);
     private static readonly LeaseId Lease = new(7);
     private readonly Grantor _grantor = new(ElectionTimeout);
+
+    [Fact]
+    public void An_expiry_that_is_confirmed_after_a_new_promotion_revokes_nothing()
+    {
+        List<LeaseId> revoked = [];
+        _grantor.Promote([new Lease(Lease, 2)], At(0));
+        ExpiryConfirmation expiry = new(_grantor.CollectDue(At(9_000), max: 1), _grantor, (leases, _) =>
+        {
+            revoked.AddRange(leases);
+            return true;
+        });
+
+        _grantor.Promote([new Lease(Lease, 2)], At(10_000));
+        expiry.Confirmed(At(10_000));
+
+        revoked.ShouldBeEmpty();
+    }
 
     [Fact]
     public void A_lease_is_due_when_its_time_is_over_and_not_before()
