@@ -31,6 +31,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     private readonly TcpPeerNetwork? _network;
     private readonly DirectoryDisk _disk;
     private readonly TimeProvider _time;
+    private readonly SharedReads _reads;
     private ulong _lastNumber;
     private Task<bool>? _handOver;
     private Task? _disconnected;
@@ -45,6 +46,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         ulong firstNumber)
     {
         (_options, _loop, _network, _disk, _time, _lastNumber) = (options, loop, network, disk, time, firstNumber);
+        _reads = new SharedReads(RequestRootAsync);
         Integrity = new IntegrityMonitor(this, loop, (peer, version) => network?.Knows(peer, version) ?? false, time, logger);
         loop.IntegrityEffect += Integrity.CarryOut;
         loop.IsDifferent = () => Integrity.IsDifferent;
@@ -184,21 +186,7 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         return (await ProposeAsync(EnvelopeKind.StoreCommand, into => CommandCodec.Write(into, command), cancellationToken))!;
     }
 
-    public async ValueTask<StoreRoot> ReadAsync(CancellationToken cancellationToken)
-    {
-        if (Root.Alarms.AwaitsRise) await RiseAsync(cancellationToken);
-        var read = new ClientRead();
-        await PostAsync(read, cancellationToken);
-        try
-        {
-            return await read.WaitAsync(cancellationToken);
-        }
-        catch (NodeException)
-        {
-            Observer.ReadFailed();
-            throw;
-        }
-    }
+    public ValueTask<StoreRoot> ReadAsync(CancellationToken cancellationToken) => _reads.ReadAsync(cancellationToken);
 
     public async ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken)
     {
@@ -338,6 +326,22 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         catch (IOException exception)
         {
             Observer.TaskFailed("store that the default quota applies, so set --quota-backend-bytes for the next start", exception);
+        }
+    }
+
+    private async ValueTask<StoreRoot> RequestRootAsync(CancellationToken cancellationToken)
+    {
+        if (Root.Alarms.AwaitsRise) await RiseAsync(cancellationToken);
+        var read = new ClientRead();
+        await PostAsync(read, cancellationToken);
+        try
+        {
+            return await read.WaitAsync(cancellationToken);
+        }
+        catch (NodeException)
+        {
+            Observer.ReadFailed();
+            throw;
         }
     }
 

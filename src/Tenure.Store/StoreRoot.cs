@@ -151,8 +151,10 @@ internal sealed class StoreRoot
     public ChangesResult Changes(Revision from, KeyRange range, int maxEvents)
     {
         Demand(Rights.RefuseRead(range));
-        return from < CompactRevision
-            ? new ChangesResult(true, [], from)
+        if (from < CompactRevision) return new ChangesResult(true, [], from);
+        // A key's history may have lost a deletion at the compact revision, which only the events still have.
+        return range.IsSingleKey && from > CompactRevision
+            ? ChangeScan.OfKey(_events, _keyspace, from, range, maxEvents)
             : ChangeScan.Run(_events, Revision, from, range, maxEvents);
     }
 

@@ -19,6 +19,8 @@ namespace Tenure.Server.Grpc;
 /// </summary>
 internal sealed class GrpcHost : IAsyncDisposable
 {
+    private const long MaxIdleBufferBytes = 32 << 20;
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly EtcdServerOptions _options;
     private readonly TimeProvider _time;
@@ -41,8 +43,9 @@ internal sealed class GrpcHost : IAsyncDisposable
         _time = time;
         _logger = loggers.CreateLogger<GrpcHost>();
         _middleware = new HttpMiddleware(time);
+        BlockPool buffers = new(Math.Min(options.MaxWaitingBytes / 8, MaxIdleBufferBytes));
         ClientListener.Factory listeners = new(
-            new SocketTransportFactory(Options.Create(new SocketTransportOptions { MaxReadBufferSize = StreamWindow / 2 }), loggers),
+            new SocketTransportFactory(Options.Create(SocketOptionsBuilder.Create(buffers, StreamWindow / 2)), loggers),
             new ClientConnections(options, root ?? (() => StoreRoot.Empty), time, _logger));
         _kestrel = new KestrelServer(Options.Create(Http2Options()), listeners, loggers);
         _http1 = new KestrelServer(Options.Create(Http1Options()), _middleware, loggers);

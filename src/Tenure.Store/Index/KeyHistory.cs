@@ -32,11 +32,13 @@ internal readonly struct KeyHistory(KeyValue latest, VersionLog? older)
     public KeyHistory With(KeyValue next) =>
         next.ModRevision == Latest.ModRevision ? new(next, _older) : new(next, VersionLog.Append(_older, Latest));
 
+    /// <inheritdoc cref="VersionLog.CountThrough"/>
+    public int CountThrough(Revision revision) => Latest.ModRevision <= revision ? Count : _older?.CountThrough(revision) ?? 0;
+
     /// <summary>How many of the oldest versions are invisible to all readers at <paramref name="revision"/> or later.</summary>
     public int CountObsolete(Revision revision)
     {
-        bool latestIsCovered = Latest.ModRevision <= revision;
-        int covered = latestIsCovered ? Count : _older?.CountThrough(revision) ?? 0;
+        int covered = CountThrough(revision);
         return covered == 0 || this[covered - 1].IsTombstone ? covered : covered - 1;
     }
 

@@ -32,6 +32,30 @@ internal static class ChangeScan
         return new(false, groups, from > current ? from : current.Next);
     }
 
+    /// <summary>
+    /// Finds the revisions of a single key in its history. With a scan, the work would grow with the product of watchers and
+    /// writes.
+    /// </summary>
+    public static ChangesResult OfKey(EventLog events, in Keyspace keyspace, Revision from, KeyRange key, int maxEvents)
+    {
+        Revision next = from > keyspace.Revision ? from : keyspace.Revision.Next;
+        if (!keyspace.Keys.TryFind(key.Start, out KeyHistory history)) return new(false, [], next);
+        int first = history.CountThrough(from.Previous);
+        int end = first + Math.Min(history.Count - first, maxEvents);
+        return new(false, Groups(events, history, first, end, key), end < history.Count ? history[end].ModRevision : next);
+    }
+
+    /// <summary>The changes come from the events, because a history keeps only the last change of a transaction.</summary>
+    private static IEnumerable<ChangeGroup> Groups(EventLog events, KeyHistory history, int first, int end, KeyRange key)
+    {
+        for (int version = first; version < end; version++)
+        {
+            Revision revision = history[version].ModRevision;
+            int start = events.FirstFrom(revision);
+            yield return new(revision, Changes(events, start, EndOfRevision(events, start), key));
+        }
+    }
+
     private static IEnumerable<ChangeGroup> Groups(EventLog events, int start, int end, KeyRange range)
     {
         while (start < end)

@@ -161,12 +161,13 @@ public sealed class RecoveryPageTests
         const string Health = "curl -fsS -m 5 --cacert ca.pem https://10.0.0.1:2379/health";
         await site.UntilAsync("n0", Health);
         AlertRules alerts = await AlertRules.WatchAsync(site, "curl -fks https://10.0.0.1:2379/metrics");
+        await site.RunAsync("n0", "openssl x509 -in server.pem -CA ca.pem -CAkey ca.key -days 1 -out old.pem; mv old.pem server.pem");
+        await alerts.FireAsync("TenureCertificateExpires");
         await site.RunAsync("n0", """
             openssl req -new -key server.key -subj /CN=n0 | openssl x509 -req -CA ca.pem -CAkey ca.key -days 0 -out old.pem; mv old.pem server.pem
             openssl x509 -in ca.pem -key ca.key -days 0 -out old.pem; mv old.pem ca.pem
             """);
         await site.UntilAsync("n0", $"{Health} 2>&1 | grep expired");
-        await alerts.FireAsync("TenureCertificateExpires");
 
         await site.FollowAsync("Certificates have expired");
 
