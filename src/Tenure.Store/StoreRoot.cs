@@ -158,6 +158,13 @@ internal sealed class StoreRoot
             : ChangeScan.Run(_events, Revision, from, range, maxEvents);
     }
 
+    /// <summary>Returns all changes from a revision on, as far as they are not compacted.</summary>
+    public IEnumerable<KeyValue> AllChanges(Revision from)
+    {
+        Demand(Rights.RefuseRead(KeyRange.All));
+        for (int index = _events.FirstFrom(from); index < _events.Count; index++) yield return _events[index];
+    }
+
     /// <summary>Returns the version that a change replaced or deleted. Null if there was none, or if it is compacted.</summary>
     public KeyValue? Previous(KeyValue change)
     {

@@ -47,20 +47,9 @@ internal sealed class Watchers(Revision wokenThrough)
         if (WokenThrough == root.Revision) return;
         var wakeUp = new WakeUp(WokenThrough.Next, root);
         if (wakeUp.IsGap) _index.CollectAll(_concerned);
-        else if (_index.Count > 0) CollectConcerned(wakeUp);
+        else if (_index.Count > 0) _index.Collect(root.AllChanges(wakeUp.Since), _concerned);
         foreach (IWatcher watcher in _concerned) watcher.Wake(wakeUp);
         _concerned.Clear();
         Volatile.Write(ref _wokenThrough, root.Revision.Value);
-    }
-
-    private void CollectConcerned(WakeUp wakeUp)
-    {
-        // One scan reads only so many events, and a large delete may be followed by other changes.
-        for (Revision next = wakeUp.Since; next <= wakeUp.Root.Revision;)
-        {
-            ChangesResult changes = wakeUp.Root.Changes(next, KeyRange.All, int.MaxValue);
-            _index.Collect(changes.Groups.SelectMany(group => group.Changes), _concerned);
-            next = changes.Next;
-        }
     }
 }

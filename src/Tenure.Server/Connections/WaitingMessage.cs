@@ -10,7 +10,7 @@ namespace Tenure.Server.Connections;
 internal sealed class WaitingMessage(ClientConnection client) : IDisposable
 {
     /// <summary>Smaller messages fit into the buffer that each call has anyway.</summary>
-    private const int Small = 4096;
+    public const int Small = 4096;
 
     public ClientConnection Client => client;
 

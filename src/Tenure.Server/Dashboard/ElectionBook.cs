@@ -28,6 +28,9 @@ internal sealed class ElectionBook
         }
     }
 
+    /// <summary>The key of a candidate has a lease.</summary>
+    public static bool MayConcern(KeyValue change) => change.IsTombstone || change.Lease != LeaseId.None;
+
     /// <summary>Begins anew with the candidates that there are. Keeps the history of elections that it knows.</summary>
     public void Restart(StoreRoot root, DateTimeOffset at)
     {
@@ -91,7 +94,7 @@ internal sealed class ElectionBook
     /// <summary>Returns the election to which a key belongs. A new candidate may begin a new election.</summary>
     private Election? Of(KeyValue change)
     {
-        if (!change.IsTombstone && change.Lease == LeaseId.None) return null;
+        if (!MayConcern(change)) return null;
         if (ElectionNames.ElectionOf(change.Key) is not { } name) return null;
         if (_elections.TryGetValue(name, out Election? known))
         {

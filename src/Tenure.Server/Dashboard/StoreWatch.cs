@@ -10,8 +10,6 @@ namespace Tenure.Server.Dashboard;
 /// </summary>
 internal sealed class StoreWatch : IAsyncDisposable
 {
-    private const int MaxChangesAtOnce = 10_000;
-
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     private readonly ClusterNode _node;
@@ -82,20 +80,20 @@ internal sealed class StoreWatch : IAsyncDisposable
     private Revision Note(Revision next)
     {
         StoreRoot root = _node.Root;
-        while (next <= root.Revision)
+        DateTimeOffset now = _time.GetUtcNow();
+        if (next < root.CompactRevision)
         {
-            ChangesResult changes = root.Changes(next, KeyRange.All, MaxChangesAtOnce);
-            DateTimeOffset now = _time.GetUtcNow();
-            if (changes.IsCompacted)
-            {
-                Elections.Restart(root, now);
-                return root.Revision.Next;
-            }
-
-            foreach (ChangeGroup group in changes.Groups) Elections.Note(group.Changes, now);
-            next = changes.Next;
+            Elections.Restart(root, now);
+            return root.Revision.Next;
         }
 
-        return next;
+        foreach (KeyValue change in root.AllChanges(next))
+        {
+            if (change.ModRevision < next || !ElectionBook.MayConcern(change)) continue;
+            Elections.Note(root.Changes(change.ModRevision, KeyRange.All, maxEvents: 1).Groups.First().Changes, now);
+            next = change.ModRevision.Next;
+        }
+
+        return root.Revision.Next;
     }
 }

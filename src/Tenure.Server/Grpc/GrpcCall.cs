@@ -58,7 +58,7 @@ internal sealed class GrpcCall(IFeatureCollection features, GrpcTraffic traffic)
     /// </summary>
     public void End(GrpcStatus status)
     {
-        IHeaderDictionary target = status.IsOk || _response.HasStarted || IsInsideMessage
+        IHeaderDictionary target = status.IsOk || _response.HasStarted || IsInsideMessage || HasBuffered
             ? Features.GetRequiredFeature<IHttpResponseTrailersFeature>().Trailers
             : _response.Headers;
         target.GrpcStatus = status.IsOk ? OkText : ((int)status.Code).ToString();

@@ -12,6 +12,7 @@ namespace Tenure.Server.Grpc;
 internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 {
     private ResponseHold? _hold;
+    private int _bufferedBytes;
 
     /// <summary>Whether the call shall fail if this member knows no leader.</summary>
     public bool NeedsLeader => Metadata(EtcdMetadata.NeedsLeader) == EtcdMetadata.True;
@@ -41,6 +42,9 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 
     /// <inheritdoc cref="ResponseHold.IsInsideMessage"/>
     protected bool IsInsideMessage => _hold?.IsInsideMessage == true;
+
+    /// <summary>Whether a message was written, and is not flushed yet.</summary>
+    protected bool HasBuffered => _bufferedBytes > 0;
 
     /// <summary>About how many bytes this format needs for one byte of protobuf.</summary>
     protected virtual int Expansion => 1;
@@ -73,10 +77,27 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
             throw;
         }
 
-        if (isOnly && waiting is null) return ValueTask.CompletedTask;
-        ValueTask sent = WaitingMessage.SentAsync(waiting, Body, unwritten: null, cancellationToken);
-        return _hold is { IsSeries: true } && !sent.IsCompleted ? _hold.WaitForClientAsync(sent) : sent;
+        return isOnly && waiting is null ? ValueTask.CompletedTask : FlushAsync(waiting, cancellationToken);
     }
+
+    /// <inheritdoc cref="ResponseStream{T}.BufferAsync"/>
+    public async ValueTask BufferAsync(IMessage message, CancellationToken cancellationToken)
+    {
+        int length = message.CalculateSize();
+        long bytes = ((long)length + GrpcFrame.PrefixLength) * Expansion;
+        if (_bufferedBytes + bytes > WaitingMessage.Small) await FlushAsync(cancellationToken);
+        if (bytes > WaitingMessage.Small || message is LazyMessage)
+        {
+            await SendAsync(message, isOnly: false, cancellationToken);
+            return;
+        }
+
+        Write(message, length, isOnly: false);
+        _bufferedBytes += (int)bytes;
+    }
+
+    public ValueTask FlushAsync(CancellationToken cancellationToken) =>
+        _bufferedBytes == 0 ? ValueTask.CompletedTask : FlushAsync(waiting: null, cancellationToken);
 
     /// <summary>Gives back all memory that the call has kept.</summary>
     public void Release()
@@ -99,6 +120,13 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 
     /// <summary>Does the same in steps. Each returns how many bytes it has written.</summary>
     protected abstract IEnumerable<int> WriteInSteps(IMessage message, int length, bool isOnly);
+
+    private ValueTask FlushAsync(WaitingMessage? waiting, CancellationToken cancellationToken)
+    {
+        _bufferedBytes = 0;
+        ValueTask sent = WaitingMessage.SentAsync(waiting, Body, unwritten: null, cancellationToken);
+        return _hold is { IsSeries: true } && !sent.IsCompleted ? _hold.WaitForClientAsync(sent) : sent;
+    }
 
     private static string? WithoutScheme(string? authorization) =>
         authorization?.Split(' ') is ["Bearer", var token] ? token : authorization;

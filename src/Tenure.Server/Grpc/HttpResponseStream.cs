@@ -9,6 +9,10 @@ internal sealed class HttpResponseStream<T>(HttpCall call) : ResponseStream<T>
     public override ValueTask WriteAsync(T message, CancellationToken cancellationToken) =>
         call.SendAsync(message, isOnly: false, cancellationToken);
 
+    public override ValueTask BufferAsync(T message, CancellationToken cancellationToken) => call.BufferAsync(message, cancellationToken);
+
+    public override ValueTask FlushAsync(CancellationToken cancellationToken) => call.FlushAsync(cancellationToken);
+
     public override ValueTask BeginSeriesAsync(long bytes, CancellationToken cancellationToken) =>
         call.Hold.BeginSeriesAsync(bytes, cancellationToken);
 

@@ -9,6 +9,11 @@ internal abstract class ResponseStream<T>
 {
     public abstract ValueTask WriteAsync(T message, CancellationToken cancellationToken);
 
+    /// <summary>Does the same, but a short message may wait for <see cref="FlushAsync"/>, and share a packet with the next.</summary>
+    public virtual ValueTask BufferAsync(T message, CancellationToken cancellationToken) => WriteAsync(message, cancellationToken);
+
+    public virtual ValueTask FlushAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
+
     /// <summary>
     /// Says that the following writes come from one root, until <see cref="EndSeries"/> or the end of the call. That
     /// root stays in memory while the client is slow, so the server limits how old it may become.

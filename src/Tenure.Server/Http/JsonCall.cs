@@ -47,7 +47,7 @@ internal sealed class JsonCall(HttpContext http, int maxBytes) : HttpCall(http.F
         // Only a broken connection can signal to the client that the text of a message is incomplete.
         if (http.RequestAborted.IsCancellationRequested || status == CallLifetime.Cancelled || IsInsideMessage)
             throw new ClientGoneException();
-        if (http.Response.HasStarted)
+        if (http.Response.HasStarted || HasBuffered)
         {
             if (!status.IsOk) await http.Response.WriteAsync(JsonText.OfLateError(status), http.RequestAborted);
         }

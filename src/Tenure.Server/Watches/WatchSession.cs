@@ -107,7 +107,8 @@ internal sealed class WatchSession(
         await responses.BeginSeriesAsync(0, ended);
         foreach (WatchResult result in results)
             foreach (IMessage message in await WatchMessages.ToMessagesAsync(result, headers, ended))
-                await responses.WriteAsync(message, ended);
+                await responses.BufferAsync(message, ended);
+        await responses.FlushAsync(ended);
         responses.EndSeries();
     }
 }
