@@ -178,6 +178,10 @@ internal static class NodeHost
         {
             // The caller starts the member again.
         }
+        catch (OutOfMemoryException)
+        {
+            throw new CommandFailedException($"the member stopped, because {MemoryBudget.TooSmall}");
+        }
         catch (Exception exception) when (node.Completion.IsFaulted)
         {
             throw new CommandFailedException($"the member stopped, because its state can no longer be trusted: {exception.Message}");

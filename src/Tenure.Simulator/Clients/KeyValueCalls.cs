@@ -31,7 +31,7 @@ internal static class KeyValueCalls
 
     /// <summary>Whether the reply says that nothing happened, for a reason that is not in the keys.</summary>
     public static bool SaysNothingHappened(NodeReply? reply) =>
-        reply is RefusedReply or FailureReply { Failure: NodeFailure.TooManyRequests }
+        reply is RefusedReply or FailureReply { Failure: NodeFailure.TooManyRequests or NodeFailure.Unavailable }
             or CommandReply { Result: CommandFailure { Error: StoreError.NoSpace } };
 
     private static Operation ToOperation(KeyStep step) => step.Kind switch
