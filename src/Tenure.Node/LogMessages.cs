@@ -98,8 +98,8 @@ internal static partial class LogMessages
     public static partial void TornTailCut(ILogger logger, long bytes);
 
     [LoggerMessage(1220, LogLevel.Warning,
-        "Skipped a part of the log that is no longer needed: {Damage}. Nothing is lost, but check this member's disk.")]
-    public static partial void DamageSkipped(ILogger logger, string damage);
+        "Skipped a part of the log that is no longer needed: {Reason}. Nothing is lost, but check this member's disk.")]
+    public static partial void DamageSkipped(ILogger logger, string reason);
 
     [LoggerMessage(1204, LogLevel.Information, "Replaced the state of this member by a snapshot from another member, at {Snapshot}.")]
     public static partial void Restored(ILogger logger, LogPosition snapshot);

@@ -20,6 +20,9 @@ internal enum MemberCondition
 
     NoLeader = 16,
 
+    /// <summary>The member leads, but no majority stores its entries.</summary>
+    NoCommit = 32,
+
     /// <summary>The conditions in which a member acknowledges no entries.</summary>
     Unwritable = DiskFull | DiskStalled | Stopped,
 }
@@ -38,6 +41,7 @@ internal sealed record ConditionText(MemberCondition Condition, string Name, str
         new(MemberCondition.Stopped, "stopped", "STOPPED", "has stopped"),
         new(MemberCondition.DataDiffers, "data_differs", "ALARM CORRUPT", "has other data than the majority"),
         new(MemberCondition.NoLeader, "no_leader", "RAFT NO LEADER", "knows no leader"),
+        new(MemberCondition.NoCommit, "no_commit", "RAFT NO COMMIT", "cannot commit writes"),
     ];
 
     /// <summary>The line among the errors of etcd's status.</summary>

@@ -133,7 +133,7 @@ internal sealed class Leader : RoleState
     /// <inheritdoc cref="Replication.Successor"/>
     public NodeId? Successor(RaftState state, MonotonicTime now) => _replication.Successor(state, now)?.Id;
 
-    public LogIndex? MatchOf(NodeId follower) => _replication.Find(follower)?.Match;
+    public Progress? ProgressOf(NodeId follower) => _replication.Find(follower);
 
     public override void Leave(Turn turn) => _reads.Fail(_self, turn);
 

@@ -95,6 +95,8 @@ internal sealed class Progress
     /// <summary>Whether the follower needs a snapshot, because its next entry is no longer in the log.</summary>
     public bool LagsBehind(RaftLog log) => Next <= log.Base.Index;
 
+    public bool IsSilent(RaftState state, MonotonicTime now) => now >= LastContact + state.QuorumTimeout;
+
     public bool MaySend(RaftOptions options) =>
         _replicates ? _inflight.Count < options.MaxInflightAppends && _inflightBytes < options.MaxInflightBytes : !_probeSent;
 

@@ -155,7 +155,11 @@ internal sealed class RaftNode
     public LogIndex LowestWithin(long bytes) => _state.Log.LowestWithin(bytes);
 
     /// <summary>How much of the log a member has durably. Only a leader knows this of other members.</summary>
-    public LogIndex DurableIndexOf(NodeId member) => member == Id ? DurableIndex : (_role as Leader)?.MatchOf(member) ?? LogIndex.Zero;
+    public LogIndex DurableIndexOf(NodeId member) =>
+        member == Id ? DurableIndex : (_role as Leader)?.ProgressOf(member)?.Match ?? LogIndex.Zero;
+
+    /// <summary>Whether this node leads, and has had no response from a follower for an election timeout.</summary>
+    public bool IsSilent(NodeId follower, MonotonicTime now) => (_role as Leader)?.ProgressOf(follower)?.IsSilent(_state, now) ?? false;
 
     /// <summary>The best target of a transfer; null if this node does not lead, or if no other voter responds.</summary>
     public NodeId? Successor(MonotonicTime now) => (_role as Leader)?.Successor(_state, now);

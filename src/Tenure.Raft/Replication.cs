@@ -132,7 +132,7 @@ internal sealed class Replication
         Progress? best = null;
         foreach (Progress follower in _followers)
         {
-            if (!state.Configuration.IsLastingVoter(follower.Id) || now >= follower.LastContact + state.QuorumTimeout) continue;
+            if (!state.Configuration.IsLastingVoter(follower.Id) || follower.IsSilent(state, now)) continue;
             if (best is null || (follower.Match, follower.AcknowledgedRound).CompareTo((best.Match, best.AcknowledgedRound)) > 0)
                 best = follower;
         }

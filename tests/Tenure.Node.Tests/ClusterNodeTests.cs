@@ -97,8 +97,9 @@ public sealed class ClusterNodeTests : IAsyncLifetime
         await Stop(leader);
 
         // The terms cannot tell, because a busy machine may elect again: but only a leader who waits for its successor has seen it.
-        leader.Status.Role.ShouldBe(Role.Follower, "it must go on until another leads");
-        _nodes.Select(node => node.Status.Member).ShouldContain(leader.Status.Leader, "it must have seen who follows it");
+        RoleChange last = leader.Observer.Roles[^1].Change;
+        last.Role.ShouldBe(Role.Follower, "it must go on until another leads");
+        _nodes.Select(node => node.Status.Member).ShouldContain(last.Leader, "it must have seen who follows it");
     }
 
     [Fact]

@@ -28,6 +28,17 @@ internal static class FullDisk
     public static bool IsOver(string directory)
     {
         var drive = new DriveInfo(Path.GetFullPath(directory));
-        return drive.AvailableFreeSpace >= Math.Min(Plenty, drive.TotalSize / 20);
+        if (drive.AvailableFreeSpace < Math.Min(Plenty, drive.TotalSize / 20)) return false;
+        try
+        {
+            // Free bytes do not help if the inodes are used up.
+            File.Create(Path.Combine(directory, "space-check"), bufferSize: 0, FileOptions.DeleteOnClose).Dispose();
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The start reports any other failure.
+            return !IsReasonOf(exception);
+        }
     }
 }

@@ -37,6 +37,12 @@ internal sealed class DiskMonitor(RaftNode raft, TimeSpan electionTimeout, Monot
     /// <summary>When this member last made progress, or no other member was ahead of it.</summary>
     private TimeSpan _keptUpAt;
 
+    /// <summary>The commit index, and since when a leader's entries have waited for it to rise.</summary>
+    private (LogIndex Index, TimeSpan Since) _commit;
+
+    public MemberCondition Condition =>
+        IsStalled ? MemberCondition.DiskStalled : IsCommitOverdue ? MemberCondition.NoCommit : MemberCondition.Healthy;
+
     public bool IsStalled => _isLogStalled || IsSnapshotOverdue;
 
     /// <summary>Whether the cluster continues without this member, so that its clients must use another one.</summary>
@@ -46,6 +52,8 @@ internal sealed class DiskMonitor(RaftNode raft, TimeSpan electionTimeout, Monot
     public bool MustHandOver { get; private set; }
 
     public bool IsSnapshotOverdue => _tasks.TryPeek(out TimeSpan allowed) && _clock - _taskBegan >= allowed;
+
+    private bool IsCommitOverdue => _clock - _commit.Since >= 2 * WriteTimeout;
 
     public void Received(Message message)
     {
@@ -71,7 +79,12 @@ internal sealed class DiskMonitor(RaftNode raft, TimeSpan electionTimeout, Monot
         if (_tasks.Count == 0) _taskBegan = _clock;
         foreach (SnapshotTask task in outbox.SnapshotTasks)
         {
-            long bytes = task is ReceiveSnapshotPart part ? part.Total : storeBytes;
+            long bytes = task switch
+            {
+                ReceiveSnapshotPart part => part.Offset + part.Bytes.Length < part.Total ? 0 : part.Total,
+                ReadSnapshotPart => 0,
+                _ => storeBytes,
+            };
             _tasks.Enqueue(SnapshotTimeout + TimeSpan.FromSeconds(Math.Clamp(bytes / SnapshotBytesPerSecond, 0, int.MaxValue)));
         }
     }
@@ -81,15 +94,17 @@ internal sealed class DiskMonitor(RaftNode raft, TimeSpan electionTimeout, Monot
     {
         _clock += new TimeSpan(Math.Clamp((now - _lastRun).Ticks, 0, electionTimeout.Ticks));
         _lastRun = now;
-        TimeSpan behindFor = CompareWithOthers(now);
+        bool isLeader = raft.Role == Role.Leader;
+        if (!isLeader || raft.CommitIndex != _commit.Index || raft.CommitIndex == raft.LastPosition.Index)
+            _commit = (raft.CommitIndex, _clock);
+
         // Disks that stall together do not resume in the same instant.
-        bool isOvertaken = behindFor >= electionTimeout;
+        bool isOvertaken = CompareWithOthers(now) >= electionTimeout;
         TimeSpan timeout = blocksWrites && isOvertaken ? electionTimeout : WriteTimeout;
         _isLogStalled |= _writes.TryPeek(out (WriteId, TimeSpan Issued) oldest) && _clock - oldest.Issued >= timeout;
 
-        bool isLeader = raft.Role == Role.Leader;
         // A leader with a good disk commits nothing either if its quorum needs a follower whose disk stalls.
-        MustHandOver = isLeader && (IsSnapshotOverdue || (isOvertaken && (_isLogStalled || behindFor >= 2 * WriteTimeout)));
+        MustHandOver = isLeader && (IsSnapshotOverdue || (isOvertaken && (_isLogStalled || IsCommitOverdue)));
         IsLeftBehind = IsStalled && !isLeader && (IsLeftBehind || isOvertaken);
     }
 

@@ -6,13 +6,13 @@ using Tenure.Store;
 namespace Tenure.Node.Loop;
 
 /// <summary>
-/// Finds out which voters are alive before the members change. The leader appends an entry without an effect, and counts
-/// those that make it durable. A recent heartbeat would also count a member that has just died, or whose disk stalls.
+/// Finds out which voters are alive before a change of the members or a handover. The leader appends an entry without an
+/// effect, and counts those that make it durable. A heartbeat would also count a member whose disk stalls.
 /// </summary>
-internal sealed class LiveVoterCheck(RaftNode raft, Effects effects, AppliedState applied, Outbox outbox)
+internal sealed class LiveVoterCheck(RaftNode raft, Effects effects, Outbox outbox)
 {
     /// <summary>Returns null if the change needs no check, and otherwise the voters to count and how many must be alive.</summary>
-    public static (NodeId[] Voters, int Needed)? RuleFor(ConfigurationChange change, Configuration configuration)
+    public (NodeId[] Voters, int Needed)? RuleFor(ConfigurationChange change, Configuration configuration)
     {
         NodeId[] voters = [.. configuration.Members.ToArray().Select(member => member.Id)
             .Where(id => id != change.Member && configuration.IsLastingVoter(id))];
@@ -20,6 +20,9 @@ internal sealed class LiveVoterCheck(RaftNode raft, Effects effects, AppliedStat
         {
             AddLearner or AddVoter => (voters, voters.Length),
             RemoveMember when configuration.IsVoter(change.Member) => (voters, (voters.Length / 2) + 1),
+            // The protocol itself refuses a learner that has never responded.
+            PromoteLearner when !configuration.IsVoter(change.Member) && raft.DurableIndexOf(change.Member) > LogIndex.Zero =>
+                ([change.Member], 1),
             _ => null,
         };
     }
@@ -27,16 +30,18 @@ internal sealed class LiveVoterCheck(RaftNode raft, Effects effects, AppliedStat
     /// <summary>Returns null if the leader accepts no entries now.</summary>
     public Probe? Begin(MonotonicTime now)
     {
-        Command empty = applied.Root.Access.Address(new TransactionCommand([], [], []));
+        Command empty = new TransactionCommand([], [], []);
         ReadOnlyMemory<byte> envelope =
             Envelope.Seal(EnvelopeKind.StoreCommand, raft.Id, Envelope.NoResponse, into => CommandCodec.Write(into, empty));
         return raft.TryPropose([envelope], now, effects) ? new Probe(raft.LastPosition.Index, now + DiskMonitor.WriteTimeout) : null;
     }
 
+    public bool HasStored(NodeId member, Probe probe) => raft.DurableIndexOf(member) >= probe.Entry;
+
     /// <summary>Returns whether enough voters are alive; null while the others still have time.</summary>
     public bool? Decide(Probe probe, (NodeId[] Voters, int Needed) rule, MonotonicTime now)
     {
-        NodeId[] silent = [.. rule.Voters.Where(voter => raft.DurableIndexOf(voter) < probe.Entry)];
+        NodeId[] silent = [.. rule.Voters.Where(voter => !HasStored(voter, probe))];
         if (rule.Voters.Length - silent.Length >= rule.Needed) return true;
         if (now < probe.Deadline) return null;
         foreach (NodeId voter in silent) outbox.Incidents.Add(new CoreIncident(IncidentKind.ChangeRefused, voter));

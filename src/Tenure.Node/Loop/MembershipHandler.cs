@@ -32,7 +32,7 @@ internal sealed class MembershipHandler(RaftNode raft, Effects effects, Grantor 
     private readonly SortedDictionary<(NodeId Requester, ulong Number), (MembershipFrame Question, LiveVoterCheck.Probe Probe)> _probed =
         [];
 
-    private readonly LiveVoterCheck _liveVoters = new(raft, effects, applied, outbox);
+    private readonly LiveVoterCheck _liveVoters = new(raft, effects, outbox);
 
     /// <inheritdoc cref="NodeOptions.ChecksReconfiguration"/>
     public bool IsStrict { get; set; } = true;
@@ -133,7 +133,8 @@ internal sealed class MembershipHandler(RaftNode raft, Effects effects, Grantor 
         if (IsOwnWork(question, raft.Configuration, members)) return new Verdict(null, raft.LastPosition.Index);
         if ((Refusal(caller) ?? Refusal(change, raft.Configuration, members)) is { } refusal) return new Verdict(refusal, LogIndex.Zero);
         if (AreEnoughAlive(requester, question, now) is not { } areAlive) return null;
-        if (!areAlive) return Remember((requester, number), new Verdict(NodeFailure.Unhealthy, LogIndex.Zero));
+        NodeFailure failure = change is PromoteLearner ? NodeFailure.LearnerNotReady : NodeFailure.Unhealthy;
+        if (!areAlive) return Remember((requester, number), new Verdict(failure, LogIndex.Zero));
 
         switch (raft.TryChange(change, now, effects))
         {
@@ -149,7 +150,7 @@ internal sealed class MembershipHandler(RaftNode raft, Effects effects, Grantor 
     /// <summary>Returns null if that is not known yet. A result counts only once, so a change that has to wait is checked again.</summary>
     private bool? AreEnoughAlive(NodeId requester, MembershipFrame question, MonotonicTime now)
     {
-        if (!IsStrict || LiveVoterCheck.RuleFor(question.Change, raft.Configuration) is not { } rule) return true;
+        if (!IsStrict || _liveVoters.RuleFor(question.Change, raft.Configuration) is not { } rule) return true;
         (NodeId, ulong) key = (requester, question.Number);
         if (!_probed.TryGetValue(key, out (MembershipFrame, LiveVoterCheck.Probe Probe) begun))
         {

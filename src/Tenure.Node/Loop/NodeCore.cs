@@ -78,7 +78,7 @@ internal sealed class NodeCore
         _fallback = new ReadFallback(_reads, _applied, options.ElectionTimeoutMax, now);
         _leases = new LeaseHandler(options, checkpoints, _raft, _effects, _applied, _reads, Outbox);
         _membership = new MembershipHandler(_raft, _effects, _leases.Grantor, _applied, Outbox);
-        _transfers = new TransferHandler(_raft, _effects, Outbox, options.ElectionTimeoutMax);
+        _transfers = new TransferHandler(_raft, _effects, new LiveVoterCheck(_raft, _effects, Outbox), Outbox, options.ElectionTimeoutMax);
         _disk = new DiskMonitor(_raft, options.ElectionTimeoutMax, now);
         _snapshots = new SnapshotHandler(policy, snapshot.Last.Index, Outbox, timeout: options.ElectionTimeoutMax);
         _defragments = new DefragmentHandler(_snapshots);
@@ -144,7 +144,7 @@ internal sealed class NodeCore
 
     public NodeStatus ToStatus(ulong clusterId, long logBytes) => new(clusterId, Id, Role, Term, Leader, Commit, Applied, logBytes)
     {
-        Condition = (_disk.IsStalled ? MemberCondition.DiskStalled : 0) | (Leader == NodeId.None ? MemberCondition.NoLeader : 0),
+        Condition = _disk.Condition | (Leader == NodeId.None ? MemberCondition.NoLeader : 0),
         IsUnavailable = _disk.IsLeftBehind,
     };
 
@@ -156,7 +156,7 @@ internal sealed class NodeCore
         if (happened is ClientRequest request) request.Deadline = MonotonicTime.Earlier(request.Deadline, now + RequestTimeout);
         switch (happened)
         {
-            case ClientRequest refused when _disk.IsLeftBehind || (_disk.MustHandOver && refused is ClientLeadership):
+            case ClientRequest refused when _disk.IsLeftBehind || (refused is ClientLeadership && !_transfers.TryHoldForLease(now)):
                 refused.Fail(NodeFailure.Unavailable);
                 break;
             case ClientProposal proposal:
@@ -169,7 +169,6 @@ internal sealed class NodeCore
                 _reads.Add(new ReadConfirmation(read, _applied));
                 break;
             case ClientLeadership question:
-                _transfers.HoldForLease(now);
                 if (IsLeader) _reads.Add(new LeadershipConfirmation(question, _raft));
                 else question.Succeed(null);
                 break;
@@ -293,7 +292,7 @@ internal sealed class NodeCore
     private void CheckDisk(MonotonicTime now)
     {
         _disk.Advance(now, blocksWrites: IsLeader && !_snapshots.HasRoomForProposals(_raft));
-        if (_disk.MustHandOver) _transfers.HandOver(now);
+        _transfers.HandOverIf(_disk.MustHandOver, now);
         if (_disk.IsSnapshotOverdue) _snapshots.FailAll(NodeFailure.TimedOut);
         if (!_disk.IsLeftBehind) return;
         _proposals.RefuseUnsent();

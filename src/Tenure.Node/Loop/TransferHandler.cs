@@ -8,10 +8,16 @@ namespace Tenure.Node.Loop;
 /// Moves the leadership: for clients, which wait until this member sees the new leader, and when this member cannot make
 /// progress.
 /// </summary>
-internal sealed class TransferHandler(RaftNode raft, Effects effects, Outbox outbox, TimeSpan electionTimeout)
+internal sealed class TransferHandler(RaftNode raft, Effects effects, LiveVoterCheck liveVoters, Outbox outbox, TimeSpan electionTimeout)
 {
+    /// <summary>A voter that does not respond is usually down. After this time it counts, because a successor may reach it.</summary>
+    public static readonly TimeSpan SilentVoterTimeout = TimeSpan.FromSeconds(30);
+
     private readonly List<ClientTransfer> _open = [];
     private MonotonicTime _nextAttempt = MonotonicTime.LongAgo;
+    private MonotonicTime _refusesLeasesUntil = MonotonicTime.LongAgo;
+    private MonotonicTime _neededSince;
+    private LiveVoterCheck.Probe? _probe;
 
     public bool HasOpen => _open.Count > 0;
 
@@ -29,16 +35,24 @@ internal sealed class TransferHandler(RaftNode raft, Effects effects, Outbox out
     }
 
     /// <summary>
-    /// An embedded candidate may now rely on the followers to elect nobody else for an election timeout. A transfer would
-    /// release them from that promise.
+    /// Lets an embedded candidate rely on the followers to elect nobody else for an election timeout. A transfer releases them
+    /// from that promise, so it waits until then. Returns false if one is due.
     /// </summary>
-    public void HoldForLease(MonotonicTime now) => _nextAttempt = now + electionTimeout;
+    public bool TryHoldForLease(MonotonicTime now)
+    {
+        if (now < _refusesLeasesUntil) return false;
+        _nextAttempt = now + electionTimeout;
+        return true;
+    }
 
     /// <summary>Hands over to the voter that is furthest along. Attempts are spaced, because each one suspends writes.</summary>
-    public void HandOver(MonotonicTime now)
+    public void HandOverIf(bool isNeeded, MonotonicTime now)
     {
-        if (now < _nextAttempt || raft.Successor(now) is not { } successor || !raft.TryTransfer(successor, now, effects)) return;
-        _nextAttempt = now + Timeout;
+        if (!isNeeded) (_neededSince, _probe) = (now, null);
+        if (!isNeeded || raft.Successor(now) is not { } successor || !CouldWin(successor, now)) return;
+        _refusesLeasesUntil = now + Timeout;
+        if (now < _nextAttempt || !raft.TryTransfer(successor, now, effects)) return;
+        (_nextAttempt, _probe) = (now + Timeout, null);
         outbox.Incidents.Add(new CoreIncident(IncidentKind.NoProgress, successor));
     }
 
@@ -60,5 +74,26 @@ internal sealed class TransferHandler(RaftNode raft, Effects effects, Outbox out
     {
         foreach (ClientTransfer transfer in _open) transfer.Fail(failure);
         _open.Clear();
+    }
+
+    /// <summary>
+    /// Whether a quorum has just stored an entry, and so could store its votes. Otherwise a transfer would only end this
+    /// leadership, under which reads and renewals of leases still work.
+    /// </summary>
+    private bool CouldWin(NodeId successor, MonotonicTime now)
+    {
+        if ((_probe ??= liveVoters.Begin(now)) is not { } probe) return false;
+        bool countsSilent = now >= _neededSince + SilentVoterTimeout;
+        VoterSet alive = default;
+        foreach (ClusterMember member in raft.Configuration.Members)
+        {
+            if (liveVoters.HasStored(member.Id, probe) || (countsSilent && raft.IsSilent(member.Id, now)))
+                alive = alive.With(raft.Configuration.IndexOf(member.Id));
+        }
+
+        if (!liveVoters.HasStored(successor, probe) || !raft.Configuration.IsQuorum(alive)) return false;
+        // An old acknowledgement says nothing about the present.
+        if (now >= probe.Deadline) _probe = null;
+        return _probe is not null;
     }
 }

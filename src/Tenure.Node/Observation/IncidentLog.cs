@@ -31,7 +31,7 @@ internal static partial class IncidentLog
     public static partial void SnapshotDamaged(ILogger logger, string directory, string reason);
 
     [LoggerMessage(1247, LogLevel.Warning,
-        "Refused a change of the members, because member {Member} does not acknowledge entries. Start it, or remove it first.")]
+        "Refused a change of the members, because member {Member} does not acknowledge entries. Repair it, or remove it first.")]
     public static partial void ChangeRefused(ILogger logger, NodeId member);
 
     [LoggerMessage(1248, LogLevel.Warning, "Could not {Action}: {Reason}")]
@@ -39,4 +39,8 @@ internal static partial class IncidentLog
 
     [LoggerMessage(1249, LogLevel.Information, "This member starts again, because {Reason}.")]
     public static partial void Restarting(ILogger logger, string reason);
+
+    [LoggerMessage(1250, LogLevel.Error,
+        "The disk of {Directory} is full. Nothing is lost: free space or inodes, and this member starts again by itself.")]
+    public static partial void DiskFull(ILogger logger, string directory);
 }

@@ -45,7 +45,7 @@ internal sealed class HealthPages(ClusterNode node, SpaceQuota quota)
             : AlarmNames.Active(node.Root, quota).Except(http.Request.Query["exclude"]).FirstOrDefault() is { } alarm ? $"ALARM {alarm}"
             : ReasonAmong(MemberCondition.DataDiffers) is { } differs ? differs
             : http.Request.Query["serializable"] == "true" ? null
-            : ReasonAmong(MemberCondition.NoLeader) is { } leaderless ? leaderless
+            : ReasonAmong(MemberCondition.NoLeader | MemberCondition.NoCommit) is { } quorum ? quorum
             : await ReadAsync(http.RequestAborted) is { } problem ? $"RANGE ERROR:{problem}"
             : null;
         string response = $$"""{"health":"{{(failure is null ? "true" : "false")}}","reason":"{{failure}}"}""";

@@ -48,6 +48,9 @@ public sealed class MembershipTests
         NodeCore learner = _cluster.Start(Fourth, MemberTable.OfFirst([]));
         _cluster.RunUntil(() => learner.Applied == leader.Applied, "the learner to catch up");
         _cluster.Run(TimeSpan.FromSeconds(1));
+        _cluster.StuckDisks.Add(Fourth);
+        Refusal(_cluster.Change(leader, new PromoteLearner(Fourth))).ShouldBe(NodeFailure.LearnerNotReady);
+        _cluster.StuckDisks.Clear();
 
         _cluster.Finish(_cluster.Change(_cluster.Follower, new PromoteLearner(Fourth)))[3].IsLearner.ShouldBeFalse();
         leader.Members.Configuration.IsVoter(Fourth).ShouldBeTrue();

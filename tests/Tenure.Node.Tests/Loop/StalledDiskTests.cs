@@ -70,6 +70,26 @@ public sealed class StalledDiskTests
         }
     }
 
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public void A_leader_stays_and_is_not_healthy_if_no_successor_could_be_elected(bool isLeaderStalled, bool isFollowerDown)
+    {
+        NodeCore leader = _cluster.ElectLeader();
+        NodeCore[] followers = [.. _cluster.Alive.Where(core => core != leader)];
+        _cluster.StuckDisks.Add(isLeaderStalled ? leader.Id : followers[1].Id);
+        _cluster.Finish(Put(leader));
+        if (isFollowerDown) _cluster.Kill(followers[0]);
+        else _cluster.StuckDisks.Add(followers[0].Id);
+        Put(leader);
+
+        _cluster.Run(4 * Overdue);
+
+        StatusOf(leader).Condition.ShouldBe(isLeaderStalled ? MemberCondition.DiskStalled : MemberCondition.NoCommit);
+        _cluster.Finish(_cluster.Read(leader));
+    }
+
     [Fact]
     public void A_pause_of_the_process_is_no_stall_of_its_disk()
     {
@@ -104,10 +124,10 @@ public sealed class StalledDiskTests
         NodeCore leader = _cluster.ElectLeader();
         NodeId[] others = [.. _cluster.Alive.Where(core => core != leader).Select(core => core.Id)];
         _cluster.StuckDisks.Add(others[0]);
-        _cluster.Loses = (to, frame) => frame is RaftFrame raft && raft.Message.From == leader.Id && others[2..].Contains(to);
+        _cluster.Loses = (to, frame) => frame is RaftFrame raft && raft.Message.From == leader.Id && others.Skip(2).Contains(to);
         Put(leader);
 
-        _cluster.Run(2 * Overdue);
+        _cluster.Run((2 * Overdue) + TransferHandler.SilentVoterTimeout);
 
         _cluster.Finish(Put(_cluster[others[1]])).ShouldBeOfType<PutResult>();
     }
