@@ -91,7 +91,18 @@ public sealed class EmbeddedNode : IAsyncDisposable, IDisposable
     internal IElectionBackend Candidate(string election, LeaderElectionOptions options, bool isOwned = false)
     {
         if (_options.Elections == EmbeddedElections.ClusterLeader) return ClusterLeaderCandidate(election, options, isOwned);
-        return Store.Candidate(election, options, isOwned ? this : null);
+        EtcdElectionBackend candidate = Store.Candidate(election, options, isOwned ? this : null);
+        candidate.FindFault = FindFault;
+        return candidate;
+    }
+
+    /// <inheritdoc cref="BackendCapabilities.FindFault"/>
+    internal string? FindFault()
+    {
+        if (_running is not { IsCompletedSuccessfully: true } running) return null;
+        // Each election is a moment without a leader, and a longer one has its own problem.
+        ConditionText? cause = ConditionText.Of(running.Result.Node.Status.Condition & ~MemberCondition.NoLeader).FirstOrDefault();
+        return cause is null ? null : $"the embedded member '{_options.Name}' {cause.Predicate}";
     }
 
     /// <summary>Creates the connection and the lease that the elections on the store share.</summary>

@@ -26,9 +26,33 @@ public sealed class FullDiskTests
             await Should.ThrowAsync<LeaderElectionException>(election.GetLeaderAsync(deadline.Token).AsTask());
         error.Message.ShouldContain("has a full disk");
         error.IsTransient.ShouldBeTrue();
+        election.Health.OwnProblems.ShouldContain(problem => problem.Message == "the embedded member 'a' has a full disk");
         Task<Leadership> campaign = election.CampaignAsync(deadline.Token).AsTask();
         disk.MakeSpace();
         await using Leadership leadership = await campaign;
         (await node.RunningAsync()).Node.ShouldNotBe(first);
+    }
+
+    [SkippableFact]
+    public async Task No_successor_leads_within_the_lease_of_a_leader_whose_disk_has_filled()
+    {
+        using NodeSet set = new();
+        using CancellationTokenSource deadline = new(2 * Eventually.Deadline);
+        await using SmallDisk disk = await SmallDisk.MountAsync(Directory.CreateDirectory(set.OptionsOf("a").DataDirectory).FullName);
+        await using EmbeddedNode a = Create("a"), b = Create("b"), c = Create("c");
+        await Task.WhenAll(b.StartAsync(), c.StartAsync());
+        using LeaderElection first = EmbeddedElection.Create("work", a), second = EmbeddedElection.Create("work", b);
+        await using Leadership leadership = await first.CampaignAsync(deadline.Token);
+        Task<Leadership> next = second.CampaignAsync(deadline.Token).AsTask();
+        long read = TimeProvider.System.GetTimestamp();
+        TimeSpan promised = leadership.Remaining;
+
+        disk.Fill();
+        await Should.ThrowAsync<Node.NodeException>((await a.RunningAsync()).Node.DefragmentAsync(deadline.Token).AsTask());
+
+        await using Leadership successor = await next;
+        TimeProvider.System.GetElapsedTime(read).ShouldBeGreaterThan(promised);
+
+        EmbeddedNode Create(string name) => new(set.OptionsOf(name, options => options.ElectionTimeout = TimeSpan.FromSeconds(3)));
     }
 }

@@ -94,6 +94,8 @@ internal sealed class ClusterCandidates : IAsyncDisposable
     {
         Step(_ => _seat.Close());
         using (CancellationTokenSource late = new(Lease + _options.ElectionTimeout, _runtime.Time)) await FreeAsync(late.Token);
+        // A failure frees the seat at once. But the others elect a leader when the port closes, so the lease must end first.
+        if (_node.Failure is not null) await _runtime.DelayAsync(Lease, CancellationToken.None);
         _node.StatusChanged -= _changed.Raise;
         await _stop.CancelAsync();
         await _loop;

@@ -20,7 +20,7 @@ internal sealed class ClusterLeaderBackend(string election, string candidateId, 
     public TimeSpan WaitTimeout => 2 * node.Options.ElectionTimeout;
 
     BackendCapabilities IElectionBackend.Capabilities =>
-        new() { DetectsCrashes = true, IsSingleElection = true, WarmUpAsync = ClusterWarmUp.RunAsync };
+        new() { DetectsCrashes = true, IsSingleElection = true, WarmUpAsync = ClusterWarmUp.RunAsync, FindFault = node.FindFault };
 
     public IElectionSession OpenSession() =>
         new ClusterLeaderSession(new CampaignId(Interlocked.Increment(ref _campaigns)), election, candidateId, this, runtime);

@@ -30,6 +30,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
         Backend = backend;
         _connect = connect;
         Journal = new ElectionJournal(context);
+        Health.FindFault = backend.Capabilities.FindFault;
         Monitor = new LeaderMonitor(context, backend, Health);
         if (preferenceBackend is not null && Options.Preference != Preference.None)
             _preference = new PreferenceElection(context, preferenceBackend, RunCampaignAsync);

@@ -13,7 +13,10 @@ internal sealed class EtcdElectionBackend(ElectionContext context, EtcdClient cl
     private CandidateLifetime Lifetime => field ??= new(place: null, _disposed.Token);
 
     BackendCapabilities IElectionBackend.Capabilities =>
-        new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = WarmUpAsync };
+        new() { HasQueue = true, DeposeAsync = DeposeAsync, WarmUpAsync = WarmUpAsync, FindFault = FindFault };
+
+    /// <inheritdoc cref="BackendCapabilities.FindFault"/>
+    public Func<string?>? FindFault { private get; set; }
 
     public IElectionSession OpenSession()
     {

@@ -22,6 +22,9 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     /// <summary>The raised problems. <see cref="GetStatus"/> adds those that follow from a state, such as a long vacancy.</summary>
     public ProblemSet Problems { get; } = new(time);
 
+    /// <inheritdoc cref="BackendCapabilities.FindFault"/>
+    public Func<string?>? FindFault { private get; set; }
+
     public ImmutableArray<IWorkloadMonitor> Monitors => _monitors;
 
     /// <summary>All kinds of problems that this candidate can have.</summary>
@@ -180,6 +183,8 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     {
         ElectionProblem.NoLeader => FindVacancy() ?? Problems.Find(kind),
         ElectionProblem.WorkFailing => FindFailingWork(),
+        ElectionProblem.ServiceUnreachable when ServiceError is not { IsFatal: true } && FindFault?.Invoke() is { } fault =>
+            new(kind, fault),
         _ => Problems.Find(kind),
     };
 
