@@ -19,7 +19,7 @@ public sealed partial class UnusedCodeTests
         "GetCredential", "IsBypassed", // IWebProxy
         "AcquireTime", "RenewTime", "Uid", // Kubernetes
         "Behavior", "NodeChecks", "Verb", // Consul
-        "ElectionsSince", "Gap", "History", "RefusedSince", // The page of the dashboard
+        "DataBytes", "ElectionsSince", "Gap", "History", "RefusedSince", // The page of the dashboard
     ];
 
     [Fact]

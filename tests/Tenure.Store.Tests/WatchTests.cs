@@ -37,16 +37,17 @@ public class WatchTests
     }
 
     [Fact]
-    public void A_watcher_of_a_quiet_key_scans_the_log_in_bounded_pieces_and_finds_the_one_change()
+    public void A_watcher_of_a_quiet_range_scans_the_log_in_bounded_pieces_and_finds_the_one_change()
     {
         var machine = new StoreMachine();
         for (int i = 0; i < ChangeScan.MaxEventsScanned + 10; i++) machine.Apply(Put("noisy"));
         machine.Apply(Put("quiet"));
-        KeyRange quiet = KeyRange.Single("quiet".B());
+        KeyRange quiet = KeyRange.Prefix("quiet".B());
         ChangesResult first = machine.Root.Changes(new(1), quiet, 10);
         first.Groups.ShouldBeEmpty();
         first.Next.ShouldBe(new Revision(ChangeScan.MaxEventsScanned + 2));
         machine.Root.Changes(first.Next, quiet, 10).Groups.ShouldHaveSingleItem();
+        machine.Root.Changes(new(1), KeyRange.Single("quiet".B()), 10).Groups.ShouldHaveSingleItem("a single key needs no scan");
     }
 
     [Fact]

@@ -36,7 +36,7 @@ internal sealed class SourceMember(MemberClient client) : IDisposable
             each.Item.Status?.Header.Revision ?? -1,
             !each.Item.Conditions.Any()));
         if (best.Conditions.FirstOrDefault() is { } cause)
-            Warning.Say($"{best.Url} {cause.Predicate}, so its data may be older than the cluster's; name a healthy member if there is one");
+            Warning.Say($"{best.Url} {cause.Predicate}, so its data may be older than the cluster's; name a healthy member if you can");
         foreach (MemberClient other in members.Where((_, i) => i != index || best.Status is null)) other.Dispose();
         return best.Status is null ? throw MemberResponse.NoneResponds(responses) : new SourceMember(members[index]);
     }

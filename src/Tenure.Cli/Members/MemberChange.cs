@@ -26,7 +26,7 @@ internal static class MemberChange
             string advice = exception.Status == EtcdErrors.TimedOut
                 ? "; this needs a majority of the members, and `tenure doctor` says what to do without one"
                 : exception.Status == EtcdErrors.Unhealthy
-                ? "; a member is down, which `tenure status` shows: start it, or remove that one first"
+                ? "; a member is down or cannot write, and `tenure status` shows which: repair that one, or remove it first"
                 : "";
             throw new CommandFailedException($"{undone}: {EtcdctlVariables.Explain(exception)}{advice}");
         }

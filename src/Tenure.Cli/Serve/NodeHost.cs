@@ -5,6 +5,7 @@ using Tenure.Cli.Output;
 using Tenure.Cli.Processes;
 using Tenure.Embedded;
 using Tenure.Node;
+using Tenure.Node.Disk;
 using Tenure.Node.Tls;
 using Tenure.Server;
 using Tenure.Server.Grpc;
@@ -65,8 +66,9 @@ internal static class NodeHost
         if (!node.IsRemoved) return null;
         await OtherCluster.RefuseIfReplacedAsync(
             settings, options.ClusterId, OtherCluster.PeersIn(node.Members, options), tls.Peers, CancellationToken.None);
-        Console.Error.WriteLine(
-            $"tenure: member {settings.Name} ({options.Id}) was removed from the cluster and stops; "
+        await SayAsync(
+            Console.Error,
+            $"member {settings.Name} ({options.Id}) was removed from the cluster and stops; "
             + $"you can delete '{settings.DataDirectory}'");
         return null;
     }
@@ -82,6 +84,10 @@ internal static class NodeHost
         try
         {
             return ClusterNode.Start(options, TimeProvider.System, loggers.CreateLogger<ClusterNode>());
+        }
+        catch (IOException exception) when (FullDisk.IsReasonOf(exception))
+        {
+            throw new CommandFailedException($"the disk of '{options.DataDirectory}' is full; free space or inodes, and start again");
         }
         finally
         {

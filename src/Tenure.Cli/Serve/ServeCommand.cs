@@ -29,6 +29,7 @@ internal static class ServeCommand
 
     private static ILoggerFactory CreateLoggers(ServeSettings settings)
     {
+        Console.SetError(new LossyWriter(Console.Error));
         ILoggerFactory loggers = LoggerFactory.Create(
             logging => AddConsole(logging, settings.LogLevel).AddFilter<LedgerProvider>(null, LogLevel.Debug));
         if (settings.Ledger is { } ledger) loggers.AddProvider(CommandLoggers.OpenLedger(ledger, settings.Name));

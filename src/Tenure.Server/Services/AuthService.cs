@@ -60,18 +60,22 @@ internal sealed class AuthService(IClusterNode node, Proposals proposals, LoginT
         if (request.CalculateSize() > MaxLoginBytes) return EtcdErrors.AuthFailed;
         // Without a login, root could not get a backup from the last member of a cluster.
         StoreRoot root = await node.ReadOrFallBackAsync(cancellationToken);
-        if (!root.Access.IsEnabled) return EtcdErrors.AuthNotEnabled;
+        if (!root.Access.IsEnabled) return UnlessOutdated(EtcdErrors.AuthNotEnabled);
 
         Bytes name = Bytes.Utf8(request.Name);
         AccessUser? user = root.Access.Users.GetValueOrDefault(name);
         bool? isRight = await _passwords.VerifyAsync(
             user is { HasNoPassword: false } ? user.Password : null, request.Name, request.Password, cancellationToken);
         if (isRight is null) return EtcdErrors.TooManyRequests;
-        if (isRight == false) return EtcdErrors.AuthFailed;
+        if (isRight == false) return UnlessOutdated(EtcdErrors.AuthFailed);
         // If the password has changed in the meantime, the token is not valid from the start.
         return tokens.Issue(name, root.Access) is { } token
             ? new AuthenticateResponse { Header = headers.At(root.Revision), Token = token }
             : EtcdErrors.VerifyOnly;
+
+        // Clients take these refusals as final, but a member that the cluster has left behind may have missed a change.
+        GrpcReply<AuthenticateResponse> UnlessOutdated(GrpcReply<AuthenticateResponse> refusal) =>
+            node.Status.IsUnavailable ? throw new NodeException(NodeFailure.Unavailable) : refusal;
     }
 
     public async ValueTask<GrpcReply<AuthUserAddResponse>> UserAddAsync(AuthUserAddRequest request, CancellationToken cancellationToken)

@@ -20,7 +20,7 @@ public sealed partial class AdviceListTests
         ["check the network between"] = Search,
         ["check the members' logs"] = Search,
         ["read the reason in its log"] = Search,
-        ["repair the members that the check"] = Search,
+        ["repair the members that report"] = Search,
         ["check its disk and CPU"] = Search,
         ["check for a busy CPU"] = Search,
         ["see the checks round-trips"] = Search,

@@ -126,6 +126,11 @@ public sealed class FullDiskTests
         // Each process of etcdctl begins with any of the members.
         Client all = new(EndpointsFrom(member, cluster), "no prefix");
         for (int i = 0; i < 12; i++) await all.RunAsync("put", "beside", $"{i}");
+
+        // The member cannot know whether users were enabled since, so its refusal of a login must not be final.
+        CommandOutput login = await Command.RunAsync(
+            "curl", ["-s", "--noproxy", "*", $"{member.ClientUrl}/v3/auth/authenticate", "-d", """{"name":"new"}"""]);
+        login.Text.ShouldContain($"cannot serve requests, because it {predicate}");
     }
 
     private static string EndpointsFrom(ClusterMember first, TenureCluster cluster) =>

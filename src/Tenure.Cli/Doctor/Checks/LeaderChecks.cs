@@ -97,7 +97,7 @@ internal static class LeaderChecks
                 + "Without a leader there are no writes, and no election has a new leader",
         };
         if (!seen.HasLostMajority && seen.Voters.Any(member => member.Fault is not null))
-            return finding with { Advice = "repair the members that the check condition names" };
+            return finding with { Advice = "repair the members that report a fault" };
         if (!seen.HasLostMajority) return finding with { Advice = "check the members' logs, and the network between their peer URLs" };
 
         // Every command that changes the members needs a majority, so the way out begins at a data directory.
