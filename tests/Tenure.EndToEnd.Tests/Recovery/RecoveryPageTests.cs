@@ -161,7 +161,10 @@ public sealed class RecoveryPageTests
         const string Health = "curl -fsS -m 5 --cacert ca.pem https://10.0.0.1:2379/health";
         await site.UntilAsync("n0", Health);
         AlertRules alerts = await AlertRules.WatchAsync(site, "curl -fks https://10.0.0.1:2379/metrics");
-        await site.RunAsync("n0", "openssl x509 -in server.pem -CA ca.pem -CAkey ca.key -days 1 -out old.pem; mv old.pem server.pem");
+        await site.RunAsync("n0", """
+            openssl req -new -key server.key -subj /CN=n0 | openssl x509 -req -CA ca.pem -CAkey ca.key -days 1 -out soon.pem
+            mv soon.pem server.pem
+            """);
         await alerts.FireAsync("TenureCertificateExpires");
         await site.RunAsync("n0", """
             openssl req -new -key server.key -subj /CN=n0 | openssl x509 -req -CA ca.pem -CAkey ca.key -days 0 -out old.pem; mv old.pem server.pem
