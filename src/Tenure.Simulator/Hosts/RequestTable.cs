@@ -30,8 +30,10 @@ internal sealed class RequestTable(NodeId self, ulong firstNumber, Func<StoreRoo
                     Proposal(EnvelopeKind.StoreCommand, into => CommandCodec.Write(into, command)), result =>
                         new CommandReply(result!.Evaluated()), onReply);
             case AttributesCall attributes:
+                // Only a member with a client URL counts as started, and without such members no voter can be removed.
+                MemberAttributes published = new(attributes.Name, [$"http://{attributes.Name}:2379"]);
                 return Open(
-                    Proposal(EnvelopeKind.MemberAttributes, into => new MemberAttributes(attributes.Name, []).Write(into, self)),
+                    Proposal(EnvelopeKind.MemberAttributes, into => published.Write(into, self)),
                     _ => new AttributesReply(),
                     onReply);
             case ReadCall { IsLinearizable: true } read:
