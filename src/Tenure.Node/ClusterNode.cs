@@ -182,7 +182,8 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         // CORRUPT cannot wait until a member that is down has reported its version.
         bool isUrgent = command is AlarmCommand { Alarm.Kind: AlarmKind.Corrupt }
             && _network?.AnyIsOlderThan(PeerVersions.WithAlarms) == false;
-        if (isNew && !isUrgent && _network?.AllKnow(PeerVersions.WithAlarms) == false) throw new NodeException(NodeFailure.MembersTooOld);
+        if (isNew && !isUrgent && _network?.FindPeerWithout(PeerVersions.WithAlarms) is not null)
+            throw new NodeException(NodeFailure.MembersTooOld);
         return (await ProposeAsync(EnvelopeKind.StoreCommand, into => CommandCodec.Write(into, command), cancellationToken))!;
     }
 

@@ -1,3 +1,5 @@
+using Tenure.Node.Disk;
+
 namespace Tenure.Embedded.Tests;
 
 /// <summary>An embedded member whose disk is full for a while.</summary>
@@ -54,5 +56,23 @@ public sealed class FullDiskTests
         TimeProvider.System.GetElapsedTime(read).ShouldBeGreaterThan(promised);
 
         EmbeddedNode Create(string name) => new(set.OptionsOf(name, options => options.ElectionTimeout = TimeSpan.FromSeconds(3)));
+    }
+
+    [SkippableTheory]
+    [InlineData("bytes")]
+    [InlineData("inodes")]
+    public async Task A_disk_is_full_until_it_has_both_bytes_and_inodes(string lacking)
+    {
+        using TempFolder folder = new();
+        string directory = Directory.CreateDirectory(folder["data"]).FullName;
+        await using SmallDisk disk = await SmallDisk.MountAsync(directory);
+
+        if (lacking == "bytes") disk.Fill();
+        else disk.UseUpInodes();
+        FullDisk.IsOver(directory).ShouldBeFalse();
+
+        disk.MakeSpace();
+        FullDisk.IsOver(directory).ShouldBeTrue();
+        Directory.GetFiles(directory).ShouldBeEmpty();
     }
 }

@@ -15,7 +15,7 @@ public sealed class SmallDisk : IAsyncDisposable
         string moved = folder + ".moved";
         Directory.Move(folder, moved);
         Directory.CreateDirectory(folder);
-        CommandOutput mounted = await Command.RunAsync("mount", ["-t", "tmpfs", "-o", "size=40m", "tmpfs", folder]);
+        CommandOutput mounted = await Command.RunAsync("mount", ["-t", "tmpfs", "-o", "size=40m,nr_inodes=500", "tmpfs", folder]);
         Skip.If(mounted.ExitCode != 0, $"this machine cannot mount a file system: {mounted.ErrorText}");
         foreach (string file in Directory.GetFiles(moved)) File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
         return new SmallDisk(folder);
@@ -36,7 +36,20 @@ public sealed class SmallDisk : IAsyncDisposable
         }
     }
 
-    public void MakeSpace() => File.Delete(Ballast);
+    /// <summary>Leaves the bytes, but no room for another file.</summary>
+    public void UseUpInodes()
+    {
+        try
+        {
+            for (int i = 0; ; i++) File.Create($"{Ballast} {i}").Dispose();
+        }
+        catch (IOException)
+        {
+            // That was the last inode.
+        }
+    }
+
+    public void MakeSpace() => Array.ForEach(Directory.GetFiles(_folder, "ballast*"), File.Delete);
 
     /// <summary>The member may still use its files, and they vanish when it has ended.</summary>
     public async ValueTask DisposeAsync() => (await Command.RunAsync("umount", ["--lazy", _folder])).ShouldSucceed();

@@ -1,3 +1,4 @@
+using Tenure.Node.Observation;
 using Tenure.Protocols;
 using Tenure.Store;
 
@@ -18,6 +19,7 @@ internal sealed class Checkpointer
 
     private readonly CheckpointPolicy? _policy;
     private readonly Grantor _grantor;
+    private readonly Action<CoreIncident> _report;
 
     /// <summary>The leases whose checkpoints must be cleared, with the renewals that wait for it.</summary>
     private readonly Dictionary<LeaseId, List<Action<MonotonicTime>>> _clearing = [];
@@ -33,9 +35,9 @@ internal sealed class Checkpointer
     private int _held;
 
     /// <param name="policy">Without one, all checkpoints are cleared, so that an earlier release can read the store again.</param>
-    public Checkpointer(CheckpointPolicy? policy, Grantor grantor, StoreRoot root, MonotonicTime now)
+    public Checkpointer(CheckpointPolicy? policy, Grantor grantor, Action<CoreIncident> report, StoreRoot root, MonotonicTime now)
     {
-        (_policy, _grantor, _intervalBegan) = (policy, grantor, now);
+        (_policy, _grantor, _report, _intervalBegan) = (policy, grantor, report, now);
         if (policy is not null) return;
         foreach (Lease lease in root.ScanLeases().Where(lease => lease.HasCheckpoint)) _clearing.Add(lease.Id, []);
     }
@@ -62,7 +64,12 @@ internal sealed class Checkpointer
     {
         if (_isInFlight) return null;
         if (_due.Count == 0 && now - _intervalBegan >= _policy?.Interval) EndInterval(root, now);
-        if (_due.Count > 0 && !_policy!.IsSupported()) _due.Clear();
+        if (_due.Count > 0 && _policy!.FindOlderMember() is { } older)
+        {
+            _due.Clear();
+            _report(new CoreIncident(IncidentKind.CheckpointsSkipped, older));
+        }
+
         if (_due.Count == 0 && _clearing.Count == 0) return null;
 
         List<LeaseCheckpoint> checkpoints = [];

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Tenure.Raft;
+using Tenure.Store;
 
 namespace Tenure.Node.Loop;
 
@@ -35,6 +36,10 @@ internal readonly record struct Envelope(EnvelopeKind Kind, NodeId Origin, ulong
         _scratch = bytes.Capacity <= MaxScratchBytes ? bytes : null;
         return bytes.WrittenSpan.ToArray();
     }
+
+    /// <summary>Returns the envelope of a command that the leader proposes for itself.</summary>
+    public static ReadOnlyMemory<byte> OfLeader(NodeId leader, Command command) =>
+        Seal(EnvelopeKind.StoreCommand, leader, NoResponse, into => CommandCodec.Write(into, command));
 
     public static bool TryOpen(ReadOnlyMemory<byte> bytes, out Envelope envelope)
     {

@@ -103,7 +103,7 @@ internal sealed class LeaseHandler(
     {
         if (entry.Kind != EntryKind.NoOp || !IsLeader || entry.Term != raft.Term) return;
         Grantor.Promote(applied.Root.Leases(), now);
-        _checkpointer = new Checkpointer(checkpoints, Grantor, applied.Root, now);
+        _checkpointer = new Checkpointer(checkpoints, Grantor, outbox.Incidents.Add, applied.Root, now);
     }
 
     public void Applied(in AppliedCommand command, MonotonicTime now)
@@ -160,8 +160,7 @@ internal sealed class LeaseHandler(
     /// </summary>
     private bool TryPropose(IEnumerable<Command> commands, MonotonicTime now)
     {
-        ReadOnlyMemory<byte>[] envelopes = [.. commands.Select(
-            command => Envelope.Seal(EnvelopeKind.StoreCommand, raft.Id, Envelope.NoResponse, into => CommandCodec.Write(into, command)))];
+        ReadOnlyMemory<byte>[] envelopes = [.. commands.Select(command => Envelope.OfLeader(raft.Id, command))];
         return raft.TryPropose(envelopes, now, effects);
     }
 

@@ -30,9 +30,7 @@ internal sealed class LiveVoterCheck(RaftNode raft, Effects effects, Outbox outb
     /// <summary>Returns null if the leader accepts no entries now.</summary>
     public Probe? Begin(MonotonicTime now)
     {
-        Command empty = new TransactionCommand([], [], []);
-        ReadOnlyMemory<byte> envelope =
-            Envelope.Seal(EnvelopeKind.StoreCommand, raft.Id, Envelope.NoResponse, into => CommandCodec.Write(into, empty));
+        ReadOnlyMemory<byte> envelope = Envelope.OfLeader(raft.Id, new TransactionCommand([], [], []));
         return raft.TryPropose([envelope], now, effects) ? new Probe(raft.LastPosition.Index, now + DiskMonitor.WriteTimeout) : null;
     }
 

@@ -89,7 +89,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
             options.Memory.ProposalBytes,
             options.HashChecks,
             options.LeaseCheckpointInterval is { } interval
-                ? new CheckpointPolicy(interval, () => _network?.AllKnow(PeerVersions.WithLeaseCheckpoints) ?? true)
+                ? new CheckpointPolicy(interval, () => _network?.FindPeerWithout(PeerVersions.WithLeaseCheckpoints))
                 : null)
         {
             ChecksReconfiguration = options.ChecksReconfiguration,

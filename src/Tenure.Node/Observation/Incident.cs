@@ -50,4 +50,7 @@ internal enum IncidentKind : byte
 
     /// <summary>Work in the background has failed, such as a compaction.</summary>
     TaskFailed,
+
+    /// <summary>The leader writes no checkpoints of leases, because a member may be unable to read them.</summary>
+    CheckpointsSkipped,
 }

@@ -43,4 +43,9 @@ internal static partial class IncidentLog
     [LoggerMessage(1250, LogLevel.Error,
         "The disk of {Directory} is full. Nothing is lost: free space or inodes, and this member starts again by itself.")]
     public static partial void DiskFull(ILogger logger, string directory);
+
+    [LoggerMessage(1251, LogLevel.Warning,
+        "This leader writes no checkpoints of leases, because it has not seen member {Member} with a release that can read them. "
+        + "Upgrade, start or remove that member.")]
+    public static partial void CheckpointsSkipped(ILogger logger, NodeId member);
 }

@@ -74,8 +74,8 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     /// <summary>The peers to which this member is connected now.</summary>
     public IEnumerable<NodeId> Connected => _dialers.Where(dialer => dialer.Value.IsConnected).Select(dialer => dialer.Key);
 
-    /// <summary>Whether all peers have been seen with this version or a newer one.</summary>
-    public bool AllKnow(ushort version) => _dialers.Values.All(dialer => dialer.Agreed >= version);
+    public NodeId? FindPeerWithout(ushort version) =>
+        _dialers.Keys.Where(peer => !Knows(peer, version)).Cast<NodeId?>().FirstOrDefault();
 
     /// <summary>Whether a peer was last seen with an older version.</summary>
     public bool AnyIsOlderThan(ushort version) => _dialers.Values.Any(dialer => dialer.Agreed < version);

@@ -14,7 +14,7 @@ internal static class SimulatedCheckpoints
     {
         RandomStream random = RandomStream.Of(seed, $"checkpoints of {member}");
         return AreIn(seed) && random.Chance(800)
-            ? new CheckpointPolicy(random.Between(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(600)), () => true)
+            ? new CheckpointPolicy(random.Between(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(600)), () => null)
             : null;
     }
 }

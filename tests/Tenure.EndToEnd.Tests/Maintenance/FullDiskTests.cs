@@ -114,6 +114,53 @@ public sealed class FullDiskTests
         (await ctl.RunAsync("get", "a")).ShouldBe(["a", "confirmed"]);
     }
 
+    [SkippableTheory]
+    [InlineData("bytes")]
+    [InlineData("inodes")]
+    public async Task A_first_start_on_a_full_disk_says_so_and_succeeds_when_there_is_space(string lacking)
+    {
+        using TempFolder folder = new();
+        using PortLease clients = PortLease.Take(), peers = PortLease.Take();
+        await using SmallDisk disk = await SmallDisk.MountAsync(Directory.CreateDirectory(folder["volume"]).FullName);
+        string[] serve = ServeArguments(Path.Combine(folder["volume"], "data"), clients, peers);
+        if (lacking == "bytes") disk.Fill();
+        else disk.UseUpInodes();
+
+        CommandOutput refused = await TenureCommand.RunAsync(serve);
+
+        refused.ExitCode.ShouldNotBe(0);
+        refused.ErrorText.ShouldMatch("^tenure: .*volume/data.*(is full|No space left).*$");
+        disk.MakeSpace();
+        await using ChildProcess member = TenureCommand.Start(serve);
+        await ServesAsync($"http://127.0.0.1:{clients.Number}");
+    }
+
+    [SkippableFact]
+    public async Task A_member_serves_and_stops_although_its_console_is_on_a_full_disk()
+    {
+        using TempFolder folder = new();
+        using PortLease clients = PortLease.Take(), peers = PortLease.Take();
+        // A flag without an effect causes a warning, which does not go through the logger.
+        string[] serve = [.. ServeArguments(folder["data"], clients, peers), "--backend-batch-limit", "1"];
+
+        await using ChildProcess member = ChildProcess.Start(
+            "sh", ["-c", "exec \"$@\" >/dev/full 2>&1", "sh", TenureCommand.Program, TenureCommand.File, .. serve]);
+
+        await ServesAsync($"http://127.0.0.1:{clients.Number}");
+        member.Send(Signal.Terminate);
+        (await member.WaitForExitAsync()).ShouldBe(0);
+    }
+
+    private static string[] ServeArguments(string directory, PortLease clients, PortLease peers) =>
+    [
+        "serve", "--data-dir", directory,
+        "--listen-client-urls", $"http://127.0.0.1:{clients.Number}", "--advertise-client-urls", $"http://127.0.0.1:{clients.Number}",
+        "--listen-peer-urls", $"http://127.0.0.1:{peers.Number}", "--initial-advertise-peer-urls", $"http://127.0.0.1:{peers.Number}",
+    ];
+
+    private static Task ServesAsync(string url) => Eventually.IsTrueAsync("the member stores a key", async _ =>
+        (await Command.RunAsync("curl", ["-sf", "--noproxy", "*", $"{url}/v3/kv/put", "-d", """{"key":"YQ=="}"""])).ExitCode == 0);
+
     private static async Task IsReportedAndAvoidedAsync(TenureCluster cluster, ClusterMember member, string predicate)
     {
         await Findings.UntilAsync(member.ClientUrl, "condition", $"broken: {member.Name} {predicate}");

@@ -1,5 +1,6 @@
 using Tenure.Node.Leases;
 using Tenure.Node.Loop;
+using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Tests.Loop;
 using Tenure.Protocols;
@@ -15,11 +16,11 @@ public sealed class CheckpointTests
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly CoreCluster _cluster;
-    private bool _isSupported = true;
+    private NodeId? _olderMember;
 
     public CheckpointTests()
     {
-        _cluster = new(3, checkpoints: new CheckpointPolicy(Interval, () => _isSupported));
+        _cluster = new(3, checkpoints: new CheckpointPolicy(Interval, () => _olderMember));
         _cluster.Finish(_cluster.Propose(_cluster.ElectLeader(), new LeaseGrantCommand(Id, 60)));
     }
 
@@ -83,14 +84,15 @@ public sealed class CheckpointTests
     }
 
     [Fact]
-    public void Nothing_is_written_until_all_members_support_it()
+    public void Nothing_is_written_until_all_members_support_it_and_the_leader_says_so()
     {
-        _isSupported = false;
+        _olderMember = _cluster.Follower.Id;
         LogIndex before = _cluster.Leader.Commit;
         _cluster.Run(3 * Interval);
         _cluster.Leader.Commit.ShouldBe(before);
+        _cluster.Incidents.ShouldContain((_cluster.Leader.Id, IncidentKind.CheckpointsSkipped));
 
-        _isSupported = true;
+        _olderMember = null;
         _cluster.Run(Interval);
         Stored!.RemainingSeconds.ShouldBeInRange(40, 46);
     }

@@ -90,7 +90,7 @@ public sealed class NodeLoopTests
         {
         }
 
-        public bool AllKnow(ushort version) => true;
+        public NodeId? FindPeerWithout(ushort version) => null;
 
         public void Flush()
         {

@@ -32,7 +32,7 @@ public sealed class PeerVersionTests
         calling.Flush();
 
         (await heard.Frames.WaitAsync(Deadline)).ShouldBeTrue("no frame arrived");
-        calling.AllKnow(3).ShouldBe(callersNewest == 3 && listenersNewest == 3);
+        (calling.FindPeerWithout(3) is null).ShouldBe(callersNewest == 3 && listenersNewest == 3);
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class PeerVersionTests
 
         calling.ConnectTo([new PeerAddress(Listener, "127.0.0.1", port)]);
 
-        calling.AllKnow(2).ShouldBeFalse();
+        calling.FindPeerWithout(2).ShouldNotBeNull();
     }
 
     private static TcpPeerNetwork Start(NodeId self, int newest, CountingSink sink, ILogger log, out int port)
