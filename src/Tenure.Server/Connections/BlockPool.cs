@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Connections;
 
 namespace Tenure.Server.Connections;
@@ -11,36 +10,58 @@ namespace Tenure.Server.Connections;
 /// <param name="maxIdleBytes">Further blocks that come back are left to the garbage collector.</param>
 internal sealed class BlockPool(long maxIdleBytes) : MemoryPool<byte>, IMemoryPoolFactory<byte>
 {
-    private const int BlockBytes = 4096;
+    /// <summary>Each block costs its pipe the same work, so a writer of many bytes asks for this size.</summary>
+    public const int LargeBytes = 16 << 10;
 
-    private readonly ConcurrentQueue<Block> _idle = new();
-    private long _idleBytes;
+    private const int SmallBytes = 4096;
 
-    public override int MaxBufferSize => BlockBytes;
+    private readonly FreeList _small = new(SmallBytes, maxIdleBytes / 2);
+    private readonly FreeList _large = new(LargeBytes, maxIdleBytes / 2);
+
+    public override int MaxBufferSize => LargeBytes;
 
     public MemoryPool<byte> Create(MemoryPoolOptions? options = null) => this;
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockBytes);
-        if (!_idle.TryDequeue(out Block? block)) return new Block(this);
-        Interlocked.Add(ref _idleBytes, -BlockBytes);
-        return block;
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, LargeBytes);
+        return (minBufferSize > SmallBytes ? _large : _small).Rent();
     }
 
-    protected override void Dispose(bool disposing) => _idle.Clear();
-
-    private void Return(Block block)
+    protected override void Dispose(bool disposing)
     {
-        if (Volatile.Read(ref _idleBytes) >= maxIdleBytes) return;
-        Interlocked.Add(ref _idleBytes, BlockBytes);
-        _idle.Enqueue(block);
+        // The blocks are managed arrays.
     }
 
-    private sealed class Block(BlockPool pool) : IMemoryOwner<byte>
+    /// <summary>The idle blocks of one size. The last one that came back is rented first, because the CPU's cache has it.</summary>
+    private sealed class FreeList(int blockBytes, long maxBytes)
     {
-        public Memory<byte> Memory { get; } = new byte[BlockBytes];
+        private readonly Lock _gate = new();
+        private readonly Stack<Block> _idle = new();
 
-        public void Dispose() => pool.Return(this);
+        public Block Rent()
+        {
+            lock (_gate)
+            {
+                if (_idle.TryPop(out Block? block)) return block;
+            }
+
+            return new Block(this, new byte[blockBytes]);
+        }
+
+        public void Return(Block block)
+        {
+            lock (_gate)
+            {
+                if ((long)_idle.Count * blockBytes < maxBytes) _idle.Push(block);
+            }
+        }
+    }
+
+    private sealed class Block(FreeList list, byte[] bytes) : IMemoryOwner<byte>
+    {
+        public Memory<byte> Memory => bytes;
+
+        public void Dispose() => list.Return(this);
     }
 }

@@ -162,7 +162,9 @@ internal sealed class OpenCalls : IDuplexPipe
     {
         private Memory<byte> _lent;
 
-        public override Memory<byte> GetMemory(int sizeHint = 0) => _lent = inner.GetMemory(sizeHint);
+        /// <summary>A writer that has filled its last block gets a large one.</summary>
+        public override Memory<byte> GetMemory(int sizeHint = 0) =>
+            _lent = inner.GetMemory(_lent.IsEmpty ? Math.Max(sizeHint, BlockPool.LargeBytes) : sizeHint);
 
         public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 

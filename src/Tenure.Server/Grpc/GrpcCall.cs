@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Tenure.Node.Tls;
+using Tenure.Server.Connections;
 using Tenure.Server.Http;
 using Tenure.Server.Responses;
 using Tenure.Wire.Grpc;
@@ -73,6 +74,8 @@ internal sealed class GrpcCall(IFeatureCollection features, GrpcTraffic traffic)
             return;
         }
 
+        // Protobuf never says how much it will write, so it would get only small blocks.
+        if (length >= BlockPool.LargeBytes) _ = Body.GetSpan(BlockPool.LargeBytes);
         GrpcFrame.Write(Body, message, length);
         traffic.AddSent(length);
     }

@@ -11,8 +11,14 @@ namespace Tenure.Server.Grpc;
 /// <summary>A call that arrived as an HTTP request, with the values of its headers.</summary>
 internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 {
+    /// <summary>One frame of HTTP/2.</summary>
+    private const int MaxBufferedBytes = 16 << 10;
+
     private ResponseHold? _hold;
     private int _bufferedBytes;
+
+    /// <summary>Counts the buffered messages, once they need more than the buffer that each call has.</summary>
+    private WaitingMessage? _buffered;
 
     /// <summary>Whether the call shall fail if this member knows no leader.</summary>
     public bool NeedsLeader => Metadata(EtcdMetadata.NeedsLeader) == EtcdMetadata.True;
@@ -85,8 +91,9 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
     {
         int length = message.CalculateSize();
         long bytes = ((long)length + GrpcFrame.PrefixLength) * Expansion;
-        if (_bufferedBytes + bytes > WaitingMessage.Small) await FlushAsync(cancellationToken);
-        if (bytes > WaitingMessage.Small || message is LazyMessage)
+        bool isShort = bytes <= WaitingMessage.Small && message is not LazyMessage;
+        if (!isShort || !TryMakeRoomFor(bytes)) await FlushAsync(cancellationToken);
+        if (!isShort)
         {
             await SendAsync(message, isOnly: false, cancellationToken);
             return;
@@ -96,13 +103,18 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
         _bufferedBytes += (int)bytes;
     }
 
-    public ValueTask FlushAsync(CancellationToken cancellationToken) =>
-        _bufferedBytes == 0 ? ValueTask.CompletedTask : FlushAsync(waiting: null, cancellationToken);
+    public ValueTask FlushAsync(CancellationToken cancellationToken)
+    {
+        WaitingMessage? waiting = _buffered;
+        _buffered = null;
+        return _bufferedBytes == 0 ? ValueTask.CompletedTask : FlushAsync(waiting, cancellationToken);
+    }
 
     /// <summary>Gives back all memory that the call has kept.</summary>
     public void Release()
     {
         Share.End();
+        _buffered?.Dispose();
         _hold?.Release();
     }
 
@@ -120,6 +132,12 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 
     /// <summary>Does the same in steps. Each returns how many bytes it has written.</summary>
     protected abstract IEnumerable<int> WriteInSteps(IMessage message, int length, bool isOnly);
+
+    private bool TryMakeRoomFor(long bytes)
+    {
+        if (_bufferedBytes + bytes <= (_buffered is null ? WaitingMessage.Small : MaxBufferedBytes)) return true;
+        return _buffered is null && WaitingMessage.TryCount(Features, MaxBufferedBytes, ref _buffered);
+    }
 
     private ValueTask FlushAsync(WaitingMessage? waiting, CancellationToken cancellationToken)
     {

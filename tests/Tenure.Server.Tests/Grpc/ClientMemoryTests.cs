@@ -1,9 +1,12 @@
 using System.IO.Pipelines;
+using Google.Protobuf;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Tenure.Server.Connections;
+using Tenure.Server.Grpc;
 using Tenure.Server.Http;
+using Tenure.Wire.Protos;
 
 namespace Tenure.Server.Tests.Grpc;
 
@@ -65,6 +68,29 @@ public sealed class ClientMemoryTests
         for (int i = 0; i < 10; i++) await Record.ExceptionAsync(() => call.RespondAsync(200, "text/plain", new string('a', 20_000)));
 
         client.IsDropped.ShouldBeFalse();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Buffered_messages_count_until_they_are_sent_or_their_call_ends(bool isSent)
+    {
+        ClientConnection client = Connect();
+        FeatureCollection features = new(new DefaultHttpContext().Features);
+        features.Set(client);
+        GrpcCall[] calls = [.. Enumerable.Range(0, 4).Select(_ => new GrpcCall(features, new GrpcTraffic()))];
+        LockResponse message = new() { Key = ByteString.CopyFrom(new byte[3000]) };
+
+        foreach (GrpcCall call in calls.Concat(calls)) await call.BufferAsync(message, CancellationToken.None);
+        _all.TryCount(new WaitingMessage(client), 30_000, isForced: false).ShouldBeFalse();
+
+        foreach (GrpcCall call in calls)
+        {
+            if (isSent) await call.FlushAsync(CancellationToken.None);
+            else call.Release();
+        }
+
+        _all.TryCount(new WaitingMessage(client), 30_000, isForced: false).ShouldBeTrue();
     }
 
     private ClientConnection Connect()
