@@ -11,10 +11,11 @@ internal sealed class StoreMachine
     private StoreState _state;
     private CompactionSweep _sweep;
     private volatile StoreRoot _root;
+    private bool _hasStaged;
 
     public StoreMachine() => Restore(StoreRoot.Empty);
 
-    /// <summary>The state after the last command. A root never changes.</summary>
+    /// <summary>The state that was published last. A root never changes.</summary>
     public StoreRoot Root => _root;
 
     /// <summary>Continues with another root. It must come from a snapshot, and no other machine may use it.</summary>
@@ -35,13 +36,35 @@ internal sealed class StoreMachine
     /// <param name="isFromLeader">Whether the leader has sent the command for itself, and not for a caller.</param>
     public CommandResult Apply(Command command, bool isFromLeader = false)
     {
+        CommandResult result = Stage(command, isFromLeader);
+        Publish();
+        return result;
+    }
+
+    /// <summary>
+    /// Applies a command, which readers may not see before <see cref="Publish"/>. The commands between two roots copy each
+    /// node of a tree only once.
+    /// </summary>
+    public CommandResult Stage(Command command, bool isFromLeader = false)
+    {
         Caller? caller = isFromLeader ? Caller.Server : null;
         if (command is CallerCommand from) (caller, command) = (from.Caller, from.Command);
         StoreError? refusal = CommandRules.CheckApplicable(command) ?? Refuse(caller, command) ?? _state.Alarms.Refuse(command);
         CommandResult result = refusal is { } error ? Failed(error) : Dispatch(command);
         _sweep.Advance();
-        _root = _state.Seal();
+        _state.EndCommand();
+        _hasStaged = true;
+        // The published root would keep in memory what the sweep has freed.
+        if (_state.FreedSize != _root.FreedSize) Publish();
         return result;
+    }
+
+    /// <summary>Returns the root with all commands so far, and makes it the <see cref="Root"/>.</summary>
+    public StoreRoot Publish()
+    {
+        if (_hasStaged) _root = _state.Seal();
+        _hasStaged = false;
+        return _root;
     }
 
     /// <summary>

@@ -2,7 +2,7 @@ namespace Tenure.Store;
 
 /// <summary>
 /// The store while a command works on it. Everything that one command writes gets the same revision, the next one.
-/// <see cref="Seal"/> completes the command.
+/// <see cref="EndCommand"/> completes the command.
 /// </summary>
 internal sealed class StoreState
 {
@@ -105,15 +105,19 @@ internal sealed class StoreState
         return history.With(next);
     }
 
-    /// <summary>Ends the command. Its changes become the next revision, and the returned root contains them.</summary>
+    /// <summary>Ends the command. Its changes become the next revision.</summary>
+    public void EndCommand()
+    {
+        if (_changes.Count == 0) return;
+        Sealed = Sealed.Next;
+        Events = Events.Append(_changes);
+        _changes.Clear();
+    }
+
+    /// <summary>Returns a root with all commands so far. Later changes copy the nodes that they share with it.</summary>
     public StoreRoot Seal()
     {
-        if (_changes.Count > 0)
-        {
-            Sealed = Sealed.Next;
-            Events = Events.Append(_changes);
-            _changes.Clear();
-        }
+        EndCommand();
         return new StoreRoot(
             new Keyspace(Keys.Freeze(), Sealed, CompactRevision),
             Events,

@@ -39,6 +39,19 @@ public sealed class ClusterNodeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_client_sees_its_write_in_the_root_although_the_rest_of_its_batch_takes_long()
+    {
+        ClusterNode node = Start(Options(1)[0]);
+        TransactionCommand many = new([], [.. Enumerable.Range(0, 128).Select(i => Put($"{i}", "x"))], []);
+
+        await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => Task.Run(async () =>
+        {
+            CommandResult result = await node.ProposeAsync(many, Deadline);
+            node.Root.Revision.ShouldBeGreaterThanOrEqualTo(result.Revision);
+        })));
+    }
+
+    [Fact]
     [Trait("Category", "Liveness")]
     public async Task Three_nodes_agree_and_go_on_without_one()
     {

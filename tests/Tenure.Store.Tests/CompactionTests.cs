@@ -71,6 +71,17 @@ public class CompactionTests
     }
 
     [Fact]
+    public void The_published_root_does_not_keep_what_a_staged_compaction_has_freed()
+    {
+        var machine = new StoreMachine();
+        for (int i = 0; i < 10; i++) machine.Apply(Put("a", new string('v', 1000)));
+
+        machine.Stage(new CompactCommand(machine.Root.Revision));
+
+        machine.Root.Size.ShouldBeLessThan(2000);
+    }
+
+    [Fact]
     public void What_the_compact_revision_itself_superseded_is_swept_too()
     {
         StoreState state = StoreRoot.Empty.Thaw();

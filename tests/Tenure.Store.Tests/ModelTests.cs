@@ -98,6 +98,30 @@ public class ModelTests
         }
     }
 
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Commands_that_share_a_root_have_the_same_results_and_change_no_earlier_root(int seed)
+    {
+        var commands = new RandomCommands(seed);
+        var single = new StoreMachine();
+        var batched = new StoreMachine();
+        for (int batch = 0; batch < 12; batch++)
+        {
+            (StoreRoot earlier, string text) = (batched.Root, TextOf(batched.Root));
+            List<(string Expected, CommandResult Result)> results = [];
+            for (int i = 0; i < 2 + seed; i++)
+            {
+                Command command = commands.Next(single.Root.Revision.Value);
+                results.Add((ResultText.Of(single.Apply(command)), batched.Stage(command)));
+            }
+
+            // The reads of a transaction are evaluated after the later commands of its batch.
+            results.Select(each => ResultText.Of(each.Result)).ShouldBe(results.Select(each => each.Expected));
+            TextOf(batched.Publish()).ShouldBe(TextOf(single.Root));
+            TextOf(earlier).ShouldBe(text);
+        }
+    }
+
     /// <summary>A transaction may break several rules at once; which one is named is for the table of rules to say.</summary>
     private static string Outcome(CommandResult result, Command command) =>
         result is CommandFailure && command is TransactionCommand ? $"@{result.Revision} refused" : ResultText.Of(result);

@@ -25,8 +25,11 @@ internal sealed class AppliedState
         Watchers = new Watchers(Root.Revision);
     }
 
-    /// <summary>The newest root. Every thread may read it.</summary>
-    public StoreRoot Root => _store.Root;
+    /// <summary>The root with all applied entries, which this also publishes. Only the thread that applies them may read it.</summary>
+    public StoreRoot Root => _store.Publish();
+
+    /// <summary>The last <see cref="Root"/> that was read. Every thread may read it.</summary>
+    public StoreRoot PublishedRoot => _store.Root;
 
     /// <summary>The newest table of members. Every thread may read it.</summary>
     public MemberTable Members => _members;
@@ -87,7 +90,7 @@ internal sealed class AppliedState
                 Command requested = command is CallerCommand called ? called.Command : command;
                 // Wake the watchers before the changes can be forgotten.
                 if (requested is CompactCommand) Watchers.Wake(Root);
-                CommandResult result = _store.Apply(command, isFromLeader: envelope.Number == Envelope.NoResponse);
+                CommandResult result = _store.Stage(command, isFromLeader: envelope.Number == Envelope.NoResponse);
                 return new AppliedCommand(envelope.Origin, envelope.Number, requested, result);
             case EnvelopeKind.MemberAttributes:
                 var from = new ByteReader(envelope.Content);

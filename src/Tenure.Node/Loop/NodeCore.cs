@@ -101,7 +101,7 @@ internal sealed class NodeCore
     public MemberTable Members => _applied.Members;
 
     /// <summary>The newest root. Every thread may read it.</summary>
-    public StoreRoot Root => _applied.Root;
+    public StoreRoot Root => _applied.PublishedRoot;
 
     /// <summary>
     /// Every watcher that must see a change up to this revision has been woken. Every thread may read this value.
@@ -455,7 +455,7 @@ internal sealed class NodeCore
         foreach (ref readonly Entry entry in committed.AsSpan())
         {
             _proposals.EntryApplied(entry.Term);
-            if (_applied.Apply(entry) is { } command) Respond(command, now);
+            if (_applied.Apply(entry) is { } command) NoteApplied(command, now);
             _leases.Applied(entry, now);
             _snapshots.Applied(entry);
             _integrity.Applied();
@@ -463,10 +463,13 @@ internal sealed class NodeCore
             if (entry.Index <= _lastRecovered) _applied.Sweep(int.MaxValue);
         }
 
-        _applied.Watchers.Wake(Root);
+        // The whole batch shares one root. It is published first, because a client may read its write as soon as it has the response.
+        StoreRoot root = _applied.Root;
+        _proposals.Respond();
+        _applied.Watchers.Wake(root);
     }
 
-    private void Respond(AppliedCommand applied, MonotonicTime now)
+    private void NoteApplied(AppliedCommand applied, MonotonicTime now)
     {
         _leases.Applied(applied, now);
         if (applied is { Result: TransactionResult { Succeeded: false }, Command: TransactionCommand refused })

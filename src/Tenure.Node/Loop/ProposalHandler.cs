@@ -41,6 +41,9 @@ internal sealed class ProposalHandler(long maxBytes)
     /// </summary>
     private readonly Queue<ulong> _byAge = new();
 
+    /// <summary>The proposals that are applied, and wait for <see cref="Respond"/>.</summary>
+    private readonly List<(ClientProposal Proposal, CommandResult? Result)> _applied = [];
+
     private Term _appliedTerm;
 
     /// <summary>The length of all pending proposals.</summary>
@@ -136,7 +139,14 @@ internal sealed class ProposalHandler(long maxBytes)
     {
         if (!_handed.TryGetValue(number, out ClientProposal? proposal)) return;
         Forget(proposal);
-        proposal.Succeed(result);
+        _applied.Add((proposal, result));
+    }
+
+    /// <summary>Responds to the clients of the applied proposals. Call it when readers see their effects.</summary>
+    public void Respond()
+    {
+        foreach ((ClientProposal proposal, CommandResult? result) in _applied) proposal.Succeed(result);
+        _applied.Clear();
     }
 
     public void Expire(MonotonicTime now)
@@ -180,6 +190,8 @@ internal sealed class ProposalHandler(long maxBytes)
     public void FailAll(NodeFailure failure)
     {
         foreach (ClientProposal proposal in _open.Values.OrderBy(proposal => proposal.Number)) proposal.Fail(failure);
+        foreach ((ClientProposal proposal, _) in _applied) proposal.Fail(failure);
+        _applied.Clear();
         _open.Clear();
         _byAge.Clear();
         _ready.Clear();
