@@ -161,6 +161,9 @@ internal sealed class RaftNode
     /// <summary>Whether this node leads, and has had no response from a follower for an election timeout.</summary>
     public bool IsSilent(NodeId follower, MonotonicTime now) => (_role as Leader)?.ProgressOf(follower)?.IsSilent(_state, now) ?? false;
 
+    /// <summary>Whether this node leads, and a follower can store no entries before it has got a snapshot.</summary>
+    public bool NeedsSnapshot(NodeId follower) => (_role as Leader)?.ProgressOf(follower)?.LagsBehind(_state.Log) ?? false;
+
     /// <summary>The best target of a transfer; null if this node does not lead, or if no other voter responds.</summary>
     public NodeId? Successor(MonotonicTime now) => (_role as Leader)?.Successor(_state, now);
 

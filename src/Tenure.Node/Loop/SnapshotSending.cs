@@ -96,8 +96,8 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         {
             stream.Deadline = now + timeout;
             stream.Requested = stream.Acknowledged;
-            if (++stream.Stalls > MaxStalls) Abandon(stream, "the member does not acknowledge its parts");
-            else RequestParts(stream);
+            if (++stream.Stalls <= MaxStalls) RequestParts(stream);
+            else Abandon(stream, _reads > 0 ? "this leader's disk does not deliver it" : "the member does not acknowledge its parts");
         }
     }
 

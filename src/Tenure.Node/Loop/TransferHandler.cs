@@ -87,8 +87,9 @@ internal sealed class TransferHandler(RaftNode raft, Effects effects, LiveVoterC
         VoterSet alive = default;
         foreach (ClusterMember member in raft.Configuration.Members)
         {
-            if (liveVoters.HasStored(member.Id, probe) || (countsSilent && raft.IsSilent(member.Id, now)))
-                alive = alive.With(raft.Configuration.IndexOf(member.Id));
+            // A voter that waits for a snapshot cannot show that it is alive, because that snapshot is on this member's disk.
+            bool isPresumed = raft.IsSilent(member.Id, now) ? countsSilent : raft.NeedsSnapshot(member.Id);
+            if (isPresumed || liveVoters.HasStored(member.Id, probe)) alive = alive.With(raft.Configuration.IndexOf(member.Id));
         }
 
         if (!liveVoters.HasStored(successor, probe) || !raft.Configuration.IsQuorum(alive)) return false;

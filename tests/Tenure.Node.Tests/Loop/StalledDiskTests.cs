@@ -118,6 +118,24 @@ public sealed class StalledDiskTests
     }
 
     [Fact]
+    public void A_leader_hands_over_although_the_third_voter_waits_for_the_snapshot_on_its_stalled_disk()
+    {
+        _cluster = new CoreCluster(3, new SnapshotPolicy(Entries: 20, Bytes: 1 << 20));
+        NodeCore leader = _cluster.ElectLeader();
+        NodeCore behind = _cluster.Follower;
+        _cluster.CutOff(behind);
+        for (int i = 0; i < 50; i++) _cluster.Finish(Put(leader));
+        _cluster.StuckDisks.Add(leader.Id);
+        _cluster.StuckSnapshots.Add(leader.Id);
+        _cluster.Heal();
+        Put(leader);
+
+        _cluster.Run(2 * Overdue);
+
+        _cluster.Finish(Put(behind)).ShouldBeOfType<PutResult>();
+    }
+
+    [Fact]
     public void A_leader_whose_quorum_needs_a_stalled_follower_hands_over_to_one_that_reaches_more()
     {
         _cluster = new CoreCluster(5);
