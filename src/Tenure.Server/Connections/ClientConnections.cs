@@ -38,6 +38,8 @@ internal sealed class ClientConnections(EtcdServerOptions options, Func<StoreRoo
     public ResponseMemory Responses => _responses ?? LazyInitializer.EnsureInitialized(
         ref _responses, () => new(options.MaxWaitingBytes / 3, options.StoreBytes, root, time, Drop));
 
+    public SpareBuffers SpareBuffers { get; } = new(options.MaxWaitingBytes / 32);
+
     private long MaxWholeBytes => options.MaxWaitingBytes / 3 * 2;
 
     /// <summary>Counts a connection until it is closed. Returns false if there are too many.</summary>

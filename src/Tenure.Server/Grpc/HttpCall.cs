@@ -11,14 +11,11 @@ namespace Tenure.Server.Grpc;
 /// <summary>A call that arrived as an HTTP request, with the values of its headers.</summary>
 internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 {
-    /// <summary>One frame of HTTP/2.</summary>
-    private const int MaxBufferedBytes = 16 << 10;
-
     private ResponseHold? _hold;
     private int _bufferedBytes;
 
-    /// <summary>Counts the buffered messages, once they need more than the buffer that each call has.</summary>
-    private WaitingMessage? _buffered;
+    /// <summary>Whether this call has borrowed one of the <see cref="SpareBuffers"/> until the end of its next flush.</summary>
+    private bool _hasSpareBuffer;
 
     /// <summary>Whether the call shall fail if this member knows no leader.</summary>
     public bool NeedsLeader => Metadata(EtcdMetadata.NeedsLeader) == EtcdMetadata.True;
@@ -103,18 +100,17 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
         _bufferedBytes += (int)bytes;
     }
 
-    public ValueTask FlushAsync(CancellationToken cancellationToken)
+    public async ValueTask FlushAsync(CancellationToken cancellationToken)
     {
-        WaitingMessage? waiting = _buffered;
-        _buffered = null;
-        return _bufferedBytes == 0 ? ValueTask.CompletedTask : FlushAsync(waiting, cancellationToken);
+        if (_bufferedBytes > 0) await FlushAsync(waiting: null, cancellationToken);
+        ReturnSpareBuffer();
     }
 
     /// <summary>Gives back all memory that the call has kept.</summary>
     public void Release()
     {
         Share.End();
-        _buffered?.Dispose();
+        ReturnSpareBuffer();
         _hold?.Release();
     }
 
@@ -135,8 +131,15 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
 
     private bool TryMakeRoomFor(long bytes)
     {
-        if (_bufferedBytes + bytes <= (_buffered is null ? WaitingMessage.Small : MaxBufferedBytes)) return true;
-        return _buffered is null && WaitingMessage.TryCount(Features, MaxBufferedBytes, ref _buffered);
+        if (_bufferedBytes + bytes <= WaitingMessage.Small) return true;
+        _hasSpareBuffer = _hasSpareBuffer || Client.All.SpareBuffers.TryBorrow();
+        return _hasSpareBuffer && _bufferedBytes + bytes <= SpareBuffers.Bytes;
+    }
+
+    private void ReturnSpareBuffer()
+    {
+        if (_hasSpareBuffer) Client.All.SpareBuffers.Return();
+        _hasSpareBuffer = false;
     }
 
     private ValueTask FlushAsync(WaitingMessage? waiting, CancellationToken cancellationToken)

@@ -73,24 +73,26 @@ public sealed class ClientMemoryTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Buffered_messages_count_until_they_are_sent_or_their_call_ends(bool isSent)
+    public async Task Streams_that_collect_messages_take_no_room_from_requests_and_return_their_buffers(bool isSent)
     {
-        ClientConnection client = Connect();
+        ClientConnections all = StandInClient.Limit(long.MaxValue, maxWaitingBytes: 1 << 20);
+        ClientConnection client = new(all, new DefaultConnectionContext());
         FeatureCollection features = new(new DefaultHttpContext().Features);
         features.Set(client);
-        GrpcCall[] calls = [.. Enumerable.Range(0, 4).Select(_ => new GrpcCall(features, new GrpcTraffic()))];
+        GrpcCall[] calls = [.. Enumerable.Range(0, 100).Select(_ => new GrpcCall(features, new GrpcTraffic()))];
         LockResponse message = new() { Key = ByteString.CopyFrom(new byte[3000]) };
 
         foreach (GrpcCall call in calls.Concat(calls)) await call.BufferAsync(message, CancellationToken.None);
-        _all.TryCount(new WaitingMessage(client), 30_000, isForced: false).ShouldBeFalse();
 
+        all.TryCount(new WaitingMessage(client), 300_000, isForced: false).ShouldBeTrue();
+        all.SpareBuffers.TryBorrow().ShouldBeFalse();
         foreach (GrpcCall call in calls)
         {
             if (isSent) await call.FlushAsync(CancellationToken.None);
             else call.Release();
         }
 
-        _all.TryCount(new WaitingMessage(client), 30_000, isForced: false).ShouldBeTrue();
+        Enumerable.Range(0, 100).Count(_ => all.SpareBuffers.TryBorrow()).ShouldBe(2);
     }
 
     private ClientConnection Connect()
