@@ -16,9 +16,18 @@ internal static class ConfigFile
     private static readonly Dictionary<string, string> Renamed = new()
     {
         ["--allowed-hostname"] = "--client-cert-allowed-hostname",
+        ["--allowed-cn"] = "--client-cert-allowed-cn",
         ["--peer-allowed-hostname"] = "--peer-cert-allowed-hostname",
         ["--peer-allowed-cn"] = "--peer-cert-allowed-cn",
         ["--crl-file"] = "--client-crl-file",
+    };
+
+    /// <summary>The keys with settings below them, and how the flags of these begin.</summary>
+    private static readonly Dictionary<string, string> Sections = new()
+    {
+        ["client-transport-security"] = "--",
+        ["peer-transport-security"] = "--peer-",
+        ["discovery-config"] = "--discovery-",
     };
 
     /// <param name="options">All flags of etcd.</param>
@@ -63,8 +72,7 @@ internal static class ConfigFile
     private static IEnumerable<(string Key, string Flag, YamlNode Value)> Settings(string path) => Load(path).SelectMany(entry =>
     {
         string key = $"{entry.Key}";
-        string? prefix = key switch { "client-transport-security" => "--", "peer-transport-security" => "--peer-", _ => null };
-        if (prefix is null) return [(key, $"--{key}", entry.Value)];
+        if (!Sections.TryGetValue(key, out string? prefix)) return [(key, $"--{key}", entry.Value)];
         YamlMappingNode section = entry.Value is YamlScalarNode { Value: "" or "~" or "null" }
             ? []
             : entry.Value as YamlMappingNode ?? throw Wrong(path, $"{key} must have settings below it");

@@ -6,6 +6,7 @@ namespace Tenure.Cli.Serve;
 /// <summary>The switches that etcd 3.6 has in <c>--feature-gates</c>, and earlier versions as flags with <c>experimental-</c>.</summary>
 internal sealed class FeatureGates
 {
+    public const string Flag = "--feature-gates";
     public const string InitialCorruptCheck = nameof(InitialCorruptCheck);
     public const string CompactHashCheck = nameof(CompactHashCheck);
     public const string LeaseCheckpoint = nameof(LeaseCheckpoint);
@@ -19,7 +20,7 @@ internal sealed class FeatureGates
         [LeaseCheckpointPersist] = BothNames(TlsOptions.Switch, "enable-lease-checkpoint-persist"),
     };
 
-    private readonly Option<Dictionary<string, bool>?> _gates = new("--feature-gates")
+    private readonly Option<Dictionary<string, bool>?> _gates = new(Flag)
     {
         Description =
             $"{InitialCorruptCheck}=true: compare the data with the other members' before serving clients, and stop if it differs. "

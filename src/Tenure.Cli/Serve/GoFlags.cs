@@ -24,6 +24,7 @@ internal static class GoFlags
     {
         Dictionary<string, Option> known = options.ToDictionary(option => option.Name);
         List<(Option? Flag, string[] Words)> settings = [];
+        string gates = "";
         for (int i = 0; i < words.Count; i++)
         {
             string[] parts = words[i].Split('=', 2);
@@ -34,6 +35,8 @@ internal static class GoFlags
             }
 
             string? value = parts is [_, var joined] ? joined : i + 1 < words.Count && IsValueOf(flag, words[i + 1]) ? words[++i] : null;
+            // etcd merges the gates of a repeated flag.
+            if (flag.Name == FeatureGates.Flag && value is not null) value = gates += $",{value}";
             if (!Accumulates(flag)) settings.RemoveAll(setting => setting.Flag == flag);
             if (value is not "" || !EmptyMeansDefault.Contains(flag.Name))
                 settings.Add((flag, value is null ? [flag.Name] : [$"{flag.Name}={value}"]));

@@ -24,7 +24,7 @@ internal sealed class PortFlags
 
     public required Option<string?> Auto { get; init; }
 
-    public Option<string[]?>? Names { get; init; }
+    public required Option<string[]?> Names { get; init; }
 
     public Option<string?>? CallingCertificate { get; init; }
 
@@ -51,7 +51,7 @@ internal sealed class PortFlags
             NamesUsers = arguments.Get(NeedsCertificate) == On,
             RevocationFile = File(Revoked),
             AllowedHosts = arguments.Get(Hosts) ?? [],
-            AllowedNames = Names is null ? [] : arguments.Get(Names) ?? [],
+            AllowedNames = arguments.Get(Names) ?? [],
             CallingCertificateFile = File(CallingCertificate),
             CallingKeyFile = File(CallingKey),
         };
@@ -69,7 +69,7 @@ internal sealed class PortFlags
         if (tls.CertificateFile is null != tls.KeyFile is null) return $"{Certificate.Name} and {Key.Name}: set both or neither";
         if (tls.CallingCertificateFile is null != tls.CallingKeyFile is null)
             return $"{CallingCertificate!.Name} and {CallingKey!.Name}: set both or neither";
-        if (tls.AllowedHosts.Count > 0 && tls.AllowedNames.Count > 0) return $"{Hosts.Name} and {Names!.Name}: set only one of them";
+        if (tls.AllowedHosts.Count > 0 && tls.AllowedNames.Count > 0) return $"{Hosts.Name} and {Names.Name}: set only one of them";
         if (listen.FirstOrDefault(url => url.IsSecure) is not { } secure) return null;
         if (tls.CertificateFile is null && !port.IsAuto)
             return $"{listenFlag} '{secure}': https needs {Certificate.Name} and {Key.Name}, or {Auto.Name}";

@@ -31,6 +31,7 @@ internal sealed class TlsOptions
             "Serve only clients with a certificate of --trusted-ca-file, and take its common name as their user."),
         Revoked = File("--client-crl-file", "A list of clients' certificates that were revoked."),
         Hosts = Texts("--client-cert-allowed-hostname", "Serve only clients whose certificate is for one of these host names."),
+        Names = Texts("--client-cert-allowed-cn", "Serve only clients whose certificate has one of these common names."),
         Auto = Switch("--auto-tls", "Generate a self-signed certificate for clients. It encrypts, but does not authenticate."),
     };
 

@@ -1,4 +1,5 @@
 using Tenure.Cli.Serve;
+using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Serve;
 
@@ -10,6 +11,8 @@ public sealed class SafetyFlagTests
     [InlineData("--experimental-enable-lease-checkpoint --experimental-enable-lease-checkpoint-persist", 30.0)]
     [InlineData("--feature-gates LeaseCheckpoint=true,LeaseCheckpointPersist=true --lease-checkpoint-interval 5m", 300.0)]
     [InlineData("--experimental-enable-lease-checkpoint --feature-gates LeaseCheckpoint=false", null)]
+    [InlineData("--feature-gates LeaseCheckpoint=true --feature-gates=CompactHashCheck=true", 30.0)]
+    [InlineData("--feature-gates LeaseCheckpoint=true --feature-gates LeaseCheckpoint=false", null)]
     public void Checkpoints_have_the_flags_of_both_versions_of_etcd(string flags, double? seconds)
     {
         (Read(flags).ToNodeOptions().LeaseCheckpointInterval?.TotalSeconds).ShouldBe(seconds);
@@ -44,5 +47,30 @@ public sealed class SafetyFlagTests
         Read("--experimental-peer-skip-client-san-verification --experimental-max-learners 1 --enable-grpc-gateway=True")
             .Warnings.ShouldBeEmpty();
 
-    private static ServeSettings Read(string flags) => ServeOptions.ReadFlags(flags.Split(' '));
+    [Fact]
+    public void A_configuration_file_restricts_the_clients_by_their_common_names()
+    {
+        ServeSettings settings = ReadFile("""
+            listen-client-urls: https://127.0.0.1:2
+            client-transport-security: { cert-file: c, key-file: k, trusted-ca-file: t, client-cert-auth: true, allowed-cn: [a, b] }
+            """);
+
+        settings.Tls.Clients.Settings.AllowedNames.ShouldBe(["a", "b"]);
+        settings.Warnings.ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_configuration_file_with_discovery_does_not_start_a_cluster_of_one() =>
+        Should.Throw<CommandFailedException>(() => ReadFile("discovery-config: { token: t, endpoints: ['http://127.0.0.1:1'] }"))
+            .Message.ShouldContain("members are found only with --initial-cluster");
+
+    private static ServeSettings ReadFile(string text)
+    {
+        using TempFolder folder = new();
+        File.WriteAllText(folder["etcd.yaml"], text);
+        return ServeOptions.ReadFlags(["--config-file", folder["etcd.yaml"]]);
+    }
+
+    private static ServeSettings Read(string flags) =>
+        ServeOptions.ReadFlags([.. GoFlags.Normalize(flags.Split(' '), ServeCommand.Create().Options)]);
 }
