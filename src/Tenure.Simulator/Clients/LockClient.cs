@@ -29,7 +29,7 @@ internal sealed class LockClient(SimulatedWorld world, ClientTransport transport
     private void Begin()
     {
         if (_rests) return;
-        _member = random.Pick(world.Machines);
+        _member = random.Pick(world.Endpoints);
         long lease = (long)(random.Next() >> 2) | 1;
         SendRequest(EtcdMethods.LeaseGrant, new LeaseGrantRequest { ID = lease, TTL = 2 }, TimeSpan.FromSeconds(1), reply =>
         {

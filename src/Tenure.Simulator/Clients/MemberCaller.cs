@@ -27,7 +27,7 @@ internal sealed class MemberCaller(SimulatedWorld world, ClientTransport transpo
             if (isOver) return;
             isOver = true;
             if (reply is CommandReply or LeaseReply) WaitingSince = null;
-            else _member = random.Pick(world.Machines);
+            else _member = random.Pick(world.Endpoints);
             done(reply);
         }
     }

@@ -39,7 +39,7 @@ internal sealed class WatchClient(SimulatedWorld world, ClientTransport transpor
     {
         // Behave like a client that has lost its position. All missed changes arrive at once, or are already forgotten.
         if (_next > 1 && random.Chance(250)) _next = 1 + random.Below((int)_next);
-        _member = random.Pick(world.Machines);
+        _member = random.Pick(world.Endpoints);
         _lastReceived = world.Scheduler.Now;
         _isEstablished = false;
         WatchCall call = new(new WatchRequest(0, KeyRange.Prefix(Bytes.Utf8(prefix)), new Revision(_next)) { WantsProgress = true });

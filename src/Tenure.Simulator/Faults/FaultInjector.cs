@@ -37,6 +37,7 @@ internal sealed class FaultInjector(SimulatedWorld world, IReadOnlyList<ISimulat
             machine.Start();
         }
 
+        world.IsHealed = true;
         world.Observations.Publish(new Healed());
     }
 

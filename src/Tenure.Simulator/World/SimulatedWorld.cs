@@ -61,6 +61,15 @@ internal sealed class SimulatedWorld
         Clients.Options = Clients.Options.Calm();
     }
 
+    /// <summary>
+    /// The machines among which a client chooses after a failure. When the faults are over, these are the members. A client
+    /// that kept choosing removed ones by chance would count as one that the cluster does not serve.
+    /// </summary>
+    public IReadOnlyList<NodeMachine> Endpoints =>
+        IsHealed && Machines.Where(machine => Configuration.Contains(machine.Id)).ToArray() is [_, ..] members ? members : Machines;
+
+    public bool IsHealed { get; set; }
+
     public NodeMachine MachineOf(NodeId id) => _byId[id];
 
     public SimulationResult Result(IReadOnlyDictionary<string, int> faults) => new()
