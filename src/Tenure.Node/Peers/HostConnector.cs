@@ -61,7 +61,12 @@ internal sealed class HostConnector(PeerSockets sockets, TimeSpan timeout, TimeP
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
             socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             await sockets.ConnectAsync(socket, endpoint, deadline.Token);
-            return (socket, null);
+            if (!endpoint.Equals(socket.LocalEndPoint)) return (socket, null);
+
+            // Without a listener, the kernel may choose the peer's port for this end, and connect it to itself. An orderly
+            // close would keep that port from the peer for a minute.
+            socket.LingerState = new LingerOption(enable: true, seconds: 0);
+            throw new SocketException((int)SocketError.ConnectionRefused);
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException or ObjectDisposedException)
         {
