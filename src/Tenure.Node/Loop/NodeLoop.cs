@@ -386,7 +386,8 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
         if (Interlocked.CompareExchange(ref _failure, failure, null) is null)
         {
             if (failure is SnapshotTooLargeException large) LogMessages.SnapshotTooLarge(_logger, large.Last);
-            else LogMessages.Failed(_logger, failure);
+            // Formatting a stack trace takes megabytes, and a second failure on this thread would abort the process.
+            else LogMessages.Failed(_logger, failure is OutOfMemoryException ? new InsufficientMemoryException() : failure);
         }
 
         _wake.Set();
