@@ -17,6 +17,9 @@ internal sealed record MemberResponse(string Url, StatusResponse? Status, TimeSp
     /// <summary>Why the member acknowledges no entries; null if it does.</summary>
     public ConditionText? Fault => Conditions.FirstOrDefault(text => MemberCondition.Unwritable.HasFlag(text.Condition));
 
+    /// <summary>The <see cref="Fault"/>, or that the member leads and commits nothing.</summary>
+    public ConditionText? WriteProblem => Fault ?? Conditions.FirstOrDefault(text => text.Condition == MemberCondition.NoCommit);
+
     /// <summary>The error of a command whose URLs all failed, with the reason for each.</summary>
     public static CommandFailedException NoneResponds(IEnumerable<MemberResponse> responses) =>
         new($"no member responds: {string.Join("; ", responses.Select(each => $"{each.Url}: {each.Problem}"))}");

@@ -66,6 +66,9 @@ internal sealed record MemberSnapshot(MemberView View)
     /// <inheritdoc cref="MemberResponse.Fault"/>
     public ConditionText? Fault => (View.Response with { Status = Later ?? Status }).Fault;
 
+    /// <inheritdoc cref="MemberResponse.WriteProblem"/>
+    public ConditionText? WriteProblem => (View.Response with { Status = Later ?? Status }).WriteProblem;
+
     /// <summary>Reads that the member serves alone.</summary>
     public Reading<RoundTrips> LocalReads { get; init; } = Reading<RoundTrips>.Missing("it was not asked");
 

@@ -44,8 +44,8 @@ internal static class StatusCommand
         foreach (string alarm in errors.SelectMany(error => error.Split("alarm:").Skip(1)).Select(name => name.Trim()).Distinct())
             Warning.Say($"the cluster has the alarm {alarm} and refuses writes; `tenure doctor` says what to do");
 
-        foreach (MemberView member in view.Members.Where(member => member.Response.Fault is not null))
-            Warning.Say($"{member.Title} {member.Response.Fault!.Predicate}; `tenure doctor` says what to do");
+        foreach (MemberView member in view.Members.Where(member => member.Response.WriteProblem is not null))
+            Warning.Say($"{member.Title} {member.Response.WriteProblem!.Predicate}; `tenure doctor` says what to do");
 
         if (view.Leader is not null) return ExitCode.Done;
         throw new CommandFailedException(view.Members.Any(member => member.IsReachable)
@@ -90,7 +90,7 @@ internal static class StatusCommand
     }
 
     private static string[] Cells(MemberView member, StatusResponse status) => [
-        member.Response.Fault is { } fault ? $"[red]{(member.IsLeader ? "yes, " : "")}{fault.HealthReason}[/]"
+        member.Response.WriteProblem is { } fault ? $"[red]{(member.IsLeader ? "yes, " : "")}{fault.HealthReason}[/]"
             : member.IsLeader ? "[green]yes[/]" : "",
         $"{status.RaftTerm}",
         $"{status.RaftIndex}",

@@ -48,4 +48,8 @@ internal static partial class IncidentLog
         "This leader writes no checkpoints of leases, because it has not seen member {Member} with a release that can read them. "
         + "Upgrade, start or remove that member.")]
     public static partial void CheckpointsSkipped(ILogger logger, NodeId member);
+
+    [LoggerMessage(1252, LogLevel.Error,
+        "No majority stores this leader's entries, so no write succeeds and no lease expires. Check the disks of the other members.")]
+    public static partial void NoCommit(ILogger logger);
 }

@@ -117,6 +117,7 @@ internal sealed class NodeObserver(NodeOptions options, TimeProvider time, ILogg
     public void ConditionChanged(MemberCondition before, MemberCondition now)
     {
         if ((now & ~before).HasFlag(MemberCondition.DiskFull)) IncidentLog.DiskFull(logger, options.DataDirectory);
+        if ((now & ~before).HasFlag(MemberCondition.NoCommit)) IncidentLog.NoCommit(logger);
         bool isStalled = now.HasFlag(MemberCondition.DiskStalled);
         if (isStalled == before.HasFlag(MemberCondition.DiskStalled)) return;
         if (isStalled) _counts[(int)IncidentKind.DiskStalled]++;

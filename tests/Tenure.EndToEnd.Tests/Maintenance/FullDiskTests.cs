@@ -44,9 +44,7 @@ public sealed class FullDiskTests
         AlertRules alerts = await AlertRules.WatchAsync(cluster);
         ClusterMember member = await cluster.LeaderAsync();
 
-        await using (ChildProcess disk = ChildProcess.Start(
-            Installed.Program("strace", "strace"),
-            ["-f", "-o", "/dev/null", "-e", "inject=fsync,fdatasync:delay_enter=900s", "-p", $"{member.Process.Id}"]))
+        await using (StallDisks(member))
         {
             await member.Process.Errors.WaitForAsync(line => line.Contains("[1240]", StringComparison.Ordinal), "the error");
             (await HealthAsync(member)).Text.ShouldContain("DISK STALLED");
@@ -59,6 +57,21 @@ public sealed class FullDiskTests
 
         await Eventually.IsTrueAsync("it is healthy again", async _ => (await HealthAsync(member)).Status == HttpStatusCode.OK);
         await writer.LostNothingAsync();
+    }
+
+    [SkippableFact]
+    public async Task A_leader_whose_followers_stall_says_everywhere_that_it_cannot_commit()
+    {
+        await using TenureCluster cluster = await TenureCluster.StartAsync(new ClusterOptions(Members: 3));
+        await using Writer writer = new(cluster);
+        ClusterMember leader = await cluster.LeaderAsync();
+
+        await using ChildProcess disks = StallDisks([.. cluster.Members.Where(other => other != leader)]);
+
+        await leader.Process.Errors.WaitForAsync(line => line.Contains("[1252]", StringComparison.Ordinal), "the error");
+        (await HealthAsync(leader)).Text.ShouldContain("RAFT NO COMMIT");
+        (await TenureCommand.RunAsync("status", "--endpoints", leader.ClientUrl)).ErrorText.ShouldContain("cannot commit writes");
+        (await TenureCommand.RunAsync("doctor", "--endpoints", leader.ClientUrl)).Text.ShouldContain($"{leader.Name} cannot commit writes");
     }
 
     [SkippableFact]
@@ -150,6 +163,10 @@ public sealed class FullDiskTests
         member.Send(Signal.Terminate);
         (await member.WaitForExitAsync()).ShouldBe(0);
     }
+
+    private static ChildProcess StallDisks(params ClusterMember[] members) => ChildProcess.Start(
+        Installed.Program("strace", "strace"),
+        ["-f", "-o", "/dev/null", "-e", "inject=fsync,fdatasync:delay_enter=900s", .. members.Select(member => $"-p{member.Process.Id}")]);
 
     private static string[] ServeArguments(string directory, PortLease clients, PortLease peers) =>
     [

@@ -55,10 +55,10 @@ internal static class MemberChecks
     /// <summary>No member reports that it cannot write.</summary>
     public static IEnumerable<Finding> Condition(ClusterSnapshot seen)
     {
-        if (seen.Responding.All(member => member.Fault is null)) yield return Finding.Ok("no member reports a fault");
+        if (seen.Responding.All(member => member.WriteProblem is null)) yield return Finding.Ok("no member reports a fault");
         foreach (MemberSnapshot member in seen.Responding)
         {
-            if (member.Fault is not { } fault) continue;
+            if (member.WriteProblem is not { } fault) continue;
             Finding finding = new(Severity.Broken, $"{member.Name} {fault.Predicate}")
             {
                 Subject = member.Name,
@@ -74,6 +74,12 @@ internal static class MemberChecks
                 MemberCondition.DiskStalled => finding with
                 {
                     Advice = "check the volume and the kernel's log; the member continues when the disk does. Otherwise replace it",
+                    Reference = "docs/server/recovery.md#a-disk-stalls",
+                },
+                MemberCondition.NoCommit => finding with
+                {
+                    Rule = "a majority stores the leader's entries; until then no write succeeds, and no lease expires",
+                    Advice = "repair the members that report a fault",
                     Reference = "docs/server/recovery.md#a-disk-stalls",
                 },
                 _ => finding with { Advice = "read the reason in its log" },
