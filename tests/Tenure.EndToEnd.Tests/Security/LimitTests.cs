@@ -107,8 +107,14 @@ public sealed class LimitTests : IAsyncLifetime
         for (int i = 0; i < connections; i++) await SendAndNeverReadAsync([RawHttp2.Preface, calls]);
 
         await WarningAsync("this machine had most of them");
+        // Before its first call, a new connection looks like the leaked ones that the member has not read yet.
+        await Eventually.IsTrueAsync("the member has read or closed each connection", () => _careless.TrueForAll(IsServedOrClosed));
         await OthersAreServedAsync();
         (await watch.ReceiveAsync()).ShouldNotBeNull();
+
+        // The handshake alone is shorter.
+        static bool IsServedOrClosed(TcpClient client) =>
+            !client.Connected || client.Client.Poll(0, SelectMode.SelectError) || client.Available > 200;
     }
 
     [Fact]
