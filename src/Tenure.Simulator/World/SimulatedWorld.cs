@@ -144,12 +144,13 @@ internal sealed class SimulatedWorld
     private static bool Knows(NodeMachine member, NodeMachine removed) =>
         member.Process is { } process && process.Core.Members.Removed.Contains(removed.Id);
 
+    /// <summary>The removed member keeps dialing, also while the other one restarts and has not applied the removal again.</summary>
     private void NotifyRemoved(NodeMachine member, NodeMachine removed) =>
         Scheduler.After(_dialling.Between(TimeSpan.Zero, LongestDialPause), () =>
         {
-            if (!Knows(member, removed) || !removed.IsRunning) return;
+            if (!removed.IsRunning) return;
             bool isReached = !Connectivity.IsCut(removed.Number, member.Number) && !Connectivity.IsCut(member.Number, removed.Number);
-            if (isReached && removed.Process is { IsStopped: false }) removed.LearnsOfRemoval();
+            if (isReached && Knows(member, removed) && removed.Process is { IsStopped: false }) removed.LearnsOfRemoval();
             else NotifyRemoved(member, removed);
         });
 
