@@ -53,6 +53,13 @@ internal sealed class Durability
 
         if (term < promises.VotedIn || (term == promises.VotedIn && promises.VotedFor != 0 && vote != promises.VotedFor))
             return Lost($"the vote for {promises.VotedFor} in term {promises.VotedIn}; it recovered a vote for {vote} in term {term}");
+        // A snapshot from the leader is committed, so the entries after one that conflicts with it can never be.
+        if (now.Supersedes(before))
+        {
+            (promises.AcknowledgedIndex, promises.AcknowledgedTerm) = (0, 0);
+            return null;
+        }
+
         if (!now.Holds(promises.AcknowledgedIndex, promises.AcknowledgedTerm))
             return Lost($"entry {promises.AcknowledgedIndex}@{promises.AcknowledgedTerm}, which it had acknowledged; "
                 + $"its log ends at {now.LastIndex}");

@@ -36,8 +36,11 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
     private readonly Dictionary<NodeId, TimeSpan> _paused = [];
     private NodeId _leader;
 
-    /// <summary>The number of partitions and dead connections. While one lasts, there may be no quorum that could end a lease.</summary>
-    private int _partitions;
+    /// <summary>
+    /// The number of partitions, dead connections and stalled disks. While one lasts, there may be no quorum that could end
+    /// a lease.
+    /// </summary>
+    private int _obstacles;
 
     private TimeSpan _nextCheck;
 
@@ -50,7 +53,7 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
         if (at >= _nextCheck)
         {
             _nextCheck = at + PollInterval;
-            if (_partitions > 0) leases.Disturbed(at);
+            if (_obstacles > 0) leases.Disturbed(at);
             if (leases.FindOverdue(at) is { } overdue) return overdue;
         }
 
@@ -60,8 +63,8 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
             StateReached reached => Reached(reached),
             RoleChanged { Role: Role.Leader } changed => LeaderBegan(changed.Node, at),
             FaultHappened fault => Faulted(fault, at),
-            ConnectionDied => Partitioned(1, at),
-            DeadConnectionClosed => Partitioned(-1, at),
+            ConnectionDied => Obstructed(1, at),
+            DeadConnectionClosed => Obstructed(-1, at),
             NodePaused paused => Paused(paused.Node, at),
             NodeResumed resumed => Resumed(resumed.Node, at),
             ClocksLeftTheBound => TrustNoClock(),
@@ -160,11 +163,11 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
     }
 
     private Violation? Faulted(FaultHappened fault, TimeSpan at) =>
-        Partitioned(fault.Fault is not NetworkPartition ? 0 : fault.IsOver ? -1 : 1, at);
+        Obstructed(fault.Fault is not (NetworkPartition or StalledDisk) ? 0 : fault.IsOver ? -1 : 1, at);
 
-    private Violation? Partitioned(int change, TimeSpan at)
+    private Violation? Obstructed(int change, TimeSpan at)
     {
-        _partitions += change;
+        _obstacles += change;
         return Disturbed(at);
     }
 

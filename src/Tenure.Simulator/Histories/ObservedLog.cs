@@ -25,6 +25,9 @@ internal sealed class ObservedLog
     /// <summary>Whether the log contains this entry. An entry that a snapshot has replaced counts as present.</summary>
     public bool Holds(ulong index, ulong term) => index <= _baseIndex || TermAt(index) == term;
 
+    /// <summary>Whether this log's snapshot ends in an entry that the earlier log has with another term.</summary>
+    public bool Supersedes(ObservedLog earlier) => earlier.TermAt(_baseIndex) is not 0 and var term && term < _baseTerm;
+
     public bool HoldsDurably(ulong index, ulong term) => index <= DurableIndex && Holds(index, term);
 
     /// <summary>
