@@ -36,11 +36,11 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
     private readonly Dictionary<NodeId, TimeSpan> _paused = [];
     private NodeId _leader;
 
-    /// <summary>
-    /// The number of partitions, dead connections and stalled disks. While one lasts, there may be no quorum that could end
-    /// a lease.
-    /// </summary>
-    private int _obstacles;
+    /// <summary>The number of partitions and dead connections. While one lasts, there may be no quorum that could end a lease.</summary>
+    private int _partitions;
+
+    private int _stalledDisks;
+    private TimeSpan _lastCommit;
 
     private TimeSpan _nextCheck;
 
@@ -53,7 +53,9 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
         if (at >= _nextCheck)
         {
             _nextCheck = at + PollInterval;
-            if (_obstacles > 0) leases.Disturbed(at);
+            // A stalled disk excuses a late expiry only while it keeps the cluster from committing.
+            bool isBlocked = _stalledDisks > 0 && at - _lastCommit > TimeSpan.FromSeconds(1);
+            if (_partitions > 0 || isBlocked) leases.Disturbed(at);
             if (leases.FindOverdue(at) is { } overdue) return overdue;
         }
 
@@ -63,8 +65,8 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
             StateReached reached => Reached(reached),
             RoleChanged { Role: Role.Leader } changed => LeaderBegan(changed.Node, at),
             FaultHappened fault => Faulted(fault, at),
-            ConnectionDied => Obstructed(1, at),
-            DeadConnectionClosed => Obstructed(-1, at),
+            ConnectionDied => Partitioned(1, at),
+            DeadConnectionClosed => Partitioned(-1, at),
             NodePaused paused => Paused(paused.Node, at),
             NodeResumed resumed => Resumed(resumed.Node, at),
             ClocksLeftTheBound => TrustNoClock(),
@@ -91,6 +93,7 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
     /// <summary>An entry was applied for the first time. All members must agree on it.</summary>
     private Violation? Agreed(in Entry entry, TimeSpan at)
     {
+        _lastCommit = at;
         Command? command = null;
         Caller? caller = null;
         if (entry.Kind == EntryKind.Command && Envelope.TryOpen(entry.Data, out Envelope envelope)
@@ -162,12 +165,16 @@ internal sealed class StoreChecker(LeaseRules leases) : IChecker
         return null;
     }
 
-    private Violation? Faulted(FaultHappened fault, TimeSpan at) =>
-        Obstructed(fault.Fault is not (NetworkPartition or StalledDisk) ? 0 : fault.IsOver ? -1 : 1, at);
-
-    private Violation? Obstructed(int change, TimeSpan at)
+    private Violation? Faulted(FaultHappened fault, TimeSpan at)
     {
-        _obstacles += change;
+        int change = fault.IsOver ? -1 : 1;
+        if (fault.Fault is StalledDisk) _stalledDisks += change;
+        return Partitioned(fault.Fault is NetworkPartition ? change : 0, at);
+    }
+
+    private Violation? Partitioned(int change, TimeSpan at)
+    {
+        _partitions += change;
         return Disturbed(at);
     }
 
