@@ -6,7 +6,7 @@ using Excerpt = (string Name, string[] Lines)[];
 
 namespace Tenure.Explain.Tests;
 
-/// <summary>The planted incidents, cut as rotation and people cut logs. docs/cli/explain.md has the figures and the method.</summary>
+/// <summary>The planted incidents, cut as rotation and people cut logs. docs/dev/design/commands.md has the figures.</summary>
 public sealed class ExcerptTests(ITestOutputHelper output)
 {
     private const int Seed = 1;
