@@ -13,7 +13,8 @@ public sealed class JobsPageTests
     private static readonly ManualPage Page = new("docs/library/jobs.md");
 
     [Fact]
-    public void The_examples_are_the_code_of_these_tests() => Page.ShouldHaveItsCodeInThisFile();
+    public void The_examples_are_the_code_of_tests() =>
+        Page.ShouldHaveItsCodeIn("tests/Tenure.Manual.Tests/JobsPageTests.cs", "tests/Tenure.Manual.Tests/SchedulesPageTests.cs");
 
     [SkippableTheory]
     [InlineData(false, "invoice acme 01:30, statement acme 23:00", 0)]
@@ -24,7 +25,8 @@ public sealed class JobsPageTests
         FakeTimeProvider clock = new(DateTimeOffset.Parse("2026-01-01T12:00:00Z"));
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton<TimeProvider>(clock);
-        if (isConfigured) builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(Page.Blocks("json").Single())));
+        string json = Page.Blocks("json", "Options").Single();
+        if (isConfigured) builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(json)));
         Register(builder, server.ConnectionString);
         using IHost app = builder.Build();
         await using AsyncServiceScope scope = app.Services.CreateAsyncScope();

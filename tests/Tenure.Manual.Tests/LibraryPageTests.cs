@@ -38,6 +38,12 @@ public sealed class LibraryPageTests : IAsyncLifetime
     }
 
     [Fact]
+    public void The_examples_of_testing_are_the_code_of_tests() => new ManualPage("docs/library/testing.md").ShouldHaveItsCodeIn(
+        "tests/Tenure.Manual.Tests/LibraryPageTests.cs",
+        "tests/Tenure.Manual.Tests/SchedulesPageTests.cs",
+        "tests/Tenure.Manual.Tests/PartitionsPageTests.cs");
+
+    [Fact]
     public void The_readme_begins_with_lines_of_the_first_example()
     {
         Page.Blocks("csharp")[0].ShouldContain(new ManualPage("README.md").Blocks("csharp")[0], Case.Sensitive);
@@ -46,7 +52,7 @@ public sealed class LibraryPageTests : IAsyncLifetime
 
     [Theory]
     [InlineData(typeof(LeaderElectionOptions), "docs/reference/options.md")]
-    [InlineData(typeof(LeaderEndpointOptions), "docs/library/leader-work.md")]
+    [InlineData(typeof(LeaderEndpointOptions), "docs/library/routing.md")]
     public void The_page_lists_every_option(Type type, string path)
     {
         string page = File.ReadAllText(Path.Combine(SourceTree.Root, path));

@@ -10,18 +10,15 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Tenure.Manual.Tests;
 
-/// <summary>Runs the examples of docs/library/schedules.md unchanged, on a real PostgreSQL.</summary>
+/// <summary>Runs the examples of <c>RunOnSchedule</c> in docs/library unchanged, on a real PostgreSQL.</summary>
 public sealed class SchedulesPageTests
 {
-    private static readonly ManualPage Page = new("docs/library/schedules.md");
-
-    [Fact]
-    public void The_examples_are_the_code_of_these_tests() => Page.ShouldHaveItsCodeInThisFile();
+    private static readonly ManualPage Page = new("docs/library/jobs.md");
 
     [Fact]
     public void The_page_lists_every_option()
     {
-        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/library/schedules.md"));
+        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/library/jobs.md"));
 
         typeof(ScheduleOptions).GetProperties().Where(option => !page.Contains($"\n| `{option.Name}` |", StringComparison.Ordinal))
             .ShouldBeEmpty();
@@ -83,7 +80,8 @@ public sealed class SchedulesPageTests
         WebApplicationBuilder builder = Builder();
         FakeTimeProvider clock = new();
         Uploads uploads = new();
-        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(Page.Blocks("json").Single())));
+        string json = Page.Blocks("json", "A job with its own election").Single();
+        builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(json)));
         builder.Services.AddSingleton(uploads).AddSingleton<TimeProvider>(clock).UseInMemoryElections();
         builder.Services.AddLeaderElection("cleanup")
             .UsePostgres(connectionString)

@@ -6,14 +6,9 @@ using Npgsql;
 
 namespace Tenure.Sql.Tests;
 
-/// <summary>The deployment of docs/library/leader-to-group.md.</summary>
+/// <summary>The change from a leader to a group, as in docs/library/operating-groups.md.</summary>
 public sealed class KindPageTests(PostgresDatabase database) : IClassFixture<PostgresDatabase>
 {
-    private static readonly ManualPage Page = new("docs/library/leader-to-group.md");
-
-    [Fact]
-    public void The_examples_are_those_of_the_page() => Page.ShouldHaveItsCodeInThisFile();
-
     [SkippableFact]
     public async Task A_leader_becomes_a_group_and_a_leader_again_and_each_former_token_is_refused()
     {
