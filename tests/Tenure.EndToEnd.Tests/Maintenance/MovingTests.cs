@@ -9,7 +9,9 @@ using Xunit.Abstractions;
 
 namespace Tenure.EndToEnd.Tests.Maintenance;
 
-/// <summary>A large etcd moves to a new cluster while somebody writes to it. The figures are in docs/server/maintenance.md.</summary>
+/// <summary>
+/// A large etcd moves to a new cluster while somebody writes to it. The figures are in docs/dev/benchmark-methods.md.
+/// </summary>
 public sealed class MovingTests(ITestOutputHelper output) : IDisposable
 {
     private const int InTransaction = 100;
