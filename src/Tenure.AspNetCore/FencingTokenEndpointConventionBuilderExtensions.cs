@@ -46,7 +46,7 @@ public static class FencingTokenEndpointConventionBuilderExtensions
         where TBuilder : IEndpointConventionBuilder
     {
         endpoints.Add(fenced.Guard);
-        endpoints.AddOpenApiOperationTransformer(EndpointDescription.DescribeAsync).Add(EndpointDescription.ShareWithAction);
+        EndpointDescription.AddTo(endpoints);
         return endpoints;
     }
 }

@@ -95,7 +95,7 @@ public sealed class ObjectsPageTests(Azurite azure, Minio minio)
         long highest = (await fenced.GetStatusAsync()).Highest?.Number ?? 0;
         string current = Encoding.UTF8.GetString(await fenced.ReadAsync() ?? []);
         string prefix = $"{name}.contents/";
-        await foreach (BlobItem content in container.GetBlobsAsync(new GetBlobsOptions { Prefix = prefix }))
+        await foreach (BlobItem content in container.GetBlobsAsync(BlobTraits.None, BlobStates.None, prefix, default))
         {
             bool isOld = content.Name[prefix.Length..].Split('/') is [var first, _] && long.TryParse(first, out long number)
                 && number < highest;

@@ -29,7 +29,7 @@ internal sealed class AzureContainer(int port, string name = "tests", string? ke
     public async Task<IReadOnlyList<string>> ListAsync(string prefix)
     {
         List<string> names = [];
-        await foreach (BlobItem blob in Client.GetBlobsAsync(new GetBlobsOptions { Prefix = prefix })) names.Add(blob.Name);
+        await foreach (BlobItem blob in Client.GetBlobsAsync(BlobTraits.None, BlobStates.None, prefix, default)) names.Add(blob.Name);
         return names;
     }
 

@@ -112,10 +112,6 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
             string plain = LongName().Replace(string.Join(' ', WithoutFullSteps(fields)), Abbreviate);
             cron = CronExpression.Parse(RangeFromSunday().Replace(plain, "0"), format);
         }
-        catch (MissingSeedException)
-        {
-            throw new FormatException("has an H, which is not supported; choose a number");
-        }
         catch (CronFormatException exception)
         {
             throw new FormatException($"is not a valid cron expression: {exception.Message.Split(". ", 2)[^1]}");
@@ -161,6 +157,7 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
         [.., "?", _, var days] when NumberedDay().IsMatch(days) =>
             "looks like an expression of Quartz or EventBridge, where Sunday is 1, but in cron Monday is 1; "
             + "write the day's name, such as MON",
+        _ when fields.Any(Hashed().IsMatch) => "has an H, which is not supported; choose a number",
         _ => null,
     };
 
@@ -175,6 +172,10 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
     /// <summary>A number that is neither a step nor the week of the month.</summary>
     [GeneratedRegex("(^|[,-])[0-9]")]
     private static partial Regex NumberedDay();
+
+    /// <summary>Jenkins' symbol for a number that a hash chooses. Only some versions of Cronos know it.</summary>
+    [GeneratedRegex("(?<![A-Za-z])[Hh](?![A-Za-z])")]
+    private static partial Regex Hashed();
 
     [GeneratedRegex("[A-Za-z]{4,}")]
     private static partial Regex LongName();
