@@ -85,15 +85,36 @@ internal sealed partial class MachineTime : TimeProvider
 
     private static partial class Windows
     {
-        /// <summary>Use the biased interrupt time, because the unbiased one leaves out the time spent asleep.</summary>
+        private static readonly bool HasInterruptTime = TryQuery();
+
+        /// <summary>
+        /// Use the biased interrupt time, because the unbiased one leaves out the time spent asleep. Wine 8 does not have
+        /// it. The tick count is the same clock in milliseconds.
+        /// </summary>
         public static long ReadInterruptTime()
         {
+            if (!HasInterruptTime) return (long)GetTickCount64() * TimeSpan.TicksPerMillisecond;
             QueryInterruptTime(out ulong read);
             return (long)read;
         }
 
-        [SuppressGCTransition]
+        private static bool TryQuery()
+        {
+            try
+            {
+                QueryInterruptTime(out _);
+                return true;
+            }
+            catch (EntryPointNotFoundException)
+            {
+                return false;
+            }
+        }
+
         [LibraryImport("kernelbase")]
         private static partial void QueryInterruptTime(out ulong read);
+
+        [LibraryImport("kernel32")]
+        private static partial ulong GetTickCount64();
     }
 }
