@@ -26,14 +26,15 @@ internal sealed class TerminationSignal : IDisposable
     /// Ends the process with the signal that it received, if the exit code says that a signal ended it. Service
     /// managers treat this as a success, and a shell reports the same code. Call it last, after all other clean-up.
     /// </summary>
-    /// <returns>The exit code. The method returns only in the first process of a container, because no signal ends that
-    /// one.</returns>
+    /// <returns>The exit code. The method returns only on Windows and in the first process of a container, because no
+    /// signal ends a process there.</returns>
     public int EndWith(int exitCode)
     {
         int number = exitCode - ExitCode.EndedBy(0);
         bool isOurs;
         lock (_received) isOurs = _received.Contains(number);
-        if (isOurs && Environment.ProcessId != 1) AppDomain.CurrentDomain.ProcessExit += (_, _) => Posix.EndSelf(number);
+        bool canEndBySignal = !OperatingSystem.IsWindows() && Environment.ProcessId != 1;
+        if (isOurs && canEndBySignal) AppDomain.CurrentDomain.ProcessExit += (_, _) => Posix.EndSelf(number);
         return exitCode;
     }
 

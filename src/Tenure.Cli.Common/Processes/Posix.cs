@@ -42,6 +42,12 @@ internal static partial class Posix
     /// <summary>The user of this process. Many containers have users without a name, so the number is used then.</summary>
     public static string UserName => Environment.UserName is { Length: > 0 } name ? name : $"{EffectiveUser()}";
 
+    /// <summary>Creates the error of a command that cannot work without these functions.</summary>
+    public static CommandFailedException NotOnWindows(string command, string feature) =>
+        new(
+            $"{command} needs {feature}, so it does not run on Windows; start the same command in WSL or in a Linux container",
+            Cli.ExitCode.WrongUsage);
+
     /// <summary>Sends a signal. Returns false if the process no longer exists.</summary>
     public static bool Send(int process, Signal signal) => Kill(process, Number(signal)) == 0;
 
@@ -209,8 +215,16 @@ internal static partial class Posix
     [LibraryImport("libc", EntryPoint = "setsid", SetLastError = true)]
     private static partial int SetSession();
 
+    /// <summary>
+    /// The function is variadic, which .NET cannot declare. Apple Silicon reads a variadic argument from the stack, where
+    /// the ninth parameter is, and all other systems read it like the third. So the argument is passed in both places.
+    /// </summary>
+    private static int FileControl(int descriptor, int command, int argument) =>
+        FileControl(descriptor, command, argument, 0, 0, 0, 0, 0, argument);
+
     [LibraryImport("libc", EntryPoint = "fcntl")]
-    private static partial int FileControl(int descriptor, int command, int argument);
+    private static partial int FileControl(
+        int descriptor, int command, nint argument, nint x3, nint x4, nint x5, nint x6, nint x7, nint argumentOnStack);
 
     [LibraryImport("libc", EntryPoint = "waitpid", SetLastError = true)]
     private static partial int Wait(int process, out int status, int options);

@@ -163,7 +163,7 @@ internal static class RunCommand
         ParseResult parsed, string name, LeaderElectionOptions options, bool waits, string[] words, ILoggerFactory loggers,
         CancellationToken cancellationToken)
     {
-        if (OperatingSystem.IsWindows()) throw new CommandFailedException("run needs process groups, so it does not run on Windows");
+        if (OperatingSystem.IsWindows()) throw Posix.NotOnWindows("run", "process groups");
 
         ElectionService service = ElectionPlace.Of(parsed);
         ScheduleOptions? schedule = ScheduleFlags.Read(parsed);

@@ -40,7 +40,7 @@ internal static class DemoCommand
 
     private static async Task<int> RunAsync(string[] scenes, bool json, CancellationToken cancellationToken)
     {
-        if (OperatingSystem.IsWindows()) throw new CommandFailedException("the demo needs POSIX signals, so it does not run on Windows");
+        if (OperatingSystem.IsWindows()) throw Posix.NotOnWindows("the demo", "POSIX signals");
 
         using var directory = new TemporaryDirectory("tenure-demo-");
         var chronicle = new Chronicle(TimeProvider.System);

@@ -89,8 +89,8 @@ internal sealed class Lessons(IReadOnlyList<GuidePage> pages)
         }
         catch (OperationCanceledException)
         {
-            // Ctrl-C also reaches the command, but a signal for this process alone does not.
-            if (!scene.HasExited) Posix.Send(scene.Id, Signal.Terminate);
+            // Ctrl-C also reaches the command, but a signal for this process alone does not. Windows has no such signal.
+            if (!OperatingSystem.IsWindows() && !scene.HasExited) Posix.Send(scene.Id, Signal.Terminate);
             await scene.WaitForExitAsync(CancellationToken.None);
             throw;
         }

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Spectre.Console;
 using Tenure.Cli;
 using Tenure.Cli.Output;
+using Tenure.Cli.Processes;
 
 namespace Tenure.Lab.Compare.Services;
 
@@ -13,8 +14,7 @@ internal static class ServiceReport
 
     public static async Task<int> RunAsync(bool json, CancellationToken cancellationToken)
     {
-        if (OperatingSystem.IsWindows())
-            throw new CommandFailedException("this comparison needs POSIX signals, so it does not run on Windows");
+        if (OperatingSystem.IsWindows()) throw Posix.NotOnWindows("this comparison", "POSIX signals");
         if (ForeignServers.Missing is { } missing) throw new CommandFailedException(missing);
 
         await using ForeignServers servers = await ForeignServers.StartAsync(cancellationToken);
