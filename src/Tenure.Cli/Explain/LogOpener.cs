@@ -19,7 +19,7 @@ internal static class LogOpener
     {
         try
         {
-            await using Stream file = path == "-" ? Console.OpenStandardInput() : File.OpenRead(path);
+            await using Stream file = path == "-" ? Console.OpenStandardInput() : OpenBesideWriter(path);
             PipeReader raw = PipeReader.Create(file, new StreamPipeReaderOptions(bufferSize: Block));
             byte[] head = await PeekAsync(raw);
             await using GzipReader? gzip = head is [0x1F, 0x8B, ..] ? new GzipReader(raw) : null;
@@ -41,6 +41,10 @@ internal static class LogOpener
             return new LogRead(null, $"'{path}': {exception.Message}");
         }
     }
+
+    /// <summary>On Windows, a reader must allow what the log's program does meanwhile: it appends, and rotates the file.</summary>
+    private static FileStream OpenBesideWriter(string path) =>
+        new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 
     private static LogRead Read(StreamReader text, string path, GzipReader? gzip)
     {

@@ -66,8 +66,7 @@ internal sealed partial class LedgerFile
     /// <summary>Reading is requested only because a pipe without a reader would never open for writing alone.</summary>
     private void Create()
     {
-        using FileStream file =
-            new(_path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        using FileStream file = OpenInTurn(FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
         if (!file.CanSeek) throw new IOException("it is a pipe or a terminal, and not a file");
     }
 
@@ -85,10 +84,14 @@ internal sealed partial class LedgerFile
         return RandomAccess.GetLength(file) == length;
     }
 
-    /// <summary>Nobody else can write meanwhile. A process that tries gets an exception, and comes back.</summary>
+    /// <summary>On Windows, the file is in use while another process appends to it. That is no failure of the disk.</summary>
+    private FileStream OpenInTurn(FileMode mode, FileAccess access, FileShare share) =>
+        FileInUse.Retry(_path, () => new FileStream(_path, mode, access, share | FileShare.Delete, bufferSize: 0));
+
+    /// <summary>Nobody else can write meanwhile.</summary>
     private int AppendAlone(ReadOnlySpan<byte> lines)
     {
-        using FileStream file = new(_path, FileMode.Append, FileAccess.Write, FileShare.Read | FileShare.Delete, bufferSize: 0);
+        using FileStream file = OpenInTurn(FileMode.Append, FileAccess.Write, FileShare.Read);
         file.Write(lines);
         return lines.Length;
     }
