@@ -1,4 +1,3 @@
-using System.Text;
 using Tenure.Local;
 
 namespace Tenure;
@@ -118,7 +117,7 @@ public sealed class FencedDirectory : IFence
     public Task WriteAsync(
         string fileName, ReadOnlyMemory<byte> content, FencingToken token, CancellationToken cancellationToken = default)
     {
-        ThrowIfNotFileName(fileName);
+        FencedFileName.ThrowIfInvalid(fileName);
         return EnterAsync(token, record => Change(record, token, new(fileName, AppendAt: null), content), cancellationToken);
     }
 
@@ -127,7 +126,7 @@ public sealed class FencedDirectory : IFence
     public Task AppendAsync(
         string fileName, ReadOnlyMemory<byte> content, FencingToken token, CancellationToken cancellationToken = default)
     {
-        ThrowIfNotFileName(fileName);
+        FencedFileName.ThrowIfInvalid(fileName);
         return EnterAsync(token, record => Change(record, token, new(fileName, Length(fileName)), content), cancellationToken);
     }
 
@@ -140,7 +139,7 @@ public sealed class FencedDirectory : IFence
     /// <exception cref="FenceException">The fence could not be read.</exception>
     public Task<byte[]> ReadAsync(string fileName, CancellationToken cancellationToken = default)
     {
-        ThrowIfNotFileName(fileName);
+        FencedFileName.ThrowIfInvalid(fileName);
         return EnterAsync(
             () =>
             {
@@ -166,22 +165,6 @@ public sealed class FencedDirectory : IFence
     internal static FencedDirectory On(
         IFenceFiles files, string path, FencedDirectoryOptions options, ElectionRuntime runtime, Action<FenceStep>? reached = null) =>
         new(path, files, new FenceStorage(path, files) { Reached = reached }, options, runtime);
-
-    private static void ThrowIfNotFileName(string fileName)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(fileName);
-        bool plain = fileName is not "." and not ".."
-            && !fileName.StartsWith(FenceStorage.FolderName, StringComparison.OrdinalIgnoreCase)
-            && fileName.AsSpan().IndexOfAny('/', '\\') < 0
-            && !fileName.Any(char.IsControl)
-            && Encoding.UTF8.GetByteCount(fileName) <= 255;
-        if (plain) return;
-
-        throw new ArgumentException(
-            $"'{fileName}' cannot name a fenced file: use one name of at most 255 bytes, without / or \\ or control "
-            + $"characters, that does not begin with {FenceStorage.FolderName}.",
-            nameof(fileName));
-    }
 
     private Task<FenceRecord> CreateFenceAsync(string scope, CancellationToken cancellationToken)
     {
