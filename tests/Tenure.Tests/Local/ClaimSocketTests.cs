@@ -18,6 +18,20 @@ public sealed class ClaimSocketTests
             snapshot.HasEndedAsync(TimeSpan.FromMinutes(1), ElectionRuntime.Of(null), new CancellationToken(canceled: true)));
     }
 
+    /// <summary>The test passes the error that Windows reports for a missing socket. Linux reports another one.</summary>
+    [Fact]
+    public void A_refusal_proves_no_exit_if_the_socket_was_deleted()
+    {
+        using TempFolder folder = new();
+        using Socket owner = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        owner.Bind(new UnixDomainSocketEndPoint(folder["bound"]));
+        LivenessProbe.IsRefusedBySocket(SocketError.ConnectionRefused, folder["bound"]).ShouldBeTrue();
+
+        File.Delete(folder["bound"]);
+
+        LivenessProbe.IsRefusedBySocket(SocketError.ConnectionRefused, folder["bound"]).ShouldBeFalse();
+    }
+
     /// <summary>A socket that is bound but does not listen stands in for a full listen queue on macOS.</summary>
     [Fact]
     public async Task A_socket_that_refuses_connections_counts_as_open_until_it_is_closed()

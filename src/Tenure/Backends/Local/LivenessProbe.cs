@@ -31,8 +31,7 @@ internal sealed class LivenessProbe : IDisposable
         Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         using SocketAsyncEventArgs connection = new() { RemoteEndPoint = new UnixDomainSocketEndPoint(path) };
         SocketError error = await CompleteAsync(connection, socket.ConnectAsync);
-        bool hasExited = error == SocketError.ConnectionRefused
-            && !(OperatingSystem.IsMacOS() && await IsOpenAsync(path));
+        bool hasExited = IsRefusedBySocket(error, path) && !(OperatingSystem.IsMacOS() && await IsOpenAsync(path));
         if (hasExited || cancellationToken.IsCancellationRequested)
         {
             socket.Dispose();
@@ -44,6 +43,9 @@ internal sealed class LivenessProbe : IDisposable
         if (error == SocketError.Success) snapshot._end = snapshot.WatchAsync(joinsQueue);
         return snapshot;
     }
+
+    /// <summary>Windows also reports a refusal if somebody has deleted the socket's file, and its process may still lead.</summary>
+    public static bool IsRefusedBySocket(SocketError error, string path) => error == SocketError.ConnectionRefused && File.Exists(path);
 
     /// <summary>
     /// Whether a process still has this socket open. macOS also refuses a connection when the listen queue is

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Tenure.Records;
 
 namespace Tenure.Local;
 
@@ -24,6 +25,11 @@ internal static class LocalErrors
         $"cannot create '{path}' in the elections' directory '{directory}'; use a directory whose file system allows it",
         isTransient: false,
         failure);
+
+    public static UnfitStoreException NoSockets() => new(
+        "the local backend needs Unix domain sockets, which this system does not have (Windows has them since Windows 10 "
+        + "1803 and Server 2019); use another backend, such as postgres",
+        inner: null);
 
     /// <summary>Whether the failure is about files or sockets, so that <see cref="Of"/> can describe it.</summary>
     public static bool Is(Exception failure) => failure is IOException or UnauthorizedAccessException or SocketException;

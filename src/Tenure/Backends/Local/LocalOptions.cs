@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text;
 using Tenure.Local;
 
@@ -34,6 +35,7 @@ public sealed class LocalOptions : IServiceOptions
 
     internal IElectionBackend Connect(ElectionContext context)
     {
+        if (!Socket.OSSupportsUnixDomainSockets) throw LocalErrors.NoSockets();
         ElectionFolder folder = new(Path.GetFullPath(Directory), context.Name, DurableFiles.Instance, OnlyThisMachine)
         {
             Check = context.IsShortLived ? context.Family.Share(() => new ElectionFolder.DiskCheck()) : null,
