@@ -67,7 +67,8 @@ internal abstract class ElectionService(string name, params Option[] where)
         if (folder.Length == 0)
         {
             throw WrongUsage(
-                "there is no folder for this machine's locks: neither XDG_STATE_HOME nor a home directory is known");
+                "there is no folder for this machine's locks: neither XDG_STATE_HOME nor a home directory is known; "
+                + "set XDG_STATE_HOME to a folder that you can write to");
         }
 
         byte[] identity = Encoding.UTF8.GetBytes(string.Join('\n', [Name, .. Address(parsed), election]));

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Npgsql;
 using Tenure.Cli.Parsing;
 
@@ -48,8 +49,13 @@ internal static class PostgresVariables
         if (!connection.ShouldSerialize("SSL Mode") && Variable("PGSSLMODE") is { } mode) connection.SslMode = Mode(mode);
         if (!connection.ShouldSerialize("Channel Binding") && Variable("PGCHANNELBINDING") is { } binding)
             connection.ChannelBinding = Parse<ChannelBinding>("PGCHANNELBINDING", binding, "disable, prefer, require");
+        if (!connection.ShouldSerialize("GSS Encryption Mode") && Variable("PGGSSENCMODE") is null && LacksKerberos())
+            connection.GssEncryptionMode = GssEncryptionMode.Disable;
         return connection.ConnectionString == given ? text : connection.ConnectionString;
     }
+
+    /// <summary>Npgsql tries GSS first. Without this library it goes on, but the runtime prints two lines that read as errors.</summary>
+    private static bool LacksKerberos() => OperatingSystem.IsLinux() && !NativeLibrary.TryLoad("libgssapi_krb5.so.2", out _);
 
     /// <summary>Sets the hosts and ports. There are as many ports as hosts, or one port for all.</summary>
     private static void SetPlace(NpgsqlConnectionStringBuilder connection, string[] hosts, string[] ports)

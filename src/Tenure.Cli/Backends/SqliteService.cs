@@ -12,6 +12,10 @@ internal sealed class SqliteService() : SqlService("sqlite", "Data Source=electi
     private static readonly string Library =
         OperatingSystem.IsWindows() ? "winsqlite3" : OperatingSystem.IsMacOS() ? "libsqlite3.dylib" : "libsqlite3.so.0";
 
+    private static readonly string Advice = OperatingSystem.IsLinux()
+        ? "on Debian, install libsqlite3-0, and on Alpine, sqlite-libs"
+        : "it is a part of the system, so use another backend here, such as postgres";
+
     private static readonly Lazy<bool> IsLoaded = new(Load);
 
     protected override string Locate(string connectionString)
@@ -26,7 +30,7 @@ internal sealed class SqliteService() : SqlService("sqlite", "Data Source=electi
 
     protected override DbConnection CreateConnection(string connectionString) => IsLoaded.Value
         ? new SqliteConnection(connectionString)
-        : throw WrongUsage($"--backend {Name} needs the library {Library}; on Debian, install libsqlite3-0");
+        : throw WrongUsage($"--backend {Name} needs the library {Library}; {Advice}");
 
     private static bool Load()
     {
