@@ -16,7 +16,7 @@ public sealed class LayerTests
         ["Tenure.Node"] = ["Tenure.Common", "Tenure.Raft", "Tenure.Store", AspNetCore],
         ["Tenure"] =
         [
-            "Tenure.Analyzers", "Tenure.Common", "Tenure.Protocols", "Tenure.Wire", "Cronos", "Grpc.Net.Client",
+            "Tenure.Analyzers", "Tenure.Common", "Tenure.Protocols", "Tenure.Wire", "Cronos", "TimeZoneConverter", "Grpc.Net.Client",
             "Microsoft.CodeAnalysis.BannedApiAnalyzers",
             "Microsoft.Extensions.Diagnostics.HealthChecks", "Microsoft.Extensions.Hosting", "Microsoft.Extensions.Http",
         ],
@@ -40,6 +40,7 @@ public sealed class LayerTests
             "Tenure.AzureBlobs", "Tenure.S3",
             "Tenure.Redis", "StackExchange.Redis",
             "AWSSDK.S3", "Azure.Storage.Blobs", "Cronos", "Google.Protobuf", "Grpc.Net.Client", "Npgsql", "YamlDotNet",
+            "TimeZoneConverter",
             "MySqlConnector", "Microsoft.Data.Sqlite.Core", "SQLitePCLRaw.provider.sqlite3",
             "Tenure.Cli.Common", "Tenure.Lab", AspNetCore,
         ],

@@ -86,7 +86,7 @@ internal sealed class JobSurvey(MemberClient member, long now)
     private int TicksPerDay(ScheduleState state, long next)
     {
         if (_ticksPerDay.TryGetValue((state.Expression, state.TimeZone), out int count)) return count;
-        Timetable? ticks = Timetable.Parse(state.Expression, Timetable.FindZone(state.TimeZone, out _) ?? TimeZoneInfo.Utc, out _);
+        Timetable? ticks = Timetable.Parse(state.Expression, TimeZones.OfRecord(state.TimeZone) ?? TimeZoneInfo.Utc, out _);
         for (long? tick = next; tick < next + Day; tick = ticks?.NextAfter(tick.Value)) count++;
         return _ticksPerDay[(state.Expression, state.TimeZone)] = count;
     }

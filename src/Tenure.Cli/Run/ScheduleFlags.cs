@@ -152,7 +152,7 @@ internal static class ScheduleFlags
 
     private static string? ProblemOf(string expression, OptionResult? zoneId)
     {
-        if (Timetable.FindZone(zoneId is { Tokens: [var id, ..] } ? id.Value : Defaults.TimeZone, out string problem) is not { } zone)
+        if (TimeZones.Find(zoneId is { Tokens: [var id, ..] } ? id.Value : Defaults.TimeZone, out string problem) is not { } zone)
             return $"{Zone.Name} {problem}";
         return Timetable.Parse(expression, zone, out problem) is null
             ? $"{Expression.Name} {problem}".Replace(

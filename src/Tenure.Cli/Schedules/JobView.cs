@@ -162,7 +162,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         return states;
     }
 
-    private string[][] TickRows() => Timetable.FindZone(Status.TimeZone, out _) is { } zone && zone != TimeZoneInfo.Utc
+    private string[][] TickRows() => TimeZones.OfRecord(Status.TimeZone) is { } zone && zone != TimeZoneInfo.Utc
         ? [["NEXT TICKS", Status.TimeZone], .. NextTicks().Select(tick => (string[])[Tick.Format(tick), Local(tick, zone)])]
         : [["NEXT TICKS"], .. NextTicks().Select(tick => (string[])[Tick.Format(tick)])];
 

@@ -69,7 +69,7 @@ public sealed class ScheduleOptions : IOptionTable
     [
         Setting.Text(Expression, value => Expression = value).Check(_ => ExpressionProblem()),
         Setting.Text(TimeZone, value => TimeZone = value)
-            .Check(_ => Timetable.FindZone(TimeZone, out string problem) is null ? problem : null),
+            .Check(_ => TimeZones.Find(TimeZone, out string problem) is null ? problem : null),
         Setting.Choice<MissedTicks>(Missed, value => Missed = value).MustBeDefined(),
         Setting.WholeNumber<long>(Attempts, value => Attempts = int.CreateSaturating(value))
             .Check(attempts => attempts is < 1 or > MaxAttempts ? $"it must be from 1 to {MaxAttempts}" : null),
@@ -101,7 +101,7 @@ public sealed class ScheduleOptions : IOptionTable
     /// <summary>The options must be valid. Jobs with equal options can share the result.</summary>
     internal SchedulePlan ToPlan(LeaderElectionOptions candidate)
     {
-        Timetable ticks = Timetable.Parse(Expression, Timetable.FindZone(TimeZone, out _)!, out _)!;
+        Timetable ticks = Timetable.Parse(Expression, TimeZones.Find(TimeZone, out _)!, out _)!;
         return new SchedulePlan(
             ticks.Expression,
             ticks.TimeZone,
@@ -121,7 +121,7 @@ public sealed class ScheduleOptions : IOptionTable
 
     private string? ExpressionProblem()
     {
-        TimeZoneInfo zone = Timetable.FindZone(TimeZone, out _) ?? TimeZoneInfo.Utc;
+        TimeZoneInfo zone = TimeZones.Find(TimeZone, out _) ?? TimeZoneInfo.Utc;
         return Timetable.Parse(Expression, zone, out string problem) is null ? problem : null;
     }
 }

@@ -8,7 +8,7 @@ public sealed class WindowsZoneTests
     [Fact]
     public void A_zone_of_Windows_is_stored_with_its_IANA_id()
     {
-        TimeZoneInfo zone = Timetable.FindZone("Central Standard Time", out string problem).ShouldNotBeNull(problem);
+        TimeZoneInfo zone = TimeZones.Find("Central Standard Time", out string problem).ShouldNotBeNull(problem);
 
         Timetable.Parse("@daily", zone, out _).ShouldNotBeNull().TimeZone.ShouldBe("America/Chicago");
     }

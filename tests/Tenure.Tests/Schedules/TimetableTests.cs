@@ -108,17 +108,29 @@ public sealed class TimetableTests
     {
         Skip.If(OperatingSystem.IsWindows(), "Windows knows its own names.");
 
-        Timetable.FindZone("Central Standard Time", out string problem).ShouldBeNull();
+        TimeZones.Find("Central Standard Time", out string problem).ShouldBeNull();
 
+        problem.ShouldContain("America/Chicago");
         problem.ShouldEndWith("a name of Windows cannot be translated without ICU");
     }
 
     [Fact]
     public void A_zone_in_the_wrong_case_is_refused_also_if_the_runtime_has_cached_it()
     {
-        Timetable.FindZone("Europe/Berlin", out _).ShouldNotBeNull();
+        TimeZones.Find("Europe/Berlin", out _).ShouldNotBeNull();
 
-        Timetable.FindZone("Europe/berlin", out _).ShouldBeNull();
+        TimeZones.Find("Europe/berlin", out string problem).ShouldBeNull();
+        problem.ShouldEndWith("write it as Europe/Berlin");
+    }
+
+    [Fact]
+    public void A_record_with_a_name_of_Windows_is_evaluated_without_ICU()
+    {
+        long july = new DateTimeOffset(2026, 7, 1, 0, 0, 0, TimeSpan.Zero).ToUnixTimeMilliseconds();
+
+        Timetable noon = Timetable.OfStored("0 12 * * *", "W. Europe Standard Time").ShouldNotBeNull();
+
+        noon.NextAfter(july).ShouldBe(july + (10 * TimeSpan.MillisecondsPerHour));
     }
 
     /// <summary>The expected ticks come from reading the zone's clock every 15 minutes.</summary>
@@ -137,7 +149,7 @@ public sealed class TimetableTests
     [InlineData("Pacific/Apia", "2011-12-30")] // a skipped day
     public void Ticks_follow_the_clock_through_a_change_of_the_offset(string id, string day)
     {
-        TimeZoneInfo zone = Timetable.FindZone(id, out _)!;
+        TimeZoneInfo zone = TimeZones.Find(id, out _)!;
         DateTimeOffset start = DateTimeOffset.Parse($"{day}T00:00:00Z").AddDays(-2);
         DateTimeOffset[] clock = [.. Enumerable.Range(0, 5 * 96).Select(n => TimeZoneInfo.ConvertTime(start.AddMinutes(15 * n), zone))];
         clock[0].Offset.ShouldNotBe(clock[^1].Offset);
@@ -180,8 +192,8 @@ public sealed class TimetableTests
     [InlineData("0 0 31 2 *", "")]
     public void A_schedule_in_Berlin_and_its_stored_form_have_these_ticks(string expression, string inUtc)
     {
-        Timetable given = Timetable.Parse(expression, Timetable.FindZone("Europe/Berlin", out _)!, out _)!;
-        Timetable stored = Timetable.Parse(given.Expression, Timetable.FindZone(given.TimeZone, out _)!, out _)!;
+        Timetable given = Timetable.Parse(expression, TimeZones.Find("Europe/Berlin", out _)!, out _)!;
+        Timetable stored = Timetable.Parse(given.Expression, TimeZones.Find(given.TimeZone, out _)!, out _)!;
 
         ThreeTicks(given, NewYear).ShouldBe(inUtc);
         ThreeTicks(stored, NewYear).ShouldBe(inUtc);
@@ -192,7 +204,7 @@ public sealed class TimetableTests
     [Fact]
     public void Jerusalem_changes_its_clocks_on_a_Friday()
     {
-        Timetable noon = Timetable.Parse("0 12 * * *", Timetable.FindZone("Asia/Jerusalem", out _)!, out _)!;
+        Timetable noon = Timetable.Parse("0 12 * * *", TimeZones.Find("Asia/Jerusalem", out _)!, out _)!;
 
         ThreeTicks(noon, DateTimeOffset.Parse("2038-03-24T00:00Z").ToUnixTimeMilliseconds())
             .ShouldBe("03-24 10:00, 03-25 10:00, 03-26 09:00");
@@ -226,7 +238,7 @@ public sealed class TimetableTests
     public void Any_text_is_refused_or_has_rising_ticks()
     {
         string[] parts = ["*", "*", "*", "?", "0", "1", "7", "31", "59", "L", "W", "#", "/", "-", ",", "MON", "feb", "@", "H", "٣"];
-        TimeZoneInfo zone = Timetable.FindZone("Australia/Lord_Howe", out _)!;
+        TimeZoneInfo zone = TimeZones.Find("Australia/Lord_Howe", out _)!;
         Random random = new(1);
         int accepted = 0;
         for (int round = 0; round < 5000; round++)

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Security;
 using System.Text.RegularExpressions;
 using Cronos;
 using Tenure.Protocols.Schedules;
@@ -35,30 +34,7 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
 
     /// <summary>Returns null if this machine cannot evaluate the schedule of a record.</summary>
     public static Timetable? OfStored(string expression, string timeZone) =>
-        FindZone(timeZone, out _) is { } zone ? Parse(expression, zone, out _) : null;
-
-    /// <summary>Returns null if the zone is unknown. The problem is then a sentence without its full stop.</summary>
-    public static TimeZoneInfo? FindZone(string? id, out string problem)
-    {
-        problem = $"{Quote(id)} is not a time zone that this machine knows; use an IANA id such as Europe/Berlin, "
-            + (id?.EndsWith(" Time", StringComparison.Ordinal) == true
-                ? "because a name of Windows cannot be translated without ICU"
-                : "with its capital letters, and install tzdata in a container image that lacks it");
-        if (string.Equals(id, Utc, StringComparison.OrdinalIgnoreCase)) return TimeZoneInfo.Utc;
-        if (id is null || !ZoneId().IsMatch(id)) return null;
-        try
-        {
-            // The id is stored in the job's record, and its readers, such as the command, may lack ICU to translate it.
-            if (TimeZoneInfo.TryConvertWindowsIdToIanaId(id, out string? iana)) id = iana;
-
-            // The runtime ignores the case only for a zone that is in its cache, so replicas could disagree.
-            return TimeZoneInfo.FindSystemTimeZoneById(id) is var zone && zone.Id == id ? zone : null;
-        }
-        catch (Exception exception) when (exception is TimeZoneNotFoundException or InvalidTimeZoneException or SecurityException)
-        {
-            return null;
-        }
-    }
+        TimeZones.OfRecord(timeZone) is { } zone ? Parse(expression, zone, out _) : null;
 
     /// <summary>Returns null if the expression breaks a rule. The problem is then a sentence without its full stop.</summary>
     public static Timetable? Parse(string? expression, TimeZoneInfo zone, out string problem)
@@ -163,7 +139,7 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
 
     private static string Part(int count, char unit) => count == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"{count}{unit}");
 
-    private static string Quote(string? text) => $"'{OneLine.Of(text is { Length: > 80 } ? $"{text[..80]}…" : text ?? "")}'";
+    public static string Quote(string? text) => $"'{OneLine.Of(text is { Length: > 80 } ? $"{text[..80]}…" : text ?? "")}'";
 
     /// <summary>The 7 of <c>7-3/2</c> in the last field. Cronos leaves out the Sunday, unless it is written as 0.</summary>
     [GeneratedRegex(@"(?<=[ ,])0?7(?=-(?!0?7)[^ ]*\z)")]
@@ -179,11 +155,4 @@ internal sealed partial record Timetable(string Expression, string TimeZone, Fun
 
     [GeneratedRegex("[A-Za-z]{4,}")]
     private static partial Regex LongName();
-
-    /// <summary>
-    /// The runtime takes an id for a path, so it must not leave the folder of the zones. The names in lower case there,
-    /// such as <c>localtime</c>, are not zones, and differ between machines.
-    /// </summary>
-    [GeneratedRegex(@"^[A-Z](?!.*\.\.)[A-Za-z0-9_+/(). -]{0,63}\z")]
-    private static partial Regex ZoneId();
 }

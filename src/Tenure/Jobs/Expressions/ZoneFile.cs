@@ -22,6 +22,9 @@ internal static partial class ZoneFile
 
     private static readonly ConditionalWeakTable<TimeZoneInfo, Func<long, long>> Cache = [];
 
+    /// <summary>Where the runtime finds the zones, except on Windows.</summary>
+    public static string Folder => Environment.GetEnvironmentVariable("TZDIR") ?? "/usr/share/zoneinfo";
+
     /// <summary>Returns the offset at an instant. Where the zone has no file, as on Windows, that is the runtime's.</summary>
     public static Func<long, long> OffsetsOf(TimeZoneInfo zone) => Cache.GetValue(zone, Load);
 
@@ -47,7 +50,7 @@ internal static partial class ZoneFile
         if (zone == TimeZoneInfo.Utc) return _ => 0;
         try
         {
-            FileInfo file = new(Path.Join(Environment.GetEnvironmentVariable("TZDIR") ?? "/usr/share/zoneinfo", zone.Id));
+            FileInfo file = new(Path.Join(Folder, zone.Id));
             bool hasFile = !OperatingSystem.IsWindows() && file is { Exists: true, Length: <= MaxLength };
             if (hasFile && Parse(File.ReadAllBytes(file.FullName)) is { } offsets) return offsets;
         }
