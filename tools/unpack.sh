@@ -22,7 +22,8 @@ from_conda() {
 }
 
 # from_debian SUITE PACKAGE...: unpacks packages of another release of Debian into $work/unpacked. They come from the archive
-# that this machine uses, by package lists of their own; the machine's are left as they are.
+# that this machine uses, by package lists of their own; the machine's are left as they are. The variable
+# `architecture` selects another one than the machine's.
 from_debian() {
     suite=$1
     shift
@@ -39,6 +40,11 @@ Dir::State::lists "$work/lists";
 Dir::Cache "$work/cache";
 Acquire::Languages "none";
 APT::Sandbox::User "root";
+CONF
+    [ -z "${architecture-}" ] || cat >>"$work/apt.conf" <<CONF
+APT::Architecture "$architecture";
+APT::Architectures { "$architecture"; };
+Dir::State::status "/dev/null";
 CONF
     (
         export APT_CONFIG="$work/apt.conf"

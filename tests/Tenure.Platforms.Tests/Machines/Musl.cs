@@ -1,0 +1,11 @@
+namespace Tenure.Platforms.Tests;
+
+/// <summary>The runtime and the C library of Alpine Linux. OpenSSL and the C++ library are Debian's.</summary>
+public sealed class Musl() : OtherRuntime("linux-musl-x64")
+{
+    protected override Task<string[]> PrepareAsync(string[] variables)
+    {
+        Installed.Require(File.Exists("/lib/ld-musl-x86_64.so.1"), "musl is not installed; the Debian package musl has it.");
+        return Task.FromResult<string[]>(["env", $"DOTNET_ROOT_X64={Dotnet}", $"LD_LIBRARY_PATH={Root}", .. variables]);
+    }
+}
