@@ -39,6 +39,14 @@ internal static class Repository
     /// <summary>The text of a file, by its path from the root.</summary>
     public static string Read(string file) => File.ReadAllText(Path.Combine(Root, file));
 
+    /// <summary>The C# files below a folder, whose path from the root ends with a slash.</summary>
+    public static IEnumerable<string> SourceFiles(string folder) =>
+        Files.Where(file => file.StartsWith(folder, StringComparison.Ordinal) && file.EndsWith(".cs", StringComparison.Ordinal));
+
+    /// <summary>The first group of each match in the C# files below a folder.</summary>
+    public static IEnumerable<string> Captures(string folder, Regex pattern) =>
+        SourceFiles(folder).SelectMany(file => pattern.Matches(Read(file))).Select(match => match.Groups[1].Value);
+
     /// <summary>
     /// An assembly of the product, built in the configuration of this test: beside the command, which brings most, or
     /// by itself.

@@ -25,8 +25,7 @@ public sealed partial class UnusedCodeTests
     [Fact]
     public void The_product_uses_every_name_that_it_declares()
     {
-        SyntaxNode[] files = [.. Repository.Files
-            .Where(file => file.StartsWith("src/", StringComparison.Ordinal) && file.EndsWith(".cs", StringComparison.Ordinal))
+        SyntaxNode[] files = [.. Repository.SourceFiles("src/")
             .Select(file => CSharpSyntaxTree.ParseText(Repository.Read(file), path: file).GetRoot())];
         Dictionary<string, int> mentions = files.SelectMany(file => file.DescendantTokens())
             .Where(token => token.IsKind(SyntaxKind.IdentifierToken))

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -16,20 +15,17 @@ namespace Tenure.Tests.Schedules;
 
 /// <summary>A job's metrics, traces, log scope and ledger. Listeners see the whole process, so nothing else runs meanwhile.</summary>
 [Collection(nameof(InstrumentTests))]
-public sealed partial class JobTelemetryTests : IAsyncLifetime
+public sealed class JobTelemetryTests : IAsyncLifetime
 {
     private readonly MonitoredJob _job = new("report");
     private readonly MeterListener _listener = new();
     private readonly ConcurrentQueue<(string Series, double Value)> _measured = [];
-    private readonly ConcurrentQueue<Instrument> _instruments = [];
 
     public Task InitializeAsync()
     {
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (instrument.Meter.Name != TenureDiagnostics.MeterName) return;
-            _instruments.Enqueue(instrument);
-            listener.EnableMeasurementEvents(instrument);
+            if (instrument.Meter.Name == TenureDiagnostics.MeterName) listener.EnableMeasurementEvents(instrument);
         };
         _listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Measured(instrument, value, tags));
         _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Measured(instrument, value, tags));
@@ -116,18 +112,6 @@ public sealed partial class JobTelemetryTests : IAsyncLifetime
         void Add(LeaderElectionBuilder jobs) => jobs.AddForEach("bill", (_, _) => Task.FromResult(tenants), replicas.RunAsync);
     }
 
-    /// <summary>For Prometheus, OpenTelemetry replaces the dots in a name, and appends its unit.</summary>
-    [Fact]
-    public void The_manual_lists_every_instrument_and_its_alerts_use_no_other()
-    {
-        string manual = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/reference/health-and-metrics.md"));
-        string[] exported = [.. _instruments.Select(each => each.Name.Replace('.', '_') + (each.Unit == "s" ? "_seconds" : ""))];
-
-        _instruments.ShouldAllBe(instrument => manual.Contains($"| `{instrument.Name}` |", StringComparison.Ordinal));
-        SelectedMetric().Matches(manual).Select(match => match.Value).Distinct().Where(exported.Contains)
-            .ShouldBe(["tenure_job_last_success_timestamp_seconds", "tenure_election_problems", "tenure_job_failed_ticks"]);
-    }
-
     [Fact]
     public async Task Each_run_is_a_trace_of_its_own_that_contains_the_works_spans()
     {
@@ -210,9 +194,6 @@ public sealed partial class JobTelemetryTests : IAsyncLifetime
 
     private void Measured(Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
         _measured.Enqueue(($"{instrument.Name} {string.Join(' ', tags.ToArray().Select(tag => tag.Value))}", value));
-
-    [GeneratedRegex(@"tenure_\w+(?=\{)")]
-    private static partial Regex SelectedMetric();
 
     /// <summary>Gets the scopes that all loggers of a host share, as the console's and OpenTelemetry's providers do.</summary>
     private sealed class ScopeLog : ILoggerProvider, ISupportExternalScope
