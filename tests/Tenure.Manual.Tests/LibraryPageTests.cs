@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Reflection;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -48,17 +47,6 @@ public sealed class LibraryPageTests : IAsyncLifetime
     {
         Page.Blocks("csharp")[0].ShouldContain(new ManualPage("README.md").Blocks("csharp")[0], Case.Sensitive);
         Page.Blocks("csharp").ShouldContain(new ManualPage("README.md").Blocks("csharp")[1]);
-    }
-
-    [Theory]
-    [InlineData(typeof(LeaderElectionOptions), "docs/reference/options.md")]
-    [InlineData(typeof(LeaderEndpointOptions), "docs/library/routing.md")]
-    public void The_page_lists_every_option(Type type, string path)
-    {
-        string page = File.ReadAllText(Path.Combine(SourceTree.Root, path));
-        PropertyInfo[] options = type.GetProperties();
-
-        options.Select(option => option.Name).Where(name => !page.Contains($"\n| `{name}` |", StringComparison.Ordinal)).ShouldBeEmpty();
     }
 
     [SkippableFact]

@@ -14,15 +14,6 @@ public sealed class PartitionsPageTests
     [Fact]
     public void The_examples_are_the_code_of_these_tests() => new ManualPage("docs/library/partitions.md").ShouldHaveItsCodeInThisFile();
 
-    [Fact]
-    public void The_page_lists_every_option()
-    {
-        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/library/partitions.md"));
-
-        typeof(GroupOptions).GetProperties().Where(option => !page.Contains($"\n| `{option.Name}` |", StringComparison.Ordinal))
-            .ShouldBeEmpty();
-    }
-
     [SkippableFact]
     public async Task Each_tenant_is_relayed_under_its_own_fence_also_one_that_is_added_later()
     {

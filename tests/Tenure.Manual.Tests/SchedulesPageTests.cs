@@ -15,15 +15,6 @@ public sealed class SchedulesPageTests
 {
     private static readonly ManualPage Page = new("docs/library/jobs.md");
 
-    [Fact]
-    public void The_page_lists_every_option()
-    {
-        string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/library/jobs.md"));
-
-        typeof(ScheduleOptions).GetProperties().Where(option => !page.Contains($"\n| `{option.Name}` |", StringComparison.Ordinal))
-            .ShouldBeEmpty();
-    }
-
     [SkippableFact]
     public async Task A_week_passes_in_a_test_and_leaves_seven_reports()
     {

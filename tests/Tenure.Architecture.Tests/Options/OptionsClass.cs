@@ -35,14 +35,17 @@ internal sealed class OptionsClass(Type type)
 
     public bool HasTable => _table is not null;
 
-    /// <summary>The names in the table, in its order.</summary>
-    public IEnumerable<string> Keys => Rows(Create()).Select(KeyOf);
+    /// <summary>The names in the table, in its order; none without a table.</summary>
+    public IEnumerable<string> Keys => HasTable ? Rows(Create()).Select(KeyOf) : [];
 
     public IEnumerable<string> Properties => type.GetProperties().Select(property => property.Name);
 
     public string Summary => SummaryOfMember($"T:{type.FullName}");
 
     public string SummaryOf(string option) => SummaryOfMember($"P:{type.GetProperty(option)!.DeclaringType}.{option}");
+
+    /// <summary>This class, or the base class that the option is inherited from.</summary>
+    public string DeclarerOf(string option) => type.GetProperty(option)!.DeclaringType!.Name;
 
     public object? DefaultOf(string option) => type.GetProperty(option)!.GetValue(Create());
 

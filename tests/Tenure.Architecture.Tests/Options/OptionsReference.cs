@@ -42,7 +42,6 @@ internal static class OptionsReference
     public static string Page(string present) =>
         present.Split("\n## ")[0] + string.Concat(
             from options in OptionsClass.All
-            where options.HasTable
             orderby options.Name
             select $"\n## {options.Name}\n\n{Wrap("", options.Summary)}\n| option | default | meaning |\n| --- | --- | --- |\n"
                 + string.Concat(options.Keys.Union(options.Properties).Select(option => TableRow(options, option))));
@@ -57,6 +56,10 @@ internal static class OptionsReference
         return $"{present.Split("\n{")[0]}\n{{\n{string.Join(",\n\n", sections)}\n}}\n";
     }
 
+    /// <summary>Null if the option has no fixed default.</summary>
+    public static object? DefaultOf(OptionsClass options, string option) =>
+        Examples.ContainsKey($"{options.Name}.{option}") ? null : options.DefaultOf(option);
+
     public static string ToJson(object? value) => value switch
     {
         TimeSpan { Milliseconds: > 0 } time => $"\"{time.ToString().TrimEnd('0')}\"",
@@ -66,9 +69,17 @@ internal static class OptionsReference
 
     private static string TableRow(OptionsClass options, string option)
     {
-        object? value = DefaultOf(options, option);
-        string shown = value is null ? "" : $"`{ToJson(value).Trim('"')}` ";
-        return $"| `{option}` | {shown}| {options.SummaryOf(option)}{Choices(options, option)} |\n";
+        string shown = DefaultOf(options, option) switch
+        {
+            null or IReadOnlyCollection<object> { Count: 0 } => "",
+            TimeProvider time when time == TimeProvider.System => "`TimeProvider.System` ",
+            object value => $"`{ToJson(value).Trim('"')}` ",
+        };
+        string declarer = options.DeclarerOf(option);
+        string meaning = declarer == options.Name
+            ? options.SummaryOf(option) + Choices(options, option)
+            : $"See [`{declarer}`](#{declarer.ToLowerInvariant()}).";
+        return $"| `{option}` | {shown}| {meaning} |\n";
     }
 
     private static string JsonEntry(OptionsClass options, string option)
@@ -79,9 +90,6 @@ internal static class OptionsReference
         string rest = example is null ? $"{ToJson(value)}{comma}" : $"{example}{comma}   // example";
         return $"{Wrap("    // ", options.SummaryOf(option) + Choices(options, option))}    \"{option}\": {rest}\n";
     }
-
-    private static object? DefaultOf(OptionsClass options, string option) =>
-        Examples.ContainsKey($"{options.Name}.{option}") ? null : options.DefaultOf(option);
 
     private static string Choices(OptionsClass options, string option) =>
         options.ChoicesOf(option) is { Length: > 0 } names ? $" One of `{string.Join("`, `", names)}`." : "";
