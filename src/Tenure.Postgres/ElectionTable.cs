@@ -23,15 +23,12 @@ internal sealed class ElectionTable(string schema, string table, string? fences 
 
     public override string Subject => "election";
 
-    public override string Create => $"""
-        CREATE TABLE IF NOT EXISTS {QuotedName} (
-            election text PRIMARY KEY,
-            token bigint NOT NULL,
-            holder text,
-            lease_id uuid,
-            expires timestamptz NOT NULL
-        )
-        """;
+    internal override string Advice => ScriptAdvice.ForElections(
+        PostgresProvider.Instance,
+        Schema == PostgresElectionTables.DefaultSchema ? null : Schema,
+        Name == PostgresElectionTables.DefaultTable ? null : Name);
+
+    public override string Create => PostgresElectionTables.CreateElections(QuotedName);
 
     /// <summary>
     /// Takes the row if nobody holds it. Returns one row with the token, or none. If the campaign already holds the row

@@ -96,11 +96,12 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
         {
             PostgresErrorCodes.InsufficientPrivilege =>
                 $"; the role needs SELECT, INSERT and UPDATE on {table.QuotedName}, and CREATE on its schema if the "
-                + "table does not exist yet: "
-                + $"{table.CreateInOneLine}; for a table in another schema, set {nameof(PostgresOptions.Schema)}",
+                + $"table does not exist yet. {table.Advice}. This table alone is {table.CreateInOneLine}; "
+                + $"for a table in another schema, set {nameof(PostgresOptions.Schema)}",
             PostgresErrorCodes.UndefinedTable when isAboutFences =>
                 $"; create it once with {nameof(SqlFence)}.{nameof(SqlFence.ProvisionAsync)}",
-            PostgresErrorCodes.UndefinedTable => $"; CreateTable is off, so create the table by hand: {table.CreateInOneLine}",
+            PostgresErrorCodes.UndefinedTable =>
+                $"; CreateTable is off, so create the table by hand: {table.CreateInOneLine}. {table.Advice}",
             PostgresErrorCodes.InvalidSchemaName or PostgresErrorCodes.InvalidCatalogName => "; create it by hand",
             PostgresErrorCodes.LockNotAvailable =>
                 $"; another transaction holds a lock on the {table.Subject}'s row in {table.QuotedName}"

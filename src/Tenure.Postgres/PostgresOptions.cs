@@ -39,10 +39,10 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
     {
         get;
         set => (field, HasSchema) = (value, true);
-    } = "public";
+    } = PostgresElectionTables.DefaultSchema;
 
     /// <summary>The name of the table, which has one row for each election; by default <c>tenure_election</c>.</summary>
-    public string Table { get; set; } = "tenure_election";
+    public string Table { get; set; } = PostgresElectionTables.DefaultTable;
 
     /// <summary>
     /// Whether the library creates the table if it does not exist; by default true. To create it by hand, use the
@@ -132,9 +132,9 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
     }
 
     private static string? IdentifierProblem(string? name) =>
-        name is not null && ElectionTable.IsIdentifier(name)
+        name is not null && PostgresName.IsValid(name)
             ? null
-            : $"'{name}' must have 1 to {ElectionTable.MaxIdentifierBytes} bytes and no control characters";
+            : $"'{name}' must have 1 to {PostgresName.MaxBytes} bytes and no control characters";
 
     private string? ConnectionProblem()
     {

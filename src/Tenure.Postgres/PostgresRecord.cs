@@ -116,8 +116,8 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
     private async Task<RecordTable> LocateAsync(CancellationToken cancellationToken)
     {
         RecordTable table = (await _locator.LocateAsync(cancellationToken)).Records;
-        return PostgresTable.IsIdentifier(table.Name) ? table : throw new LeaderElectionException(
-            $"{Name}: the name of the table {table.QuotedName} has more than {PostgresTable.MaxIdentifierBytes} bytes; "
+        return PostgresName.IsValid(table.Name) ? table : throw new LeaderElectionException(
+            $"{Name}: the name of the table {table.QuotedName} has more than {PostgresName.MaxBytes} bytes; "
             + $"records need a shorter {nameof(PostgresOptions.Table)}",
             isTransient: false);
     }

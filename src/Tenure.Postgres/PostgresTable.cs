@@ -8,9 +8,6 @@ namespace Tenure.Postgres;
 /// <param name="attemptTimeout">How long a candidate waits for a response.</param>
 internal abstract class PostgresTable(string schema, string table, TimeSpan attemptTimeout)
 {
-    /// <summary>PostgreSQL shortens longer names, and two names could become the same.</summary>
-    public const int MaxIdentifierBytes = 63;
-
     /// <summary>The share of an attempt's time for a lock. It is below 1, so that the lock is reported.</summary>
     private const double LockShare = 0.8;
 
@@ -18,7 +15,7 @@ internal abstract class PostgresTable(string schema, string table, TimeSpan atte
 
     public string Name => table;
 
-    public string QuotedName { get; } = $"{Quote(schema)}.{Quote(table)}";
+    public string QuotedName { get; } = PostgresName.Quote(schema, table);
 
     public TimeSpan AttemptTimeout => attemptTimeout;
 
@@ -27,6 +24,9 @@ internal abstract class PostgresTable(string schema, string table, TimeSpan atte
 
     /// <summary>What one row is, for messages.</summary>
     public abstract string Subject { get; }
+
+    /// <summary>How an administrator gets the script that creates this table, for messages.</summary>
+    internal abstract string Advice { get; }
 
     public abstract string Create { get; }
 
@@ -55,11 +55,4 @@ internal abstract class PostgresTable(string schema, string table, TimeSpan atte
     /// </summary>
     public string Channel(string row) =>
         "tenure_" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{QuotedName}/{row}"))[..16]);
-
-    public static bool IsIdentifier(string? text) =>
-        !string.IsNullOrEmpty(text) && Encoding.UTF8.GetByteCount(text) <= MaxIdentifierBytes
-        && !text.Any(char.IsControl);
-
-    private static string Quote(string identifier) =>
-        $"\"{identifier.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 }

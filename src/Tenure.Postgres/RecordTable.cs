@@ -5,29 +5,22 @@ namespace Tenure.Postgres;
 /// the key. Large contents are not read in batches, because they would keep a connection from its renewals.
 /// </summary>
 internal sealed class RecordTable(ElectionTable elections)
-    : PostgresTable(elections.Schema, elections.Name + Suffix, elections.AttemptTimeout)
+    : PostgresTable(elections.Schema, elections.Name + PostgresElectionTables.RecordSuffix, elections.AttemptTimeout)
 {
     /// <summary>Enough for the record of a job.</summary>
     public const int MaxSmallContent = 8 * 1024;
 
     private const int MaxBatchBytes = 1024 * 1024;
     private const string Batch = "unnest($1, $2) WITH ORDINALITY";
-    private const string Suffix = "_record";
 
     /// <summary>100,000 for each second since 2020. So versions do not repeat after a deletion or a restore.</summary>
     private const string Date = "((extract(epoch FROM clock_timestamp()) - 1577836800) * 100000)::bigint";
 
     public override string Subject => "record";
 
-    public override string Create => $"""
-        CREATE TABLE IF NOT EXISTS {QuotedName} (
-            election text,
-            key text,
-            version bigint NOT NULL,
-            content bytea NOT NULL,
-            PRIMARY KEY (election, key)
-        )
-        """;
+    internal override string Advice => elections.Advice;
+
+    public override string Create => PostgresElectionTables.CreateRecords(QuotedName);
 
     /// <summary>Whether a request has found the table.</summary>
     public bool WasFound { get; set; }

@@ -62,8 +62,8 @@ internal sealed class PostgresService()
     private static string Identifier(ArgumentResult result, string option)
     {
         string text = CommonOptions.Text(result);
-        if (!ElectionTable.IsIdentifier(text))
-            result.AddError($"{option} '{text}': it must have 1 to {ElectionTable.MaxIdentifierBytes} bytes and no control characters");
+        if (!PostgresName.IsValid(text))
+            result.AddError($"{option} '{text}': it must have 1 to {PostgresName.MaxBytes} bytes and no control characters");
         return text;
     }
 }

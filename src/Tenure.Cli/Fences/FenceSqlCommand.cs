@@ -1,11 +1,12 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Tenure.Cli.Parsing;
 
 namespace Tenure.Cli.Fences;
 
 /// <summary>
-/// Prints the statements that create a fence in a SQL database. It does not run them, because most databases are changed
-/// only by migrations that somebody has read.
+/// Prints the statements that create a fence, or all tables, in a SQL database. It does not run them, because most
+/// databases are changed only by migrations that somebody has read.
 /// </summary>
 internal static class FenceSqlCommand
 {
@@ -26,30 +27,33 @@ internal static class FenceSqlCommand
         },
     };
 
-    private static readonly Option<string> Scope = new("--scope")
+    private static readonly Option<bool> All = new("--all")
     {
-        Description = "The election whose tokens the fence accepts.",
-        HelpName = "ELECTION",
-        CustomParser = result =>
-        {
-            string scope = CommonOptions.Name(result, "--scope");
-            if (Uri.EscapeDataString(scope).Length > FenceTable.MaxScopeLength)
-                result.AddError($"--scope may have {FenceTable.MaxScopeLength} characters when it is percent-encoded");
-            return scope;
-        },
+        Description = "Create all tables of Tenure, also those of elections. --scope and --group are then optional, and can be repeated.",
     };
 
-    private static readonly Option<string> Group = new("--group")
+    private static readonly Option<string[]> Scope =
+        Names("--scope", "ELECTION", FenceTable.MaxScopeLength, "The election whose tokens the fence accepts.");
+
+    private static readonly Option<string[]> Group = Names(
+        "--group", "GROUP", SqlFence.MaxGroupLength, "The group whose partitions' tokens the fence accepts, instead of an election.");
+
+    private static readonly Option<string> Grant = new("--grant")
     {
-        Description = "The group whose partitions' tokens the fence accepts, instead of an election.",
-        HelpName = "GROUP",
-        CustomParser = result =>
-        {
-            string group = CommonOptions.Name(result, "--group");
-            if (Uri.EscapeDataString(group).Length > SqlFence.MaxGroupLength)
-                result.AddError($"--group may have {SqlFence.MaxGroupLength} characters when it is percent-encoded");
-            return group;
-        },
+        Description = "With --all: the existing user or role of your service, who gets the privileges that it needs.",
+        HelpName = "USER",
+    };
+
+    private static readonly Option<string> ElectionTable = new("--election-table")
+    {
+        Description = "With --all: the table of elections, if your service does not use the default.",
+        HelpName = "TABLE",
+    };
+
+    private static readonly Option<string> ElectionSchema = new("--election-schema")
+    {
+        Description = "With --all on PostgreSQL: the schema of the table of elections, if your service does not use the default.",
+        HelpName = "SCHEMA",
     };
 
     private static readonly Option<string> Column = new("--partition-column")
@@ -68,7 +72,7 @@ internal static class FenceSqlCommand
     {
         Description = "The table of the fences, with or without its schema.",
         HelpName = "TABLE",
-        DefaultValueFactory = _ => new SqlFenceOptions().Table,
+        DefaultValueFactory = _ => SqlFenceOptions.DefaultTable,
         CustomParser = result => CommonOptions.FenceTableName(result, "--table"),
     };
 
@@ -90,25 +94,51 @@ internal static class FenceSqlCommand
 
     public static Command Create()
     {
-        var command = new Command("sql", "Print the statements that create a fence in a database, once.")
+        var command = new Command("sql", "Print the statements that create a fence in a database, or all tables of Tenure.")
         {
-            Database, Scope, Group, Table, Guard, Column, AllowInserts, OtherWriters, DropGuard, Highest,
+            Database, All, Scope, Group, Grant, Table, ElectionTable, ElectionSchema,
+            Guard, Column, AllowInserts, OtherWriters, DropGuard, Highest,
         };
         command.Validators.Add(result =>
         {
-            if (Has(DropGuard) && (Has(Guard) || Has(Highest)))
-                result.AddError("--drop-guard cannot be combined with --guard or --highest");
-            else if (!Has(DropGuard) && Has(Scope) == Has(Group)) result.AddError("set either --scope or --group");
-            else if (Has(Column) && !(Has(Group) && Has(Guard))) result.AddError("--partition-column needs --group and --guard");
-            else if ((Has(AllowInserts) || Has(OtherWriters)) && !Has(Guard))
-                result.AddError("--allow-inserts and --other-writer need --guard");
-            else if (Has(Highest) && Has(Guard)) result.AddError("--highest cannot be combined with --guard");
-
-            bool Has(Option option) => result.GetResult(option) is { Implicit: false };
+            if (FindConflict(result) is { } conflict) result.AddError(conflict);
         });
         command.SetAction(Print);
         return command;
     }
+
+    private static string? FindConflict(CommandResult result)
+    {
+        int fences = Count(Scope) + Count(Group);
+        if (Has(DropGuard) && (Has(Guard) || Has(Highest))) return "--drop-guard cannot be combined with --guard or --highest";
+        if (Has(All) && (Has(DropGuard) || Has(Highest))) return "--all cannot be combined with --drop-guard or --highest";
+        if (!Has(All) && (Has(Grant) || Has(ElectionTable) || Has(ElectionSchema)))
+            return "--grant, --election-table and --election-schema need --all";
+        if (Has(All) && Has(Guard) && fences != 1) return "--guard needs exactly one --scope or --group";
+        if (!Has(All) && !Has(DropGuard) && fences != 1) return "set either --scope or --group once, or set --all";
+        if (Has(Column) && !(Has(Group) && Has(Guard))) return "--partition-column needs --group and --guard";
+        if ((Has(AllowInserts) || Has(OtherWriters)) && !Has(Guard)) return "--allow-inserts and --other-writer need --guard";
+        return Has(Highest) && Has(Guard) ? "--highest cannot be combined with --guard" : null;
+
+        bool Has(Option option) => result.GetResult(option) is { Implicit: false };
+
+        int Count(Option option) => result.GetResult(option)?.IdentifierTokenCount ?? 0;
+    }
+
+    private static Option<string[]> Names(string flag, string helpName, int maxLength, string description) => new(flag)
+    {
+        Description = description,
+        HelpName = helpName,
+        CustomParser = result =>
+        {
+            string[] names = [.. result.Tokens.Select(token => token.Value)];
+            if (!names.All(FencingToken.IsName))
+                result.AddError($"{flag} must have 1 to {FencingToken.MaxNameLength} characters and no control characters");
+            else if (names.Any(name => Uri.EscapeDataString(name).Length > maxLength))
+                result.AddError($"{flag} may have {maxLength} characters when it is percent-encoded");
+            return names;
+        },
+    };
 
     private static Option<string[]> Tables(string flag, string description) => new(flag)
     {
@@ -141,19 +171,34 @@ internal static class FenceSqlCommand
         SqlDialect dialect = parsed.GetValue(Database);
         if (parsed.GetValue(DropGuard) is [_, ..] dropped) return dropped.Select(table => SqlFence.DropGuardScript(dialect, table));
         SqlFenceOptions options = new() { Table = parsed.GetValue(Table)! };
-        SqlFence fence = parsed.GetValue(Group) is { } group ? SqlFence.ForGroup(group, options) : new(parsed.GetValue(Scope)!, options);
-        if (parsed.GetValue(Highest)) return [fence.HighestTokenQuery(dialect)];
-        SqlGuards guards = SqlProviders.Of(dialect).Guards;
+        string[] elections = parsed.GetValue(Scope) ?? [], groups = parsed.GetValue(Group) ?? [];
+        string[] others = parsed.GetValue(OtherWriters) ?? [];
+        SqlFence[] fences =
+        [
+            .. groups.Select(group => SqlFence.ForGroup(group, options)),
+            .. elections.Concat(others).Select(election => new SqlFence(election, options)),
+        ];
+        if (parsed.GetValue(Highest)) return [fences[0].HighestTokenQuery(dialect)];
+        TenureTables tables = new()
+        {
+            Fences = [.. elections, .. others],
+            Groups = groups,
+            GrantTo = parsed.GetValue(Grant),
+            FenceTable = options.Table,
+            ElectionTable = parsed.GetValue(ElectionTable),
+            ElectionSchema = parsed.GetValue(ElectionSchema),
+        };
         SqlGuardOptions guard = new()
         {
             AllowInserts = parsed.GetValue(AllowInserts),
             PartitionColumn = parsed.GetValue(Column),
-            OtherWriters = [.. (parsed.GetValue(OtherWriters) ?? []).Select(election => new SqlFence(election, options))],
+            OtherWriters = [.. fences.Skip(1)],
         };
+        SqlGuards guards = SqlProviders.Of(dialect).Guards;
         return
         [
-            .. guard.OtherWriters.Prepend(fence).Select(writer => writer.ProvisionScript(dialect)),
-            .. (parsed.GetValue(Guard) ?? []).Select(table => guards.CreateInClient(fence.GuardOf(table, guard))),
+            .. parsed.GetValue(All) ? [tables.Script(dialect)] : fences.Select(fence => fence.ProvisionScript(dialect)),
+            .. (parsed.GetValue(Guard) ?? []).Select(table => guards.CreateInClient(fences[0].GuardOf(table, guard))),
         ];
     }
 }

@@ -60,6 +60,18 @@ public sealed class SqlServerSyntaxTests
         ShouldParse(create["EXEC (N'".Length..^"');".Length].Replace("''", "'"));
     }
 
+    [Theory]
+    [InlineData("tenure_fence", null)]
+    [InlineData("jobs.fences", "jobs.records")]
+    public void The_script_of_all_tables_parses(string fences, string? elections) => ShouldParse(new TenureTables
+    {
+        Fences = [Token.Scope],
+        Groups = ["billing"],
+        GrantTo = @"DOMAIN\it's ] 5%",
+        FenceTable = fences,
+        ElectionTable = elections,
+    }.Script(SqlDialect.SqlServer));
+
     /// <summary>In a trigger, this function needs VIEW SERVER STATE even for the session's own batch.</summary>
     [Fact]
     public void A_user_who_may_not_read_the_batch_reaches_the_guards_own_error() =>

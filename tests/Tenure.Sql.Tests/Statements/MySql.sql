@@ -1,3 +1,7 @@
+-- MySqlFenceTable Add
+INSERT IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0);
+COMMIT AND NO CHAIN NO RELEASE
+
 -- MySqlFenceTable AddJob
 INSERT IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0); COMMIT AND NO CHAIN NO RELEASE
 
@@ -10,11 +14,19 @@ RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE
 -- MySqlFenceTable Condition
 EXISTS (SELECT 1 FROM (SELECT 1 FROM the_name WHERE scope=_ascii x'7468655F73636F7065' AND token=_ascii x'7468655F73636F7065233740746865253230686F6C646572' AND number=7 AND format=1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(token, 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0) = 1 LIMIT 1 LOCK IN SHARE MODE) AS once)
 
+-- MySqlFenceTable Create
+CREATE TABLE IF NOT EXISTS the_name (
+    scope varchar(2048) PRIMARY KEY, format int NOT NULL, number bigint NOT NULL, token text
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET ascii COLLATE ascii_bin
+
 -- MySqlFenceTable End
 DO 0; SELECT COUNT(*) INTO /*! @tenure_listed */ FROM ((SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
     AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)) AS listed WHERE id = 53;
 KILL IF(/*! @tenure_listed */ > 0 AND 53 IN (IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), 256), 40), '.', 53))), 53, 0)
+
+-- MySqlFenceTable Grant
+GRANT SELECT, INSERT, UPDATE ON the_name TO the_user
 
 -- MySqlFenceTable Holders
 (SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
@@ -310,6 +322,10 @@ SET /*! @tenure_bypass */ = NULL;
 -- MySqlGuards Find
 SHOW CREATE TRIGGER tenure_the_table_the_change
 
+-- MySqlPartitionFenceTable Add
+INSERT IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0);
+COMMIT AND NO CHAIN NO RELEASE
+
 -- MySqlPartitionFenceTable AddJob
 INSERT IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0); COMMIT AND NO CHAIN NO RELEASE
 
@@ -322,6 +338,11 @@ RELEASE SAVEPOINT tenure_fence; COMMIT AND NO CHAIN NO RELEASE; DO RELEASE_LOCK(
 -- MySqlPartitionFenceTable Condition
 EXISTS (SELECT 1 FROM (SELECT 1 FROM the_name WHERE scope=_ascii x'7468655F73636F7065' AND token=_ascii x'7468655F73636F7065233740746865253230686F6C646572' AND number=7 AND format=1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(token, 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', CONNECTION_ID()), 0) = 1 AND GET_LOCK(CONCAT('tenure.condition.', CONNECTION_ID()), 0) = 1 LIMIT 1 LOCK IN SHARE MODE) AS once)
 
+-- MySqlPartitionFenceTable Create
+CREATE TABLE IF NOT EXISTS the_name (
+    scope varchar(2048) PRIMARY KEY, format int NOT NULL, number bigint NOT NULL, token text
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET ascii COLLATE ascii_bin
+
 -- MySqlPartitionFenceTable End
 DO 0; SELECT COUNT(*) INTO /*! @tenure_listed */ FROM ((SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
@@ -329,6 +350,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
 WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECTION_ID()
     AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), '#condition'), 256), 40), '.', session.id)) = session.id AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', session.id)) IS NULL)) AS listed WHERE id = 53;
 KILL IF(/*! @tenure_listed */ > 0 AND 53 IN (IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), 256), 40), '.', 53)), IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', CONVERT(@scope USING ascii)), '#condition'), 256), 40), '.', 53))), 53, 0)
+
+-- MySqlPartitionFenceTable Grant
+GRANT SELECT, INSERT, UPDATE ON the_name TO the_user
 
 -- MySqlPartitionFenceTable Holders
 (SELECT session.id FROM the_name AS fence JOIN information_schema.processlist AS session
@@ -524,6 +548,9 @@ CREATE TABLE IF NOT EXISTS the_name (
 
 -- MySqlRecordTable Encode
 7468655F74657874
+
+-- MySqlRecordTable Grant
+GRANT SELECT, INSERT, UPDATE ON the_name TO the_user
 
 -- MySqlRecordTable Insert
 INSERT IGNORE INTO the_name (id, name, version, content)

@@ -132,6 +132,29 @@ UNLISTEN *
 -- OwnSession (literal)
 SELECT pg_backend_pid()
 
+-- PostgresElectionTables Create
+CREATE TABLE IF NOT EXISTS "the_schema"."the_table" (
+    election text PRIMARY KEY,
+    token bigint NOT NULL,
+    holder text,
+    lease_id uuid,
+    expires timestamptz NOT NULL
+);
+CREATE TABLE IF NOT EXISTS "the_schema"."the_table_record" (
+    election text,
+    key text,
+    version bigint NOT NULL,
+    content bytea NOT NULL,
+    PRIMARY KEY (election, key)
+)
+
+-- PostgresElectionTables Grant
+GRANT SELECT, INSERT, UPDATE ON "the_schema"."the_table", "the_schema"."the_table_record" TO the_user
+
+-- PostgresFenceTable Add
+INSERT INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0) ON CONFLICT DO NOTHING;
+ANALYZE the_name
+
 -- PostgresFenceTable AddJob
 SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
     CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true);
@@ -151,6 +174,9 @@ EXISTS(SELECT set_config('tenure.checked',concat(quote_ident(current_schema),'.t
 -- PostgresFenceTable ConfirmDurable
 SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
     CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true) FROM the_name WHERE scope = @scope AND current_setting('synchronous_standby_names') <> '' FOR SHARE
+
+-- PostgresFenceTable Create
+CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text)
 
 -- PostgresFenceTable End
 SELECT CASE WHEN EXISTS (
@@ -175,6 +201,9 @@ WHERE fence.scope = @scope AND fence.number <= @number AND holder.pid <> pg_back
     WHERE session.pid = holder.pid AND actor.rolname = session_user AND (NOT owner.rolsuper OR actor.rolsuper)
         AND (pg_has_role(actor.oid, owner.oid, 'USAGE') OR pg_has_role(actor.oid, 'pg_signal_backend', 'USAGE'))))
 GROUP BY holder.pid HAVING bool_and(holder.objid <> (@number % 2147483647)::integer::oid))
+
+-- PostgresFenceTable Grant
+GRANT SELECT, INSERT, UPDATE ON the_name TO the_user
 
 -- PostgresFenceTable Holders
 SELECT holder.pid FROM the_name AS fence JOIN pg_locks AS holder ON holder.locktype = 'advisory' AND holder.mode = 'ShareLock' AND holder.granted AND holder.objsubid = 1
@@ -431,6 +460,25 @@ DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @l
 
 -- PostgresRecord (literal)
 SELECT to_regclass($1) IS NOT NULL
+
+-- PostgresSchemaStatements Create
+DO $tenure$ BEGIN
+IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = E'the_schema') THEN
+    CREATE SCHEMA "the_schema";
+END IF;
+END $tenure$
+
+-- PostgresSchemaStatements Grant
+GRANT USAGE ON SCHEMA "the_schema" TO the_user
+
+-- PostgresSchemaStatements RefuseSecondTable
+DO $tenure$ BEGIN
+IF (SELECT bool_and(nspname <> 'public') FROM pg_class
+    JOIN pg_namespace ON pg_namespace.oid = relnamespace WHERE relname = E'the_table') THEN
+    RAISE 'The table % exists outside public: name the schema of your elections with ElectionSchema or --election-schema.',
+        E'the_table';
+END IF;
+END $tenure$
 
 -- RecordTable Channel
 tenure_3b7681f00ab4e51dfadef96a27cd801a

@@ -1,3 +1,8 @@
+-- SqlServerFenceTable Add
+INSERT INTO dbo.the_name (id, scope, format, number)
+SELECT HASHBYTES('SHA2_256', CAST('the_scope' AS varchar(2048))), 'the_scope', 1, 0
+WHERE NOT EXISTS (SELECT 1 FROM dbo.the_name WITH (UPDLOCK, HOLDLOCK) WHERE id = HASHBYTES('SHA2_256', CAST('the_scope' AS varchar(2048))))
+
 -- SqlServerFenceTable AddJob
 SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCK_TIMEOUT 250;
 INSERT INTO dbo.the_name (id, scope, format, number)
@@ -8,6 +13,12 @@ WHERE NOT EXISTS (SELECT 1 FROM dbo.the_name WITH (UPDLOCK, HOLDLOCK) WHERE id =
 -- SqlServerFenceTable Condition
 EXISTS (SELECT 1 FROM dbo.the_name WITH (HOLDLOCK, ROWLOCK) WHERE id=HASHBYTES('SHA2_256', CAST(CONVERT(varchar(max),0x7468655F73636F7065) AS varchar(2048))) AND scope=CONVERT(varchar(max),0x7468655F73636F7065) AND token=CONVERT(varchar(max),0x7468655F73636F7065233740746865253230686F6C646572) AND number=7 AND format=1)
 
+-- SqlServerFenceTable Create
+BEGIN TRY IF OBJECT_ID('dbo.the_name', 'U') IS NULL CREATE TABLE dbo.the_name (
+    id binary(32) PRIMARY KEY, scope varchar(2048) COLLATE Latin1_General_BIN2 NOT NULL,
+    format int NOT NULL, number bigint NOT NULL, token varchar(max) COLLATE Latin1_General_BIN2 NULL
+) END TRY BEGIN CATCH IF ERROR_NUMBER() <> 2714 THROW; END CATCH
+
 -- SqlServerFenceTable End
 SET IMPLICIT_TRANSACTIONS OFF; IF 53 IN (SELECT request_session_id FROM (
     SELECT request_session_id, resource_description COLLATE Latin1_General_BIN2 AS mark FROM sys.dm_tran_locks
@@ -16,6 +27,9 @@ SET IMPLICIT_TRANSACTIONS OFF; IF 53 IN (SELECT request_session_id FROM (
 ) AS marks
 WHERE CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) > 0 GROUP BY request_session_id
 HAVING MAX(SUBSTRING(mark, CHARINDEX(LEFT(CONVERT(char(64), HASHBYTES('SHA2_256', CONCAT(OBJECT_ID('dbo.the_name'), '.', @scope)), 2), 15), mark) + 15, 16)) < CONVERT(char(16), CAST(@number AS binary(8)), 2)) KILL 53
+
+-- SqlServerFenceTable Grant
+GRANT SELECT, INSERT, UPDATE ON dbo.the_name TO the_user
 
 -- SqlServerFenceTable Holders
 SET IMPLICIT_TRANSACTIONS OFF;
@@ -268,6 +282,9 @@ BEGIN TRY IF OBJECT_ID('dbo.the_name', 'U') IS NULL CREATE TABLE dbo.the_name (
 
 -- SqlServerRecordTable Encode
 the_text
+
+-- SqlServerRecordTable Grant
+GRANT SELECT, INSERT, UPDATE ON dbo.the_name TO the_user
 
 -- SqlServerRecordTable Insert
 SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED;

@@ -1,8 +1,17 @@
+-- SqliteFenceTable Add
+INSERT OR IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0)
+
 -- SqliteFenceTable AddJob
 INSERT OR IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0)
 
 -- SqliteFenceTable Condition
 EXISTS (SELECT 1 FROM the_name WHERE scope='the_scope' AND token='the_scope#7'||char(64)||'the'||char(37)||'20holder' AND number=7 AND format=1)
+
+-- SqliteFenceTable Create
+CREATE TABLE IF NOT EXISTS the_name (scope TEXT PRIMARY KEY, format INTEGER NOT NULL, number INTEGER NOT NULL, token TEXT)
+
+-- SqliteFenceTable Grant
+GRANT SELECT, INSERT, UPDATE ON the_name TO the_user
 
 -- SqliteFenceTable ListTokens
 SELECT token FROM the_name WHERE token IS NOT NULL
@@ -179,6 +188,9 @@ CREATE TABLE IF NOT EXISTS the_name (
 
 -- SqliteRecordTable Encode
 the_text
+
+-- SqliteRecordTable Grant
+GRANT SELECT, INSERT, UPDATE ON the_name TO the_user
 
 -- SqliteRecordTable Insert
 INSERT OR IGNORE INTO the_name (id, name, version, content) VALUES (@id, @name, @version, @content)

@@ -7,7 +7,7 @@ namespace Tenure.Sql;
 /// A row's key is the SHA-256 of the record's name in hexadecimal, so no collation, padding or limit on keys can merge
 /// two names. Each write is one request that commits by itself, so a paused process holds no lock on a server.
 /// </remarks>
-internal abstract class RecordTable(SqlProvider provider, string name)
+internal abstract class RecordTable(SqlProvider provider, string name) : IElectionTables
 {
     public SqlProvider Provider => provider;
 
@@ -28,6 +28,8 @@ internal abstract class RecordTable(SqlProvider provider, string name)
     /// <summary>Replaces the row <c>@id</c> if it has the version <c>@expected</c>.</summary>
     public virtual string Update =>
         $"UPDATE {name} SET version = @version, content = @content WHERE id = @id AND version = @expected";
+
+    public string Grant(string user) => $"GRANT SELECT, INSERT, UPDATE ON {name} TO {user}";
 
     /// <summary>Returns the value of the parameter <c>@name</c>.</summary>
     public virtual string Encode(string text) => text;

@@ -6,10 +6,12 @@ namespace Tenure;
 /// <summary>The table for elections on MySQL, MariaDB, SQLite or SQL Server, and how a candidate uses it.</summary>
 public sealed class SqlElectionOptions : RecordElectionOptions, IServiceOptions
 {
+    internal const string DefaultTable = "tenure_record";
+
     /// <summary>
     /// The table, with or without its schema; by default <c>tenure_record</c>. It has one row for each election.
     /// </summary>
-    public string Table { get; set; } = "tenure_record";
+    public string Table { get; set; } = DefaultTable;
 
     /// <summary>
     /// Whether a candidate creates the table if it does not exist; by default true. To create it yourself, use the

@@ -20,6 +20,9 @@ internal sealed class SqlRecord(
 
     public string Name => $"{table.Name}/{name}";
 
+    private string Advice => ScriptAdvice.ForElections(
+        table.Provider, schema: null, options.Table == SqlElectionOptions.DefaultTable ? null : options.Table);
+
     public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) =>
         Run(Read, canRepeat: true, cancellationToken);
 
@@ -36,6 +39,7 @@ internal sealed class SqlRecord(
 
     public bool IsTransient(Exception exception) => exception switch
     {
+        LeaderElectionException error => error.IsTransient,
         DbException error => !table.Provider.IsPermanent(error),
         // The connection string is wrong, the data source is disposed of, or a column has another type.
         ArgumentException or ObjectDisposedException or InvalidCastException => false,
@@ -48,7 +52,16 @@ internal sealed class SqlRecord(
     {
         // The drivers would enlist in the caller's transaction, whose rollback would then undo a confirmed write.
         using TransactionScope? outside = Transaction.Current is null ? null : new(TransactionScopeOption.Suppress);
-        return Task.FromResult(connection.Use(action, canRepeat, cancellationToken));
+        try
+        {
+            return Task.FromResult(connection.Use(action, canRepeat, cancellationToken));
+        }
+        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.Denied)
+        {
+            // MySQL does not reveal whether a table exists to a user without privileges on it.
+            string problem = $"The table {table.Name} does not exist, or this database user may not use it ({exception.Message})";
+            throw new LeaderElectionException(OneLine.Of($"'{Name}': {problem}. {Advice}."), isTransient: false, exception);
+        }
     }
 
     private VersionedContent? Read(DbConnection open)
@@ -103,9 +116,7 @@ internal sealed class SqlRecord(
     }
 
     private NotSupportedException NoTable(DbException exception) => new(
-        $"The table {table.Name} does not exist, and {nameof(options.CreateTable)} is false. Create it with the "
-        + "statement in docs/backends/sql.md.",
-        exception);
+        $"The table {table.Name} does not exist, and {nameof(options.CreateTable)} is false. {Advice}.", exception);
 
     private DbCommand Command(DbConnection open, string text, params (string Name, object Value)[] values)
     {

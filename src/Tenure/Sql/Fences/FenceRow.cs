@@ -33,6 +33,10 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
 
     private bool IsCreatedByRaise => Kind is FenceRowKind.Partition or FenceRowKind.Job;
 
+    /// <summary>A partition's row does not know the name of its group.</summary>
+    private string Advice =>
+        ScriptAdvice.ForFence(table, Kind == FenceRowKind.Partition ? null : JobSet ?? scope, Kind == FenceRowKind.Group);
+
     /// <summary>Returns the value of the column <c>scope</c>.</summary>
     public static string KeyOf(string scope, bool isGroup) => Uri.EscapeDataString(scope) + (isGroup ? "/" : "");
 
@@ -257,6 +261,14 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         {
             throw NotProvisioned(exception);
         }
+        catch (DbException exception) when (expected is null && Classify(exception) == SqlErrorKind.Denied)
+        {
+            // MySQL does not reveal whether a table exists to a user without privileges on it.
+            throw new FenceException(
+                FenceProblem.Denied,
+                $"The table {table.Name} does not exist, or this database user may not read it. {Advice}.",
+                exception);
+        }
     }
 
     /// <exception cref="FenceException">The row is damaged.</exception>
@@ -290,8 +302,8 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         if (JobSet is not null) return new FenceRow(JobSet, table, connection).NotProvisioned(missingTable);
         string method = Kind == FenceRowKind.Election
             ? $"{nameof(SqlFence)}.{nameof(SqlFence.ProvisionAsync)}"
-            : $"{nameof(SqlFence)}.{nameof(SqlFence.ForGroup)}(name).{nameof(SqlFence.ProvisionAsync)}, or tenure fence sql --group";
-        string message = $"The table {table.Name} has no fence for {Subject}. Create one once, by hand: {method}.";
+            : $"{nameof(SqlFence)}.{nameof(SqlFence.ForGroup)}(name).{nameof(SqlFence.ProvisionAsync)}";
+        string message = $"The table {table.Name} has no fence for {Subject}. Create one once, by hand: {method}. {Advice}.";
         if (missingTable is null && Provider.HiddenRowAdvice is not null) message += $" {Provider.HiddenRowAdvice}";
         return new FenceException(FenceProblem.NotProvisioned, message, missingTable);
     }

@@ -42,9 +42,17 @@ internal abstract class FenceTable(SqlProvider provider, string name)
 
     public PartitionStatements Partitions => field ??= provider.Partitions(name);
 
-    /// <summary>Creates the table, and the row of an election. What exists stays unchanged.</summary>
+    /// <summary>Creates the table unless it exists.</summary>
+    public abstract string Create { get; }
+
+    /// <summary>Creates the row of an election unless it exists.</summary>
     /// <param name="scope">The election, percent-encoded. It is no parameter, so that people can run the text as a script.</param>
-    public abstract string Provision(string scope);
+    public abstract string Add(string scope);
+
+    public string Provision(string scope) => $"{Create};\n{Add(scope)}";
+
+    /// <summary>Grants what a service needs. It inserts the rows of partitions and jobs itself.</summary>
+    public string Grant(string user) => $"GRANT SELECT, INSERT, UPDATE ON {name} TO {user}";
 
     public virtual string Read => $"SELECT format, number, token FROM {name} WHERE scope = @scope";
 

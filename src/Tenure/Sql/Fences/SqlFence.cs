@@ -46,10 +46,7 @@ public sealed partial class SqlFence
                 $"'{scope}' is too long: percent-encoded, it may have {FenceTable.MaxScopeLength} characters.",
                 nameof(scope));
         _options = options ?? new SqlFenceOptions();
-        if (!FenceTable.IsName(_options.Table))
-            throw new ArgumentException(
-                $"'{_options.Table}' cannot name the table of fences: write table or schema.table, with letters, digits and _.",
-                nameof(options));
+        _options.ThrowIfInvalid(nameof(options));
         Scope = scope;
         _raiser = new FenceRaiser(scope, _options);
     }

@@ -3,11 +3,13 @@ namespace Tenure;
 /// <summary>Options of a <see cref="SqlFence"/>.</summary>
 public sealed class SqlFenceOptions
 {
+    internal const string DefaultTable = "tenure_fence";
+
     /// <summary>
     /// The table of the fences, with or without its schema; by default <c>tenure_fence</c>. It has one row for each
     /// election. The tables for ticks and logs have the same name, followed by <c>_position</c> and <c>_log</c>.
     /// </summary>
-    public string Table { get; set; } = "tenure_fence";
+    public string Table { get; set; } = DefaultTable;
 
     /// <summary>
     /// The database; by default the connection's type decides. Set this if a library wraps your connections,
@@ -27,4 +29,12 @@ public sealed class SqlFenceOptions
     /// raises the fence of its own database in either case.
     /// </summary>
     public bool PerTenant { get; set; }
+
+    /// <param name="parameter">The caller's parameter with these options, if it has one.</param>
+    internal void ThrowIfInvalid(string? parameter = null)
+    {
+        if (Table is not null && FenceTable.IsName(Table)) return;
+        throw new ArgumentException(
+            $"'{Table}' cannot name the table of fences: write table or schema.table, with letters, digits and _.", parameter);
+    }
 }

@@ -36,11 +36,14 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
 
     public override string AddJob => $"INSERT IGNORE INTO {Name} {JobRows}; {Commit}";
 
-    /// <remarks>The session may have switched autocommit off.</remarks>
-    public override string Provision(string scope) => $"""
+    public override string Create => $"""
         CREATE TABLE IF NOT EXISTS {Name} (
             scope varchar({MaxScopeLength}) PRIMARY KEY, format int NOT NULL, number bigint NOT NULL, token text
-        ) {TableOptions};
+        ) {TableOptions}
+        """;
+
+    /// <remarks>The session may have switched autocommit off.</remarks>
+    public override string Add(string scope) => $"""
         INSERT IGNORE INTO {Name} (scope, format, number) VALUES ('{scope}', {FenceRow.CurrentFormat}, 0);
         {Commit}
         """;

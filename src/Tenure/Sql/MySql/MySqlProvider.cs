@@ -31,6 +31,16 @@ internal sealed class MySqlProvider : SqlProvider
 
     public override RecordTable Records(string name) => new MySqlRecordTable(name);
 
+    /// <remarks>Backticks mean the same in every SQL mode. An empty name would be the anonymous user.</remarks>
+    public override string QuoteUser(string user)
+    {
+        int at = user.LastIndexOf('@');
+        string[] parts = at < 0 ? [user] : [user[..at], user[(at + 1)..]];
+        if (parts.Any(part => part is "" or ['\'' or '`', .., '\'' or '`']))
+            throw new ArgumentException($"'{user}' cannot name a user: write user or user@host, without quotes.");
+        return string.Join('@', parts.Select(part => $"`{part.Replace("`", "``", StringComparison.Ordinal)}`"));
+    }
+
     public override bool MatchesConnection(string typeName) => typeName is "MySqlConnection";
 
     public override bool MatchesEntityFramework(string providerName) =>

@@ -33,6 +33,31 @@ internal sealed class PostgresProvider : SqlProvider
     public override RecordTable Records(string name) => throw new ArgumentException(
         "For an election on PostgreSQL, call UsePostgres or PostgresElection.Create (package Tenure.Postgres).");
 
+    public override IElectionTables Elections(string? schema, string? table) => new PostgresElectionTables(
+        PostgresName.Checked(schema ?? PostgresElectionTables.DefaultSchema, "the schema of elections"),
+        PostgresName.Checked(
+            table ?? PostgresElectionTables.DefaultTable, "the table of elections", PostgresElectionTables.RecordSuffix));
+
+    public override IEnumerable<string> PrepareSchemas(TenureTables tables, string? user)
+    {
+        PostgresSchemaStatements statements = new();
+        if (tables.ElectionSchema is null)
+            yield return statements.RefuseSecondTable(tables.ElectionTable ?? PostgresElectionTables.DefaultTable);
+
+        // The table of fences is written without quotes, so PostgreSQL reads it in lower case.
+        string? ofFences = tables.FenceTable.Split('.') is [string named, _] ? named.ToLowerInvariant() : null;
+        foreach (string schema in new[] { tables.ElectionSchema, ofFences }.OfType<string>().Distinct())
+        {
+            yield return statements.Create(schema);
+            if (user is not null) yield return statements.Grant(schema, user);
+        }
+    }
+
+    /// <remarks>Even in quotes, <c>public</c> would grant the privileges to every role.</remarks>
+    public override string QuoteUser(string user) => user == "public"
+        ? throw new ArgumentException("'public' means every role: name the role of your service.")
+        : PostgresName.Quote(PostgresName.Checked(user, "a role"));
+
     public override bool MatchesConnection(string typeName) => typeName is "NpgsqlConnection";
 
     public override bool MatchesEntityFramework(string providerName) =>

@@ -31,8 +31,9 @@ internal sealed class SqlServerFenceTable(string name) : FenceTable(SqlServerPro
             format int NOT NULL, number bigint NOT NULL, token varchar(max) {Collation} NULL
         """;
 
-    public override string Provision(string scope) => $"""
-        {SqlServer.CreateIfMissing(Name, Columns)};
+    public override string Create => SqlServer.CreateIfMissing(Name, Columns);
+
+    public override string Add(string scope) => $"""
         INSERT INTO {Name} (id, scope, format, number)
         SELECT {Key($"'{scope}'")}, '{scope}', {FenceRow.CurrentFormat}, 0
         WHERE NOT EXISTS (SELECT 1 FROM {Name} WITH (UPDLOCK, HOLDLOCK) WHERE id = {Key($"'{scope}'")})

@@ -42,6 +42,8 @@ internal sealed class SqlServerProvider : SqlProvider
 
     public override RecordTable Records(string name) => new SqlServerRecordTable(name);
 
+    public override string QuoteUser(string user) => $"[{user.Replace("]", "]]", StringComparison.Ordinal)}]";
+
     public override bool MatchesConnection(string typeName) => typeName is "SqlConnection";
 
     public override bool MatchesEntityFramework(string providerName) =>

@@ -5,10 +5,11 @@ namespace Tenure;
 /// <summary>The table of fences on SQLite. One transaction at a time can write, so nothing else needs a lock.</summary>
 internal sealed class SqliteFenceTable(string name) : FenceTable(SqliteProvider.Instance, name)
 {
-    public override string Provision(string scope) => $"""
-        CREATE TABLE IF NOT EXISTS {Name} (scope TEXT PRIMARY KEY, format INTEGER NOT NULL, number INTEGER NOT NULL, token TEXT);
-        INSERT OR IGNORE INTO {Name} (scope, format, number) VALUES ('{scope}', {FenceRow.CurrentFormat}, 0)
-        """;
+    public override string Create =>
+        $"CREATE TABLE IF NOT EXISTS {Name} (scope TEXT PRIMARY KEY, format INTEGER NOT NULL, number INTEGER NOT NULL, token TEXT)";
+
+    public override string Add(string scope) =>
+        $"INSERT OR IGNORE INTO {Name} (scope, format, number) VALUES ('{scope}', {FenceRow.CurrentFormat}, 0)";
 
     /// <remarks>
     /// A deferred transaction does not have the lock for writing yet. An update takes it, even if it changes nothing.

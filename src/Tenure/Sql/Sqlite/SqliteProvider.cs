@@ -14,6 +14,8 @@ internal sealed class SqliteProvider : SqlProvider
 
     public override IReadOnlyList<string> CommandLineNames => ["sqlite"];
 
+    public override bool HasUsers => false;
+
     public override bool FunctionsCanWrite => false;
 
     public override bool RebuildsChangedTables => true;
@@ -28,6 +30,9 @@ internal sealed class SqliteProvider : SqlProvider
     public override PositionTables Positions(string fences) => new SqlitePositionTables(fences);
 
     public override RecordTable Records(string name) => new SqliteRecordTable(name);
+
+    public override string QuoteUser(string user) =>
+        throw new ArgumentException($"SQLite has no users, so nothing can be granted to '{user}'.");
 
     public override bool MatchesConnection(string typeName) => typeName is "SqliteConnection" or "SQLiteConnection";
 

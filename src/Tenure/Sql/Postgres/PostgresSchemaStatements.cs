@@ -1,0 +1,37 @@
+namespace Tenure;
+
+/// <summary>The statements on schemas in the script of <see cref="TenureTables"/>.</summary>
+internal sealed class PostgresSchemaStatements
+{
+    /// <remarks>IF NOT EXISTS would need the right to create schemas, which the owner of an existing one may lack.</remarks>
+    public string Create(string schema) => Block($"""
+        IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = {Text(schema)}) THEN
+            CREATE SCHEMA {PostgresName.Quote(schema)};
+        END IF;
+        """);
+
+    public string Grant(string schema, string user) => $"GRANT USAGE ON SCHEMA {PostgresName.Quote(schema)} TO {user}";
+
+    /// <summary>Fails if the default schema lacks the table of elections, and another schema has it.</summary>
+    /// <remarks>
+    /// Candidates with a search path prefer a table in the default schema. A new one there would hide their records.
+    /// </remarks>
+    public string RefuseSecondTable(string table) => Block($"""
+        IF (SELECT bool_and(nspname <> '{PostgresElectionTables.DefaultSchema}') FROM pg_class
+            JOIN pg_namespace ON pg_namespace.oid = relnamespace WHERE relname = {Text(table)}) THEN
+            RAISE 'The table % exists outside {PostgresElectionTables.DefaultSchema}: name the schema of your elections with ElectionSchema or --election-schema.',
+                {Text(table)};
+        END IF;
+        """);
+
+    /// <summary>The constant means the same with any <c>standard_conforming_strings</c>.</summary>
+    private static string Text(string name) =>
+        $"E'{name.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("'", "''", StringComparison.Ordinal)}'";
+
+    private static string Block(string body)
+    {
+        string tag = "tenure";
+        while (body.Contains($"${tag}$", StringComparison.Ordinal)) tag += '_';
+        return $"DO ${tag}$ BEGIN\n{body}\nEND ${tag}$";
+    }
+}

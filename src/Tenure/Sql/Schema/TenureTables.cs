@@ -1,0 +1,67 @@
+using Tenure.Sql;
+
+namespace Tenure;
+
+/// <summary>
+/// All tables that Tenure uses in a SQL database. After their <see cref="Script"/>, a service needs no right to create
+/// tables.
+/// </summary>
+public sealed class TenureTables
+{
+    /// <summary>
+    /// Increases when the script creates or grants something new. The next migration of EF Core then has the new script.
+    /// </summary>
+    internal const int Version = 1;
+
+    /// <summary>The elections, jobs and job sets that get a fence.</summary>
+    public IReadOnlyList<string> Fences { get; init; } = [];
+
+    /// <summary>The groups that get a fence.</summary>
+    public IReadOnlyList<string> Groups { get; init; } = [];
+
+    /// <summary>
+    /// An existing user or role that gets the privileges which a service needs; by default nobody. Write the name without
+    /// quotes, and on MySQL and MariaDB as <c>user</c> or <c>user@host</c>.
+    /// </summary>
+    public string? GrantTo { get; init; }
+
+    /// <summary>The service's <see cref="SqlFenceOptions.Table"/>; by default <c>tenure_fence</c>.</summary>
+    public string FenceTable { get; init; } = SqlFenceOptions.DefaultTable;
+
+    /// <summary>The option <c>Table</c> of <c>UsePostgres</c> or <c>UseSql</c>, if the service sets it.</summary>
+    public string? ElectionTable { get; init; }
+
+    /// <summary>The option <c>Schema</c> of <c>UsePostgres</c>, if the service sets it.</summary>
+    public string? ElectionSchema { get; init; }
+
+    /// <summary>
+    /// Returns a script that creates the missing tables and fences, and grants the privileges. It changes no existing
+    /// row. One command can run the text, and so can the database's own client.
+    /// </summary>
+    /// <param name="dialect">The database.</param>
+    /// <exception cref="ArgumentException">A name is not valid in this database.</exception>
+    public string Script(SqlDialect dialect)
+    {
+        SqlProvider provider = SqlProviders.Of(dialect);
+        SqlFenceOptions options = new() { Table = FenceTable };
+        options.ThrowIfInvalid();
+        IEnumerable<SqlFence> fences =
+        [
+            .. Fences.Select(name => new SqlFence(name, options)),
+            .. Groups.Select(name => SqlFence.ForGroup(name, options)),
+        ];
+        IElectionTables elections = provider.Elections(ElectionSchema, ElectionTable);
+        FenceTable table = provider.Fences(FenceTable);
+        string? user = GrantTo is null ? null : provider.QuoteUser(Checked(GrantTo));
+
+        List<string> statements = [.. provider.PrepareSchemas(this, user), elections.Create, table.Create];
+        statements.Add(table.Positions.Create);
+        statements.AddRange(fences.Select(fence => table.Add(FenceRow.KeyOf(fence.Scope, fence.IsGroup))).Distinct());
+        if (user is not null) statements.AddRange(elections.Grant(user), table.Grant(user), table.Positions.Grant(user));
+        return string.Join('\n', statements.Select(statement => $"{statement};")).ReplaceLineEndings("\n");
+    }
+
+    private static string Checked(string user) => string.IsNullOrWhiteSpace(user) || user.Any(char.IsControl)
+        ? throw new ArgumentException("The user who gets the privileges must have a name, without control characters.")
+        : user;
+}
