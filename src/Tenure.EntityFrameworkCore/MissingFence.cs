@@ -13,7 +13,9 @@ internal static class MissingFence
             cause.Problem,
             $"The database '{context.Database.GetDbConnection().Database}' of {context.GetType().Name} has no fence for the {kind} "
             + $"'{fence.Scope}'. Create it once: call migrationBuilder.{create}(\"{fence.Scope}\") in a migration, or "
-            + $"Database.{create}Async(\"{fence.Scope}\") after EnsureCreated. If a migration does so, apply it.{advice}",
+            + $"Database.{create}Async(\"{fence.Scope}\") after EnsureCreated. To create {fence.TableName} and all other tables, "
+            + $"migrate with modelBuilder.HasTenureTables(new() {{ {(fence.IsGroup ? "Groups" : "Fences")} = [\"{fence.Scope}\"] }}). "
+            + $"If a migration does so, apply it.{advice}",
             cause);
     }
 }

@@ -8,18 +8,21 @@ using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Refuses a model whose guards no migration would create.</summary>
+/// <summary>Refuses a model whose guards or <see cref="ModelTables"/> no migration would create.</summary>
 internal sealed class GuardConvention(IDbContextOptions options, IDatabaseProvider provider)
     : IConventionSetPlugin, IModelInitializedConvention, IModelFinalizingConvention
 {
     /// <summary>Signals to a declaration, which sees only the model, that the options have this convention.</summary>
     private const string Present = "Tenure:UsesTableGuards";
 
-    public static void ThrowIfAbsent(IReadOnlyEntityType type, string writer)
+    /// <param name="model">The model that is being built.</param>
+    /// <param name="declaration">What it declares.</param>
+    /// <param name="result">What a migration would create for that.</param>
+    public static void ThrowIfAbsent(IReadOnlyModel model, string declaration, string result)
     {
-        if (type.Model[Present] is not null) return;
+        if (model[Present] is not null) return;
         throw new InvalidOperationException(
-            $"Only '{writer}' may write {type.DisplayName()}, but this context could not create the guard. Call FenceDbContext on that "
+            $"{declaration}, but this context could not create {result}. Call FenceDbContext on the "
             + "election, or UseTableGuards() on options without it, as in a design-time factory or a test.");
     }
 
@@ -38,8 +41,10 @@ internal sealed class GuardConvention(IDbContextOptions options, IDatabaseProvid
     {
         IConventionModel model = modelBuilder.Metadata;
         model.RemoveAnnotation(Present);
-        if (!options.Extensions.OfType<RelationalOptionsExtension>().Any() || ModelGuards.Of(model).Count == 0) return;
-        GuardOptionsExtension.ThrowIfReplaced(options);
+        if (!options.Extensions.OfType<RelationalOptionsExtension>().Any()) return;
+        bool hasGuards = ModelGuards.Of(model).Count > 0;
+        if (hasGuards || ModelTables.AreDeclaredIn(model)) GuardOptionsExtension.ThrowIfReplaced(options);
+        if (!hasGuards) return;
         foreach ((string name, object value) in Providers.ForGuards(provider.Name).GuardedTableAnnotations)
             AnnotateGuardedTables(model, name, value);
     }

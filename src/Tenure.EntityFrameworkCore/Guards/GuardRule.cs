@@ -11,7 +11,7 @@ internal sealed record GuardRule(IReadOnlyList<GuardWriter> Writers, bool Allows
 {
     public const string Annotation = "Tenure:Guard";
 
-    private static readonly string DefaultFences = new SqlFenceOptions().Table;
+    private const string DefaultFences = SqlFenceOptions.DefaultTable;
 
     public static GuardRule? Of(IReadOnlyAnnotatable annotated)
     {

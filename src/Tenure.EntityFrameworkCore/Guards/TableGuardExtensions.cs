@@ -40,8 +40,8 @@ public static class TableGuardExtensions
         Declare(entity, SqlFence.ForGroup(group, options), partitionProperty, allowInserts);
 
     /// <summary>
-    /// Lets migrations create the model's guards. <c>FenceDbContext</c> calls this, so only other options need it, such as those of
-    /// a design-time factory. It fences no write.
+    /// Lets migrations create the model's guards, and the tables of <c>HasTenureTables</c>. <c>FenceDbContext</c> calls this,
+    /// so only other options need it, such as those of a design-time factory. It fences no write.
     /// </summary>
     public static TBuilder UseTableGuards<TBuilder>(this TBuilder options)
         where TBuilder : DbContextOptionsBuilder
@@ -63,7 +63,7 @@ public static class TableGuardExtensions
     {
         ArgumentNullException.ThrowIfNull(entity);
         IMutableEntityType type = entity.Metadata;
-        GuardConvention.ThrowIfAbsent(type, fence.Scope);
+        GuardConvention.ThrowIfAbsent(type.Model, $"Only '{fence.Scope}' may write {type.DisplayName()}", "the guard");
         GuardRule rule = GuardRule.Of(type) ?? new GuardRule([], allowInserts, fence.TableName);
         if (rule.AllowsInserts != allowInserts || rule.Fences != fence.TableName)
             throw new NotSupportedException(

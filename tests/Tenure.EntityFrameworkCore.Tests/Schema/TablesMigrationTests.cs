@@ -1,0 +1,82 @@
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Migrations;
+using Microsoft.Extensions.Hosting;
+using MySqlConnector;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+/// <summary>An administrator migrates <see cref="Store"/>, and a user who may create nothing runs a fenced job.</summary>
+public sealed class TablesMigrationTests
+{
+    [SkippableTheory]
+    [InlineData("Migrate")]
+    [InlineData("EnsureCreated")]
+    [InlineData("script")]
+    [InlineData("idempotent script")]
+    public async Task On_PostgreSQL(string way)
+    {
+        await using PostgresServer server = await PostgresServer.StartAsync();
+        await server.AskAsync("CREATE ROLE app LOGIN");
+        string service = server.ConnectionStringOf("app") + ";Pooling=false";
+
+        await ApplyAsync(
+            way,
+            options => options.UseNpgsql(server.ConnectionString + ";Pooling=false"),
+            "psql", "-X", "-v", "ON_ERROR_STOP=1", "-h", "127.0.0.1", "-p", $"{server.Port}", "-U", "postgres");
+        await server.AskAsync("GRANT SELECT, INSERT ON \"Reports\" TO app");
+
+        await ShouldRunJobAsync(options => options.UseNpgsql(service), election => election.UsePostgres(service));
+    }
+
+    [SkippableTheory]
+    [InlineData("Migrate")]
+    [InlineData("idempotent script")]
+    public async Task On_MariaDB(string way)
+    {
+        await using MySqlServer server = await MySqlServer.StartMariaDbAsync();
+        string[] client = ["--no-defaults", "-h", "127.0.0.1", "-P", $"{server.Port}", "-u", "root", "app"];
+        MariaDbServerVersion version = new("10.11");
+
+        (await Command.RunAsync("mariadb", client, "REVOKE ALL ON app.* FROM app")).ShouldSucceed();
+        await ApplyAsync(way, options => options.UseMySql(server.AdminConnectionString, version), "mariadb", client);
+        (await Command.RunAsync("mariadb", client, "GRANT SELECT, INSERT ON Reports TO app")).ShouldSucceed();
+
+        await ShouldRunJobAsync(
+            options => options.UseMySql(server.ConnectionString, version),
+            election => election.UseSql(() => new MySqlConnection(server.ConnectionString)));
+    }
+
+    private static async Task ApplyAsync(string way, Action<DbContextOptionsBuilder> connect, string client, params string[] arguments)
+    {
+        DbContextOptionsBuilder<Store> options = new();
+        connect(Store.WithMigration(options.UseTableGuards()));
+        await using Store store = new(options.Options);
+        if (way == "Migrate") await store.Database.MigrateAsync();
+        else if (way == "EnsureCreated") await store.Database.EnsureCreatedAsync();
+        else if (way == "script") await RunAsync(MigrationsSqlGenerationOptions.Default);
+        else for (int run = 0; run < 2; run++) await RunAsync(MigrationsSqlGenerationOptions.Idempotent);
+
+        async Task RunAsync(MigrationsSqlGenerationOptions kind) =>
+            (await Command.RunAsync(client, arguments, store.GetService<IMigrator>().GenerateScript(options: kind))).ShouldSucceed();
+    }
+
+    private static async Task ShouldRunJobAsync(Action<DbContextOptionsBuilder> connect, Action<LeaderElectionBuilder> elect)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddDbContext<Store>(options => connect(TestContext.AllowMany(options)));
+        elect(builder.Services.AddLeaderElection("report", options => options.LeaseDuration = Eventually.Deadline)
+            .FenceDbContext<Store>()
+            .RunOnSchedule("* * * * * *", (services, tick, _, lost) =>
+            {
+                Store store = services.GetRequiredService<Store>();
+                return store.Database.ExecuteOnceAsync(tick, token => store.AddAsync(new Report(), token).AsTask(), lost);
+            }));
+        using IHost host = builder.Build();
+        await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
+
+        await host.StartAsync();
+
+        await Eventually.IsTrueAsync("the job has written", scope.ServiceProvider.GetRequiredService<Store>().Reports.AnyAsync);
+        await host.StopAsync();
+    }
+}
