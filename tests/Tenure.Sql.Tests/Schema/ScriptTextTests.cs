@@ -1,0 +1,82 @@
+using System.Text.RegularExpressions;
+
+namespace Tenure.Sql.Tests;
+
+/// <summary>What can be checked of the script of <see cref="TenureTables"/> without a server.</summary>
+public sealed partial class ScriptTextTests
+{
+    /// <summary>Guards are left out: they belong to the user's tables, and no service creates them.</summary>
+    [Theory]
+    [InlineData("Postgres", SqlDialect.PostgreSql)]
+    [InlineData("MySql", SqlDialect.MySql)]
+    [InlineData("Sqlite", SqlDialect.Sqlite)]
+    [InlineData("SqlServer", SqlDialect.SqlServer)]
+    public void The_script_has_each_definition_that_the_library_has(string database, SqlDialect dialect)
+    {
+        string? schema = dialect == SqlDialect.PostgreSql ? "the_schema" : null;
+        TenureTables tables = new() { FenceTable = "the_table", ElectionTable = "the_table", ElectionSchema = schema };
+        string script = Normalized(tables.Script(dialect));
+
+        string[] definitions =
+        [
+            .. from entry in $"\n{StatementCatalog.Describe(database)}\n{StatementCatalog.Describe(StatementCatalog.Common)}".Split("\n-- ")
+               where !entry.Split(' ')[0].EndsWith("Guards", StringComparison.Ordinal)
+               from definition in Definition().Matches(entry)
+               select Normalized(definition.Value),
+        ];
+
+        definitions.Distinct().Count().ShouldBeGreaterThanOrEqualTo(4);
+        definitions.Where(definition => !script.Contains(definition, StringComparison.Ordinal)).ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void A_changed_script_gets_a_new_version()
+    {
+        string path = Path.Combine(SourceTree.Root, $"tests/Tenure.Sql.Tests/Schema/Version{TenureTables.Version}.sql");
+        string actual = string.Join('\n', SqlProviders.All.Select(provider =>
+        {
+            TenureTables tables = new() { Fences = ["report"], Groups = ["billing"], GrantTo = provider.HasUsers ? "app" : null };
+            return $"-- {provider.Dialect}\n{tables.Script(provider.Dialect)}\n";
+        }));
+        if (Environment.GetEnvironmentVariable("TENURE_APPROVE") == "1" && !File.Exists(path)) File.WriteAllText(path, actual);
+
+        actual.ShouldBe(
+            File.ReadAllText(path),
+            "If the script creates or grants something new, increase TenureTables.Version, so that users get a migration. "
+            + "Then delete this file, and run with TENURE_APPROVE=1.");
+    }
+
+    [Theory]
+    [InlineData("sqlite", "--grant", "app", "SQLite has no users, so nothing can be granted to 'app'.")]
+    [InlineData("postgres", "--grant", "public", "'public' means every role: name the role of your service.")]
+    [InlineData("sqlserver", "--grant", "a\nb", "The user who gets the privileges must have a name, without control characters.")]
+    [InlineData("mysql", "--grant", "'app'@'%'", "''app'@'%'' cannot name a user: write user or user@host, without quotes.")]
+    [InlineData("mysql", "--grant", "@host", "'@host' cannot name a user: write user or user@host, without quotes.")]
+    [InlineData("mysql", "--election-schema", "a", "On MySQL, the schema 'a' is no setting of its own")]
+    [InlineData("mysql", "--election-table", "a;b", "'a;b' cannot name the table of elections: write table or schema.table")]
+    [InlineData("postgres", "--election-schema", "", "'' cannot name the schema of elections: it must have 1 to 63 bytes")]
+    [InlineData(
+        "postgres", "--election-table", "a123456789b123456789c123456789d123456789e123456789f123456",
+        "cannot name the table of elections: it must have 1 to 56 bytes")]
+    public async Task A_bad_name_gets_one_line_and_no_statement(string database, string flag, string value, string expected)
+    {
+        CommandOutput run = await TenureCommand.RunAsync("fence", "sql", database, "--all", flag, value);
+
+        run.ExitCode.ShouldBe(2);
+        run.Lines.ShouldBeEmpty();
+        run.ErrorLines.ShouldHaveSingleItem().ShouldContain(expected);
+    }
+
+    [Theory]
+    [InlineData("app", "TO `app`;")]
+    [InlineData("app@10.%", "TO `app`@`10.%`;")]
+    [InlineData("app@example.com@%", "TO `app@example.com`@`%`;")]
+    public void The_host_of_a_MySQL_user_follows_the_last_at_sign(string user, string expected) =>
+        new TenureTables { GrantTo = user }.Script(SqlDialect.MySql).ShouldEndWith(expected);
+
+    private static string Normalized(string sql) => Regex.Replace(
+        Regex.Replace(sql, @"(dbo\.)?the_(name|fences|table)", "the_table"), @"\s+", " ").Trim();
+
+    [GeneratedRegex(@"\b(CREATE|ALTER) (OR|UNIQUE|TABLE|INDEX|FUNCTION|PROCEDURE|SEQUENCE|TRIGGER|TYPE|VIEW)\b[^;]*")]
+    private static partial Regex Definition();
+}
