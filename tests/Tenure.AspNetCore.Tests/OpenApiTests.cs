@@ -19,6 +19,7 @@ public sealed class OpenApiTests
     [InlineData("/described", "get", false, "200,400,412")]
     [InlineData("/described", "post", true, "200,400,412,428")]
     [InlineData("/described", "delete", true, "204,400,412,428")]
+    [InlineData("/described", "put", true, "204,400,404,412,428,default")]
     public async Task A_fenced_endpoint_shows_its_header_and_responses(string path, string method, bool isRequired, string answers)
     {
         await using WebApplication server = await StartAsync(isFenced: true);
@@ -97,6 +98,10 @@ public sealed class DescribedController : ControllerBase
 
     [HttpPost]
     public ActionResult<int[]> Post([FromBody] int number) => Ok(new[] { number });
+
+    [HttpPut]
+    [ApiConventionMethod(typeof(DefaultApiConventions), nameof(DefaultApiConventions.Put))]
+    public IActionResult Put() => NoContent();
 
     [HttpDelete]
     [ProducesResponseType(StatusCodes.Status204NoContent)]
