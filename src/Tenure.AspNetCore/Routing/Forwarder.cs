@@ -40,7 +40,8 @@ internal sealed class Forwarder : IDisposable
         // The leader must see the host that the client requested: its host filter and its URLs depend on it.
         _transformer = transforms.Create(context => context
             .AddOriginalHost(true)
-            .AddXForwarded()
+            // AddXForwarded does the same, but its signature differs between the supported versions of YARP.
+            .AddXForwardedFor().AddXForwardedHost().AddXForwardedProto().AddXForwardedPrefix().AddRequestHeaderRemove("Forwarded")
             .AddRequestTransform(ApplyAttempt)
             .AddRequestTransform(PreventResending)
             .AddResponseTransform(LeaveLink));
