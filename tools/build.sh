@@ -27,8 +27,10 @@ native_command() {
 }
 
 # Each commit that changes the packages gives them a new version. NuGet never looks again at a version that it has
-# installed, so it would not notice a change. Without git, all packages have version 0.1.0.
+# installed, so it would not notice a change. Without git, all packages have version 0.1.0. ./release sets the version
+# of its tag.
 package_version() {
+    [ -z "${TENURE_RELEASE-}" ] || { echo "$TENURE_RELEASE" && return; }
     set -- pack src templates docs/guide Directory.Build.props Directory.Packages.props
     echo "0.1.$(git -C "$root" rev-list --count HEAD -- "$@" 2>/dev/null || echo 0)"
 }

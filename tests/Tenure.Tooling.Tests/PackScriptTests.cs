@@ -43,5 +43,32 @@ public sealed class PackScriptTests
         tree.Calls.Length.ShouldBe(4);
     }
 
+    [Fact]
+    public async Task The_package_of_the_command_lists_musl_and_the_runtimes_of_other_machines()
+    {
+        using ScriptTree tree = new("Linux", "x86_64");
+        tree.Recorder("bin/gcc");
+        tree.Write("artifacts/packages/Tenure.Cli.osx-arm64.0.1.0.nupkg", "");
+        tree.Write("artifacts/packages/Tenure.Cli.osx-x64.0.0.9.nupkg", "");
+
+        (await tree.RunAsync("pack", "--no-build")).ShouldSucceed();
+
+        tree.Calls[0].ShouldContain("RuntimeIdentifiers=\"linux-x64;linux-musl-x64;osx-arm64;any\"");
+    }
+
+    [Fact]
+    public async Task It_packs_again_after_a_release_has_replaced_the_packages()
+    {
+        using ScriptTree tree = new();
+        await tree.CommitAsync("git tag v1.2.3; git remote add origin https://example.org/tenure");
+        await tree.RunAsync("pack", "--no-build");
+        await tree.RunAsync("release");
+        int before = tree.Calls.Length;
+
+        await tree.RunAsync("pack", "--no-build");
+
+        tree.Calls.Length.ShouldBe(before + 2);
+    }
+
     private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 }

@@ -26,7 +26,7 @@ internal sealed class ScriptTree : IDisposable
             --list-sdks) echo 10.0.100 && exit ;;
             */Tenure.TestRunner.dll) shift && echo "runs $* with ${TENURE_NATIVE:-the assembly}" && exit ;;
         esac
-        echo "dotnet $*" >>"$TREE/calls"
+        echo "dotnet $*${RepositoryUrl:+ for $RepositoryUrl}" >>"$TREE/calls"
         [ ! -e "$TREE/broken" ] || { echo "error CS1002" && exit 1; }
         while [ -e "$TREE/hold" ] && [ ! -e "$TREE/go" ]; do sleep 0.05; done
         produce() { mkdir -p "$TREE/artifacts/${1%/*}" && touch "$TREE/artifacts/$1"; }
@@ -48,7 +48,7 @@ internal sealed class ScriptTree : IDisposable
         Root = _folder["a clone"];
         foreach (string folder in "bin docs/guide samples src templates tools".Split(' '))
             Directory.CreateDirectory(this[folder]);
-        foreach (string file in "test pack tenure tools/build.sh".Split(' '))
+        foreach (string file in "test pack release tenure tools/build.sh".Split(' '))
             File.Copy(Path.Combine(SourceTree.Root, file), this[file]);
         foreach (string file in ".editorconfig Directory.Build.props global.json LICENSE Tenure.slnx calls".Split(' '))
             Write(file, "");
@@ -72,7 +72,7 @@ internal sealed class ScriptTree : IDisposable
     public string this[string name] => Path.Combine(Root, name);
 
     private Dictionary<string, string> Variables =>
-        new() { ["PATH"] = this["bin"], ["TREE"] = Root, ["CI"] = "", ["TENURE_NATIVE"] = "" };
+        new() { ["PATH"] = this["bin"], ["TREE"] = Root, ["CI"] = "", ["TENURE_NATIVE"] = "", ["TENURE_RELEASE"] = "", ["NUGET_API_KEY"] = "" };
 
     public void Write(string name, string text)
     {
@@ -82,6 +82,15 @@ internal sealed class ScriptTree : IDisposable
 
     /// <summary>Adds a program that only records that it was called.</summary>
     public void Recorder(string name) => Script(name, "echo \"${0##*/}\" \"$@\" >>\"$TREE/calls\"");
+
+    /// <summary>Installs git, commits the files, and then runs a script with further commands of git.</summary>
+    public async Task CommitAsync(string script)
+    {
+        File.CreateSymbolicLink(this["bin/git"], Installed.Program("git", "git"));
+        Write(".gitignore", "artifacts\nbin\ncalls\nbroken\n");
+        string commit = "git init && git add . && git -c user.name=a -c user.email=a@example.org -c commit.gpgSign=false commit -m a";
+        (await Command.RunAsync("sh", ["-ec", $"{commit}\n{script}"], workingDirectory: Root)).ShouldSucceed(script);
+    }
 
     // `env` sets the PATH, because ChildProcess itself needs the real one.
     public ChildProcess Start(string script, params string[] arguments) =>
