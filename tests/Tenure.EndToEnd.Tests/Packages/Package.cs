@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Xml.Linq;
 
 namespace Tenure.EndToEnd.Tests.Packages;
 
@@ -20,6 +21,20 @@ internal sealed class Package(string path)
 
     /// <summary>The files in the package by their names. Each byte of a file is one character of its text.</summary>
     public IReadOnlyDictionary<string, string> Files => _files.Value;
+
+    public string Id => Metadata("id").Value;
+
+    public string Version => Metadata("version").Value;
+
+    /// <summary>Whether a project can refer to the package.</summary>
+    public bool IsLibrary => Files.Keys.Any(file => file.StartsWith("lib/", StringComparison.Ordinal));
+
+    /// <summary>Returns an element of the package's manifest.</summary>
+    public XElement Metadata(string name)
+    {
+        string manifest = Files.Single(file => file.Key.EndsWith(".nuspec", StringComparison.Ordinal)).Value;
+        return XDocument.Parse(manifest[manifest.IndexOf('<')..]).Descendants().First(element => element.Name.LocalName == name);
+    }
 
     /// <summary>Builds all packages from the compiled assemblies, once for all tests.</summary>
     public static Task<IReadOnlyList<Package>> BuildAllAsync() => All.Value;

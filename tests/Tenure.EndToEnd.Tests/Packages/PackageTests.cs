@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Tenure.EndToEnd.Tests.Packages;
 
 /// <summary>Checks what the packages contain.</summary>
@@ -51,6 +53,64 @@ public sealed class PackageTests
         CommandOutput version = await Command.RunAsync("dotnet", [folder["tools/net10.0/any/tenure.dll"], "--version"]);
 
         command.Name.ShouldEndWith($".any.{version.Text.Split('+')[0]}.nupkg");
+    }
+
+    [Fact]
+    public async Task The_command_ships_the_current_version_of_each_dependency()
+    {
+        Package command = (await Package.BuildAllAsync()).Single(package => package.Id == "Tenure.Cli.any");
+
+        string[][] shipped =
+        [
+            .. JsonDocument.Parse(command.Files["tools/net10.0/any/tenure.deps.json"]).RootElement.GetProperty("libraries")
+                .EnumerateObject().Select(library => library.Name.Split('/')).Where(parts => Dependencies.Current.ContainsKey(parts[0])),
+        ];
+
+        shipped.ShouldNotBeEmpty();
+        shipped.ShouldAllBe(parts => parts[1] == Dependencies.Current[parts[0]]);
+    }
+
+    [Fact]
+    public async Task The_manual_lists_the_dependencies_of_each_library_with_their_lowest_versions()
+    {
+        string[] page = File.ReadAllLines(Path.Combine(SourceTree.Root, "docs/reference/packages.md"));
+        foreach (Package package in (await Package.BuildAllAsync()).Where(package => package.IsLibrary))
+        {
+            string[] needed =
+            [
+                .. from dependency in package.Metadata("group").Elements()
+                   let id = dependency.Attribute("id")!.Value
+                   where id != "Tenure"
+                   select $"{id} {dependency.Attribute("version")!.Value}",
+            ];
+
+            needed.Except(Dependencies.Lowest.Select(lowest => $"{lowest.Key} {lowest.Value}")).ShouldBeEmpty();
+            page.Single(row => row.StartsWith($"| `{package.Id}` |", StringComparison.Ordinal)).Split('|')[^2].Trim()
+                .ShouldBe(needed is [] ? "none" : string.Join(", ", needed));
+        }
+    }
+
+    [Theory]
+    [InlineData("linux-musl-x64")]
+    [InlineData("linux-musl-arm64")]
+    public async Task On_Alpine_the_SDK_installs_the_command_that_needs_no_glibc(string runtime)
+    {
+        using Newcomer user = await Newcomer.ArriveAsync();
+
+        await user.TypeAsync(".", $"""
+            DOTNET_RUNTIME_ID={runtime} dotnet tool install Tenure.Cli --tool-path tool --source '{Package.Folder}'
+            """);
+
+        Directory.GetFiles(user["tool"], "tenure.cli.*.nupkg", SearchOption.AllDirectories).Select(file => new Package(file).Id)
+            .Distinct().ShouldBe(["Tenure.Cli", "Tenure.Cli.any"], ignoreOrder: true);
+    }
+
+    [Fact]
+    public async Task A_project_from_the_template_names_the_version_of_the_template()
+    {
+        Package template = (await Package.BuildAllAsync()).Single(package => package.Id == "Tenure.Templates");
+
+        template.Files["content/tenure-worker/TenureWorker.csproj"].ShouldContain($"\"Tenure\" Version=\"{template.Version}\"");
     }
 
     [Fact]

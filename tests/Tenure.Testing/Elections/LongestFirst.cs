@@ -6,7 +6,10 @@ namespace Tenure.Testing;
 public sealed class LongestFirst : ITestCollectionOrderer
 {
     private static readonly string[] Endings =
-        ["ElectionTests", "ClusterLeaderTests", "GuideTests", "RunTests", "MongoBackendTests", "FirstMinute", ".MemoryTests"];
+    [
+        "ElectionTests", "ClusterLeaderTests", "GuideTests", "RunTests", "MongoBackendTests", "SdkTemplateTests", "FirstMinute",
+        ".MemoryTests",
+    ];
 
     /// <summary>A collection with a definition has several classes, which take turns.</summary>
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>

@@ -1,0 +1,37 @@
+using Microsoft.EntityFrameworkCore;
+using Tenure;
+
+/// <summary>What a user adds to a service with EF Core: a job with a cron expression, whose writes are fenced.</summary>
+internal static class Reports
+{
+    public static void AddReports(this IHostApplicationBuilder builder)
+    {
+        string name = builder.Environment.ApplicationName;
+        string database = $"{builder.Configuration["Postgres"]};Database={name}";
+        DbContextOptionsBuilder<Context> setup = new();
+        setup.UseNpgsql(database).UseTableGuards();
+        using (Context context = new(setup.Options)) context.Database.EnsureCreated();
+
+        builder.Services.AddDbContext<Context>(options => options.UseNpgsql(database));
+        builder.Services.AddJobs("jobs").UsePostgres(database).FenceDbContext<Context>().Add<Job>("report", "*/2 * * * * *");
+    }
+
+    private sealed class Report
+    {
+        public long Id { get; set; }
+    }
+
+    private sealed class Context(DbContextOptions<Context> options) : DbContext(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.Entity<Report>().WrittenOnlyByLeader("jobs");
+    }
+
+    private sealed class Job(Context context, ILogger<Job> logger) : IScheduledWork
+    {
+        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost)
+        {
+            context.Add(new Report());
+            logger.LogInformation("Wrote {Count} report", await context.SaveChangesAsync(lost));
+        }
+    }
+}
