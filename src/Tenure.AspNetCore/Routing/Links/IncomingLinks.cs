@@ -26,6 +26,7 @@ internal sealed class IncomingLinks(ILogger<LeaderElection> logger) : IHostedLif
     {
         // A link would look like a very slow request of the application.
         context.Features.Get<IHttpMetricsTagsFeature>()?.MetricsDisabled = true;
+        if (context.Features.Get<IHttpActivityFeature>()?.Activity is { } span) Untraced.Drop(span);
         context.Response.Headers.CacheControl = "no-store";
         if (_links.Count >= MaxLinks) return;
         if (!_links.TryEnter())

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Microsoft.Net.Http.Headers;
@@ -67,6 +68,8 @@ internal sealed class OutgoingLinks : IDisposable
 
     private async Task RunAsync(Link link, Receiver receiver, string? host)
     {
+        // A link outlasts the request that opens it.
+        using Activity untraced = Untraced.Start();
         using CancellationTokenSource lifetime = new(Link.Lifetime);
         using CancellationTokenSource unconfirmed = new(ConfirmTimeout);
         unconfirmed.Token.Register(() => link.MaySend.TrySetResult(true));

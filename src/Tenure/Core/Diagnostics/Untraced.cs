@@ -3,13 +3,44 @@ using System.Diagnostics;
 namespace Tenure;
 
 /// <summary>Keeps renewals and polls out of the application's traces.</summary>
+/// <remarks>
+/// Client libraries start a span for each request, so without a parent each renewal would be a trace of its own. The usual
+/// sampler drops the children of a parent that is not sampled. Others, such as Aspire's <c>always_on</c>, ignore the parent.
+/// OpenTelemetry's own suppression does not help either, because the instrumentation of Redis creates its spans later, on
+/// another thread. So the parents' trace ids have a common prefix, and a listener drops the spans that have it.
+/// </remarks>
 internal static class Untraced
 {
-    /// <summary>
-    /// Client libraries start a span for each request, so without a parent each renewal would be a trace of its own.
-    /// Samplers drop the children of a parent that is not sampled.
-    /// </summary>
-    public static Activity Start() => new Activity("tenure.untraced")
-        .SetParentId(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.None)
-        .Start();
+    private const int PrefixLength = 16;
+
+    private static readonly string Prefix = ActivityTraceId.CreateRandom().ToHexString()[..PrefixLength];
+
+    static Untraced()
+    {
+        // A listener makes libraries prepare their spans, which would be wasted in a process without a sampler.
+        if (Type.GetType("OpenTelemetry.Sdk, OpenTelemetry") is null) return;
+        // Without a callback for sampling, it creates no span. It runs twice, because OpenTelemetry's may come before or after it.
+        ActivitySource.AddActivityListener(
+            new ActivityListener { ShouldListenTo = _ => true, ActivityStarted = DropIfOurs, ActivityStopped = DropIfOurs });
+    }
+
+    /// <summary>Starts a parent whose descendants are not recorded.</summary>
+    public static Activity Start()
+    {
+        ActivityTraceId trace = ActivityTraceId.CreateFromString(
+            string.Concat(Prefix, ActivityTraceId.CreateRandom().ToHexString().AsSpan(PrefixLength)));
+        return new Activity("tenure.untraced").SetParentId(trace, ActivitySpanId.CreateRandom(), ActivityTraceFlags.None).Start();
+    }
+
+    /// <summary>Keeps a span that has begun from the processors and exporters.</summary>
+    public static void Drop(Activity span)
+    {
+        span.IsAllDataRequested = false;
+        span.ActivityTraceFlags &= ~ActivityTraceFlags.Recorded;
+    }
+
+    private static void DropIfOurs(Activity span)
+    {
+        if (span.TraceId.ToHexString().StartsWith(Prefix, StringComparison.Ordinal)) Drop(span);
+    }
 }

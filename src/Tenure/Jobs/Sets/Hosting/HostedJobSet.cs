@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -124,7 +123,6 @@ internal sealed class HostedJobSet
 
     private async Task<IEnumerable<NamedSchedule>> ReadAsync(JobRegistration job, CancellationToken cancellationToken)
     {
-        using Activity untraced = Untraced.Start();
         await using AsyncServiceScope scope = _hosted.Services.CreateAsyncScope();
         return ScheduleList.Collect(await job.Source!(scope.ServiceProvider, cancellationToken), JobSetOptions.MaxJobs);
     }
