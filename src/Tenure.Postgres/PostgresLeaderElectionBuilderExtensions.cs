@@ -1,6 +1,8 @@
+using System.Data.Common;
 using Microsoft.Extensions.Configuration;
 using Npgsql;
 using Tenure;
+using Tenure.Postgres;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -8,25 +10,36 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class PostgresLeaderElectionBuilderExtensions
 {
     /// <summary>
-    /// Uses the database of the <see cref="NpgsqlDataSource"/> in the container, as <c>AddNpgsqlDataSource</c> registers
-    /// it. The host does not start if there is none.
+    /// Uses the application's database: that of the <see cref="NpgsqlDataSource"/> in the container, or else of its only keyed
+    /// data source or <c>DbContext</c>. The host does not start if it has none of these, or several to choose from.
     /// </summary>
     public static LeaderElectionBuilder UsePostgres(this LeaderElectionBuilder builder) => builder.UsePostgres((PostgresOptions _) => { });
 
-    /// <summary>Uses the database in this Npgsql connection string.</summary>
+    /// <summary>Uses the database of a connection string, or of the connection with this name.</summary>
+    /// <param name="builder">The election.</param>
+    /// <param name="connectionString">A connection string of Npgsql, the key of an <see cref="NpgsqlDataSource"/> in the container,
+    /// or a name in the configuration's section <c>ConnectionStrings</c>.</param>
     public static LeaderElectionBuilder UsePostgres(this LeaderElectionBuilder builder, string connectionString) =>
         builder.Register(postgres => postgres.ConnectionString = connectionString);
 
+    /// <summary>Uses the database of an Entity Framework Core context, with its credentials and its TLS settings.</summary>
+    /// <typeparam name="TContext">A <c>DbContext</c> that is registered in the container.</typeparam>
+    /// <param name="builder">The election.</param>
+    /// <param name="configure">Sets further options, except <see cref="PostgresOptions.ConnectionString"/>.</param>
+    public static LeaderElectionBuilder UsePostgres<TContext>(this LeaderElectionBuilder builder, Action<PostgresOptions>? configure = null)
+        where TContext : class, IAsyncDisposable
+    {
+        builder.FindDatabase((clients, _) => DatabaseLookup.OfContext(clients, typeof(TContext)));
+        return builder.Register(configure ?? (_ => { }));
+    }
+
     /// <summary>
     /// Uses the database and the table that the options describe. If <paramref name="configure"/> does not assign
-    /// <see cref="PostgresOptions.ConnectionString"/>, the <see cref="NpgsqlDataSource"/> in the container is used.
+    /// <see cref="PostgresOptions.ConnectionString"/>, the application's database is used.
     /// </summary>
     public static LeaderElectionBuilder UsePostgres(this LeaderElectionBuilder builder, Action<PostgresOptions> configure)
     {
-        builder.Services.AddOptions<PostgresOptions>(builder.Name).PostConfigure<IServiceProvider>((postgres, services) =>
-        {
-            if (!postgres.HasConnectionString) postgres.DataSource ??= services.GetService<NpgsqlDataSource>();
-        });
+        builder.FindDatabase(DatabaseLookup.Only);
         return builder.Register(configure);
     }
 
@@ -67,8 +80,15 @@ public static class PostgresLeaderElectionBuilderExtensions
         return builder.Register(configure ?? (_ => { }));
     }
 
-    private static LeaderElectionBuilder Register(this LeaderElectionBuilder builder, Action<PostgresOptions> configure) =>
-        builder.Use(configure, (_, context, postgres) => postgres.Connect(context));
+    private static LeaderElectionBuilder Register(this LeaderElectionBuilder builder, Action<PostgresOptions> configure)
+    {
+        builder.FindDatabase(DatabaseLookup.Named);
+        return builder.Use(configure, (_, context, postgres) => postgres.Connect(context));
+    }
+
+    private static void FindDatabase(this LeaderElectionBuilder builder, Func<ApplicationClients, PostgresOptions, DbDataSource?> find) =>
+        builder.Services.AddOptions<PostgresOptions>(builder.Name).PostConfigure<IServiceProvider>((postgres, services) =>
+            postgres.DataSource ??= ApplicationClients.Find(services, builder.Name, clients => find(clients, postgres)));
 
     /// <summary>Keeps the container from disposing of the data source.</summary>
     private sealed record UnownedDataSource(NpgsqlDataSource Value);

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Npgsql;
 using Tenure.Leases;
 using Tenure.Postgres;
@@ -9,8 +10,8 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
 {
     /// <summary>
     /// Npgsql's connection string, such as <c>Host=db;Database=app;Username=app;Password=...</c>. The connection may go
-    /// through a pooler in transaction mode, because no statement needs its own session. Do not set it if the election uses
-    /// an <see cref="NpgsqlDataSource"/>.
+    /// through a pooler in transaction mode, because no statement needs its own session. In a host, it may also be the name of a
+    /// connection. Do not set it if the election uses an <see cref="NpgsqlDataSource"/> or a <c>DbContext</c>.
     /// </summary>
     public string ConnectionString
     {
@@ -75,10 +76,10 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
     /// </summary>
     internal bool HasConnectionString { get; private set; }
 
-    /// <summary>The application's data source, which replaces <see cref="ConnectionString"/>.</summary>
-    internal NpgsqlDataSource? DataSource { get; set; }
+    /// <summary>The application's data source, which replaces <see cref="ConnectionString"/>. It creates connections of Npgsql.</summary>
+    internal DbDataSource? DataSource { get; set; }
 
-    /// <summary>The connection string, or that of the data source, which has no password.</summary>
+    /// <summary>The connection string, or that of the data source, which may lack the password.</summary>
     internal string EffectiveConnectionString => DataSource?.ConnectionString ?? ConnectionString;
 
     /// <summary>Whether <see cref="Schema"/> was assigned.</summary>
@@ -139,10 +140,10 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
     private string? ConnectionProblem()
     {
         if (DataSource is not null)
-            return string.IsNullOrEmpty(ConnectionString) ? null : "do not set it, because the election uses an NpgsqlDataSource";
+            return string.IsNullOrEmpty(ConnectionString) ? null : "do not set it, because the election uses an NpgsqlDataSource or a DbContext";
         return HasConnectionString
             ? ConnectionText.Problem(ConnectionString)
-            : "it is not set, and there is no NpgsqlDataSource; set it, or register a data source with "
-                + "AddNpgsqlDataSource and call UsePostgres()";
+            : "it is not set, and there is no NpgsqlDataSource or DbContext; set it, or register one with "
+                + "AddNpgsqlDataSource or AddDbContext and call UsePostgres()";
     }
 }

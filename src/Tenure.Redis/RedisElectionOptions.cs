@@ -31,6 +31,16 @@ public sealed class RedisElectionOptions : RecordElectionOptions, IServiceOption
         set => field = value ?? "";
     }
 
+    /// <summary>
+    /// In a host: the key of an <see cref="IConnectionMultiplexer"/> in the container, or else a name in the configuration's section
+    /// <c>ConnectionStrings</c>. It replaces <see cref="Connection"/> and <see cref="ConnectionString"/>.
+    /// </summary>
+    public string? ConnectionName
+    {
+        get;
+        set => field = value ?? "";
+    }
+
     /// <summary>The start of the election's keys and channels; <c>tenure:</c> by default.</summary>
     public string KeyPrefix { get; set; } = "tenure:";
 
@@ -45,6 +55,7 @@ public sealed class RedisElectionOptions : RecordElectionOptions, IServiceOption
     [
         Setting.Text(ConnectionString, value => ConnectionString = value)
             .Check(text => text is null || Connection is not null ? null : RedisConnectionString.Problem(text)),
+        Setting.Text(ConnectionName, value => ConnectionName = value),
         Setting.Text(KeyPrefix, value => KeyPrefix = value).Check(prefix =>
             prefix is null || prefix.Any(char.IsControl) ? "it must not be null or contain control characters" : null),
         Setting.WholeNumber(Database, value => Database = value).Must(number => number is null or >= 0, "not be negative"),
@@ -73,7 +84,11 @@ public sealed class RedisElectionOptions : RecordElectionOptions, IServiceOption
 
     private IEnumerable<string> ConnectionProblems()
     {
-        if (Connection is null && ConnectionString is null)
+        if (Connection is null && ConnectionString is null && ConnectionName is not null)
+        {
+            yield return $"{nameof(ConnectionName)} needs a host; set {nameof(ConnectionString)} or {nameof(Connection)}.";
+        }
+        else if (Connection is null && ConnectionString is null)
         {
             yield return $"set {nameof(ConnectionString)} or {nameof(Connection)}, "
                 + $"or register an {nameof(IConnectionMultiplexer)} in the host's services.";

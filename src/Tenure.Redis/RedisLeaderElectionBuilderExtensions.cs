@@ -11,14 +11,16 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class RedisLeaderElectionBuilderExtensions
 {
     /// <summary>
-    /// Uses the <see cref="IConnectionMultiplexer"/> in the container. The host does not start if there is none.
+    /// Uses the <see cref="IConnectionMultiplexer"/> in the container, or else its only keyed one. The host does not start if it
+    /// has none, or several to choose from. <see cref="RedisElectionOptions.ConnectionName"/> chooses one.
     /// </summary>
     public static LeaderElectionBuilder UseRedis(this LeaderElectionBuilder builder) =>
         builder.Register(connection: null, configure: null);
 
     /// <summary>Uses the server in a connection string of StackExchange.Redis, or in a <c>redis://</c> URL.</summary>
     /// <param name="builder">The election.</param>
-    /// <param name="connectionString">The elections of a host share one multiplexer for each connection string.</param>
+    /// <param name="connectionString">The elections of a host share one multiplexer for each connection string. One word is
+    /// the name of a host; for the name of a connection, set <see cref="RedisElectionOptions.ConnectionName"/>.</param>
     /// <param name="configure">Sets further options.</param>
     public static LeaderElectionBuilder UseRedis(
         this LeaderElectionBuilder builder, string connectionString, Action<RedisElectionOptions>? configure = null) =>
@@ -92,7 +94,7 @@ public static class RedisLeaderElectionBuilderExtensions
             })
             .PostConfigure<IServiceProvider>((redis, services) =>
             {
-                if (redis.ConnectionString is null) redis.Connection ??= services.GetService<IConnectionMultiplexer>();
+                ServerLookup.Complete(services, name, redis);
                 redis.Validate(name);
             });
         // The host evaluates these options at its start, and with them the ones above.

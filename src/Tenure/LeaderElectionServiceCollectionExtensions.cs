@@ -29,6 +29,7 @@ public static class LeaderElectionServiceCollectionExtensions
         FencingToken.ThrowIfNotName(name, nameof(name));
         LeaderElectionBuilder builder = new(services, Registry.Add(name, services));
         services.AddLogging();
+        ApplicationClients.AddTo(services);
         // A real service measures leases by a real clock, so the container's clock, which may be a fake, must not.
         services.TryAddSingleton(_ => ElectionRuntime.Of(time: null));
         builder.AddOptions(configure);

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Npgsql;
 
 namespace Tenure.Postgres;
@@ -6,7 +7,7 @@ namespace Tenure.Postgres;
 /// The application's data source. Elections use its settings, its password and its TLS callback for connections of their
 /// own. So they neither wait for the application's pool nor reduce it.
 /// </summary>
-internal sealed class ApplicationDataSource(NpgsqlDataSource source)
+internal sealed class ApplicationDataSource(DbDataSource source)
 {
     /// <summary>
     /// Whether the data source may have root certificates from <c>UseRootCertificate</c>. Npgsql does not reveal them, and
@@ -19,16 +20,16 @@ internal sealed class ApplicationDataSource(NpgsqlDataSource source)
     /// <summary>Takes a connection from the application's pool.</summary>
     public NpgsqlConnection Borrow()
     {
-        NpgsqlDataSource primary = source is NpgsqlMultiHostDataSource hosts
+        DbDataSource primary = source is NpgsqlMultiHostDataSource hosts
             ? hosts.WithTargetSession(TargetSessionAttributes.Primary)
             : source;
-        return PreferSynchronous(primary.OpenConnection, primary.OpenConnectionAsync);
+        return (NpgsqlConnection)PreferSynchronous(primary.OpenConnection, primary.OpenConnectionAsync);
     }
 
     /// <summary>Gives the builder the TLS callback, and a provider that gets the password whenever a server requests it.</summary>
     public void ShareCredentialsWith(NpgsqlDataSourceBuilder builder)
     {
-        using NpgsqlConnection original = source.CreateConnection();
+        using NpgsqlConnection original = (NpgsqlConnection)source.CreateConnection();
         using NpgsqlConnection clone = original.CloneWith(CloneSettings(password: "unused"));
         if (clone.SslClientAuthenticationOptionsCallback is { } callback) builder.UseSslClientAuthenticationOptionsCallback(callback);
         builder.ConnectionStringBuilder.Password = null;
@@ -43,8 +44,8 @@ internal sealed class ApplicationDataSource(NpgsqlDataSource source)
     /// Npgsql's documentation suggests callbacks whose synchronous form only throws. Their asynchronous form may need the
     /// thread pool, so it is the second choice.
     /// </summary>
-    private static NpgsqlConnection PreferSynchronous(
-        Func<NpgsqlConnection> synchronous, Func<CancellationToken, ValueTask<NpgsqlConnection>> asynchronous)
+    private static TConnection PreferSynchronous<TConnection>(
+        Func<TConnection> synchronous, Func<CancellationToken, ValueTask<TConnection>> asynchronous)
     {
         try
         {
@@ -64,7 +65,7 @@ internal sealed class ApplicationDataSource(NpgsqlDataSource source)
     private string? Password()
     {
         string settings = CloneSettings(password: null);
-        using NpgsqlConnection original = source.CreateConnection();
+        using NpgsqlConnection original = (NpgsqlConnection)source.CreateConnection();
         using NpgsqlConnection clone = PreferSynchronous(
             () => original.CloneWith(settings), cancellationToken => original.CloneWithAsync(settings, cancellationToken));
         return new NpgsqlConnectionStringBuilder(clone.ConnectionString).Password;

@@ -1,4 +1,4 @@
-using Npgsql;
+using System.Data.Common;
 
 namespace Tenure.Postgres;
 
@@ -65,5 +65,5 @@ internal sealed class SharedConnections : IDisposable
         foreach (ClientSettings member in members) yield return member;
     }
 
-    private sealed record Key(NpgsqlDataSource? DataSource, string Statements, string? Listener);
+    private sealed record Key(DbDataSource? DataSource, string Statements, string? Listener);
 }

@@ -10,21 +10,42 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class SqlElectionBuilderExtensions
 {
     /// <summary>
-    /// Uses the database of the <see cref="DbDataSource"/> in the container, as <c>AddMySqlDataSource</c> registers it.
-    /// The host does not start if there is none.
+    /// Uses the application's database: that of the <see cref="DbDataSource"/> in the container, or else of its only keyed data
+    /// source or <c>DbContext</c>. The host does not start if it has none of these, or several to choose from.
     /// </summary>
     /// <param name="builder">The election.</param>
     /// <param name="configure">Sets the table, and how the candidate uses it.</param>
     public static LeaderElectionBuilder UseSql(
         this LeaderElectionBuilder builder, Action<SqlElectionOptions>? configure = null) =>
-        builder.UseSql(
-            services => services.GetService<DbDataSource>() ?? throw new InvalidOperationException(
-                $"Election '{builder.Name}': {nameof(UseSql)} found no {nameof(DbDataSource)} in the container. "
-                + "Register one under that type, with AddSingleton<DbDataSource> or AddMySqlDataSource, "
-                + "or pass a function that creates a connection."),
+        builder.UseRegistered(
+            clients => clients.OnlyDatabase<DbDataSource>(nameof(UseSql)) ?? throw new UnknownClientException(
+                $"{nameof(UseSql)} found no {nameof(DbDataSource)} or DbContext in the container. Register one with "
+                + "AddSingleton<DbDataSource>, AddMySqlDataSource or AddDbContext, or pass a function that creates a connection"),
             configure);
 
-    /// <summary>Uses the <see cref="DbDataSource"/> in the container, with options from a configuration.</summary>
+    /// <summary>Uses the database of a keyed <see cref="DbDataSource"/>, as <c>AddKeyedMySqlDataSource</c> registers it.</summary>
+    /// <param name="builder">The election.</param>
+    /// <param name="connectionName">The data source's key.</param>
+    /// <param name="configure">Sets the table, and how the candidate uses it.</param>
+    public static LeaderElectionBuilder UseSql(
+        this LeaderElectionBuilder builder, string connectionName, Action<SqlElectionOptions>? configure = null)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(connectionName);
+        return builder.UseRegistered(
+            clients => clients.Keyed<DbDataSource>(connectionName)
+                ?? throw clients.Missing<DbDataSource>(connectionName, orConnectionString: false),
+            configure);
+    }
+
+    /// <summary>Uses the database of an Entity Framework Core context, with its driver and its credentials.</summary>
+    /// <typeparam name="TContext">A <c>DbContext</c> that is registered in the container.</typeparam>
+    /// <param name="builder">The election.</param>
+    /// <param name="configure">Sets the table, and how the candidate uses it.</param>
+    public static LeaderElectionBuilder UseSql<TContext>(this LeaderElectionBuilder builder, Action<SqlElectionOptions>? configure = null)
+        where TContext : class, IAsyncDisposable =>
+        builder.UseRegistered(clients => clients.DatabaseOf(typeof(TContext)), configure);
+
+    /// <summary>Uses the application's database, with options from a configuration.</summary>
     /// <param name="builder">The election.</param>
     /// <param name="configuration">A section whose keys are those of <see cref="SqlElectionOptions"/>. The host does
     /// not start if the section does not exist, a key is unknown or a value cannot be read.</param>
@@ -71,6 +92,10 @@ public static class SqlElectionBuilderExtensions
         ArgumentNullException.ThrowIfNull(createConnection);
         return builder.Register(_ => ReservedConnection.Of(createConnection), configure);
     }
+
+    private static LeaderElectionBuilder UseRegistered(
+        this LeaderElectionBuilder builder, Func<ApplicationClients, DbDataSource> find, Action<SqlElectionOptions>? configure) =>
+        builder.UseSql(services => ApplicationClients.Find(services, builder.Name, find), configure);
 
     private static LeaderElectionBuilder Register(
         this LeaderElectionBuilder builder,

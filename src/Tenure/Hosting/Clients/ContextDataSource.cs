@@ -1,0 +1,120 @@
+using System.Data.Common;
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Tenure;
+
+/// <summary>
+/// The database of an Entity Framework Core context. Its connections are copies of the context's own, so they have its
+/// driver, its TLS settings and its provider of passwords.
+/// </summary>
+/// <remarks>
+/// It calls one public method of EF Core by reflection. So no backend's package needs EF Core, and EF Core's package needs
+/// no driver.
+/// </remarks>
+internal sealed class ContextDataSource : DbDataSource
+{
+    private const string OptionsType = "Microsoft.EntityFrameworkCore.DbContextOptions`1";
+
+    private readonly IServiceProvider _services;
+    private readonly Type _context;
+
+    /// <summary>It is never opened, and only serves as the original of copies.</summary>
+    private volatile DbConnection _original;
+
+    /// <exception cref="UnknownClientException">The type is no context of this host, or has no database.</exception>
+    public ContextDataSource(IServiceProvider services, Type context)
+    {
+        _services = services;
+        _context = context;
+        try
+        {
+            _original = ReadConnection();
+        }
+        catch (Exception exception)
+        {
+            throw new UnknownClientException($"the database of {context.Name} cannot be found: {exception.Message.TrimEnd('.')}");
+        }
+
+        ConnectionString = _original.ConnectionString;
+    }
+
+    public override string ConnectionString { get; }
+
+    /// <summary>The contexts that <c>AddDbContext</c> and its relatives have registered.</summary>
+    public static Type[] TypesIn(IServiceCollection services) =>
+    [
+        .. services.Select(service => service.ServiceType)
+            .Where(type => type.IsConstructedGenericType && type.GetGenericTypeDefinition().FullName == OptionsType)
+            .Select(type => type.GenericTypeArguments[0])
+            .Distinct(),
+    ];
+
+    /// <summary>
+    /// The password follows the context. All else stays: a leader that moved to another database would lead beside the
+    /// leader of the first.
+    /// </summary>
+    protected override DbConnection CreateDbConnection()
+    {
+        try
+        {
+            DbConnection latest = ReadConnection();
+            if (WithoutPassword(latest.ConnectionString).EquivalentTo(WithoutPassword(ConnectionString))) _original = latest;
+        }
+        catch (Exception)
+        {
+            // The host is being disposed of, or its configuration is half written. The password that we have may still work.
+        }
+
+        return Copy(_original);
+    }
+
+    private static DbConnectionStringBuilder WithoutPassword(string text)
+    {
+        DbConnectionStringBuilder settings = new() { ConnectionString = text };
+        settings.Remove("Password");
+        settings.Remove("Pwd");
+        return settings;
+    }
+
+    /// <summary>A clone keeps the password that an opened connection no longer shows. SQLite's connections have no clones.</summary>
+    private static DbConnection Copy(DbConnection original)
+    {
+        if (original is ICloneable cloneable) return (DbConnection)cloneable.Clone();
+        DbConnection copy = DbProviderFactories.GetFactory(original)?.CreateConnection()
+            ?? throw new NotSupportedException($"a {original.GetType().Name} cannot be copied");
+        copy.ConnectionString = original.ConnectionString;
+        return copy;
+    }
+
+    private static DbConnection ConnectionOf(object context)
+    {
+        Type? contexts = Type.GetType("Microsoft.EntityFrameworkCore.DbContext, Microsoft.EntityFrameworkCore");
+        if (contexts is null || !contexts.IsInstanceOfType(context)) throw new NotSupportedException("it is not a DbContext");
+        MethodInfo getConnection = Type
+            .GetType("Microsoft.EntityFrameworkCore.RelationalDatabaseFacadeExtensions, Microsoft.EntityFrameworkCore.Relational")
+            ?.GetMethod("GetDbConnection") ?? throw new NotSupportedException("its database is not relational");
+        object? database = contexts.GetProperty("Database")!.GetValue(context);
+        return (DbConnection)getConnection.Invoke(null, BindingFlags.DoNotWrapExceptions, binder: null, [database], culture: null)!;
+    }
+
+    private DbConnection ReadConnection()
+    {
+        // A work may cause a new connection, but this context is not that work's.
+        using IDisposable outside = Leadership.Leave();
+        AsyncServiceScope scope = _services.CreateAsyncScope();
+        try
+        {
+            DbConnection connection = ConnectionOf(scope.ServiceProvider.GetService(_context)
+                ?? throw new NotSupportedException($"it is not registered; call AddDbContext<{_context.Name}>"));
+            return string.IsNullOrEmpty(connection.ConnectionString)
+                ? throw new NotSupportedException("it has no connection string")
+                : Copy(connection);
+        }
+        finally
+        {
+            // The context may depend on a service that has only DisposeAsync.
+            scope.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        }
+    }
+}
