@@ -16,15 +16,13 @@ using Tenure;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args is ["setup", .. var rest] ? rest : args);
 string server = builder.Configuration.GetConnectionString("Catalog")!;
-// Where the other replicas reach this one.
-Uri address = new(builder.Configuration["ReplicaUrl"] ?? builder.Configuration["urls"] ?? "http://localhost:5000");
 
 builder.Services.AddDbContext<Catalog>(options => options.UseNpgsql(server));
 // A tenant's work and its requests run with its leadership, whose scope is "shop/NAME".
 builder.Services.AddDbContext<Shop>(options => options.UseNpgsql(
     Leadership.Current is { } owner ? DatabaseOf(owner.Token.Scope["shop/".Length..]) : null));
 
-builder.Services.AddLeaderElection("shop", options => options.Address = address)
+builder.Services.AddLeaderElection("shop")
     .UsePostgres(server)
     .FenceDbContext<Shop>(new() { PerTenant = true })
     .RunForEachName<Shipping, TenantList>()

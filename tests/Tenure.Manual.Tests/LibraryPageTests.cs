@@ -139,8 +139,8 @@ public sealed class LibraryPageTests : IAsyncLifetime
         async Task<WebApplication> StartAsync(PortLease port)
         {
             WebApplicationBuilder builder = Builder();
-            builder.WebHost.UseUrls(builder.Configuration["ReplicaUrl"] = Url(port));
-            builder.Services.AddLeaderElection("outbox", options => options.Address = new Uri(builder.Configuration["ReplicaUrl"]!))
+            builder.WebHost.UseUrls(Url(port));
+            builder.Services.AddLeaderElection("outbox")
                 .UsePostgres(connectionString)
                 .ServeLeaderEndpoints();
             WebApplication app = builder.Build();

@@ -87,7 +87,7 @@ public sealed class RoutingPageTests
         WebApplicationBuilder builder = Builder(port);
         builder.Services.AddDbContext<BillingContext>(options => options.UseNpgsql(connectionString));
 
-        builder.Services.AddLeaderElection("billing", options => options.Address = new Uri(builder.Configuration["ReplicaUrl"]!))
+        builder.Services.AddLeaderElection("billing")
             .UsePostgres(connectionString)
             .FenceDbContext<BillingContext>()
             .RunForEachName<TenantWork, TenantList>()

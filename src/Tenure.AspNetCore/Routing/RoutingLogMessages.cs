@@ -11,4 +11,12 @@ internal static partial class RoutingLogMessages
     [LoggerMessage(436, LogLevel.Information,
         "The server stops, although {Count} senders of forwarded requests have not confirmed that they are done")]
     public static partial void LinksLeftOpen(this ILogger logger, int count);
+
+    [LoggerMessage(437, LogLevel.Information, "Election '{Election}': other replicas send requests to this one at {Address}")]
+    public static partial void AddressFound(this ILogger logger, string election, Uri address);
+
+    [LoggerMessage(438, LogLevel.Warning,
+        "Election '{Election}': the server listens only at {Address}, so replicas on other machines cannot send requests to this one. "
+        + "Listen on another interface, or set the election's Address")]
+    public static partial void AddressIsLocal(this ILogger logger, string election, Uri address);
 }

@@ -23,8 +23,9 @@ public sealed class LeaderElectionOptions : IOptionTable
     }
 
     /// <summary>
-    /// Where other processes can reach this one, such as <c>http://10.0.0.5:8080</c>; by default nowhere. They read the
-    /// leader's address in <see cref="LeaderInfo.Address"/>. It must differ for each process.
+    /// Where other processes can reach this one, such as <c>http://10.0.0.5:8080</c>. They read the leader's address in
+    /// <see cref="LeaderInfo.Address"/>. It must differ for each process. By default it is the web server's address if the host
+    /// serves the endpoints of a leader or an owner, and otherwise there is none.
     /// </summary>
     public Uri? Address { get; set; }
 

@@ -17,11 +17,14 @@ internal static class HostCandidates
         [.. services.Where(service => service.ServiceType == typeof(ILeaderElection)).Select(each => each.ServiceKey).OfType<string>()];
 
     /// <param name="runtime">By default, the one that all elections of the host share.</param>
-    public static ElectionContext ContextOf(this IServiceProvider services, string name, ElectionRuntime? runtime = null) => new(
-        name,
-        services.OptionsOf<LeaderElectionOptions>(name),
-        runtime ?? services.GetRequiredService<ElectionRuntime>(),
-        services.GetRequiredService<ILogger<LeaderElection>>());
+    public static ElectionContext ContextOf(this IServiceProvider services, string name, ElectionRuntime? runtime = null)
+    {
+        LeaderElectionOptions options = services.OptionsOf<LeaderElectionOptions>(name);
+        // The options are evaluated when the host is built, which is before the application can add URLs to its server.
+        options.Address ??= Registry.Of(services).Find(name)?.FindAddress?.Invoke(services);
+        runtime ??= services.GetRequiredService<ElectionRuntime>();
+        return new ElectionContext(name, options, runtime, services.GetRequiredService<ILogger<LeaderElection>>());
+    }
 }
 
 /// <summary>

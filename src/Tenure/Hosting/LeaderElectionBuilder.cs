@@ -124,6 +124,9 @@ public sealed partial class LeaderElectionBuilder
         return this;
     }
 
+    /// <summary>Gives the candidate the address that a function finds, unless its options have one.</summary>
+    internal void UseDefaultAddress(Func<IServiceProvider, Uri?> find) => Update(Registration with { FindAddress = find });
+
     /// <summary>Makes the host run the workload under this name.</summary>
     /// <exception cref="InvalidOperationException">The name has another workload.</exception>
     internal LeaderElectionBuilder Run(IWorkload workload)

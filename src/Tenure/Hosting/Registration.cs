@@ -10,6 +10,9 @@ internal sealed record Registration(string Name)
     /// <summary>Connects to the coordination service; null if the application has named none.</summary>
     public Func<IServiceProvider, ElectionContext, IElectionBackend>? Connect { get; init; }
 
+    /// <summary>Finds the candidate's address if its options have none; null if it needs none.</summary>
+    public Func<IServiceProvider, Uri?>? FindAddress { get; init; }
+
     /// <summary>Null if the host runs nothing, and the application campaigns by itself.</summary>
     public IWorkload? Workload { get; init; }
 

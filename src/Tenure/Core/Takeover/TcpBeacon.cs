@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 
 namespace Tenure.Takeover;
@@ -34,7 +33,8 @@ internal sealed class TcpBeacon
             Listener.Bind(endpoint);
             Listener.Listen();
             int port = ((IPEndPoint)Listener.LocalEndPoint!).Port;
-            Address = new BeaconAddress(Guid.NewGuid(), [.. AddressesFor(endpoint.Address).Select(each => new IPEndPoint(each, port))]);
+            IEnumerable<IPAddress> addresses = MachineAddresses.For(endpoint.Address).Take(BeaconAddress.MaxEndpoints);
+            Address = new BeaconAddress(Guid.NewGuid(), [.. addresses.Select(each => new IPEndPoint(each, port))]);
         }
         catch
         {
@@ -66,19 +66,6 @@ internal sealed class TcpBeacon
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 15);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 5);
     }
-
-    /// <summary>A standby tries the addresses in turn, so those that other machines most probably reach come first.</summary>
-    private static IEnumerable<IPAddress> AddressesFor(IPAddress bound) => !BeaconAddress.IsWildcard(bound)
-        ? [bound]
-        : (from each in NetworkInterface.GetAllNetworkInterfaces()
-           where each.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
-           let properties = each.GetIPProperties()
-           from address in properties.UnicastAddresses.Select(unicast => unicast.Address)
-           let isVersion6 = address.AddressFamily == AddressFamily.InterNetworkV6
-           where BeaconAddress.IsRoutable(address) && !IPAddress.IsLoopback(address)
-           where !isVersion6 || bound.AddressFamily == AddressFamily.InterNetworkV6
-           orderby isVersion6, properties.GatewayAddresses.Count == 0
-           select address).Distinct().Take(BeaconAddress.MaxEndpoints).DefaultIfEmpty(IPAddress.Loopback);
 
     private async Task AcceptAsync()
     {
