@@ -27,7 +27,7 @@ internal sealed record JobWork : LeaderWork
         if (IsIn(builder.Registration))
         {
             throw new InvalidOperationException(
-                $"Election '{name}' already has a job. Give each job an election of its own; they share their connections.");
+                $"Election '{name}' already has a job. Give each job an election of its own, or use AddJobs.");
         }
 
         builder.AddOptions(configure);

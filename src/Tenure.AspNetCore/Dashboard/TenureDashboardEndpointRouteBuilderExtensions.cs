@@ -1,14 +1,14 @@
 using System.Diagnostics.CodeAnalysis;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.Routing;
+using Tenure;
 using Tenure.AspNetCore;
 
-namespace Tenure;
+namespace Microsoft.AspNetCore.Builder;
 
 /// <summary>Adds the dashboard to an application.</summary>
-public static class DashboardEndpointRouteBuilderExtensions
+public static class TenureDashboardEndpointRouteBuilderExtensions
 {
     /// <summary>
     /// Serves a page with this application's jobs, groups and elections and an operator's actions, and a JSON API below

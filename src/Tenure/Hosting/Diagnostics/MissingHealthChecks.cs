@@ -1,0 +1,26 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Options;
+
+namespace Tenure;
+
+/// <summary>Adds a health check for each election for which the application has added none.</summary>
+internal sealed class MissingHealthChecks(IServiceProvider services) : IPostConfigureOptions<HealthCheckServiceOptions>
+{
+    private const string Tag = "tenure";
+
+    public void PostConfigure(string? name, HealthCheckServiceOptions options)
+    {
+        // The framework compares the names of checks without case, but the names of elections may differ only in it.
+        HashSet<string> own = [.. options.Registrations.Select(check => check.Name)];
+        HashSet<string> taken = new(own, StringComparer.OrdinalIgnoreCase);
+        foreach (Registration election in Registry.Of(services).Registrations)
+        {
+            string usual = election.LeadsOtherElections ? $"jobs-{election.Name}" : $"election-{election.Name}";
+            if (own.Contains(usual)) continue;
+            string free = usual;
+            for (int number = 2; !taken.Add(free); number++) free = $"{usual}-{number}";
+            options.Registrations.Add(new HealthCheckRegistration(
+                free, provider => new LeaderElectionHealthCheck(provider.Election(election.Name)), failureStatus: null, [Tag]));
+        }
+    }
+}
