@@ -1,0 +1,18 @@
+// Three replicas of a service under Aspire, on a PostgreSQL that you already run. It needs no Docker.
+//
+//     dotnet run --project samples/AspireShop/AppHost
+//
+// The connection string is in appsettings.json. Open the dashboard's link, or http://localhost:5180/tenure.
+
+IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(args);
+
+var database = builder.AddConnectionString("shop");
+var setup = builder.AddProject<Projects.Shop>("setup").WithArgs("setup").WithReference(database);
+builder.AddProject<Projects.Shop>("api")
+    .WithReference(database)
+    .WaitForCompletion(setup)
+    .WithHttpEndpoint(int.Parse(builder.Configuration["ShopPort"]!))
+    .WithHttpHealthCheck("/health")
+    .WithReplicas(3);
+
+builder.Build().Run();

@@ -1,0 +1,202 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using MySqlConnector;
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Trace;
+using Tenure.Consul.Tests;
+using Tenure.Redis.Tests;
+
+namespace Tenure.Hosting.Tests;
+
+/// <summary>OpenTelemetry listens to the whole process, so these tests run alone.</summary>
+[CollectionDefinition(nameof(TelemetryTests), DisableParallelization = true)]
+[Collection(nameof(TelemetryTests))]
+public sealed class TelemetryTests
+{
+    private static readonly TimeSpan Often = TimeSpan.FromSeconds(1);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task One_call_gives_OpenTelemetry_the_meter_and_the_source(bool isFirst)
+    {
+        await using TestHost host = new();
+        Spans spans = new();
+        MetricNames metrics = new();
+        if (isFirst) host.Builder.Services.AddTenureDiagnostics();
+        host.Builder.Services.AddOpenTelemetry()
+            .WithTracing(tracing => tracing.AddProcessor(spans))
+            .WithMetrics(meters => meters.AddReader(new BaseExportingMetricReader(metrics)));
+        if (!isFirst) host.Builder.Services.AddTenureDiagnostics();
+        host.Election.UseInMemory();
+
+        await host.LeadAsync();
+
+        await Eventually.IsTrueAsync("the campaign is traced", () => spans.Recorded.Any(span => span.OperationName == "tenure.campaign"));
+        host.Services.GetRequiredService<MeterProvider>().ForceFlush();
+        metrics.Exported.ShouldContain(TenureDiagnostics.Leaderships);
+    }
+
+    [Fact]
+    public async Task One_call_adds_the_health_checks_that_the_application_has_not_added()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.UseInMemoryElections().AddTenureDiagnostics().AddTenureDiagnostics();
+        foreach (string name in new[] { "outbox", "Outbox", "own" })
+            builder.Services.AddLeaderElection(name).RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
+        builder.Services.AddJobs("shop").Add("report", "30 2 * * *", (_, _, _, _) => Task.CompletedTask);
+        builder.Services.AddHealthChecks().AddLeaderElection("own", tags: ["ready"]);
+        using IHost host = builder.Build();
+        await host.StartAsync();
+
+        HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+
+        report.Entries.Select(check => $"{check.Key} {check.Value.Tags.Single()} {check.Value.Data["election"]}").ShouldBe(
+            ["election-own ready own", "election-outbox tenure outbox", "election-Outbox-2 tenure Outbox", "jobs-shop tenure shop"],
+            ignoreOrder: true);
+        await host.StopAsync();
+    }
+
+    /// <summary>Two replicas run each kind of work on each backend. The sampler records all spans of all libraries.</summary>
+    [SkippableFact]
+    public async Task An_idle_service_makes_no_traces_although_the_sampler_ignores_parents()
+    {
+        await using PostgresServer postgres = await PostgresServer.StartAsync();
+        await using RedisServer redis = await RedisServer.StartAsync();
+        await using MySqlServer mariaDb = await MySqlServer.StartMariaDbAsync();
+        await using RealEtcdCluster etcd = await RealEtcdCluster.StartAsync();
+        await using ConsulServer consul = await ConsulServer.StartAsync();
+        await using MySqlDataSource mySql = new(mariaDb.ConnectionString);
+        TenureTables tables = new() { Fences = ["relay0", "nightly0", "jobs0"], Groups = ["tenants0"] };
+        await postgres.AskAsync(tables.Script(SqlDialect.PostgreSql));
+        Action<LeaderElectionBuilder>[] backends =
+        [
+            election => election.UsePostgres().FenceDbContext<ShopContext>().Configure(UseFastTakeover),
+            election => election.UseRedis(options => options.WaitIfMissing = false),
+            election => election.UseSql(mySql),
+            election => election.UseEtcd(etcd.Endpoints),
+            election => election.UseConsul(consul.Address),
+        ];
+        IdleService service = new(postgres.ConnectionString, redis.Address, backends);
+        Spans spans = new();
+        DateTime from, to;
+        using (IHost first = service.Build("a", spans), second = service.Build("b", spans))
+        {
+            await first.StartAsync();
+            await second.StartAsync();
+            await service.SettleAsync(first, second);
+            // The campaigns for the neighbours' seats begin after a member has joined, and are traced.
+            await service.IdleAsync(rounds: 3, first, second);
+
+            from = DateTime.UtcNow;
+            await service.IdleAsync(rounds: TestRun.Choose(4, 90), first, second);
+            await first.Services.GetRequiredService<IConnectionMultiplexer>().GetDatabase().StringGetAsync("own");
+            to = DateTime.UtcNow;
+            await Task.WhenAll(first.StopAsync(), second.StopAsync());
+        }
+
+        spans.Recorded.Where(span => span.StartTimeUtc > from && span.StartTimeUtc < to)
+            .Select(span => span.DisplayName).Distinct()
+            .ShouldBe(["GET"], "only the application's own request is traced");
+    }
+
+    private static void UseFastTakeover(LeaderElectionOptions options) =>
+        options.FastTakeoverEndpoint = new IPEndPoint(IPAddress.Loopback, 0);
+
+    private sealed class IdleService(string postgres, string redis, Action<LeaderElectionBuilder>[] backends)
+    {
+        private readonly ConcurrentDictionary<string, bool> _running = [];
+        private int _reads;
+
+        public IHost Build(string candidate, Spans spans)
+        {
+            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Configuration["ConnectionStrings:shop"] = postgres;
+            builder.Configuration["ConnectionStrings:cache"] = redis;
+            builder.AddNpgsqlDbContext<ShopContext>("shop", settings => settings.DisableHealthChecks = true);
+            builder.AddRedisClient("cache", settings => settings.DisableHealthChecks = true);
+            builder.Services.AddTenureDiagnostics().AddOpenTelemetry()
+                .WithTracing(tracing => tracing.SetSampler(new AlwaysOnSampler()).AddSource("*").AddProcessor(spans));
+            for (int number = 0; number < backends.Length; number++) AddWorks(builder.Services, candidate, number);
+            return builder.Build();
+        }
+
+        public Task SettleAsync(params IHost[] hosts) => Eventually.IsTrueAsync("all work runs, and both replicas have joined", async _ =>
+            _running.Count == 2 * backends.Length && await IsHealthyAsync(hosts)
+            && hosts.SelectMany(host => host.Services.GetKeyedServices<PartitionGroup>(KeyedService.AnyKey))
+                .All(group => group.Current?.Members.Count == 2));
+
+        /// <summary>In each round, every replica reads each of its lists. Leases are renewed several times as often.</summary>
+        public async Task IdleAsync(int rounds, params IHost[] hosts)
+        {
+            for (int round = 0; round < rounds; round++)
+            {
+                int enough = Volatile.Read(ref _reads) + (2 * backends.Length * hosts.Length);
+                await Eventually.IsTrueAsync("the lists have been read", () => Volatile.Read(ref _reads) >= enough);
+                await IsHealthyAsync(hosts);
+            }
+        }
+
+        private static async Task<bool> IsHealthyAsync(IHost[] hosts) =>
+            (await Task.WhenAll(hosts.Select(host => host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync())))
+            .All(report => report.Status == HealthStatus.Healthy);
+
+        private void AddWorks(IServiceCollection services, string candidate, int number)
+        {
+            Prepare(services.AddLeaderElection($"relay{number}")).RunWhileLeader((_, lost) => RunAsync($"relay{number}", lost));
+            Prepare(services.AddLeaderElection($"nightly{number}")).RunOnSchedule("0 0 29 2 *", NothingAsync);
+            Prepare(services.AddJobs($"jobs{number}", set => set.SourceInterval = Often)).AddForEach(
+                $"statement{number}", async (scope, _) => [new NamedSchedule(await ReadAsync(scope), "0 0 29 2 *")], NothingAsync);
+            Prepare(services.AddLeaderElection($"tenants{number}")).RunForEachName(
+                async (scope, _) => [await ReadAsync(scope)],
+                (_, _, _, lost) => RunAsync($"tenant{number}", lost),
+                group => group.NamesInterval = Often);
+
+            LeaderElectionBuilder Prepare(LeaderElectionBuilder election)
+            {
+                backends[number](election);
+                return election.Configure(TestHost.Sturdy).Configure(options => options.CandidateId = candidate);
+            }
+        }
+
+        private static Task NothingAsync(IServiceProvider scope, Tick tick, Leadership leadership, CancellationToken lost) =>
+            Task.CompletedTask;
+
+        private Task RunAsync(string work, CancellationToken lost)
+        {
+            _running[work] = true;
+            return Task.Delay(Timeout.Infinite, lost);
+        }
+
+        private async Task<string> ReadAsync(IServiceProvider scope)
+        {
+            await scope.GetRequiredService<ShopContext>().Database.ExecuteSqlRawAsync("SELECT 1");
+            Interlocked.Increment(ref _reads);
+            return "acme";
+        }
+    }
+
+    private sealed class Spans : BaseProcessor<Activity>
+    {
+        public ConcurrentQueue<Activity> Recorded { get; } = [];
+
+        public override void OnEnd(Activity data)
+        {
+            if (data.Recorded) Recorded.Enqueue(data);
+        }
+    }
+
+    private sealed class MetricNames : BaseExporter<Metric>
+    {
+        public ConcurrentQueue<string> Exported { get; } = [];
+
+        public override ExportResult Export(in Batch<Metric> batch)
+        {
+            foreach (Metric metric in batch) Exported.Enqueue(metric.Name);
+            return ExportResult.Success;
+        }
+    }
+}
