@@ -5,18 +5,20 @@ using Xunit.Abstractions;
 namespace Tenure.EndToEnd.Tests.Readme;
 
 /// <summary>
-/// Runs the README's commands like a new user who has cloned the project and built the packages. Each block that is
+/// Follows the command's first page like a new user who has cloned the project and built the packages. Each block that is
 /// marked <c>sh</c> runs without changes. (Commands that do not end are marked <c>console</c>.)
 /// </summary>
 public sealed class FirstMinute(ITestOutputHelper report)
 {
+    private const string Page = "docs/cli/README.md";
+
     [SkippableFact]
-    public async Task Whoever_types_what_the_readme_says_has_a_worker_that_elects_and_fences()
+    public async Task Whoever_types_what_the_page_says_has_a_worker_that_elects_and_fences()
     {
         using Newcomer user = await Newcomer.ArriveAsync();
         await using TenureCluster tenure = await TenureCluster.StartAsync();
         user.Environment["ETCDCTL_ENDPOINTS"] = tenure.Endpoints;
-        IReadOnlyList<string> scripts = ReadmeText.Blocks("sh");
+        IReadOnlyList<string> scripts = ReadmeText.Blocks("sh", Page);
         var clock = Stopwatch.StartNew();
 
         await user.TypeAsync(".", $"git clone --quiet --shared '{SourceTree.Root}' clone");
@@ -29,7 +31,7 @@ public sealed class FirstMinute(ITestOutputHelper report)
         await WriteProgramAsync(user, tenure);
         await user.TypeAsync("work", "dotnet build");
         await WorkerWritesAsync(user, tenure, "work", "dotnet", user["work/bin/Debug/net10.0/work.dll"]);
-        report.WriteLine($"The README's first minute took {clock.Elapsed.TotalSeconds:F0} s.");
+        report.WriteLine($"The first minute took {clock.Elapsed.TotalSeconds:F0} s.");
 
         if (!TestRun.IsLong) return;
 
@@ -44,10 +46,10 @@ public sealed class FirstMinute(ITestOutputHelper report)
         await WorkerWritesAsync(user, etcd, "etcd", user["work/native/work"]);
     }
 
-    /// <summary>Copies the README's program, with the address of a cluster that runs.</summary>
+    /// <summary>Copies the page's program, with the address of a cluster that runs.</summary>
     private static Task WriteProgramAsync(Newcomer user, EtcdCompatibleCluster cluster) => File.WriteAllTextAsync(
         user["work/Program.cs"],
-        ReadmeText.Blocks("csharp").Single(block => block.Contains("UseEtcd", StringComparison.Ordinal))
+        ReadmeText.Blocks("csharp", Page).Single(block => block.Contains("UseEtcd", StringComparison.Ordinal))
             .Replace("http://127.0.0.1:2379", cluster.Members[0].ClientUrl, StringComparison.Ordinal));
 
     private static async Task WorkerWritesAsync(
@@ -56,7 +58,8 @@ public sealed class FirstMinute(ITestOutputHelper report)
         await using ChildProcess worker = ChildProcess.Start(program, arguments, user.Environment, user[folder]);
         await worker.Output.WaitForAsync(line => line.Contains("T02:30:00Z", StringComparison.Ordinal), "the next tick");
         user.Environment["ETCDCTL_ENDPOINTS"] = cluster.Members[0].ClientUrl;
-        await user.TypeAsync(folder, ReadmeText.Blocks("console").Single(block => block.Contains("--run-now")).Replace("$ ", ""));
+        string runNow = ReadmeText.Blocks("console", Page).Single(block => block.Contains("--run-now"));
+        await user.TypeAsync(folder, runNow.Replace("$ ", ""));
         await Eventually.IsTrueAsync(
             "the worker has written result.csv", () => !worker.HasExited && File.Exists(user[$"{folder}/reports/result.csv"]));
     }
