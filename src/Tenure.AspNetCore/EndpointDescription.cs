@@ -130,14 +130,14 @@ internal static class EndpointDescription
 
     private sealed class TokenParameter(ParameterInfo parameter) : IParameterBindingMetadata
     {
-        public string Name => FenceHeaders.Token;
+        string IParameterBindingMetadata.Name => FenceHeaders.Token;
 
-        public bool HasTryParse => false;
+        bool IParameterBindingMetadata.HasTryParse => false;
 
-        public bool HasBindAsync => false;
+        bool IParameterBindingMetadata.HasBindAsync => false;
 
-        public ParameterInfo ParameterInfo => parameter;
+        ParameterInfo IParameterBindingMetadata.ParameterInfo => parameter;
 
-        public bool IsOptional => !parameter.IsDefined(typeof(BindRequiredAttribute));
+        bool IParameterBindingMetadata.IsOptional => !parameter.IsDefined(typeof(BindRequiredAttribute));
     }
 }

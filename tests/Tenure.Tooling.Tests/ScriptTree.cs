@@ -71,8 +71,15 @@ internal sealed class ScriptTree : IDisposable
 
     public string this[string name] => Path.Combine(Root, name);
 
-    private Dictionary<string, string> Variables =>
-        new() { ["PATH"] = this["bin"], ["TREE"] = Root, ["CI"] = "", ["TENURE_NATIVE"] = "", ["TENURE_RELEASE"] = "", ["NUGET_API_KEY"] = "" };
+    private Dictionary<string, string> Variables => new()
+    {
+        ["PATH"] = this["bin"],
+        ["TREE"] = Root,
+        ["CI"] = "",
+        ["TENURE_NATIVE"] = "",
+        ["TENURE_RELEASE"] = "",
+        ["NUGET_API_KEY"] = "",
+    };
 
     public void Write(string name, string text)
     {

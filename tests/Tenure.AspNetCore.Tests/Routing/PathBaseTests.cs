@@ -50,6 +50,17 @@ public sealed class PathBaseTests : RoutedHosts
         (await PostAsync(gateway, "acme/orders")).Body.ShouldBe("/shop/acme /orders ");
     }
 
+    [Fact]
+    public async Task The_owner_gets_the_address_of_the_client_only_from_the_gateway()
+    {
+        await StartOwnerAsync(new("owner") { Respond = Origin });
+        WebApplication gateway = await StartAsync(new("gateway"));
+        Client.DefaultRequestHeaders.Add("Forwarded", "for=claimed");
+        Client.DefaultRequestHeaders.Add("X-Forwarded-For", "claimed");
+
+        (await PostAsync(gateway, "acme")).Body.ShouldBe("127.0.0.1 http ");
+    }
+
     [Theory]
     [InlineData("/api/x", "/api", "/api", "/api", "/api/x")]
     [InlineData("/API/x", "/API", "/api", "/api", "/api/x")]
@@ -72,6 +83,9 @@ public sealed class PathBaseTests : RoutedHosts
 
     private static string Describe(HttpRequest request) =>
         $"{request.PathBase.Value} {request.Path.Value} {request.QueryString}";
+
+    private static string Origin(HttpRequest request) =>
+        $"{request.Headers["X-Forwarded-For"]} {request.Headers["X-Forwarded-Proto"]} {request.Headers["Forwarded"]}";
 
     private static void UseTenants(WebApplication app)
     {
