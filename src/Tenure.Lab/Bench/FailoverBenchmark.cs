@@ -51,7 +51,8 @@ internal sealed class FailoverBenchmark(string? stop, string? start, bool moves,
         }
         catch (Win32Exception exception)
         {
-            throw new CommandFailedException($"{flag} needs the shell sh: {exception.Message}");
+            throw new CommandFailedException(
+                $"{flag} needs the shell sh; without one, omit --stop and --start, and stop the leader by hand: {exception.Message}");
         }
     }
 
