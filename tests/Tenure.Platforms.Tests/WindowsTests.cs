@@ -35,6 +35,19 @@ public sealed class WindowsTests(Wine wine, Linux linux, SharedPostgres postgres
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task A_development_cluster_is_backed_up_and_ends_at_Ctrl_C()
+    {
+        await using ChildProcess dev = await wine.StartAsync(Machine.Tenure, ["dev", "--base-port", "0"]);
+        string endpoints = (await dev.ReadAsync("$env:ETCDCTL_ENDPOINTS = ")).Trim('\'');
+
+        (await wine.RunAsync(Machine.Tenure, ["backup", endpoints, "backup.db"])).ShouldSucceed();
+        (await wine.RunAsync(Machine.Tenure, ["restore", "backup.db", "--data-dir", "restored"])).ShouldSucceed();
+
+        await Scenarios.StopAsync(wine, dev, exitCode: 130);
+    }
+
+    [SkippableFact]
     public async Task Processes_that_share_a_ledger_lose_no_line()
     {
         string[] arguments = ["ledger", wine.PathOf("shared.jsonl")];
@@ -84,7 +97,7 @@ public sealed class WindowsTests(Wine wine, Linux linux, SharedPostgres postgres
     [InlineData("compare services", "start the same command in WSL")]
     [InlineData("leader report --backend local", "needs Unix domain sockets")]
     [InlineData("leader report --backend sqlite --connection DataSource=elections.db", "use another backend")]
-    [InlineData("run report --schedule @daily --time-zone Europe/berlin -- report.exe", "write it as Europe/Berlin")]
+    [InlineData("run report --backend local --schedule @daily --time-zone Europe/berlin -- report.exe", "write it as Europe/Berlin")]
     public async Task What_cannot_work_ends_with_one_line_and_a_fix(string command, string fix)
     {
         CommandOutput refusal = await wine.RunAsync(Machine.Tenure, command.Split(' '));
