@@ -46,6 +46,27 @@ public sealed class TablesMigrationTests
             election => election.UseSql(() => new MySqlConnection(server.ConnectionString)));
     }
 
+    /// <summary>MySQL refuses this provider's idempotent script of any migration.</summary>
+    [SkippableTheory]
+    [Trait("Category", "Long")]
+    [InlineData("Migrate")]
+    [InlineData("script")]
+    public async Task On_MySQL_with_Oracles_provider(string way)
+    {
+        await using MySqlServer server = await MySqlServer.StartMySqlAsync();
+        string[] client = ["--no-defaults", "-h", "127.0.0.1", "-P", $"{server.Port}", "-u", "root", "app"];
+        string database = $"Server=127.0.0.1;Port={server.Port};Database=app;SslMode=Disabled;AllowPublicKeyRetrieval=true";
+        string service = $"{database};User ID=app;Password=app;ConnectionReset=true";
+
+        (await Command.RunAsync("mariadb", client, "REVOKE ALL ON app.* FROM app")).ShouldSucceed();
+        await ApplyAsync(way, options => options.UseMySQL($"{database};User ID=root"), "mariadb", client);
+        (await Command.RunAsync("mariadb", client, "GRANT SELECT, INSERT ON Reports TO app")).ShouldSucceed();
+
+        await ShouldRunJobAsync(
+            options => options.UseMySQL(service),
+            election => election.UseSql(() => new MySql.Data.MySqlClient.MySqlConnection(service)));
+    }
+
     private static async Task ApplyAsync(string way, Action<DbContextOptionsBuilder> connect, string client, params string[] arguments)
     {
         DbContextOptionsBuilder<Store> options = new();

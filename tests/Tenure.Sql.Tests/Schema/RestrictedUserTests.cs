@@ -12,6 +12,8 @@ namespace Tenure.Sql.Tests;
 /// <summary>A service whose database user has only what the script of <see cref="TenureTables"/> grants.</summary>
 public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
 {
+    private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(15);
+
     private readonly List<IHost> _hosts = [];
     private readonly ProblemLog _log = new();
     private Installation? _installation;
@@ -146,8 +148,11 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
             ["--grant", Name, "--scope", Name, "--scope", "b", "--table", fences, "--election-table", table, .. schema])).ShouldSucceed();
 
         using LeaderElection election = IsPostgres
-            ? PostgresElection.Create(Name, (NpgsqlDataSource)Installation.Service, new() { Schema = Name, Table = table })
-            : SqlElection.Create(Name, Installation.Service, new() { Table = table });
+            ? PostgresElection.Create(
+                Name,
+                (NpgsqlDataSource)Installation.Service,
+                new() { Schema = Name, Table = table, FenceTable = fences, AttemptTimeout = AttemptTimeout })
+            : SqlElection.Create(Name, Installation.Service, new() { Table = table, AttemptTimeout = AttemptTimeout });
         await using Leadership leadership = await election.CampaignAsync().AsTask().WaitAsync(Eventually.Deadline);
         (await election.OpenRecord("a").TryWriteAsync("1"u8.ToArray(), expected: null, CancellationToken.None)).ShouldNotBeNull();
         await new SqlFence(Name, new() { Table = fences }).Over(Installation.Service).RaiseAsync(leadership.Token);
@@ -283,13 +288,13 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
     {
         election.Configure(options => (options.LeaseDuration, options.RenewInterval) = (Eventually.Deadline, TimeSpan.FromSeconds(1)));
         return IsPostgres
-            ? election.UsePostgres((NpgsqlDataSource)Installation.Service, postgres => postgres.AttemptTimeout = TimeSpan.FromSeconds(15))
-            : election.UseSql(Installation.Service, sql => sql.AttemptTimeout = TimeSpan.FromSeconds(15));
+            ? election.UsePostgres((NpgsqlDataSource)Installation.Service, postgres => postgres.AttemptTimeout = AttemptTimeout)
+            : election.UseSql(Installation.Service, sql => sql.AttemptTimeout = AttemptTimeout);
     }
 
     private LeaderElection Candidate(string name) => IsPostgres
-        ? PostgresElection.Create(name, (NpgsqlDataSource)Installation.Service, new() { AttemptTimeout = TimeSpan.FromSeconds(15) })
-        : SqlElection.Create(name, Installation.Service, new() { AttemptTimeout = TimeSpan.FromSeconds(15) });
+        ? PostgresElection.Create(name, (NpgsqlDataSource)Installation.Service, new() { AttemptTimeout = AttemptTimeout })
+        : SqlElection.Create(name, Installation.Service, new() { AttemptTimeout = AttemptTimeout });
 
     private async Task<IHost> StartAsync(Action<IServiceCollection> register)
     {

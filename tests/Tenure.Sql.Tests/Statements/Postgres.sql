@@ -473,9 +473,9 @@ GRANT USAGE ON SCHEMA "the_schema" TO the_user
 
 -- PostgresSchemaStatements RefuseSecondTable
 DO $tenure$ BEGIN
-IF (SELECT bool_and(nspname <> 'public') FROM pg_class
+IF (SELECT bool_and(nspname <> 'the_schema') FROM pg_class
     JOIN pg_namespace ON pg_namespace.oid = relnamespace WHERE relname = E'the_table') THEN
-    RAISE 'The table % exists outside public: name the schema of your elections with ElectionSchema or --election-schema.',
+    RAISE 'The table % exists outside the_schema: name the schema of your elections with ElectionSchema or --election-schema.',
         E'the_table';
 END IF;
 END $tenure$

@@ -40,16 +40,17 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override IEnumerable<string> PrepareSchemas(TenureTables tables, string? user)
     {
-        PostgresSchemaStatements statements = new();
+        PostgresSchemaStatements ofDefault = new(PostgresElectionTables.DefaultSchema);
         if (tables.ElectionSchema is null)
-            yield return statements.RefuseSecondTable(tables.ElectionTable ?? PostgresElectionTables.DefaultTable);
+            yield return ofDefault.RefuseSecondTable(tables.ElectionTable ?? PostgresElectionTables.DefaultTable);
 
         // The table of fences is written without quotes, so PostgreSQL reads it in lower case.
         string? ofFences = tables.FenceTable.Split('.') is [string named, _] ? named.ToLowerInvariant() : null;
         foreach (string schema in new[] { tables.ElectionSchema, ofFences }.OfType<string>().Distinct())
         {
-            yield return statements.Create(schema);
-            if (user is not null) yield return statements.Grant(schema, user);
+            PostgresSchemaStatements statements = new(schema);
+            yield return statements.Create;
+            if (user is not null) yield return statements.Grant(user);
         }
     }
 

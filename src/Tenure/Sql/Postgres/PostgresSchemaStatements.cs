@@ -1,25 +1,26 @@
 namespace Tenure;
 
-/// <summary>The statements on schemas in the script of <see cref="TenureTables"/>.</summary>
-internal sealed class PostgresSchemaStatements
+/// <summary>The statements on one schema in the script of <see cref="TenureTables"/>.</summary>
+internal sealed class PostgresSchemaStatements(string schema)
 {
     /// <remarks>IF NOT EXISTS would need the right to create schemas, which the owner of an existing one may lack.</remarks>
-    public string Create(string schema) => Block($"""
+    public string Create => Block($"""
         IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = {Text(schema)}) THEN
             CREATE SCHEMA {PostgresName.Quote(schema)};
         END IF;
         """);
 
-    public string Grant(string schema, string user) => $"GRANT USAGE ON SCHEMA {PostgresName.Quote(schema)} TO {user}";
+    public string Grant(string user) => $"GRANT USAGE ON SCHEMA {PostgresName.Quote(schema)} TO {user}";
 
-    /// <summary>Fails if the default schema lacks the table of elections, and another schema has it.</summary>
+    /// <summary>Fails if this schema lacks the table of elections, and another schema has it.</summary>
     /// <remarks>
     /// Candidates with a search path prefer a table in the default schema. A new one there would hide their records.
+    /// Only that schema's name is safe in this statement.
     /// </remarks>
     public string RefuseSecondTable(string table) => Block($"""
-        IF (SELECT bool_and(nspname <> '{PostgresElectionTables.DefaultSchema}') FROM pg_class
+        IF (SELECT bool_and(nspname <> '{schema}') FROM pg_class
             JOIN pg_namespace ON pg_namespace.oid = relnamespace WHERE relname = {Text(table)}) THEN
-            RAISE 'The table % exists outside {PostgresElectionTables.DefaultSchema}: name the schema of your elections with ElectionSchema or --election-schema.',
+            RAISE 'The table % exists outside {schema}: name the schema of your elections with ElectionSchema or --election-schema.',
                 {Text(table)};
         END IF;
         """);
