@@ -140,7 +140,7 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
     private string? ConnectionProblem()
     {
         if (DataSource is not null)
-            return string.IsNullOrEmpty(ConnectionString) ? null : "do not set it, because the election uses an NpgsqlDataSource or a DbContext";
+            return string.IsNullOrEmpty(ConnectionString) ? null : "do not set it, because the election uses a data source or a DbContext";
         return HasConnectionString
             ? ConnectionText.Problem(ConnectionString)
             : "it is not set, and there is no NpgsqlDataSource or DbContext; set it, or register one with "

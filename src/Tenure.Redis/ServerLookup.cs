@@ -12,8 +12,9 @@ internal static partial class ServerLookup
         bool hasServer = redis.Connection is not null || redis.ConnectionString is not null;
         if (hasServer && redis.ConnectionName is not null)
             throw BrokenOptionsException.Of(election, redis, ["set only one of ConnectionName, ConnectionString and Connection."]);
-        if (!hasServer) redis.Connection = ApplicationClients.Find(services, election, clients => Find(clients, redis));
-        else if (redis.ConnectionString is { } text && ApplicationClients.Find(services, election, clients => IsConnectionName(clients, text)))
+        if (!hasServer)
+            redis.Connection = ApplicationClients.Find(services, election, clients => Find(clients, redis));
+        else if (redis.ConnectionString is { } text && IsConnectionName(services.GetRequiredService<ApplicationClients>(), text))
             services.GetRequiredService<ILogger<LeaderElection>>().NameTakenAsHost(election, text);
     }
 

@@ -71,8 +71,9 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
     {
         if (registration.Workload?.Leads != true || IsTest(provider)) return null;
         string name = registration.Name;
+        string subject = $"{(registration.HasPartitions ? "Group" : "Election")} '{name}'";
         return provider.GetRequiredService<ServerAddress>().Find(
-            name, () => new BrokenOptionsException(name, typeof(LeaderElectionOptions), [$"Election '{name}': {NoAddress(method)}"]));
+            name, () => new BrokenOptionsException(name, typeof(LeaderElectionOptions), [$"{subject}: {NoAddress(method)}"]));
     }
 
     private static string? GroupProblem(IServiceProvider provider, Registration registration)

@@ -82,7 +82,8 @@ internal sealed class ServerAddress(IServiceProvider services)
         ];
         return sources.FirstOrDefault(urls => urls.Length > 0) ?? [KestrelDefault];
 
-        string[] List(string key) => settings[key]?.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
+        string[] List(string key) =>
+            settings[key]?.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
     }
 
     /// <summary>Before the server starts, these are the URLs that the application has added in code.</summary>

@@ -31,8 +31,7 @@ internal static class DatabaseLookup
     {
         if (source is null or NpgsqlDataSource) return source;
         using DbConnection connection = source.CreateConnection();
-        return connection is NpgsqlConnection
-            ? source
-            : throw new UnknownClientException($"the context connects with {connection.GetType().Name}; call UseSql instead of UsePostgres");
+        if (connection is NpgsqlConnection) return source;
+        throw new UnknownClientException($"the context connects with {connection.GetType().Name}; call UseSql instead of UsePostgres");
     }
 }
