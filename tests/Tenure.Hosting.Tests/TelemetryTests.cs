@@ -18,6 +18,9 @@ public sealed class TelemetryTests
 {
     private static readonly TimeSpan Often = TimeSpan.FromSeconds(1);
 
+    /// <summary>A request that timed out on a busy machine would cause a new campaign, which is traced.</summary>
+    private static readonly TimeSpan Patient = TimeSpan.FromSeconds(30);
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -60,6 +63,37 @@ public sealed class TelemetryTests
         await host.StopAsync();
     }
 
+    [Fact]
+    public async Task A_loop_that_a_list_of_names_has_started_is_traced_after_the_read()
+    {
+        using ActivitySource own = new("own");
+        TaskCompletionSource runs = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Lazy<Task> loop = new(async () =>
+        {
+            own.StartActivity("during the read")?.Dispose();
+            await runs.Task;
+            own.StartActivity("after the read")?.Dispose();
+        });
+        Spans spans = new();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddOpenTelemetry().WithTracing(tracing => tracing.AddSource(own.Name).AddProcessor(spans));
+        builder.Services.UseInMemoryElections().AddLeaderElection("tenants").RunForEachName(
+            (_, _) => Task.FromResult<IEnumerable<string>>(loop.Value.IsFaulted ? [] : ["acme"]),
+            (_, _, _, lost) =>
+            {
+                runs.TrySetResult();
+                return Task.Delay(Timeout.Infinite, lost);
+            });
+        using IHost host = builder.Build();
+
+        await host.StartAsync();
+        await runs.Task.WaitAsync(Eventually.Deadline);
+        await loop.Value;
+
+        spans.Recorded.Select(span => span.DisplayName).ShouldBe(["after the read"]);
+        await host.StopAsync();
+    }
+
     /// <summary>Two replicas run each kind of work on each backend. The sampler records all spans of all libraries.</summary>
     [SkippableFact]
     public async Task An_idle_service_makes_no_traces_although_the_sampler_ignores_parents()
@@ -74,11 +108,20 @@ public sealed class TelemetryTests
         await postgres.AskAsync(tables.Script(SqlDialect.PostgreSql));
         Action<LeaderElectionBuilder>[] backends =
         [
-            election => election.UsePostgres().FenceDbContext<ShopContext>().Configure(UseFastTakeover),
-            election => election.UseRedis(options => options.WaitIfMissing = false),
-            election => election.UseSql(mySql),
-            election => election.UseEtcd(etcd.Endpoints),
-            election => election.UseConsul(consul.Address),
+            election => election.UsePostgres(options => options.AttemptTimeout = Patient)
+                .FenceDbContext<ShopContext>().Configure(UseFastTakeover),
+            election => election.UseRedis(options => (options.WaitIfMissing, options.AttemptTimeout) = (false, Patient)),
+            election => election.UseSql(mySql, options => options.AttemptTimeout = Patient),
+            election => election.UseEtcd(options =>
+            {
+                options.Endpoints.Add(etcd.Endpoints);
+                options.AttemptTimeout = Patient;
+            }),
+            election => election.UseConsul(options =>
+            {
+                options.Addresses.Add(consul.Address);
+                options.AttemptTimeout = Patient;
+            }),
         ];
         IdleService service = new(postgres.ConnectionString, redis.Address, backends);
         Spans spans = new();

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Tenure;
 
 /// <summary>Polls a list that the application supplies, such as its tenants. After a failure, the last list stays in use.</summary>
@@ -125,11 +123,8 @@ internal abstract class ListPoller<T>(
         }
     }
 
-    private async Task<T[]> CallSourceAsync(CancellationToken cancellationToken)
-    {
-        using Activity untraced = Untraced.Start();
-        return Collect(await source(cancellationToken), maxCount);
-    }
+    private Task<T[]> CallSourceAsync(CancellationToken cancellationToken) =>
+        Untraced.RunAsync(async () => Collect(await source(cancellationToken), maxCount));
 }
 
 /// <summary>A source has returned a list that cannot be used.</summary>

@@ -11,6 +11,7 @@ namespace Tenure;
 /// </remarks>
 internal static class Untraced
 {
+    private const string Name = "tenure.untraced";
     private const int PrefixLength = 16;
 
     private static readonly string Prefix = ActivityTraceId.CreateRandom().ToHexString()[..PrefixLength];
@@ -29,18 +30,36 @@ internal static class Untraced
     {
         ActivityTraceId trace = ActivityTraceId.CreateFromString(
             string.Concat(Prefix, ActivityTraceId.CreateRandom().ToHexString().AsSpan(PrefixLength)));
-        return new Activity("tenure.untraced").SetParentId(trace, ActivitySpanId.CreateRandom(), ActivityTraceFlags.None).Start();
+        return new Activity(Name) { IsAllDataRequested = false }
+            .SetParentId(trace, ActivitySpanId.CreateRandom(), ActivityTraceFlags.None)
+            .Start();
     }
 
-    /// <summary>Keeps a span that has begun from the processors and exporters.</summary>
-    public static void Drop(Activity span)
+    /// <summary>
+    /// Runs the application's code without recording its spans. That code may start a loop, which keeps the parent for ever,
+    /// so the spans that begin after its end are recorded again.
+    /// </summary>
+    public static async Task<T> RunAsync<T>(Func<Task<T>> code)
     {
-        span.IsAllDataRequested = false;
-        span.ActivityTraceFlags &= ~ActivityTraceFlags.Recorded;
+        using Activity parent = Start();
+        try
+        {
+            return await code();
+        }
+        finally
+        {
+            parent.ActivityTraceFlags |= ActivityTraceFlags.Recorded;
+        }
     }
+
+    /// <summary>Keeps a span that has begun from the exporters. Processors that have seen its start still see its end.</summary>
+    public static void Drop(Activity span) => span.ActivityTraceFlags &= ~ActivityTraceFlags.Recorded;
 
     private static void DropIfOurs(Activity span)
     {
-        if (span.TraceId.ToHexString().StartsWith(Prefix, StringComparison.Ordinal)) Drop(span);
+        if (span.OperationName == Name || !span.TraceId.ToHexString().StartsWith(Prefix, StringComparison.Ordinal)) return;
+        Activity root = span;
+        while (root.Parent is { } parent) root = parent;
+        if (root is not { OperationName: Name, Recorded: true }) Drop(span);
     }
 }
