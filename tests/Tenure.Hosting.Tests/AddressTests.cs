@@ -51,6 +51,41 @@ public sealed class AddressTests
         address.IsLoopback.ShouldBeFalse();
     }
 
+    [Theory]
+    [InlineData("Kestrel:Endpoints:Grpc:Protocols", "Http2", 8080)]
+    [InlineData("preferHostingUrls", "true", 9090)]
+    public async Task The_address_is_one_at_which_the_server_accepts_ordinary_requests(string setting, string value, int port)
+    {
+        await using WebApplication replica = Build(8080, "Kestrel:Endpoints:Http:Url", "http://127.0.0.1:{0}", builder =>
+        {
+            builder.Configuration["Kestrel:Endpoints:Grpc:Url"] = "http://127.0.0.1:8081";
+            builder.Configuration["urls"] = "http://127.0.0.1:9090";
+            builder.Configuration[setting] = value;
+        });
+
+        AddressOf(replica)!.Port.ShouldBe(port);
+    }
+
+    [Fact]
+    public async Task A_replica_that_forwards_to_itself_says_that_the_leader_has_its_address()
+    {
+        using PortLease first = PortLease.Take(), second = PortLease.Take();
+        await using WebApplication leader = Build(first.Number, "urls", "http://127.0.0.1:{0}", builder =>
+            builder.Services.Configure<LeaderElectionOptions>("work", options =>
+                (options.CandidateId, options.Address) = ("a", new Uri($"http://127.0.0.1:{second.Number}"))));
+        await using WebApplication standby = Build(second.Number, "urls", "http://127.0.0.1:{0}", timeout: TimeSpan.FromSeconds(1));
+        await leader.StartAsync();
+        using HttpClient client = new();
+        (await client.GetFromJsonAsync<int>($"http://127.0.0.1:{first.Number}/leader")).ShouldBe(first.Number);
+        await standby.StartAsync();
+
+        await Eventually.IsTrueAsync("the response names the cause", async token =>
+        {
+            using HttpResponseMessage response = await client.GetAsync($"http://127.0.0.1:{second.Number}/leader", token);
+            return (await response.Content.ReadAsStringAsync(token)).Contains("needs an Address of its own", StringComparison.Ordinal);
+        });
+    }
+
     [Fact]
     public async Task An_address_in_the_options_stays()
     {
@@ -78,7 +113,8 @@ public sealed class AddressTests
         return replica.Services.GetRequiredService<IOptionsMonitor<LeaderElectionOptions>>().Get("work").Address;
     }
 
-    private WebApplication Build(int port, string setting, string value, Action<WebApplicationBuilder>? configure = null)
+    private WebApplication Build(
+        int port, string setting, string value, Action<WebApplicationBuilder>? configure = null, TimeSpan? timeout = null)
     {
         string text = value.Replace("{0}", $"{port}", StringComparison.Ordinal);
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
@@ -86,7 +122,7 @@ public sealed class AddressTests
         builder.Configuration[setting] = text;
         builder.Services.AddSingleton(_elections);
         builder.Services.AddLeaderElection("work", TestHost.Sturdy).UseInMemory()
-            .ServeLeaderEndpoints(endpoints => endpoints.Timeout = Eventually.Deadline);
+            .ServeLeaderEndpoints(endpoints => endpoints.Timeout = timeout ?? Eventually.Deadline);
         configure?.Invoke(builder);
         WebApplication replica = builder.Build();
         if (setting == "code") replica.Urls.Add(text);

@@ -41,8 +41,11 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options,
         }
         while (budget.Left > TimeSpan.Zero);
 
-        await UnavailableAsync(
-            context, target, failed.Number > 0 ? $"its {target.Role} cannot be reached" : target.ReasonToWait(wasSentHere: sentBy > 0));
+        string problem = failed.Number > 0 ? $"its {target.Role} cannot be reached" : target.ReasonToWait(wasSentHere: sentBy > 0);
+        // Containers on different machines may find the same address for themselves, and then forward to themselves.
+        if (target.Locate() is Location.Elsewhere(Uri published, _) && published == ownAddress)
+            problem += $". The {target.Role} has published this replica's address, but each replica needs an Address of its own";
+        await UnavailableAsync(context, target, problem);
     }
 
     private async Task<bool> TrySendAsync(

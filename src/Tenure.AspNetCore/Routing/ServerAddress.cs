@@ -70,20 +70,35 @@ internal sealed class ServerAddress(IServiceProvider services)
     {
         if (services.GetService<IServer>() is null) return [];
         IConfiguration settings = services.GetRequiredService<IConfiguration>();
+        string[] endpoints = KestrelEndpoints(settings.GetSection("Kestrel"));
+        bool prefersHost = settings[WebHostDefaults.PreferHostingUrlsKey]?.ToUpperInvariant() is "TRUE" or "1";
         string[][] sources =
         [
-            [.. settings.GetSection("Kestrel:Endpoints").GetChildren().Select(endpoint => endpoint["Url"]).OfType<string>()],
+            prefersHost ? [] : endpoints,
             AddressesOf(services),
             List(WebHostDefaults.ServerUrlsKey),
             [
                 .. List(WebHostDefaults.HttpPortsKey).Select(port => $"http://*:{port}"),
                 .. List(WebHostDefaults.HttpsPortsKey).Select(port => $"https://*:{port}"),
             ],
+            endpoints,
         ];
         return sources.FirstOrDefault(urls => urls.Length > 0) ?? [KestrelDefault];
 
         string[] List(string key) =>
             settings[key]?.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
+    }
+
+    /// <summary>An endpoint for gRPC without TLS refuses HTTP/1, so it is used only if there is no other.</summary>
+    private static string[] KestrelEndpoints(IConfiguration kestrel)
+    {
+        IConfigurationSection[] all = [.. kestrel.GetSection("Endpoints").GetChildren()];
+        IConfigurationSection[] usable = Array.FindAll(all, endpoint => !NeedsHttp2(endpoint));
+        return [.. (usable is [] ? all : usable).Select(endpoint => endpoint["Url"]).OfType<string>()];
+
+        bool NeedsHttp2(IConfigurationSection endpoint) =>
+            (endpoint["Protocols"] ?? kestrel["EndpointDefaults:Protocols"])?.Contains("Http1", StringComparison.OrdinalIgnoreCase) == false
+            && endpoint["Url"]?.StartsWith("http:", StringComparison.OrdinalIgnoreCase) == true;
     }
 
     /// <summary>Before the server starts, these are the URLs that the application has added in code.</summary>

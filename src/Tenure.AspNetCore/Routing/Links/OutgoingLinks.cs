@@ -96,6 +96,8 @@ internal sealed class OutgoingLinks : IDisposable
         catch (Exception exception)
         {
             string reason = exception.GetBaseException().Message;
+            if (exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError })
+                reason = $"{reason.TrimEnd('.')}. Trust the certificate in ConfigureHandler, or give the replicas another Address";
             if (!_disposed.Task.IsCompleted) _failures.For(reason).LinkFailed(receiver.Address, reason);
         }
         finally
