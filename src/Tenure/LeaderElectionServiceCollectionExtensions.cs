@@ -135,7 +135,10 @@ public static class LeaderElectionServiceCollectionExtensions
     private static TService Single<TService>(IServiceProvider provider, IServiceCollection services)
         where TService : class
     {
-        string[] names = services.ElectionNames();
+        // A job set has no leader of its own, so it does not make an election ambiguous.
+        string[] all = services.ElectionNames();
+        string[] names = [.. all.Where(each => Registry.Of(provider).Find(each)?.LeadsOtherElections != true)];
+        if (names is []) names = all;
         return names is [var name]
             ? provider.GetRequiredKeyedService<TService>(name)
             : throw AmbiguousService.Of<TService>(names.Length, "elections", names[0]);

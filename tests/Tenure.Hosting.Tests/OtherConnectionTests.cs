@@ -126,6 +126,15 @@ public sealed class OtherConnectionTests
         resolved.ShouldBe([key]);
     }
 
+    [Fact]
+    public async Task A_job_set_does_not_make_the_only_election_ambiguous()
+    {
+        await using TestHost host = new();
+        host.Builder.Services.UseInMemoryElections().AddJobs("shop");
+
+        host.Services.GetRequiredService<ILeaderElection>().Name.ShouldBe(host.Election.Name);
+    }
+
     private static async Task<long> CountRecordsAsync(DbConnection connection)
     {
         await using (connection)

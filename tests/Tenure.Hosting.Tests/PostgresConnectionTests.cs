@@ -6,6 +6,7 @@ namespace Tenure.Hosting.Tests;
 public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixture<SharedPostgres>
 {
     private const string Elsewhere = "Host=127.0.0.1;Port=1;Username=nobody";
+    private const string Sessions = $"FROM pg_stat_activity WHERE usename = '{PostgresServer.Guarded}' AND application_name = 'tenure'";
 
     [SkippableTheory]
     [InlineData("only context")]
@@ -16,12 +17,15 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
     [InlineData("only keyed data source")]
     [InlineData("named data source")]
     [InlineData("named connection string")]
+    [InlineData("name whose hyphen the platform has replaced")]
+    [InlineData("name of a data source with a provider of passwords")]
     [InlineData("data source beside a context")]
     public async Task The_election_is_held_in_the_applications_database(string registration)
     {
         PostgresServer server = await PrepareAsync("secret");
         string database = server.ConnectionStringOf(PostgresServer.Guarded, "secret");
-        await using TestHost host = new(("shop", database), ("other", Elsewhere));
+        string withoutPassword = database.Replace(";Password=secret", "", StringComparison.Ordinal);
+        await using TestHost host = new(("shop", database), ("shop_db", database), ("tokens", withoutPassword), ("other", Elsewhere));
         HostApplicationBuilder builder = host.Builder;
         LeaderElectionBuilder election = host.Election;
         switch (registration)
@@ -32,8 +36,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
                 break;
             case "context with a provider of passwords":
                 builder.Services.AddDbContext<ShopContext>(options => options.UseNpgsql(
-                    database.Replace(";Password=secret", "", StringComparison.Ordinal),
-                    npgsql => npgsql.ConfigureDataSource(source => source.UsePasswordProvider(_ => "secret", (_, _) => new("secret")))));
+                    withoutPassword, npgsql => npgsql.ConfigureDataSource(ProvidePassword)));
                 election.UsePostgres();
                 break;
             case "context from a factory":
@@ -57,6 +60,13 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
             case "named connection string":
                 builder.AddNpgsqlDataSource("other");
                 election.UsePostgres("shop");
+                break;
+            case "name whose hyphen the platform has replaced":
+                election.UsePostgres("shop-db");
+                break;
+            case "name of a data source with a provider of passwords":
+                builder.AddNpgsqlDataSource("tokens", configureDataSourceBuilder: ProvidePassword);
+                election.UsePostgres("tokens");
                 break;
             default:
                 builder.AddNpgsqlDbContext<ShopContext>("other");
@@ -89,8 +99,27 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
 
         await PrepareAsync("new");
         host.Builder.Configuration["ConnectionStrings:shop"] = server.ConnectionStringOf(PostgresServer.Guarded, "new");
-        const string Sessions = $"FROM pg_stat_activity WHERE usename = '{PostgresServer.Guarded}' AND application_name = 'tenure'";
         object? rotated = await server.AskAsync($"SELECT now(), count(pg_terminate_backend(pid)) {Sessions}");
+
+        await Eventually.IsTrueAsync(
+            "the election has connected again",
+            async _ => await server.AskAsync($"SELECT 1 {Sessions} AND backend_start > $1 AND query <> ''", rotated!) is not null);
+    }
+
+    [SkippableFact]
+    public async Task A_new_connection_uses_the_user_that_the_context_has_now()
+    {
+        PostgresServer server = await PrepareAsync("secret");
+        await server.AskAsync("CREATE ROLE former LOGIN SUPERUSER");
+        await using TestHost host = new(("shop", server.ConnectionStringOf("former")));
+        host.Builder.Services.AddDbContext<ShopContext>(options => options.UseNpgsql(host.Builder.Configuration["ConnectionStrings:shop"]));
+        host.Election.UsePostgres();
+        await host.LeadAsync();
+
+        host.Builder.Configuration["ConnectionStrings:shop"] = server.ConnectionStringOf(PostgresServer.Guarded, "secret");
+        await server.AskAsync("ALTER ROLE former NOLOGIN");
+        object? rotated = await server.AskAsync(
+            "SELECT now(), count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = 'former'");
 
         await Eventually.IsTrueAsync(
             "the election has connected again",
@@ -122,11 +151,13 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
     {
         await using TestHost host = new(("shop", Elsewhere));
         host.Builder.AddKeyedNpgsqlDataSource("shop");
+        host.Builder.Services.AddKeyedSingleton(DayOfWeek.Monday, (_, _) => NpgsqlDataSource.Create(Elsewhere));
         host.Builder.AddNpgsqlDbContext<ShopContext>("shop");
         host.Election.UsePostgres();
 
         (await host.RefusalAsync()).ShouldBe(
-            "the host has several databases; choose one with UsePostgres(\"shop\") or UsePostgres<ShopContext>().");
+            "the host has several databases; choose one with UsePostgres(\"shop\") or a function that returns it or "
+            + "UsePostgres<ShopContext>().");
     }
 
     [Theory]
@@ -134,7 +165,9 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
     [InlineData("for a tenant", "the database of ShopContext cannot be found: No tenant.")]
     [InlineData("without a connection string", "the database of ShopContext cannot be found: it has no connection string.")]
     [InlineData("on SQLite", "the context connects with SqliteConnection; call UseSql instead of UsePostgres.")]
-    [InlineData("needs the election", "the database of ShopContext cannot be found: ")]
+    [InlineData("with a URL", "the database of ShopContext cannot be found: its connection string or its options are not valid")]
+    [InlineData("with a standby", "the context may connect to a standby; set Target Session Attributes=primary for it.")]
+    [InlineData("needs the election", "the database of ShopContext cannot be found: it depends on the election itself")]
     public async Task A_context_without_a_usable_database_stops_the_host(string context, string message)
     {
         await using TestHost host = new();
@@ -145,13 +178,21 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
             {
                 "for a tenant" => throw new InvalidOperationException("No tenant."),
                 "without a connection string" => options.UseNpgsql(),
+                "with a URL" => options.UseNpgsql("postgresql://app:hunter2@127.0.0.1:1/shop?sslmode=require"),
+                "with a standby" => options.UseNpgsql("Host=127.0.0.1:1,127.0.0.1:2;Username=app;SSL Mode=VerifyFull"),
                 "on SQLite" => options.UseSqlite("Data Source=shop.db"),
                 _ => options.UseNpgsql($"{Elsewhere};Application Name={services.GetRequiredService<ILeaderElection>().Name}"),
             });
         }
 
-        (await host.RefusalAsync()).ShouldStartWith(message);
+        string refusal = await host.RefusalAsync();
+
+        refusal.ShouldStartWith(message);
+        refusal.ShouldNotContain("hunter2");
     }
+
+    private static void ProvidePassword(NpgsqlDataSourceBuilder source) =>
+        source.UsePasswordProvider(_ => "secret", (_, _) => new("secret"));
 
     private async Task<PostgresServer> PrepareAsync(string password)
     {

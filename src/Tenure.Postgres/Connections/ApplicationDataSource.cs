@@ -26,16 +26,20 @@ internal sealed class ApplicationDataSource(DbDataSource source)
         return (NpgsqlConnection)PreferSynchronous(primary.OpenConnection, primary.OpenConnectionAsync);
     }
 
-    /// <summary>Gives the builder the TLS callback, and a provider that gets the password whenever a server requests it.</summary>
+    /// <summary>Gives the builder the user, the TLS callback, and a provider that gets the password when a server requests it.</summary>
     public void ShareCredentialsWith(NpgsqlDataSourceBuilder builder)
     {
         using NpgsqlConnection original = (NpgsqlConnection)source.CreateConnection();
         using NpgsqlConnection clone = original.CloneWith(CloneSettings(password: "unused"));
         if (clone.SslClientAuthenticationOptionsCallback is { } callback) builder.UseSslClientAuthenticationOptionsCallback(callback);
-        builder.ConnectionStringBuilder.Password = null;
-        if (builder.ConnectionStringBuilder.Passfile is null || Password() is not null)
+        // A context's credentials may have changed since the start.
+        NpgsqlConnectionStringBuilder latest = new(original.ConnectionString), settings = builder.ConnectionStringBuilder;
+        (settings.Username, settings.Password, settings.Passfile) = (latest.Username, null, latest.Passfile);
+        (settings.SslCertificate, settings.SslKey) = (latest.SslCertificate, latest.SslKey);
+        settings.SslPassword = latest.SslPassword ?? settings.SslPassword;
+        if (settings.Passfile is null || Password() is not null)
         {
-            builder.ConnectionStringBuilder.Passfile = null; // Npgsql refuses a provider beside it.
+            settings.Passfile = null; // Npgsql refuses a provider beside it.
             builder.UsePasswordProvider(_ => Password()!, (_, _) => ValueTask.FromResult(Password()!));
         }
     }

@@ -20,18 +20,38 @@ internal static class DatabaseLookup
     {
         string name = postgres.ConnectionString;
         if (string.IsNullOrWhiteSpace(name) || name.Contains('=', StringComparison.Ordinal)) return null;
-        NpgsqlDataSource? keyed = clients.Keyed<NpgsqlDataSource>(name);
-        if (keyed is not null) postgres.ConnectionString = "";
-        else if (clients.ConnectionString(name) is { } configured) postgres.ConnectionString = configured;
+        string? configured = clients.ConnectionString(name);
+        NpgsqlDataSource? source = clients.Keyed<NpgsqlDataSource>(name) ?? SourceWithCredentials(clients, configured);
+        if (source is not null) postgres.ConnectionString = "";
+        else if (configured is not null) postgres.ConnectionString = configured;
         else if (ApplicationClients.IsName(name)) throw clients.Missing<NpgsqlDataSource>(name, orConnectionString: true);
-        return keyed;
+        return source;
+    }
+
+    /// <summary>A connection string without a password may rely on the provider of the data source that was made from it.</summary>
+    private static NpgsqlDataSource? SourceWithCredentials(ApplicationClients clients, string? configured)
+    {
+        if (ConnectionText.Problem(configured) is not null) return null;
+        NpgsqlConnectionStringBuilder named = new(configured);
+        if (named.Password is not null || clients.Keyed<NpgsqlDataSource>(key: null) is not { } source) return null;
+        NpgsqlConnectionStringBuilder own = new(source.ConnectionString);
+        bool hasSameUser = named.Username is null || named.Username == own.Username;
+        bool hasSameTables = ConnectionText.Place(named) == ConnectionText.Place(own) && named.SearchPath == own.SearchPath;
+        return hasSameUser && hasSameTables ? source : null;
     }
 
     private static DbDataSource? RequireNpgsql(DbDataSource? source)
     {
         if (source is null or NpgsqlDataSource) return source;
         using DbConnection connection = source.CreateConnection();
-        if (connection is NpgsqlConnection) return source;
-        throw new UnknownClientException($"the context connects with {connection.GetType().Name}; call UseSql instead of UsePostgres");
+        if (connection is not NpgsqlConnection)
+            throw new UnknownClientException($"the context connects with {connection.GetType().Name}; call UseSql instead of UsePostgres");
+        // Only a data source can be asked for a connection to the primary.
+        NpgsqlConnectionStringBuilder settings = new(source.ConnectionString);
+        bool mayReachStandby = settings.Host?.Contains(',', StringComparison.Ordinal) == true
+            && settings.TargetSessionAttributes?.ToUpperInvariant() is not ("PRIMARY" or "READ-WRITE");
+        return mayReachStandby && new ApplicationDataSource(source).MustLendConnections
+            ? throw new UnknownClientException("the context may connect to a standby; set Target Session Attributes=primary for it")
+            : source;
     }
 }

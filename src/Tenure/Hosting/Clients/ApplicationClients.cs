@@ -51,13 +51,13 @@ internal sealed class ApplicationClients
     public static bool IsName(string? text) =>
         text is { Length: > 0 and <= MaxNameLength } && !text.AsSpan().ContainsAnyExcept(NameCharacters);
 
-    /// <summary>Returns the client with this key; null if there is none.</summary>
-    public TClient? Keyed<TClient>(string name)
-        where TClient : class =>
-        _services is IKeyedServiceProvider ? _services.GetKeyedService<TClient>(name) : null;
+    /// <summary>Returns the client with this key, or the one without a key; null if there is none.</summary>
+    public TClient? Keyed<TClient>(string? key)
+        where TClient : class => _services.GetKeyedService<TClient>(key);
 
     /// <summary>Returns the configuration's present value; null if it has none.</summary>
-    public string? ConnectionString(string name) => ConnectionStrings?[name];
+    /// <remarks>Some platforms allow no hyphen in a variable's name, so Aspire replaces it when it deploys there.</remarks>
+    public string? ConnectionString(string name) => ConnectionStrings?[name] ?? ConnectionStrings?[name.Replace('-', '_')];
 
     /// <summary>Returns the client without a key, or else the only one with a key; null if there is none.</summary>
     /// <param name="choose">Returns the code that chooses the client with a key.</param>
@@ -68,7 +68,7 @@ internal sealed class ApplicationClients
         {
             [] => null,
             [string key] => Keyed<TClient>(key),
-            string[] keys => throw Several($"clients of the type {typeof(TClient).Name}", keys.Select(choose)),
+            object[] keys => throw Several($"clients of the type {typeof(TClient).Name}", Choices(keys, choose)),
         };
 
     /// <summary>
@@ -83,8 +83,8 @@ internal sealed class ApplicationClients
             ([], []) => null,
             ([string key], []) => Keyed<TSource>(key),
             ([], [Type context]) => DatabaseOf(context),
-            (string[] keys, Type[] contexts) => throw Several(
-                "databases", [.. keys.Select(key => $"{method}(\"{key}\")"), .. contexts.Select(type => $"{method}<{type.Name}>()")]),
+            (object[] keys, Type[] contexts) => throw Several(
+                "databases", [.. Choices(keys, key => $"{method}(\"{key}\")"), .. contexts.Select(type => $"{method}<{type.Name}>()")]),
         };
 
     /// <summary>All elections get the same instance, so that they share their connections.</summary>
@@ -108,7 +108,7 @@ internal sealed class ApplicationClients
     {
         if (!IsName(name)) return new($"the host has no connection with the given name; pass the key of a {typeof(TClient).Name}");
         IEnumerable<string> configured = orConnectionString ? ConnectionStrings?.GetChildren().Select(each => each.Key) ?? [] : [];
-        string[] known = [.. KeysOf<TClient>().Union(configured).Select(each => $"'{each}'")];
+        string[] known = [.. KeysOf<TClient>().OfType<string>().Union(configured).Select(each => $"'{each}'")];
         string missing = orConnectionString
             ? $"the host has no connection named '{name}'; set ConnectionStrings:{name} in the configuration, "
                 + $"or register a keyed {typeof(TClient).Name}"
@@ -119,9 +119,12 @@ internal sealed class ApplicationClients
     private static UnknownClientException Several(string things, IEnumerable<string> choices) =>
         new($"the host has several {things}; choose one with {Either([.. choices])}");
 
+    private static IEnumerable<string> Choices(object[] keys, Func<string, string> choose) =>
+        keys.Select(key => key is string name ? choose(name) : "a function that returns it").Distinct();
+
     private static string Either(string[] choices) =>
         string.Join(" or ", choices.Take(MaxListed)) + (choices.Length > MaxListed ? " or another" : "");
 
-    private string[] KeysOf<TClient>() =>
-        [.. _registered.Where(each => each.ServiceType == typeof(TClient)).Select(each => each.ServiceKey).OfType<string>().Distinct()];
+    private object[] KeysOf<TClient>() =>
+        [.. _registered.Where(each => each.ServiceType == typeof(TClient)).Select(each => each.ServiceKey).OfType<object>().Distinct()];
 }

@@ -16,6 +16,13 @@ internal sealed class ContextDataSource : DbDataSource
 {
     private const string OptionsType = "Microsoft.EntityFrameworkCore.DbContextOptions`1";
 
+    /// <summary>The keys of Npgsql, MySqlConnector, MySql.Data and SqlClient, without their spaces.</summary>
+    private static readonly HashSet<string> Credentials = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "Username", "UserId", "User", "Uid", "Password", "Pwd", "Passfile",
+        "SslCertificate", "SslCert", "SslKey", "SslPassword", "CertificateFile", "CertificatePassword",
+    };
+
     private readonly IServiceProvider _services;
     private readonly Type _context;
 
@@ -33,7 +40,7 @@ internal sealed class ContextDataSource : DbDataSource
         }
         catch (Exception exception)
         {
-            throw new UnknownClientException($"the database of {context.Name} cannot be found: {exception.Message.TrimEnd('.')}");
+            throw new UnknownClientException($"the database of {context.Name} cannot be found: {Describe(exception)}");
         }
 
         ConnectionString = _original.ConnectionString;
@@ -51,7 +58,7 @@ internal sealed class ContextDataSource : DbDataSource
     ];
 
     /// <summary>
-    /// The password follows the context. All else stays: a leader that moved to another database would lead beside the
+    /// The credentials follow the context. All else stays: a leader that moved to another database would lead beside the
     /// leader of the first.
     /// </summary>
     protected override DbConnection CreateDbConnection()
@@ -59,21 +66,38 @@ internal sealed class ContextDataSource : DbDataSource
         try
         {
             DbConnection latest = ReadConnection();
-            if (WithoutPassword(latest.ConnectionString).EquivalentTo(WithoutPassword(ConnectionString))) _original = latest;
+            // Without a name of its own, a database of PostgreSQL has the user's.
+            bool hasSameName = latest.Database == _original.Database;
+            if (hasSameName && WithoutCredentials(latest.ConnectionString).EquivalentTo(WithoutCredentials(ConnectionString)))
+                _original = latest;
         }
         catch (Exception)
         {
-            // The host is being disposed of, or its configuration is half written. The password that we have may still work.
+            // The host is being disposed of, or its configuration is half written. The credentials that we have may still work.
         }
 
         return Copy(_original);
     }
 
-    private static DbConnectionStringBuilder WithoutPassword(string text)
+    private static string Describe(Exception failure) => failure switch
+    {
+        // A driver quotes the text that it cannot read, with its password.
+        ArgumentException and not ArgumentNullException or FormatException or KeyNotFoundException or InvalidCastException =>
+            $"its connection string or its options are not valid ({failure.GetType().Name})",
+        // The options of the election are evaluated lazily, and the context has requested them again.
+        InvalidOperationException when failure.Message.StartsWith("ValueFactory", StringComparison.Ordinal) =>
+            "it depends on the election itself; pass a connection's name or a data source instead",
+        _ => failure.Message.TrimEnd('.'),
+    };
+
+    private static DbConnectionStringBuilder WithoutCredentials(string text)
     {
         DbConnectionStringBuilder settings = new() { ConnectionString = text };
-        settings.Remove("Password");
-        settings.Remove("Pwd");
+        foreach (string key in settings.Keys.Cast<string>().ToArray())
+        {
+            if (Credentials.Contains(key.Replace(" ", "", StringComparison.Ordinal))) settings.Remove(key);
+        }
+
         return settings;
     }
 
