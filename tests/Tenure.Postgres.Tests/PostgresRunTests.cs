@@ -31,7 +31,7 @@ public sealed class PostgresRunTests(SharedPostgres shared) : MixedVersionSuite,
             ["PGSSLMODE"] = "disable",
         };
 
-        (await RunAsync(psql)).Text.ShouldBe("led");
+        await ShouldLeadAsync(psql);
         await RefusedAsync(new(psql) { ["PGSSLMODE"] = "verify-full" }, "SSL");
     }
 
@@ -51,14 +51,14 @@ public sealed class PostgresRunTests(SharedPostgres shared) : MixedVersionSuite,
             ["PGUSER"] = "postgres",
             ["PGSSLMODE"] = "require",
         };
-        (await RunAsync(psql)).Text.ShouldBe("led");
+        await ShouldLeadAsync(psql);
 
         Directory.CreateDirectory(home[".postgresql"]);
         await File.WriteAllTextAsync(home[".postgresql/root.crt"], another.Pem);
         await RefusedAsync(psql, "certificate");
 
         await File.WriteAllTextAsync(home[".postgresql/root.crt"], authority.Pem);
-        (await RunAsync(psql)).Text.ShouldBe("led");
+        await ShouldLeadAsync(psql);
     }
 
     [SkippableFact]
@@ -134,6 +134,12 @@ public sealed class PostgresRunTests(SharedPostgres shared) : MixedVersionSuite,
         CommandOutput run = await RunAsync(environment);
         run.ErrorText.ShouldContain(rule);
         return run;
+    }
+
+    private static async Task ShouldLeadAsync(Dictionary<string, string> environment)
+    {
+        CommandOutput run = await RunAsync(environment);
+        run.Text.ShouldBe("led", run.ErrorText);
     }
 
     private static Task<CommandOutput> RunAsync(Dictionary<string, string> environment) => Command.RunAsync(

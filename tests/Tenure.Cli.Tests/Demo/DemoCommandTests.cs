@@ -53,7 +53,7 @@ public sealed class DemoCommandTests
 
         CommandOutput demo = await RunAsync("--scene", "database");
 
-        demo.ExitCode.ShouldBe(0, demo.Text);
+        demo.ExitCode.ShouldBe(0, $"{demo.Text}\n{demo.ErrorText}");
         demo.Lines.ShouldContain(line => line.Contains("the late transaction is refused", StringComparison.Ordinal));
     }
 
