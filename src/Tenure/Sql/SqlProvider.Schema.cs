@@ -7,6 +7,9 @@ internal abstract partial class SqlProvider
 {
     public virtual bool HasUsers => true;
 
+    /// <summary>Whether the schema of the elections is a setting of its own, and not a part of the table's name.</summary>
+    public virtual bool HasElectionSchema => false;
+
     /// <summary>Writes the name of a user or a role for GRANT.</summary>
     /// <exception cref="ArgumentException">The database cannot have such a user.</exception>
     public abstract string QuoteUser(string user);

@@ -1,3 +1,5 @@
+using System.Data.Common;
+
 namespace Tenure.Sql.Tests;
 
 /// <summary>Applies the script of <see cref="TenureTables"/> in each database's own client.</summary>
@@ -87,6 +89,45 @@ public sealed class PostgresScriptTests(PostgresDatabase database) : ScriptTests
         (await installation.ReadAsync("SELECT schemaname FROM pg_tables WHERE tablename = 'tenure_election'")).ShouldBe(["jobs"]);
         await installation.ExecuteAsync(new TenureTables { ElectionSchema = "public" }.Script(SqlDialect.PostgreSql));
         await installation.ExecuteAsync(new TenureTables().Script(SqlDialect.PostgreSql));
+    }
+
+    /// <summary>With a table in <c>public</c>, services with different search paths would share their elections.</summary>
+    [SkippableTheory]
+    [InlineData("orders")]
+    [InlineData("orders,public")]
+    [InlineData("missing")]
+    public async Task The_script_needs_the_schema_if_the_search_path_selects_another_than_the_default_one(string path)
+    {
+        await using Installation installation = await Installation.CreateAsync(_database);
+        await installation.ExecuteAsync("CREATE SCHEMA orders");
+        string script = new TenureTables { FenceTable = "orders.fences" }.Script(SqlDialect.PostgreSql);
+        await using DbDataSource service =
+            Database.Source(SqlDialect.PostgreSql, $"{installation.ServiceConnectionString};Search Path={path}");
+        await using DbCommand migration = service.CreateCommand(script);
+        await installation.ExecuteAsync($"GRANT USAGE ON SCHEMA orders TO {installation.User}");
+        const string Advice = "not public: name the schema of your elections with ElectionSchema or --election-schema.";
+
+        (await Should.ThrowAsync<DbException>(() => migration.ExecuteNonQueryAsync())).Message.ShouldContain(Advice);
+        (await installation.RunInClientAsync($"SET search_path = {path};\n{script}")).ErrorText.ShouldContain(Advice);
+
+        (await installation.ReadAsync("SELECT schemaname FROM pg_tables WHERE tablename = 'tenure_election'")).ShouldBeEmpty();
+        await installation.ExecuteAsync(script);
+        (await installation.RunInClientAsync($"SET search_path = {path};\n{script}")).ShouldSucceed();
+    }
+
+    /// <summary>The default path begins with the schema that has the user's name. Candidates use <c>public</c> in each case.</summary>
+    [SkippableTheory]
+    [InlineData("CREATE SCHEMA postgres", "")]
+    [InlineData("CREATE SCHEMA orders; ALTER DATABASE :DBNAME SET search_path = orders", "")]
+    [InlineData("CREATE SCHEMA orders", "SET search_path = public, orders;")]
+    public async Task A_search_path_that_candidates_do_not_follow_is_no_obstacle(string setup, string prefix)
+    {
+        await using Installation installation = await Installation.CreateAsync(_database);
+        (await installation.RunInClientAsync(setup)).ShouldSucceed();
+
+        (await installation.RunInClientAsync(prefix + new TenureTables().Script(SqlDialect.PostgreSql))).ShouldSucceed();
+
+        (await installation.ReadAsync("SELECT schemaname FROM pg_tables WHERE tablename = 'tenure_election'")).ShouldBe(["public"]);
     }
 
     [SkippableFact]

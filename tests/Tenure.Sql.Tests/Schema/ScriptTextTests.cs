@@ -14,7 +14,7 @@ public sealed partial class ScriptTextTests
     public void The_script_has_each_definition_that_the_library_has(string database, SqlDialect dialect)
     {
         string? schema = dialect == SqlDialect.PostgreSql ? "the_schema" : null;
-        TenureTables tables = new() { FenceTable = "the_table", ElectionTable = "the_table", ElectionSchema = schema };
+        TenureTables tables = new() { FenceTable = "the_table", ElectionTable = "the_name", ElectionSchema = schema };
         string script = Normalized(tables.Script(dialect));
 
         string[] definitions =
@@ -54,6 +54,11 @@ public sealed partial class ScriptTextTests
     [InlineData("mysql", "--grant", "@host", "'@host' cannot name a user: write user or user@host, without quotes.")]
     [InlineData("mysql", "--election-schema", "a", "On MySQL, the schema 'a' is no setting of its own")]
     [InlineData("mysql", "--election-table", "a;b", "'a;b' cannot name the table of elections: write table or schema.table")]
+    [InlineData("postgres", "--election-table", "tenure_fence", "'public.tenure_fence' cannot serve both elections and fences")]
+    [InlineData("postgres", "--table", "Public.tenure_election_record", "cannot serve both elections and fences")]
+    [InlineData("sqlite", "--election-table", "TENURE_FENCE_LOG", "cannot serve both elections and fences")]
+    [InlineData("mysql", "--election-table", "app.tenure_fence_position", "cannot serve both elections and fences")]
+    [InlineData("sqlserver", "--table", "tenure_record", "cannot serve both elections and fences")]
     [InlineData("postgres", "--election-schema", "", "'' cannot name the schema of elections: it must have 1 to 63 bytes")]
     [InlineData(
         "postgres", "--election-table", "a123456789b123456789c123456789d123456789e123456789f123456",
@@ -66,6 +71,10 @@ public sealed partial class ScriptTextTests
         run.Lines.ShouldBeEmpty();
         run.ErrorLines.ShouldHaveSingleItem().ShouldContain(expected);
     }
+
+    [Fact]
+    public void Tables_in_different_schemas_may_have_the_same_name() =>
+        new TenureTables { FenceTable = "a.tenure", ElectionTable = "b.tenure" }.Script(SqlDialect.MySql).ShouldContain("b.tenure");
 
     [Theory]
     [InlineData("app", "TO `app`;")]

@@ -6,6 +6,14 @@ IF (SELECT bool_and(nspname <> 'public') FROM pg_class
         E'tenure_election';
 END IF;
 END $tenure$;
+DO $tenure$ BEGIN
+IF current_schema() IS DISTINCT FROM 'public'
+    AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session'))
+    AND NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = 'public' AND tablename = E'tenure_election') THEN
+    RAISE 'The search path is %, not public: name the schema of your elections with ElectionSchema or --election-schema.',
+        current_setting('search_path');
+END IF;
+END $tenure$;
 CREATE TABLE IF NOT EXISTS "public"."tenure_election" (
     election text PRIMARY KEY,
     token bigint NOT NULL,

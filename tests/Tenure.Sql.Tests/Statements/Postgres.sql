@@ -471,6 +471,16 @@ END $tenure$
 -- PostgresSchemaStatements Grant
 GRANT USAGE ON SCHEMA "the_schema" TO the_user
 
+-- PostgresSchemaStatements RefuseOtherSearchPath
+DO $tenure$ BEGIN
+IF current_schema() IS DISTINCT FROM 'the_schema'
+    AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session'))
+    AND NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = 'the_schema' AND tablename = E'the_table') THEN
+    RAISE 'The search path is %, not the_schema: name the schema of your elections with ElectionSchema or --election-schema.',
+        current_setting('search_path');
+END IF;
+END $tenure$
+
 -- PostgresSchemaStatements RefuseSecondTable
 DO $tenure$ BEGIN
 IF (SELECT bool_and(nspname <> 'the_schema') FROM pg_class

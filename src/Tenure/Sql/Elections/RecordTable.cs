@@ -13,6 +13,8 @@ internal abstract class RecordTable(SqlProvider provider, string name) : IElecti
 
     public string Name => name;
 
+    IReadOnlyList<string> IElectionTables.Names => [name];
+
     /// <summary>Creates the table unless it exists.</summary>
     public abstract string Create { get; }
 

@@ -15,6 +15,8 @@ internal sealed class PostgresElectionTables(string schema, string table) : IEle
     private readonly string _elections = PostgresName.Quote(schema, table);
     private readonly string _records = PostgresName.Quote(schema, table + RecordSuffix);
 
+    public IReadOnlyList<string> Names { get; } = [$"{schema}.{table}", $"{schema}.{table}{RecordSuffix}"];
+
     public string Create => $"{CreateElections(_elections)};\n{CreateRecords(_records)}";
 
     public string Grant(string user) => $"GRANT SELECT, INSERT, UPDATE ON {_elections}, {_records} TO {user}";

@@ -21,6 +21,8 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override bool TriggersBlockColumnChanges => true;
 
+    public override bool HasElectionSchema => true;
+
     public override SqlGuards Guards => new PostgresGuards();
 
     public override FenceTable Fences(string name, bool isForGroup = false, bool poolKeepsMarks = false) =>
@@ -40,9 +42,13 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override IEnumerable<string> PrepareSchemas(TenureTables tables, string? user)
     {
-        PostgresSchemaStatements ofDefault = new(PostgresElectionTables.DefaultSchema);
         if (tables.ElectionSchema is null)
-            yield return ofDefault.RefuseSecondTable(tables.ElectionTable ?? PostgresElectionTables.DefaultTable);
+        {
+            PostgresSchemaStatements ofDefault = new(PostgresElectionTables.DefaultSchema);
+            string table = tables.ElectionTable ?? PostgresElectionTables.DefaultTable;
+            yield return ofDefault.RefuseSecondTable(table);
+            yield return ofDefault.RefuseOtherSearchPath(table);
+        }
 
         // The table of fences is written without quotes, so PostgreSQL reads it in lower case.
         string? ofFences = tables.FenceTable.Split('.') is [string named, _] ? named.ToLowerInvariant() : null;

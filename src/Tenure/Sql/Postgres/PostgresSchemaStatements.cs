@@ -25,6 +25,20 @@ internal sealed class PostgresSchemaStatements(string schema)
         END IF;
         """);
 
+    /// <summary>Fails if this schema lacks the table of elections, and the client has set a search path that selects another.</summary>
+    /// <remarks>
+    /// Services with different search paths would share a new table here, and so their elections. Like a candidate, the
+    /// statement ignores the path of the server, the database and the role. Only the default schema's name is safe in it.
+    /// </remarks>
+    public string RefuseOtherSearchPath(string table) => Block($"""
+        IF current_schema() IS DISTINCT FROM '{schema}'
+            AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session'))
+            AND NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = '{schema}' AND tablename = {Text(table)}) THEN
+            RAISE 'The search path is %, not {schema}: name the schema of your elections with ElectionSchema or --election-schema.',
+                current_setting('search_path');
+        END IF;
+        """);
+
     /// <summary>The constant means the same with any <c>standard_conforming_strings</c>.</summary>
     private static string Text(string name) =>
         $"E'{name.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("'", "''", StringComparison.Ordinal)}'";

@@ -39,7 +39,7 @@ public sealed class TenureTables
     /// row. One command can run the text, and so can the database's own client.
     /// </summary>
     /// <param name="dialect">The database.</param>
-    /// <exception cref="ArgumentException">A name is not valid in this database.</exception>
+    /// <exception cref="ArgumentException">A name is not valid in this database, or two tables have the same name.</exception>
     public string Script(SqlDialect dialect)
     {
         SqlProvider provider = SqlProviders.Of(dialect);
@@ -52,6 +52,7 @@ public sealed class TenureTables
         ];
         IElectionTables elections = provider.Elections(ElectionSchema, ElectionTable);
         FenceTable table = provider.Fences(FenceTable);
+        ThrowIfShared(elections, table);
         string? user = GrantTo is null ? null : provider.QuoteUser(Checked(GrantTo));
 
         List<string> statements = [.. provider.PrepareSchemas(this, user), elections.Create, table.Create];
@@ -60,6 +61,19 @@ public sealed class TenureTables
         if (user is not null) statements.AddRange(elections.Grant(user), table.Grant(user), table.Positions.Grant(user));
         return string.Join('\n', statements.Select(statement => $"{statement};")).ReplaceLineEndings("\n");
     }
+
+    private static void ThrowIfShared(IElectionTables elections, FenceTable fences)
+    {
+        string[] ofFences = [fences.Name, fences.Positions.PositionName, fences.Positions.LogName];
+        if (elections.Names.FirstOrDefault(name => ofFences.Any(other => MayBeSameTable(name, other))) is not { } shared) return;
+        throw new ArgumentException(
+            $"The table '{shared}' cannot serve both elections and fences: choose another ElectionTable (--election-table).");
+    }
+
+    /// <summary>A name without a schema can be in any schema, and whether case matters depends on the server.</summary>
+    private static bool MayBeSameTable(string one, string other) => one.Split('.').AsEnumerable().Reverse()
+        .Zip(other.Split('.').AsEnumerable().Reverse())
+        .All(parts => parts.First.Equals(parts.Second, StringComparison.OrdinalIgnoreCase));
 
     private static string Checked(string user) => string.IsNullOrWhiteSpace(user) || user.Any(char.IsControl)
         ? throw new ArgumentException("The user who gets the privileges must have a name, without control characters.")
