@@ -36,6 +36,7 @@ internal static class ModelTables
     public static bool HasAdditions(IReadOnlyModel? source, IReadOnlyModel? target) =>
         PartsOf(target).Except(PartsOf(source)).Any();
 
+    /// <summary>Ignores the settings that this database lacks, because tests often run a model on another database.</summary>
     /// <exception cref="ArgumentException">A name is not valid in this database.</exception>
     /// <exception cref="NotSupportedException">Tenure has no tables for this database.</exception>
     public static SqlOperation Creation(IReadOnlyModel model, string providerName)
@@ -46,12 +47,12 @@ internal static class ModelTables
             .ToLookup(pair => pair[0], pair => pair is [_, string value] ? Uri.UnescapeDataString(value) : null);
         TenureTables tables = new()
         {
-            ElectionSchema = values["schema"].Single(),
+            ElectionSchema = provider.HasElectionSchema ? values["schema"].Single() : null,
             ElectionTable = values["elections"].Single(),
             FenceTable = values["fences"].Single()!,
             Fences = [.. values["fence"].Cast<string>()],
             Groups = [.. values["group"].Cast<string>()],
-            GrantTo = values["grant"].SingleOrDefault(),
+            GrantTo = provider.HasUsers ? values["grant"].SingleOrDefault() : null,
         };
         return new SqlOperation { Sql = tables.Script(provider.Dialect) };
     }

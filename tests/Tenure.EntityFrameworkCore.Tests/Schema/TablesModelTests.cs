@@ -60,6 +60,19 @@ public sealed class TablesModelTests
     }
 
     [Fact]
+    public async Task A_test_can_use_SQLite_although_the_model_names_a_user_and_a_schema()
+    {
+        await using Declaring context = new(
+            model => model.HasTenureTables(new() { Fences = ["report"], GrantTo = "app", ElectionSchema = "jobs" }),
+            options => options.UseSqlite("Data Source=:memory:").UseTableGuards());
+        await context.Database.OpenConnectionAsync();
+
+        await context.Database.EnsureCreatedAsync();
+
+        (await context.Database.SqlQuery<string>($"SELECT scope FROM tenure_fence").ToListAsync()).ShouldBe(["report"]);
+    }
+
+    [Fact]
     public async Task A_test_can_use_a_database_in_memory()
     {
         await using Declaring context = new(
