@@ -154,6 +154,7 @@ public sealed class RegistrationTests(SqliteDatabase database) : IClassFixture<S
             $"Shop cannot write: FenceDbContext ties it to the leadership {leader.Leadership.Token}, which is over.");
         await Should.ThrowAsync<FenceRefusedException>(() => shop.Orders.ExecuteDeleteAsync());
         (await shop.Orders.CountAsync()).ShouldBe(1);
+        refusal.IsInJournal.ShouldBeTrue("the dashboard lists the refusal");
     }
 
     [Fact]

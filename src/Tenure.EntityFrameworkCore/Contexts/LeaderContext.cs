@@ -29,7 +29,8 @@ internal sealed partial class LeaderContext(
         bool sharesToken = ReferenceEquals(caller?.Token, leadership.Token);
         if (leadership.Remaining <= TimeSpan.Zero || (sharesToken && caller!.Remaining <= TimeSpan.Zero))
         {
-            throw new FenceRefusedException(
+            throw FenceRefusedException.By(
+                "sql",
                 FenceProblem.LeaseEnded,
                 leadership.Token,
                 new FenceStatus(leadership.Token.Scope, null),

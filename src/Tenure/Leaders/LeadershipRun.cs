@@ -79,6 +79,7 @@ internal sealed class LeadershipRun(
     /// <summary>The work is not at fault: a newer leader has written. This process may not know of its loss yet.</summary>
     private void ReportRefusal(FenceRefusedException refusal)
     {
+        _election.Journal.ListRefusal(refusal);
         bool isUnexplained = StillLeads && refusal.Problem != FenceProblem.LeaseEnded;
         string advice = isUnexplained ? " " + ElectionJournal.RefusalAdvice(_election.Name, refusal.Status) : "";
         Log(log => (isUnexplained ? Limited(log, refusal) : log).WorkRefused(

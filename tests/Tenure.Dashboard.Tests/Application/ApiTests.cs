@@ -91,4 +91,25 @@ public sealed class ApiTests
         JsonElement refused = (await replica.GetAsync("state")).GetProperty("refused").EnumerateArray().ShouldHaveSingleItem();
         $"{refused.GetProperty("election")} {refused.GetProperty("holder")} {refused.GetProperty("key")}".ShouldBe("report web-1 memory");
     }
+
+    /// <summary>A remote fence, or the application's own, only throws. Those of the library also report the refusal.</summary>
+    [Theory]
+    [InlineData("other")]
+    [InlineData("custom")]
+    public async Task A_refusal_that_ends_a_run_is_listed_once(string kind)
+    {
+        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddJobs("shop").UseInMemory()
+            .Add("report", Schedule.Never, (_, _, leadership, _) =>
+            {
+                FenceStatus status = new("report", FencingToken.Create("report", leadership.Token.Number + 1, "web-2"));
+                if (kind == "custom") status.ThrowIfRefused(leadership.Token);
+                throw new FenceRefusedException(FenceProblem.StaleToken, leadership.Token, status);
+            }));
+
+        (await replica.PostAsync("jobs/run", new { name = "report" })).ShouldBe("204");
+
+        await Eventually.IsTrueAsync("the refusal is logged", () => replica.HasLoggedRefusal);
+        JsonElement refused = (await replica.GetAsync("state")).GetProperty("refused")[0];
+        $"{refused.GetProperty("election")} {refused.GetProperty("key")} {refused.GetProperty("writes")}".ShouldBe($"report {kind} 1");
+    }
 }

@@ -19,7 +19,7 @@ internal sealed class Replica : IAsyncDisposable
         WebApplicationBuilder builder =
             WebApplication.CreateEmptyBuilder(new() { ApplicationName = "Shop", EnvironmentName = environment });
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        builder.Services.AddSingleton<ILoggerProvider>(_ => new DashboardLog(Log));
+        builder.Services.AddSingleton<ILoggerProvider>(_ => new DashboardLog(this));
         builder.Services.AddRouting().AddAuthorization().AddAuthentication().AddCookie();
         builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.KebabCaseUpper);
@@ -43,6 +43,8 @@ internal sealed class Replica : IAsyncDisposable
     public string? Role { get; set; } = "operator";
 
     public ConcurrentQueue<string> Log { get; } = [];
+
+    public bool HasLoggedRefusal { get; private set; }
 
     public HttpClient Http { get; } = new(new SocketsHttpHandler { AllowAutoRedirect = false });
 
@@ -90,7 +92,7 @@ internal sealed class Replica : IAsyncDisposable
         await App.DisposeAsync();
     }
 
-    private sealed class DashboardLog(ConcurrentQueue<string> lines) : ILoggerProvider, ILogger
+    private sealed class DashboardLog(Replica replica) : ILoggerProvider, ILogger
     {
         public ILogger CreateLogger(string categoryName) => this;
 
@@ -102,7 +104,8 @@ internal sealed class Replica : IAsyncDisposable
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (eventId.Name?.StartsWith("Dashboard", StringComparison.Ordinal) == true) lines.Enqueue(formatter(state, exception));
+            if (eventId.Name?.StartsWith("Dashboard", StringComparison.Ordinal) == true) replica.Log.Enqueue(formatter(state, exception));
+            if (eventId.Name == "LateWriteRefused") replica.HasLoggedRefusal = true;
         }
 
         public void Dispose()

@@ -157,6 +157,13 @@ internal sealed class ElectionJournal(ElectionContext context)
             : $"a fence refuses the token {token.Number}. {RefusalAdvice(Name, fence)}");
     }
 
+    /// <summary>Lists a refusal that has ended the work on the dashboard, unless its fence has done that.</summary>
+    public void ListRefusal(FenceRefusedException refusal)
+    {
+        FencingToken token = refusal.Presented;
+        if (!refusal.IsInJournal) RefusedWrites?.Add(token.Scope, token.Holder, token.Number, "other", context.Runtime.Time.GetUtcNow());
+    }
+
     /// <summary>Another candidate could lead before this candidate's work had ended.</summary>
     public void Overlapped(long token, LossReason? reason)
     {

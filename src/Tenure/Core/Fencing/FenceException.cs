@@ -112,11 +112,19 @@ public sealed class FenceRefusedException : FenceException
 
     /// <summary>Logs the refusal, and returns the exception to throw.</summary>
     /// <param name="fence">The kind of the fence, for the log.</param>
-    internal static FenceRefusedException By(string fence, FenceProblem problem, FencingToken presented, FenceStatus status)
+    /// <param name="message">Replaces the usual description of the problem.</param>
+    internal static FenceRefusedException By(
+        string fence, FenceProblem problem, FencingToken presented, FenceStatus status, string? message = null)
     {
         presented.Writes?.Refused(fence, presented, problem, status);
-        return new FenceRefusedException(problem, presented, status);
+        return new(problem, presented, status, message ?? Describe(problem, presented, status))
+        {
+            IsInJournal = presented.Writes is not null,
+        };
     }
+
+    /// <summary>False for the refusal of a remote fence or an application's own, and for a token that was parsed.</summary>
+    internal bool IsInJournal { get; private init; }
 
     /// <summary>The token that was refused.</summary>
     public FencingToken Presented { get; }

@@ -47,8 +47,8 @@ internal static class GroupScope
     public static FenceRefusedException RefuseForeign(string fence, string group, FencingToken token)
     {
         FenceStatus status = new(group, Highest: null);
-        token.Writes?.Refused(fence, token, FenceProblem.WrongScope, status);
-        return new FenceRefusedException(
+        return FenceRefusedException.By(
+            fence,
             FenceProblem.WrongScope,
             token,
             status,
