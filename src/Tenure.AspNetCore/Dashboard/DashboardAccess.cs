@@ -10,16 +10,22 @@ using Microsoft.Extensions.Options;
 namespace Tenure.AspNetCore;
 
 /// <summary>
-/// Keeps a dashboard without authorization out of production. It also marks its dashboard's endpoints.
+/// Keeps a dashboard without authorization out of production, and one whose policy cannot work out of every environment.
+/// It also marks its dashboard's endpoints.
 /// </summary>
 internal sealed class DashboardAccess(IServiceProvider services, string pattern)
 {
     private readonly ILogger _logger = services.GetRequiredService<ILogger<LeaderElection>>();
+    private readonly bool _isDevelopment = services.GetRequiredService<IHostEnvironment>().IsDevelopment();
+
+    /// <summary>By this service, <see cref="WebApplication"/> decides whether it adds the middleware for authorization.</summary>
+    private readonly bool _lacksServices =
+        services.GetService<IServiceProviderIsService>()?.IsService(typeof(IAuthorizationHandlerProvider)) == false;
 
     public static void Require(IEndpointConventionBuilder endpoints, IServiceProvider services, string pattern)
     {
-        if (services.GetRequiredService<IHostEnvironment>().IsDevelopment()) return;
         DashboardAccess access = new(services, pattern);
+        if (access._isDevelopment && !access._lacksServices) return;
         endpoints.WithMetadata(access).Finally(access.Complete);
 
         // The policies are known only when the pipeline is built, and it is too late to add a hosted service.
@@ -48,6 +54,14 @@ internal sealed class DashboardAccess(IServiceProvider services, string pattern)
 
     private string? ProblemOf(IReadOnlyList<object> metadata)
     {
+        if (_lacksServices && metadata.OfType<IAuthorizeData>().Any())
+        {
+            return $"MapTenure(\"{pattern}\") requires authorization, but its services are missing. Call "
+                + "builder.Services.AddAuthorization(), and AddAuthentication with your service's login.";
+        }
+
+        if (_isDevelopment) return null;
+
         // What precedes this object comes from the route groups around the dashboard.
         bool isOpenOnPurpose = metadata.SkipWhile(item => item != this).OfType<IAllowAnonymous>().Any();
         if (isOpenOnPurpose) return null;
@@ -72,7 +86,7 @@ internal sealed class DashboardAccess(IServiceProvider services, string pattern)
         if (metadata is null) return;
         if (ProblemOf(metadata) is { } problem)
             throw new BrokenOptionsException(pattern, typeof(TenureDashboardOptions), [problem]);
-        if (metadata.GetMetadata<IAllowAnonymous>() is not null) _logger.DashboardOpen(pattern);
+        if (!_isDevelopment && metadata.GetMetadata<IAllowAnonymous>() is not null) _logger.DashboardOpen(pattern);
     }
 
     /// <summary>For a host without work. It logs the exception of this callback, but would keep running.</summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -35,6 +36,34 @@ public sealed class AuthorizationTests
         exitCode.ShouldBe(1);
         replica.App.Lifetime.ApplicationStopping.IsCancellationRequested.ShouldBeTrue();
         (await StatusAsync(replica, "/api/state")).ShouldBe(HttpStatusCode.Forbidden);
+    }
+
+    [Theory]
+    [InlineData("Development")]
+    [InlineData("Production")]
+    public async Task A_host_with_a_policy_does_not_start_without_the_services_for_authorization(string environment)
+    {
+        await using WebApplication guarded = Build(), open = Build();
+        guarded.MapTenure().RequireAuthorization(policy => policy.RequireRole("operator"));
+        IEndpointConventionBuilder page = open.MapTenure();
+        if (environment == "Production") page.AllowAnonymous();
+
+        (await Should.ThrowAsync<OptionsValidationException>(() => guarded.StartAsync()))
+            .Message.ShouldContain("Call builder.Services.AddAuthorization()");
+
+        await open.StartAsync();
+        using HttpClient http = new();
+        (await http.GetStringAsync(new Uri($"{open.Urls.Single()}/tenure/api/state"))).ShouldContain("report");
+        await open.StopAsync();
+
+        WebApplication Build()
+        {
+            WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = environment });
+            builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+            builder.Services.AddRouting();
+            AddJob(builder);
+            return builder.Build();
+        }
     }
 
     [Fact]
