@@ -2,6 +2,8 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Mvc.ApiExplorer;
+using Microsoft.AspNetCore.Mvc.Filters;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -64,13 +66,52 @@ public sealed class OpenApiTests
         (await response.Content.ReadAsStringAsync()).ShouldBe("[7]");
     }
 
+    [Theory]
+    [InlineData("filtered/read")]
+    [InlineData("filtered/required")]
+    public async Task A_filter_finds_an_argument_for_each_parameter_of_a_described_action(string path)
+    {
+        await using WebApplication server = await StartAsync(isFenced: true);
+        using HttpClient client = server.Client();
+        client.DefaultRequestHeaders.Add("Fencing-Token", "report#1@a");
+        (await OperationAsync(server, $"/{path}", "put")).GetProperty("parameters").GetRawText().ShouldContain("Fencing-Token");
+
+        using HttpResponseMessage response = await client.PutAsync(path, new StringContent("7", null, "application/json"));
+
+        (await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync()).ShouldBe("7");
+    }
+
+    /// <summary>A build generates its document in this way.</summary>
+    [Fact]
+    public async Task An_action_is_described_before_the_first_request()
+    {
+        await using WebApplication server = await StartAsync(isFenced: true);
+
+        server.Services.GetRequiredService<IApiDescriptionGroupCollectionProvider>().ApiDescriptionGroups.Items
+            .SelectMany(group => group.Items).Single(action => action is { RelativePath: "described", HttpMethod: "DELETE" })
+            .ParameterDescriptions.ShouldHaveSingleItem().Name.ShouldBe("Fencing-Token");
+    }
+
+    [Fact]
+    public async Task An_action_runs_although_the_explorer_cannot_be_created()
+    {
+        await using WebApplication server = await StartAsync(
+            isFenced: true, services => services.AddTransient<IApiDescriptionProvider>(_ => throw new InvalidOperationException()));
+
+        (await server.Client().GetStringAsync("described")).ShouldBe("[1,2]");
+    }
+
     private static async Task<JsonElement> OperationAsync(WebApplication server, string path, string method) =>
         JsonDocument.Parse(await server.Client().GetStringAsync("openapi/v1.json"))
             .RootElement.GetProperty("paths").GetProperty(path).GetProperty(method);
 
-    private static Task<WebApplication> StartAsync(bool isFenced) => WebHost.StartAsync(
-        services => services.AddSingleton<IFence>(new MemoryFence("report"))
-            .AddOpenApi().AddControllers().AddApplicationPart(typeof(ReportController).Assembly),
+    private static Task<WebApplication> StartAsync(bool isFenced, Action<IServiceCollection>? register = null) => WebHost.StartAsync(
+        services =>
+        {
+            services.AddSingleton<IFence>(new MemoryFence("report"))
+                .AddOpenApi().AddControllers().AddApplicationPart(typeof(ReportController).Assembly);
+            register?.Invoke(services);
+        },
         application =>
         {
             RouteGroupBuilder group = application.MapGroup("/group");
@@ -106,4 +147,32 @@ public sealed class DescribedController : ControllerBase
     [HttpDelete]
     [ProducesResponseType(StatusCodes.Status204NoContent)]
     public IActionResult Delete() => NoContent();
+}
+
+[ApiController]
+[Route("filtered")]
+public sealed class FilteredController : ControllerBase
+{
+    [HttpPut("read")]
+    [ReadsArguments]
+    public IActionResult Read([FromBody] int number) => Ok(number);
+
+    [HttpPut("required")]
+    [RequiresArguments]
+    public IActionResult Require([FromBody] int number) => Ok(number);
+
+    private sealed class ReadsArgumentsAttribute : ActionFilterAttribute
+    {
+        public override void OnActionExecuting(ActionExecutingContext context) =>
+            _ = context.ActionDescriptor.Parameters.Select(parameter => context.ActionArguments[parameter.Name]).ToList();
+    }
+
+    private sealed class RequiresArgumentsAttribute : ActionFilterAttribute
+    {
+        public override void OnActionExecuting(ActionExecutingContext context)
+        {
+            if (context.ActionDescriptor.Parameters.Any(parameter => !context.ActionArguments.ContainsKey(parameter.Name)))
+                context.Result = new BadRequestResult();
+        }
+    }
 }
