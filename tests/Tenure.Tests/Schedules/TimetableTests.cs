@@ -94,6 +94,8 @@ public sealed class TimetableTests
     [InlineData("Europe/Atlantis")]
     [InlineData("Europe")]
     [InlineData("Europe/../UTC")]
+    [InlineData("Europe//Berlin")]
+    [InlineData("Europe/./Berlin")]
     [InlineData("zone.tab")]
     [InlineData("localtime")]
     [InlineData("")]
@@ -122,6 +124,21 @@ public sealed class TimetableTests
         TimeZones.Find("Europe/berlin", out string problem).ShouldBeNull();
         problem.ShouldEndWith("write it as Europe/Berlin");
     }
+
+    [SkippableFact]
+    public void A_record_whose_zone_is_only_a_path_is_evaluated()
+    {
+        Skip.If(OperatingSystem.IsWindows(), "Windows has no files of zones.");
+
+        TimeZones.OfRecord("Europe//Berlin").ShouldNotBeNull().BaseUtcOffset.ShouldBe(TimeSpan.FromHours(1));
+    }
+
+    [Theory]
+    [InlineData("America/Vancouver", "Pacific Standard Time")]
+    [InlineData("America/Edmonton", "Mountain Standard Time")]
+    [InlineData("America/Winnipeg", "Central Standard Time")]
+    public void A_region_that_changed_its_rules_is_not_mapped_to_its_former_zone_of_Windows(string id, string former) =>
+        TimeZoneConverter.TZConvert.IanaToWindows(id).ShouldNotBe(former);
 
     [Fact]
     public void A_record_with_a_name_of_Windows_is_evaluated_without_ICU()

@@ -12,7 +12,8 @@ internal static partial class TimeZones
     /// <summary>Returns null if the zone is unknown. The problem is then a sentence without its full stop.</summary>
     public static TimeZoneInfo? Find(string? id, out string problem)
     {
-        TimeZoneInfo? zone = Find(id);
+        // Unix finds the file of Europe//Berlin, but a replica on Windows could not evaluate the record.
+        TimeZoneInfo? zone = id is null || id.Split('/').Any(segment => segment is "" or ".") ? null : Find(id);
         problem = zone is null ? $"{Timetable.Quote(id)} is not a time zone that this machine knows; {Advice(id ?? "")}" : "";
         return zone;
     }
@@ -20,10 +21,10 @@ internal static partial class TimeZones
     /// <summary>A record may have a name of Windows, which a replica there has stored because it had no ICU to translate it.</summary>
     public static TimeZoneInfo? OfRecord(string id) => Find(id) ?? (TZConvert.TryWindowsToIana(id, out string? iana) ? Find(iana) : null);
 
-    private static TimeZoneInfo? Find(string? id)
+    private static TimeZoneInfo? Find(string id)
     {
         if (string.Equals(id, Timetable.Utc, StringComparison.OrdinalIgnoreCase)) return TimeZoneInfo.Utc;
-        if (id is null || !ZoneId().IsMatch(id)) return null;
+        if (!ZoneId().IsMatch(id)) return null;
 
         // Only ICU translates for a new record. The table has other ids for some zones, and replicas would disagree.
         if (TimeZoneInfo.TryConvertWindowsIdToIanaId(id, out string? iana)) id = iana;
