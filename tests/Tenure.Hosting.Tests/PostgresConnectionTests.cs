@@ -26,55 +26,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
         string database = server.ConnectionStringOf(PostgresServer.Guarded, "secret");
         string withoutPassword = database.Replace(";Password=secret", "", StringComparison.Ordinal);
         await using TestHost host = new(("shop", database), ("shop_db", database), ("tokens", withoutPassword), ("other", Elsewhere));
-        HostApplicationBuilder builder = host.Builder;
-        LeaderElectionBuilder election = host.Election;
-        switch (registration)
-        {
-            case "only context" or "context that has been opened":
-                builder.AddNpgsqlDbContext<ShopContext>("shop");
-                election.UsePostgres();
-                break;
-            case "context with a provider of passwords":
-                builder.Services.AddDbContext<ShopContext>(options => options.UseNpgsql(
-                    withoutPassword, npgsql => npgsql.ConfigureDataSource(ProvidePassword)));
-                election.UsePostgres();
-                break;
-            case "context from a factory":
-                builder.Services.AddPooledDbContextFactory<ShopContext>(options => options.UseNpgsql(database));
-                election.UsePostgres();
-                break;
-            case "chosen context":
-                builder.AddNpgsqlDbContext<IdentityContext>("other");
-                builder.AddNpgsqlDbContext<ShopContext>("shop");
-                election.UsePostgres<ShopContext>();
-                break;
-            case "only keyed data source":
-                builder.AddKeyedNpgsqlDataSource("shop");
-                election.UsePostgres();
-                break;
-            case "named data source":
-                builder.AddKeyedNpgsqlDataSource("other", settings => settings.ConnectionString = database);
-                builder.AddNpgsqlDataSource("other");
-                election.UsePostgres("other");
-                break;
-            case "named connection string":
-                builder.AddNpgsqlDataSource("other");
-                election.UsePostgres("shop");
-                break;
-            case "name whose hyphen the platform has replaced":
-                election.UsePostgres("shop-db");
-                break;
-            case "name of a data source with a provider of passwords":
-                builder.AddNpgsqlDataSource("tokens", configureDataSourceBuilder: ProvidePassword);
-                election.UsePostgres("tokens");
-                break;
-            default:
-                builder.AddNpgsqlDbContext<ShopContext>("other");
-                builder.AddNpgsqlDataSource("shop");
-                election.UsePostgres();
-                break;
-        }
-
+        Register(host, registration, database, withoutPassword);
         if (registration == "context that has been opened")
         {
             await using AsyncServiceScope scope = host.Services.CreateAsyncScope();
@@ -83,7 +35,7 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
 
         await host.LeadAsync();
 
-        (await server.AskAsync("SELECT count(*) FROM tenure_election WHERE election = $1", election.Name)).ShouldBe(1L);
+        (await server.AskAsync("SELECT count(*) FROM tenure_election WHERE election = $1", host.Election.Name)).ShouldBe(1L);
     }
 
     [SkippableTheory]
@@ -189,6 +141,58 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
 
         refusal.ShouldStartWith(message);
         refusal.ShouldNotContain("hunter2");
+    }
+
+    private static void Register(TestHost host, string registration, string database, string withoutPassword)
+    {
+        HostApplicationBuilder builder = host.Builder;
+        LeaderElectionBuilder election = host.Election;
+        switch (registration)
+        {
+            case "only context" or "context that has been opened":
+                builder.AddNpgsqlDbContext<ShopContext>("shop");
+                election.UsePostgres();
+                break;
+            case "context with a provider of passwords":
+                builder.Services.AddDbContext<ShopContext>(options => options.UseNpgsql(
+                    withoutPassword, npgsql => npgsql.ConfigureDataSource(ProvidePassword)));
+                election.UsePostgres();
+                break;
+            case "context from a factory":
+                builder.Services.AddPooledDbContextFactory<ShopContext>(options => options.UseNpgsql(database));
+                election.UsePostgres();
+                break;
+            case "chosen context":
+                builder.AddNpgsqlDbContext<IdentityContext>("other");
+                builder.AddNpgsqlDbContext<ShopContext>("shop");
+                election.UsePostgres<ShopContext>();
+                break;
+            case "only keyed data source":
+                builder.AddKeyedNpgsqlDataSource("shop");
+                election.UsePostgres();
+                break;
+            case "named data source":
+                builder.AddKeyedNpgsqlDataSource("other", settings => settings.ConnectionString = database);
+                builder.AddNpgsqlDataSource("other");
+                election.UsePostgres("other");
+                break;
+            case "named connection string":
+                builder.AddNpgsqlDataSource("other");
+                election.UsePostgres("shop");
+                break;
+            case "name whose hyphen the platform has replaced":
+                election.UsePostgres("shop-db");
+                break;
+            case "name of a data source with a provider of passwords":
+                builder.AddNpgsqlDataSource("tokens", configureDataSourceBuilder: ProvidePassword);
+                election.UsePostgres("tokens");
+                break;
+            default:
+                builder.AddNpgsqlDbContext<ShopContext>("other");
+                builder.AddNpgsqlDataSource("shop");
+                election.UsePostgres();
+                break;
+        }
     }
 
     private static void ProvidePassword(NpgsqlDataSourceBuilder source) =>
