@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.Data.Common;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,7 +21,7 @@ internal sealed class ApplicationClients
 
     private readonly IServiceCollection _registered;
     private readonly IServiceProvider _services;
-    private readonly Dictionary<Type, DbDataSource> _contexts = [];
+    private readonly ConcurrentDictionary<Type, DbDataSource> _contexts = [];
 
     private ApplicationClients(IServiceCollection registered, IServiceProvider services)
     {
@@ -89,17 +90,7 @@ internal sealed class ApplicationClients
 
     /// <summary>All elections get the same instance, so that they share their connections.</summary>
     /// <exception cref="UnknownClientException">The type is no context of this host, or has no database.</exception>
-    public DbDataSource DatabaseOf(Type context)
-    {
-        lock (_contexts)
-        {
-            if (_contexts.TryGetValue(context, out DbDataSource? known)) return known;
-        }
-
-        // The application's code runs outside the lock, because it may ask for an election.
-        ContextDataSource created = new(_services, context);
-        lock (_contexts) return _contexts.TryAdd(context, created) ? created : _contexts[context];
-    }
+    public DbDataSource DatabaseOf(Type context) => _contexts.GetOrAdd(context, type => new ContextDataSource(_services, type));
 
     /// <summary>Says that a name is unknown, and which names are known.</summary>
     /// <param name="name">The name that was not found.</param>
