@@ -7,6 +7,7 @@ using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Trace;
 using Tenure.Consul.Tests;
+using Tenure.Contract;
 using Tenure.Redis.Tests;
 
 namespace Tenure.Hosting.Tests;
@@ -20,6 +21,9 @@ public sealed class TelemetryTests
 
     /// <summary>A request that timed out on a busy machine would cause a new campaign, which is traced.</summary>
     private static readonly TimeSpan Patient = TimeSpan.FromSeconds(30);
+
+    /// <summary>Makes each request to Consul open a connection, which otherwise happens only now and then.</summary>
+    private const string ClosesConnections = """http_config { response_headers { Connection = "close" } }""";
 
     [Theory]
     [InlineData(true)]
@@ -102,7 +106,7 @@ public sealed class TelemetryTests
         await using RedisServer redis = await RedisServer.StartAsync();
         await using MySqlServer mariaDb = await MySqlServer.StartMariaDbAsync();
         await using RealEtcdCluster etcd = await RealEtcdCluster.StartAsync();
-        await using ConsulServer consul = await ConsulServer.StartAsync();
+        await using ConsulServer consul = await ConsulServer.StartAsync(ClosesConnections);
         await using MySqlDataSource mySql = new(mariaDb.ConnectionString);
         TenureTables tables = new() { Fences = ["relay0", "nightly0", "jobs0"], Groups = ["tenants0"] };
         await postgres.AskAsync(tables.Script(SqlDialect.PostgreSql));
@@ -144,6 +148,48 @@ public sealed class TelemetryTests
         spans.Recorded.Where(span => span.StartTimeUtc > from && span.StartTimeUtc < to)
             .Select(span => span.DisplayName).Distinct()
             .ShouldBe(["GET"], "only the application's own request is traced");
+    }
+
+    /// <summary>While the thread pool is starved, each renewal connects from a thread of its own.</summary>
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_connections_of_the_application_are_traced_and_those_of_renewals_are_not(bool isStarved)
+    {
+        await using ConsulServer consul = await ConsulServer.StartAsync(ClosesConnections);
+        await using TestHost host = new();
+        Spans spans = new();
+        host.Builder.Services.AddOpenTelemetry()
+            .WithTracing(tracing => tracing.SetSampler(new AlwaysOnSampler()).AddSource("*").AddProcessor(spans));
+        host.Election.UseConsul(options =>
+        {
+            options.Addresses.Add(consul.Address);
+            options.AttemptTimeout = Patient;
+        });
+        Leadership leadership = await host.LeadAsync();
+        using HttpClient own = new();
+
+        DateTime from = DateTime.UtcNow;
+        using (isStarved ? new StarvedThreadPool() : null) WaitForRenewals(leadership, 3);
+        WaitForRenewals(leadership, 2);
+        await own.GetStringAsync(new Uri($"{consul.Address}/v1/status/leader"));
+
+        spans.Recorded.Where(span => span.StartTimeUtc > from).Select(span => span.OperationName.Split('.')[^1])
+            .ShouldBe(["Connect", "ConnectionSetup", "WaitForConnection", "HttpRequestOut"], ignoreOrder: true);
+    }
+
+    /// <summary>Blocks, because an await would need the thread pool.</summary>
+    private static void WaitForRenewals(Leadership leadership, int count)
+    {
+        TimeSpan left = leadership.Remaining;
+        SpinWait.SpinUntil(
+            () =>
+            {
+                TimeSpan before = left;
+                left = leadership.Remaining;
+                return left > before && --count == 0;
+            },
+            Eventually.Deadline).ShouldBeTrue("the lease is renewed");
     }
 
     private static void UseFastTakeover(LeaderElectionOptions options) =>

@@ -7,7 +7,7 @@ namespace Tenure.Hosting.Tests;
 /// <summary>A host with one election, which a test configures and starts.</summary>
 internal sealed class TestHost : ILoggerProvider, ILogger, IAsyncDisposable
 {
-    private readonly TaskCompletionSource _leads = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Leadership> _leads = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IHost? _host;
 
     public TestHost(params (string Name, string Value)[] connections)
@@ -15,9 +15,9 @@ internal sealed class TestHost : ILoggerProvider, ILogger, IAsyncDisposable
         Builder.Configuration.AddInMemoryCollection(
             connections.Select(each => KeyValuePair.Create($"ConnectionStrings:{each.Name}", (string?)each.Value)));
         Builder.Logging.AddProvider(this);
-        Election = Builder.Services.AddLeaderElection($"work-{Guid.NewGuid():N}", Sturdy).RunWhileLeader((_, lost) =>
+        Election = Builder.Services.AddLeaderElection($"work-{Guid.NewGuid():N}", Sturdy).RunWhileLeader((leadership, lost) =>
         {
-            _leads.TrySetResult();
+            _leads.TrySetResult(leadership);
             return Task.Delay(Timeout.Infinite, lost);
         });
     }
@@ -39,10 +39,10 @@ internal sealed class TestHost : ILoggerProvider, ILogger, IAsyncDisposable
 
     public Task StartAsync() => Services.GetRequiredService<IHost>().StartAsync();
 
-    public async Task LeadAsync()
+    public async Task<Leadership> LeadAsync()
     {
         await StartAsync();
-        await _leads.Task.WaitAsync(Eventually.Deadline);
+        return await _leads.Task.WaitAsync(Eventually.Deadline);
     }
 
     /// <summary>Returns the one line with which the host fails to start, without the election's name.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
@@ -45,6 +46,7 @@ internal sealed class Connections(Access access, ElectionRuntime runtime) : IDis
     public async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, RequestKind kind, TimeSpan stallTime, TimeoutScope timeout)
     {
+        using Activity untraced = Untraced.Start();
         Credentials credentials = await access.ReadCredentialsAsync(timeout.Token);
         Prepare(request, credentials);
         Client client = BeginRequest(credentials.Certificate);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text;
@@ -46,10 +47,13 @@ internal sealed class ConsulAgent : IDisposable
     /// <param name="path">Path and query.</param>
     public Uri At(string path) => new(_address.Url, path);
 
-    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-        request.RequestUri!.AbsolutePath.StartsWith(ConsulSessions.RenewalPath, StringComparison.Ordinal)
-            ? _http.SendRenewalAsync(request, cancellationToken)
-            : _http.SendAsync(request, cancellationToken);
+    public async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        using Activity untraced = Untraced.Start();
+        return request.RequestUri!.AbsolutePath.StartsWith(ConsulSessions.RenewalPath, StringComparison.Ordinal)
+            ? await _http.SendRenewalAsync(request, cancellationToken)
+            : await _http.SendAsync(request, cancellationToken);
+    }
 
     public void Dispose() => _http.Dispose();
 

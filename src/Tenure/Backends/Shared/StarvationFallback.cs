@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Tenure.Connections;
 
 /// <summary>
@@ -27,7 +29,11 @@ internal static class StarvationFallback
         {
             if (await WaitsForPoolAsync(first, cancellationToken))
             {
-                second = Machine.RunBlocking(() => blocking(token));
+                second = Machine.RunBlocking(() =>
+                {
+                    using Activity untraced = Untraced.Start();
+                    return blocking(token);
+                });
                 await Task.WhenAny(first, second).WaitAsync(cancellationToken);
                 if (second.IsCompletedSuccessfully) return await second;
             }

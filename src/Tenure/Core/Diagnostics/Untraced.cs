@@ -12,9 +12,17 @@ namespace Tenure;
 internal static class Untraced
 {
     private const string Name = "tenure.untraced";
+    private const string ConnectionSetup = "Experimental.System.Net.Http.Connections.ConnectionSetup";
     private const int PrefixLength = 16;
 
     private static readonly string Prefix = ActivityTraceId.CreateRandom().ToHexString()[..PrefixLength];
+
+    /// <summary>
+    /// Whether the span that this thread left last was ours. <see cref="HttpClient"/> makes the setup of each connection a
+    /// trace of its own: it clears the current span, and then starts the new one on the same thread.
+    /// </summary>
+    [ThreadStatic]
+    private static bool _hasLeftOurs;
 
     static Untraced()
     {
@@ -22,7 +30,11 @@ internal static class Untraced
         if (Type.GetType("OpenTelemetry.Sdk, OpenTelemetry") is null) return;
         // Without a callback for sampling, it creates no span. It runs twice, because OpenTelemetry's may come before or after it.
         ActivitySource.AddActivityListener(
-            new ActivityListener { ShouldListenTo = _ => true, ActivityStarted = DropIfOurs, ActivityStopped = DropIfOurs });
+            new ActivityListener { ShouldListenTo = _ => true, ActivityStarted = OnStarted, ActivityStopped = DropIfOurs });
+        Activity.CurrentChanged += (_, change) =>
+        {
+            if (change.Current is null) _hasLeftOurs = change.Previous is { } left && IsOurs(left);
+        };
     }
 
     /// <summary>Starts a parent whose descendants are not recorded.</summary>
@@ -55,11 +67,23 @@ internal static class Untraced
     /// <summary>Keeps a span that has begun from the exporters. Processors that have seen its start still see its end.</summary>
     public static void Drop(Activity span) => span.ActivityTraceFlags &= ~ActivityTraceFlags.Recorded;
 
+    private static void OnStarted(Activity span)
+    {
+        if (span.OperationName == ConnectionSetup && _hasLeftOurs) span.SetCustomProperty(Name, Name);
+        DropIfOurs(span);
+    }
+
     private static void DropIfOurs(Activity span)
     {
-        if (span.OperationName == Name || !span.TraceId.ToHexString().StartsWith(Prefix, StringComparison.Ordinal)) return;
+        if (span.OperationName != Name && IsOurs(span)) Drop(span);
+    }
+
+    private static bool IsOurs(Activity span)
+    {
         Activity root = span;
         while (root.Parent is { } parent) root = parent;
-        if (root is not { OperationName: Name, Recorded: true }) Drop(span);
+        if (root.OperationName == ConnectionSetup) return root.GetCustomProperty(Name) is not null;
+        return span.TraceId.ToHexString().StartsWith(Prefix, StringComparison.Ordinal)
+            && root is not { OperationName: Name, Recorded: true };
     }
 }
