@@ -178,6 +178,30 @@ public sealed class TelemetryTests
             .ShouldBe(["Connect", "ConnectionSetup", "WaitForConnection", "HttpRequestOut"], ignoreOrder: true);
     }
 
+    [Fact]
+    public async Task Attempts_to_connect_to_Kubernetes_are_not_traced()
+    {
+        using PortLease closed = PortLease.Take();
+        using TempFolder folder = new();
+        await File.WriteAllTextAsync(folder["kubeconfig"], $$"""
+            current-context: test
+            contexts: [{ name: test, context: { cluster: here, user: me } }]
+            clusters: [{ name: here, cluster: { server: 'https://127.0.0.1:{{closed.Number}}' } }]
+            users: [{ name: me, user: { token: mine } }]
+            """);
+        await using TestHost host = new();
+        Spans spans = new();
+        host.Builder.Services.AddOpenTelemetry().WithTracing(tracing => tracing.AddSource("Experimental.*").AddProcessor(spans));
+        host.Election.UseKubernetes(options => options.KubeConfig = folder["kubeconfig"]);
+
+        await host.StartAsync();
+
+        await Eventually.IsTrueAsync("an attempt has ended", () => spans.Ended.Any(
+            span => span.DisplayName == $"HTTP connection_setup 127.0.0.1:{closed.Number}"));
+        spans.Recorded.Select(span => span.DisplayName).ShouldBeEmpty();
+        await host.Services.GetRequiredService<IHost>().StopAsync();
+    }
+
     /// <summary>Blocks, because an await would need the thread pool.</summary>
     private static void WaitForRenewals(Leadership leadership, int count)
     {
@@ -270,11 +294,14 @@ public sealed class TelemetryTests
 
     private sealed class Spans : BaseProcessor<Activity>
     {
+        public ConcurrentQueue<Activity> Ended { get; } = [];
+
         public ConcurrentQueue<Activity> Recorded { get; } = [];
 
         public override void OnEnd(Activity data)
         {
             if (data.Recorded) Recorded.Enqueue(data);
+            Ended.Enqueue(data);
         }
     }
 
