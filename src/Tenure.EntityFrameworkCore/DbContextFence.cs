@@ -121,6 +121,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         if (!usesOptions)
             return "it does not use the options of AddDbContext. Give it a constructor that passes "
                 + $"DbContextOptions<{name}> to its base class.";
+        if (HookSelfTest.FindError(context) is { } broken) return broken;
         if (context is null) return null;
         string? provider = context.Database.ProviderName;
         bool hasDialect = dialect is not null || Providers.DefaultDialect(provider) is not null;

@@ -20,23 +20,41 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
     /// <param name="options">The fence's table and timeout.</param>
     /// <exception cref="ArgumentException">The table's name is not valid, or the election fences this type already.</exception>
     public static LeaderElectionBuilder FenceDbContext<TContext>(this LeaderElectionBuilder builder, SqlFenceOptions? options = null)
+        where TContext : DbContext => Fence<TContext>(builder, options, coversDatabase: false);
+
+    /// <summary>
+    /// Fences a context as <see cref="FenceDbContext"/> does, and also every other context of the host whose connection
+    /// string names the same server and database. If the context needs a tenant, it fences all others that need one.
+    /// </summary>
+    /// <inheritdoc cref="FenceDbContext"/>
+    public static LeaderElectionBuilder FenceDatabase<TContext>(this LeaderElectionBuilder builder, SqlFenceOptions? options = null)
+        where TContext : DbContext => Fence<TContext>(builder, options, coversDatabase: true);
+
+    private static LeaderElectionBuilder Fence<TContext>(LeaderElectionBuilder builder, SqlFenceOptions? options, bool coversDatabase)
         where TContext : DbContext
     {
         ArgumentNullException.ThrowIfNull(builder);
         IServiceCollection services = builder.Services;
-        if (services.Any(service =>
-            !service.IsKeyedService && (service.ImplementationInstance as FenceRegistration<TContext>)?.Election == builder.Name))
+        if (services.Any(service => !service.IsKeyedService && service.ImplementationInstance is FenceRegistration earlier
+            && earlier.Election == builder.Name && earlier.Context == typeof(TContext)))
             throw new ArgumentException(
                 $"The election '{builder.Name}' fences {typeof(TContext).Name} already: call FenceDbContext once.",
                 nameof(builder));
 
         SqlFence ofElection = new(builder.Name, options);
         Lazy<SqlFence> fence = new(() => builder.IsGroup ? SqlFence.ForGroup(builder.Name, options) : ofElection);
-        services.AddSingleton(new FenceRegistration<TContext>(builder.Name, fence));
+        services.AddSingleton(new FenceRegistration(builder.Name, typeof(TContext), fence, coversDatabase));
+        services.TryAddSingleton(host => new FencedContexts(host, ContextDataSource.TypesIn(services)));
         // Tests replace a context's database by removing its configurations. They do not remove an open generic one.
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(FenceConfiguration<>)));
-        builder.Registration.Bindings.Add(new ContextBinding<TContext>(builder.Name));
-        ContextOwnership.TrackPool<TContext>(services);
-        return builder.WithFence(provider => DbContextFence<TContext>.Create(provider, fence.Value, options));
+        services.TryAddKeyedSingleton<IServiceBinding>(
+            builder.Name, (host, _) => new ContextBinding(builder.Name, host.GetRequiredService<FencedContexts>()));
+        EntityFrameworkInternals.TrackPool<TContext>(services);
+        return builder.WithFence(host =>
+        {
+            UnregisteredContexts.Watch();
+            _ = host.GetRequiredService<FencedContexts>().Of(builder.Name);
+            return DbContextFence<TContext>.Create(host, fence.Value, options);
+        });
     }
 }

@@ -3,23 +3,24 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>One call of <c>FenceDbContext</c>. The fence is made late, because a later call may make the election a group.</summary>
-internal sealed record FenceRegistration<TContext>(string Election, Lazy<SqlFence> Fence);
-
-/// <summary>Adds the interceptors to the options of each context type that an election fences.</summary>
-internal sealed class FenceConfiguration<TContext>(IEnumerable<FenceRegistration<TContext>> registrations)
-    : IDbContextOptionsConfiguration<TContext>
+/// <summary>Adds the interceptors to the options of each context of the host.</summary>
+internal sealed class FenceConfiguration<TContext>(FencedContexts contexts) : IDbContextOptionsConfiguration<TContext>
     where TContext : DbContext
 {
-    private readonly ContextFences? _fences =
-        registrations.Any() ? new(registrations.Select(registration => registration.Fence.Value)) : null;
+    private readonly ContextFences _fences = new(election => contexts.FenceOf(election, typeof(TContext)));
+    private readonly bool _mayBeFenced = contexts.MayFence(typeof(TContext));
 
     public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
     {
-        if (_fences is null) return;
+        if (!_mayBeFenced)
+        {
+            optionsBuilder.AddInterceptors(_fences.Interceptors.OfType<CommandFence>().Single());
+            return;
+        }
+
         optionsBuilder.UseTableGuards();
         optionsBuilder.AddInterceptors(_fences.Interceptors);
         ((IDbContextOptionsBuilderInfrastructure)optionsBuilder).AddOrUpdateExtension(new FailureCleanupExtension());
-        ContextOwnership.TrackConstruction(optionsBuilder);
+        EntityFrameworkInternals.TrackConstruction(optionsBuilder);
     }
 }

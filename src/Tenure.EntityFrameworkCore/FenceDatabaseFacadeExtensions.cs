@@ -68,7 +68,8 @@ public static class FenceDatabaseFacadeExtensions
     /// <remarks>
     /// The transaction runs inside the context's execution strategy, so with <c>EnableRetryOnFailure</c> the work may run
     /// again. A refusal is never retried. The context stops tracking the entities that a failed attempt has loaded or added.
-    /// Those that it tracked unchanged before get their values back.
+    /// Those that it tracked unchanged before get the values of their properties back. If anything else has changed, such
+    /// as a collection or a second context, the work does not run again, and you get its error.
     /// </remarks>
     /// <param name="database">The database of a context that <c>FenceDbContext</c> fences.</param>
     /// <param name="work">Reads and writes with this context. It has to call <c>SaveChangesAsync</c> itself.</param>
@@ -100,7 +101,8 @@ public static class FenceDatabaseFacadeExtensions
     /// </summary>
     /// <remarks>
     /// Call this once in a run, with all of the tick's writes. As with <c>ExecuteFencedAsync</c>, the context's execution
-    /// strategy may run the work again, but not after a commit whose response was lost.
+    /// strategy may run the work again, but not after a commit whose response was lost. A cancelled run commits nothing,
+    /// whichever token it passes.
     /// </remarks>
     /// <param name="database">The database of a context that <c>FenceDbContext</c> fences.</param>
     /// <param name="tick">The tick that the job has received.</param>
@@ -148,9 +150,36 @@ public static class FenceDatabaseFacadeExtensions
     }
 
     /// <summary>
+    /// Stores a tick in the context's current transaction, which you or a framework have begun and will commit. At most
+    /// one such transaction commits for a tick. Use it with an outbox or a mediator that owns the transaction.
+    /// </summary>
+    /// <remarks>
+    /// Call this once in a run, before the transaction's first change. A commit through the context fails if the run was
+    /// cancelled or the transaction was aborted. After a failure, the tick can be claimed again only with a new context.
+    /// </remarks>
+    /// <param name="database">The database of a context that <c>FenceDbContext</c> fences.</param>
+    /// <param name="tick">The tick that the job has received.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <returns>True if you have to do the tick's work, save and commit. False if the tick is done: write nothing.</returns>
+    /// <exception cref="FenceRefusedException">The leadership has ended.</exception>
+    /// <exception cref="ArgumentException">The tick belongs to another job.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The context is not fenced here, has no transaction, has unsaved changes, or has claimed this tick before.
+    /// </exception>
+    public static Task<bool> ClaimOnceAsync(this DatabaseFacade database, Tick tick, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(database);
+        ArgumentNullException.ThrowIfNull(tick);
+        return Providers.IsInMemory(database)
+            ? Task.FromResult(true)
+            : ContextClaim.ClaimAsync(database.GetService<ICurrentDbContext>().Context, tick, cancellationToken);
+    }
+
+    /// <summary>
     /// Runs what cannot be fenced in leader work, such as the migration of a new tenant's database or <c>VACUUM</c>. A former
     /// leader may run it too, so it must be safe to repeat. Outside leader work, this only runs the work.
     /// </summary>
+    /// <remarks>No write of the work causes a warning or a refusal by <c>WithStrictFencing</c>, with any context.</remarks>
     /// <param name="database">The context's database.</param>
     /// <param name="work">Uses this context, whose commands carry no token meanwhile.</param>
     /// <param name="cancellationToken">Cancels the operation. The work receives it.</param>
@@ -164,6 +193,7 @@ public static class FenceDatabaseFacadeExtensions
         LeaderContext? leader = LeaderOf(database);
         leader?.ThrowIfCannotWrite();
         leader?.State.IsUnfenced = true;
+        UnprotectedWrites.AreIntended = true;
         try
         {
             await work(cancellationToken);

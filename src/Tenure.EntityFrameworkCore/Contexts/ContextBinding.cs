@@ -1,58 +1,104 @@
+using System.Collections.Concurrent;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Gives a work a factory and options whose contexts belong to its leadership, whichever thread creates them.</summary>
-internal sealed class ContextBinding<TContext>(string election) : IServiceBinding
-    where TContext : DbContext
+/// <summary>Gives a work factories and options whose contexts belong to its leadership, whichever thread creates them.</summary>
+internal sealed class ContextBinding(string election, FencedContexts contexts) : IServiceBinding
 {
-    private bool _hasWarned;
+    private readonly ConcurrentDictionary<Type, Type?> _writingDependencies = [];
 
-    public string Name => typeof(TContext).Name;
+    public string Name => string.Join(", ", contexts.Of(election).Select(type => type.Name));
 
-    public bool Covers(Type type) =>
-        type.IsAssignableTo(typeof(TContext)) || type.IsAssignableTo(typeof(IDbContextFactory<TContext>)) || CanBind(type)
-        || ContextOwnership.IsLease<TContext>(type);
+    public bool Covers(Type type) => type == typeof(DbContextOptions) || ContextsOf(type).Any();
 
-    public bool CanBind(Type type) =>
-        type == typeof(IDbContextFactory<TContext>) || type == typeof(DbContextOptions<TContext>) || type == typeof(DbContextOptions);
+    public bool Fences(Type type) => type == typeof(DbContextOptions) || ContextsOf(type).Any(IsFenced);
 
-    public object Bind(Type type, object service, Leadership leadership, ILogger logger) => service switch
+    public bool CanBind(Type type) => IsFactory(type) || type.IsAssignableTo(typeof(DbContextOptions));
+
+    public object Bind(ServiceNode node, object service, WorkScope scope) => service switch
     {
-        IDbContextFactory<TContext> factory when CanBind(type) =>
-            new LeaderFactory(factory, leadership, context => WarnIfUnfenced(context, logger)),
-        DbContextOptions<TContext> options => OptionsOwner.Bind(options, leadership),
-        TContext context => WarnIfUnfenced(context, logger),
+        _ when IsFactory(node.Type) => Activator.CreateInstance(
+            typeof(LeaderFactory<>).MakeGenericType(node.Type.GenericTypeArguments), this, service, scope, node.IsSingleton)!,
+        DbContextOptions options when IsFenced(options.ContextType) => OptionsOwner.Bind(options, scope),
+        DbContext context => Inspect(context, scope, mayBeShared: node.IsSingleton || IsConstructedElsewhere(context)),
         _ => service,
     };
 
-    /// <summary>
-    /// The state is available without running <c>OnConfiguring</c>, which may need a tenant that the work has yet to
-    /// set.
-    /// </summary>
-    private static bool IsFenced(TContext context) =>
-        ContextState.Find(context) is not null || ContextFences.Of(context) is not null || Providers.IsInMemory(context.Database);
+    private static bool IsFactory(Type type) =>
+        type.IsConstructedGenericType && type.GetGenericTypeDefinition() == typeof(IDbContextFactory<>);
 
-    /// <summary>The startup cannot check a context that needs a tenant, nor the application's own factory.</summary>
-    private TContext WarnIfUnfenced(TContext context, ILogger logger)
+    /// <summary>The classes of context that a service is, creates or configures.</summary>
+    private static IEnumerable<Type> ContextsOf(Type service)
     {
-        if (!_hasWarned && !IsFenced(context) && !Interlocked.Exchange(ref _hasWarned, true)) logger.ContextNotFenced(election, Name);
+        if (service.IsAssignableTo(typeof(DbContext))) return [service];
+        return service.GetInterfaces().Append(service)
+            .Where(type => type.IsConstructedGenericType && (IsFactory(type) || type.IsAssignableTo(typeof(DbContextOptions))
+                || EntityFrameworkInternals.IsLease(type.GetGenericTypeDefinition())))
+            .Select(type => type.GenericTypeArguments[0]);
+    }
+
+    private bool IsFenced(Type context) => contexts.Of(election).Any(context.IsAssignableTo);
+
+    /// <summary>A registration may forward to a context that requests use too.</summary>
+    private bool IsConstructedElsewhere(DbContext context) =>
+        context.ContextId.Lease == 0 && IsFenced(context.GetType()) && ContextState.Find(context)?.Owner is null;
+
+    /// <summary>The startup cannot check a context that needs a tenant, nor the application's own factory or pool.</summary>
+    private DbContext Inspect(DbContext context, WorkScope scope, bool mayBeShared)
+    {
+        Type type = context.GetType();
+        WorkServices host = scope.Services;
+        if (context.ContextId.Lease > 0) WarnOfDependency(type, host);
+        // The state is available without running OnConfiguring, which may need a tenant that the work has yet to set.
+        if (ContextState.Find(context)?.Owner is not null) return context;
+        if (!mayBeShared) ContextOwnership.TieToCaller(context, context.ContextId);
+        bool lacksOptions = IsFenced(type) && ContextFences.Of(context) is null && !Providers.IsInMemory(context.Database);
+        if (lacksOptions && host.Unprotected.IsFirst(WriteCheck.SubjectOf(type.Name))) host.Logger.ContextNotFenced(election, type.Name);
         return context;
     }
 
-    private sealed class LeaderFactory(IDbContextFactory<TContext> factory, Leadership leadership, Func<TContext, TContext> check)
+    private Type? FindWritingDependency(Type context, WorkServices host) => _writingDependencies.GetOrAdd(
+        context, _ => IsFenced(context) ? host.FindWritingDependency(context, ignored: typeof(DbContextOptions)) : null);
+
+    private void WarnOfDependency(Type context, WorkServices host)
+    {
+        if (FindWritingDependency(context, host) is { } service && host.Unprotected.IsFirst((context, service)))
+            host.Logger.DependencyNotFenced(election, context.Name, service.Name);
+    }
+
+    private sealed class LeaderFactory<TContext>(
+        ContextBinding binding, IDbContextFactory<TContext> factory, WorkScope scope, bool isSingleton)
         : IDbContextFactory<TContext>
+        where TContext : DbContext
     {
         public TContext CreateDbContext()
         {
-            using (leadership.Enter()) return check(factory.CreateDbContext());
+            using (scope.Enter()) return Inspect(TryConstruct() ?? factory.CreateDbContext());
         }
 
         public async Task<TContext> CreateDbContextAsync(CancellationToken cancellationToken = default)
         {
             CallerContext.Leave();
-            using (leadership.Enter()) return check(await factory.CreateDbContextAsync(cancellationToken));
+            using (scope.Enter()) return Inspect(TryConstruct() ?? await factory.CreateDbContextAsync(cancellationToken));
         }
+
+        /// <summary>A singleton would give the context dependencies from the root container, without the leadership.</summary>
+        private TContext? TryConstruct()
+        {
+            if (!isSingleton || binding.FindWritingDependency(typeof(TContext), scope.Services) is null) return null;
+            if (EntityFrameworkInternals.IsPlainFactory(factory))
+            {
+                // The factory may outlive a nested scope.
+                WorkScope services = scope.IsDisposed ? scope.Root : scope;
+                return ActivatorUtilities.CreateInstance<TContext>(services, services.GetRequiredService<DbContextOptions<TContext>>());
+            }
+
+            binding.WarnOfDependency(typeof(TContext), scope.Services);
+            return null;
+        }
+
+        private TContext Inspect(TContext context) => (TContext)binding.Inspect(context, scope, mayBeShared: false);
     }
 }

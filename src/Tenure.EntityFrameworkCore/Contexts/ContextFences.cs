@@ -6,9 +6,9 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>The fences of one context type, one for each election or group. Decides which leadership a context writes for.</summary>
-internal sealed class ContextFences(IEnumerable<SqlFence> fences)
+/// <param name="ofElection">Returns null if the election with this name does not fence the type.</param>
+internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
 {
-    private readonly Dictionary<string, SqlFence> _byElection = fences.ToDictionary(fence => fence.Scope);
     private readonly ConditionalWeakTable<FencingToken, VisitedDatabases> _visited = [];
 
     /// <summary>Where a job has checked the guards. Each tick is a leadership, and need not repeat that.</summary>
@@ -17,7 +17,7 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
     public IInterceptor[] Interceptors =>
         field ??= [new ConnectionFence(this), new SaveChangesFence(this), new TransactionFence(this), new CommandFence(this)];
 
-    /// <summary>Returns null if the context's options have no fence.</summary>
+    /// <summary>Returns null if the context lacks the container's options.</summary>
     public static ContextFences? Of(DbContext context) => InterceptorsOf(context).OfType<CommandFence>().FirstOrDefault()?.Fences;
 
     /// <summary>Returns null if the context is neither resolved nor used in the work of an election that fences it.</summary>
@@ -40,5 +40,5 @@ internal sealed class ContextFences(IEnumerable<SqlFence> fences)
 
     private Leadership? IfFencing(Leadership? leadership) => leadership is not null && FenceOf(leadership) is not null ? leadership : null;
 
-    private SqlFence? FenceOf(Leadership leadership) => SqlFence.FindFor(leadership.Token, _byElection.GetValueOrDefault);
+    private SqlFence? FenceOf(Leadership leadership) => SqlFence.FindFor(leadership.Token, ofElection);
 }

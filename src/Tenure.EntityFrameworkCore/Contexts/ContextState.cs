@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
+using Tenure.Jobs;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -18,6 +19,7 @@ internal sealed class ContextState
         _lease = lease;
         Owner = owner;
         Creator = owner is null ? null : Leadership.Replaced ?? owner;
+        Attempt = owner is null ? null : TickAttempt.Current;
     }
 
     /// <summary>The leadership in whose work the context was resolved, or null if that was elsewhere.</summary>
@@ -28,6 +30,21 @@ internal sealed class ContextState
     /// another work has started.
     /// </summary>
     public Leadership? Creator { get; }
+
+    /// <summary>The run of a job in which the context was resolved, if any.</summary>
+    public TickAttempt? Attempt { get; }
+
+    /// <summary>Whether it has the very options that the work was given. A pool over these serves only that work.</summary>
+    public bool HasOwnersOptions { get; set; }
+
+    /// <summary>The attempts of the last delegate that has failed, until one commits.</summary>
+    public RetryCheck? LastFailed { get; set; }
+
+    /// <summary>The id of the last tick that <c>ClaimOnceAsync</c> has claimed.</summary>
+    public string? ClaimedTick { get; set; }
+
+    /// <inheritdoc cref="SqlProvider.WritingFunctions"/>
+    public HashSet<string>? WritingFunctions { get; set; }
 
     /// <summary>EF Core's id of the last transaction that began with the fence's check. Drivers reuse their transaction objects.</summary>
     public Guid? FencedTransactionId { get; set; }
@@ -53,13 +70,21 @@ internal sealed class ContextState
     /// <summary>Whether <c>ExecuteUnfencedAsync</c> is running.</summary>
     public bool IsUnfenced { get; set; }
 
-    public static ContextState? Find(DbContext? context) =>
-        context is not null && States.TryGetValue(context, out ContextState? state) && state._lease == context.ContextId ? state : null;
+    public static ContextState? Find(DbContext? context)
+    {
+        if (context is null || !States.TryGetValue(context, out ContextState? state)) return null;
+        if (state._lease == context.ContextId) return state;
+        if (!state.HasOwnersOptions) return null;
+        ContextState next = Create(context, context.ContextId, state.Owner);
+        next.HasOwnersOptions = true;
+        return next;
+    }
 
     public static ContextState Create(DbContext context, DbContextId lease, Leadership? owner)
     {
         ContextState state = new(lease, owner);
         States.AddOrUpdate(context, state);
+        if (owner is not null) RetryCheck.OnCreated(context, lease, state.Attempt);
         return state;
     }
 }

@@ -4,6 +4,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
+using Tenure.Jobs;
 using IsolationLevel = System.Data.IsolationLevel;
 
 namespace Tenure.EntityFrameworkCore;
@@ -20,7 +21,19 @@ internal sealed partial class LeaderContext(
 
     public FencingToken Token => leadership.Token;
 
+    /// <summary>The run of a job that the context writes for, if any.</summary>
+    public TickAttempt? Attempt => state.Attempt ?? TickAttempt.Current;
+
     private string Name => context.GetType().Name;
+
+    /// <param name="context">The caller's context.</param>
+    /// <param name="method">The public method that needs a fence.</param>
+    public static LeaderContext Require(DbContext context, string method)
+    {
+        string name = context.GetType().Name;
+        return ContextFences.Of(context)?.Find(context) ?? throw new InvalidOperationException(
+            $"{name} is not fenced here. Call {method} in the leader work of an election with FenceDbContext<{name}>().");
+    }
 
     /// <summary>Refuses what is known to be wrong without a round trip. Only the database's check makes a write safe.</summary>
     public void ThrowIfCannotWrite()
@@ -110,7 +123,8 @@ internal sealed partial class LeaderContext(
         if (FencedTransaction.On(context.Database.GetDbConnection()) is not { } owner) return;
         throw new InvalidOperationException(
             $"{Name} cannot commit inside {owner.Method}, which commits when its work returns. "
-            + "Call only SaveChanges there. A unit of work must not commit a transaction that it did not begin.");
+            + "Call only SaveChanges there. If an outbox or a unit of work has to commit, let it own the transaction, "
+            + "and call ClaimOnceAsync in it.");
     }
 
     public InvalidOperationException CannotMigrate() => new(

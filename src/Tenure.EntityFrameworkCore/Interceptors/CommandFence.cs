@@ -7,6 +7,7 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>
 /// Lets a command of leader work that may write run only in a fenced transaction. Every command of a context passes here.
 /// One that has no transaction gets its own, which commits when the command has completed.
+/// A context that no election fences has this interceptor too, for the <see cref="WriteCheck"/>.
 /// </summary>
 internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 {
@@ -63,7 +64,9 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     private T Fence<T>(DbCommand command, CommandEventData eventData, T result)
     {
-        if (fences.Find(eventData.Context) is not { } leader) return result;
+        LeaderContext? leader = fences.Find(eventData.Context);
+        if (WriteCheck.For(command, eventData, leader) is { } check) Synchronously.Run(() => check.RunAsync(default));
+        if (leader is null) return result;
         if (leader.NeedsRaise(command.Connection!)) Synchronously.Run(() => leader.RaiseAsync(command.Connection!, CancellationToken.None));
         if (NeedsCheck(leader, command, eventData)) Synchronously.Run(() => CheckAsync(leader, command, eventData, CancellationToken.None));
         return result;
@@ -72,7 +75,9 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     private async ValueTask<T> FenceAsync<T>(DbCommand command, CommandEventData eventData, T result, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        if (fences.Find(eventData.Context) is not { } leader) return result;
+        LeaderContext? leader = fences.Find(eventData.Context);
+        if (WriteCheck.For(command, eventData, leader) is { } check) await check.RunAsync(cancellationToken);
+        if (leader is null) return result;
         if (leader.NeedsRaise(command.Connection!)) await leader.RaiseAsync(command.Connection!, cancellationToken);
         if (NeedsCheck(leader, command, eventData)) await CheckAsync(leader, command, eventData, cancellationToken);
         return result;

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Reflection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -9,9 +8,6 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>Ends what the fence has begun for a write that has failed or was cancelled.</summary>
 internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterceptor
 {
-    private static readonly FieldInfo? IsDisposed =
-        typeof(RelationalTransaction).GetField("_disposed", BindingFlags.Instance | BindingFlags.NonPublic);
-
     public override void CommandFailed(DbCommand command, CommandErrorEventData eventData) => Fail(eventData)?.Dispose();
 
     public override void CommandCanceled(DbCommand command, CommandEndEventData eventData) => Fail(eventData)?.Dispose();
@@ -50,7 +46,8 @@ internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterce
     /// </summary>
     public static void ForgetDisposedTransaction(DbContext context)
     {
-        if (context.Database.CurrentTransaction is not RelationalTransaction current || IsDisposed?.GetValue(current) is not true) return;
+        if (context.Database.CurrentTransaction is not RelationalTransaction current) return;
+        if (!EntityFrameworkInternals.IsDisposed(current)) return;
         context.Database.UseTransaction(null);
         context.Database.CloseConnection();
     }

@@ -29,11 +29,16 @@ internal static partial class QueryText
         text = WithoutTags(text);
         return Doubtful().IsMatch(text)
             || OtherSource().IsMatch(text)
-            || Call().Matches(text).Any(call => !Harmless.Contains(call.Value))
+            || UncommonCalls(text).Any()
             || Source().Matches(text).Any(source => !IsMapped(source.Groups["name"].Value));
 
         bool IsMapped(string name) => model.GetEntityTypes().Any(entity => entity.GetTableName() == name || entity.GetViewName() == name);
     }
+
+    /// <summary>The names that may be those of stored functions, without their schemas and quotes.</summary>
+    public static IEnumerable<string> UncommonCalls(string text) => Call().Matches(text)
+        .Where(call => !Harmless.Contains(call.Value))
+        .Select(call => call.Value.Split('.')[^1].Trim('"', '`'));
 
     private static string WithoutTags(string text) => text[Tags().Match(text).Length..];
 

@@ -1,8 +1,6 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.ChangeTracking.Internal;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -27,26 +25,49 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     public override InterceptionResult TransactionCommitting(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        fences.Find(eventData.Context)?.ThrowIfCannotCommit(eventData.TransactionId);
+        if (OnCommitting(transaction, eventData) is { } claim)
+            Synchronously.Run(() => ContextClaim.CompleteAsync(claim, transaction));
         return result;
     }
 
-    public override ValueTask<InterceptionResult> TransactionCommittingAsync(
+    public override async ValueTask<InterceptionResult> TransactionCommittingAsync(
         DbTransaction transaction,
         TransactionEventData eventData,
         InterceptionResult result,
-        CancellationToken cancellationToken = default) =>
-        new(TransactionCommitting(transaction, eventData, result));
+        CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        if (OnCommitting(transaction, eventData) is { } claim) await ContextClaim.CompleteAsync(claim, transaction);
+        return result;
+    }
 
     public override void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
     {
-        if (ContextState.Find(eventData.Context) is not null) ReopenCheck.EndImplicit(eventData.Context!.Database.GetDbConnection());
+        if (ContextState.Find(eventData.Context) is null) return;
+        DbConnection connection = eventData.Context!.Database.GetDbConnection();
+        ContextClaim.Find(eventData.Context, transaction)?.Expected?.Confirm();
+        CheckedTransaction.OnEnded(connection);
+        ReopenCheck.EndImplicit(connection);
     }
 
     public override Task TransactionCommittedAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
     {
         TransactionCommitted(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public override void TransactionFailed(DbTransaction transaction, TransactionErrorEventData eventData)
+    {
+        TickClaim? claim = ContextClaim.Find(eventData.Context, transaction);
+        claim?.Expected?.Failure ??= eventData.Exception;
+        claim?.Abandon();
+    }
+
+    public override Task TransactionFailedAsync(
+        DbTransaction transaction, TransactionErrorEventData eventData, CancellationToken cancellationToken = default)
+    {
+        TransactionFailed(transaction, eventData);
         return Task.CompletedTask;
     }
 
@@ -67,19 +88,24 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
         return Providers.Find(context)?.IsTemporary(connection) == true ? null : connection;
     }
 
-#pragma warning disable EF1001 // No interceptor sees every end of SaveChanges, so a flag of our own could be stale.
-    private static TransactionKind KindIn(DbContext context) =>
-        context.GetService<IStateManager>().SavingChanges ? TransactionKind.Implicit : TransactionKind.Explicit;
-#pragma warning restore EF1001
+    private TickClaim? OnCommitting(DbTransaction transaction, TransactionEventData eventData)
+    {
+        fences.Find(eventData.Context)?.ThrowIfCannotCommit(eventData.TransactionId);
+        return ContextClaim.Find(eventData.Context, transaction) is { IsCompleted: false } claim ? claim : null;
+    }
 
     private static async Task<InterceptionResult<DbTransaction>> BeginAsync(
         LeaderContext leader, DbConnection connection, TransactionStartingEventData eventData, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         leader.ThrowIfCannotWrite();
+        DbContext context = eventData.Context!;
+        TransactionKind kind = EntityFrameworkInternals.IsSaving(context) ? TransactionKind.Implicit : TransactionKind.Explicit;
+        // EF Core would wrap a later refusal, and on SQLite this transaction would first wait for the tick's.
+        if (kind == TransactionKind.Implicit) leader.Attempt?.OnWrite(context.GetType().Name, isRepeatable: false);
         DbTransaction transaction = leader.State.StartingTransaction is { } owned
             ? await owned.OnStartingAsync(cancellationToken)
-            : await leader.BeginAsync(connection, eventData.IsolationLevel, KindIn(eventData.Context!), cancellationToken);
+            : await leader.BeginAsync(connection, eventData.IsolationLevel, kind, cancellationToken);
         leader.State.FencedTransactionId = eventData.TransactionId;
         return InterceptionResult<DbTransaction>.SuppressWithResult(transaction);
     }

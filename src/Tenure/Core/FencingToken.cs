@@ -65,6 +65,12 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
     /// <summary>The leadership of this token, if a host runs its work. A fence may keep the token for much longer.</summary>
     internal WeakReference<Leadership>? Hosted { get; set; }
 
+    /// <summary>Makes the host restart the work in a new leadership, because it cannot write again in this one.</summary>
+    internal void RestartWork()
+    {
+        if (Hosted is not null && Hosted.TryGetTarget(out Leadership? leadership)) leadership.HandOver();
+    }
+
     /// <summary>Whether the left token is older. The scopes must be equal: see <see cref="CompareTo"/>.</summary>
     public static bool operator <(FencingToken? left, FencingToken? right) => Compare(left, right) < 0;
 

@@ -113,6 +113,21 @@ public sealed partial class LeaderElectionBuilder
             + "Register the fence with AddSingleton, or pass a function that returns it."));
 
     /// <summary>
+    /// Refuses the database writes that otherwise cause a warning: those through a <c>DbContext</c> that is not fenced,
+    /// and those of a job outside its tick's transaction. <c>ExecuteUnfencedAsync</c> still allows both.
+    /// </summary>
+    /// <remarks>
+    /// A job then writes in <c>ExecuteOnceAsync</c> or after <c>ClaimOnceAsync</c>. If all of its writes are safe to
+    /// repeat, it can use <c>ExecuteFencedAsync</c> instead. A run also fails if it catches a refusal, or if it returns
+    /// although its tick's transaction has not committed.
+    /// </remarks>
+    public LeaderElectionBuilder WithStrictFencing()
+    {
+        Update(Registration with { IsStrict = true });
+        return AddService();
+    }
+
+    /// <summary>
     /// Gives the works their own instance of a singleton for each leadership. That instance carries the leadership, so its loops
     /// and callbacks are fenced, and it is disposed when the works have ended. Requests keep using the singleton.
     /// </summary>

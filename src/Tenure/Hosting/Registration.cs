@@ -19,11 +19,11 @@ internal sealed record Registration(string Name)
     /// <summary>One entry for each call of <c>WithFence</c>.</summary>
     public IReadOnlyList<Func<IServiceProvider, IFence>> Fences { get; init; } = [];
 
-    /// <summary>Give the leadership to the services of a work's scope.</summary>
-    public List<IServiceBinding> Bindings { get; private init; } = [];
-
     /// <summary>The singletons of <c>CreatePerLeadership</c>.</summary>
     public HashSet<Type> PerLeadership { get; private init; } = [];
+
+    /// <summary>Whether <see cref="UnprotectedWrites"/> are refused.</summary>
+    public bool IsStrict { get; init; }
 
     public bool HasFence => Fences.Count > 0;
 
@@ -33,6 +33,6 @@ internal sealed record Registration(string Name)
 
     public bool HasManyElections => HasPartitions || LeadsOtherElections;
 
-    /// <summary>Copies the collections that all versions of one builder share.</summary>
-    public Registration ForNewBuilder() => this with { Bindings = [.. Bindings], PerLeadership = [.. PerLeadership] };
+    /// <summary>Copies the collection that all versions of one builder share.</summary>
+    public Registration ForNewBuilder() => this with { PerLeadership = [.. PerLeadership] };
 }

@@ -56,4 +56,7 @@ internal abstract partial class SqlProvider
 
     /// <summary>Returns what messages call the connection's database.</summary>
     public virtual string DatabaseName(DbConnection connection) => connection.Database;
+
+    /// <summary>Identifies the server or the file of a connection, which need not be open.</summary>
+    public virtual string ServerOf(DbConnection connection) => connection.DataSource.ToUpperInvariant();
 }

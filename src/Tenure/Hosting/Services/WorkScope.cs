@@ -11,31 +11,51 @@ namespace Tenure;
 /// <param name="services">The election's rules.</param>
 /// <param name="container">Creates the services that need no leadership.</param>
 /// <param name="leadership">The work's leadership.</param>
-/// <param name="root">The first scope of the leadership; null for that scope.</param>
-internal sealed class WorkScope(WorkServices services, AsyncServiceScope container, Leadership leadership, WorkScope? root)
+/// <param name="parent">The scope that has created this one; null for the first of a leadership.</param>
+internal sealed class WorkScope(WorkServices services, AsyncServiceScope container, Leadership leadership, WorkScope? parent)
     : IKeyedServiceProvider, IServiceScope, IServiceScopeFactory, IWorkScopeFactory, IAsyncDisposable
 {
+    private static readonly AsyncLocal<object?> AmbientCall = new();
+
     private readonly Lock _gate = new();
+    private readonly WorkScope? _root = parent?.Root;
+    private object? _call = parent?._call;
 
     // A member of a group has thousands of scopes, and many of them create nothing.
     private Dictionary<ServiceNode, object?>? _scoped;
     private Stack<object>? _disposables;
     private volatile bool _isDisposed;
 
+    /// <summary>What <see cref="BeginCall"/> has given to the calling flow, or to the scope that it has entered.</summary>
+    public static object? CurrentCall => AmbientCall.Value;
+
     public IServiceProvider ServiceProvider => this;
 
-    private WorkScope Root => root ?? this;
+    public bool IsDisposed => _isDisposed;
 
-    public IServiceScope CreateScope() => services.CreateScope(leadership, Root);
+    public WorkServices Services => services;
 
-    WorkScope IWorkScopeFactory.CreateScope(Leadership leadership) => services.CreateScope(leadership, Root);
+    public Leadership Leadership => leadership;
+
+    /// <summary>The first scope of the leadership.</summary>
+    public WorkScope Root => _root ?? this;
+
+    /// <summary>Makes this scope and its nested ones carry the state of one call of the work, like the leadership.</summary>
+    public void BeginCall(object state) => AmbientCall.Value = _call = state;
+
+    /// <summary>Makes the leadership and the call current, until the result is disposed.</summary>
+    public IDisposable Enter() => new Entry(leadership, _call);
+
+    public IServiceScope CreateScope() => services.CreateScope(leadership, this);
+
+    WorkScope IWorkScopeFactory.CreateScope(Leadership leadership) => services.CreateScope(leadership, this);
 
     public object? GetService(Type serviceType) => GetKeyedService(serviceType, serviceKey: null);
 
     public object? GetKeyedService(Type serviceType, object? serviceKey)
     {
         ThrowIfDisposed();
-        using IDisposable? entry = services.IsFenced && Leadership.Current != leadership ? leadership.Enter() : null;
+        using IDisposable? entry = EnterIfElsewhere();
         return Resolve(services.Graph.Find(serviceType, serviceKey));
     }
 
@@ -62,11 +82,19 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
         }
     }
 
+    private IDisposable? EnterIfElsewhere() =>
+        services.IsFenced && (Leadership.Current != leadership || CurrentCall != _call) ? Enter() : null;
+
     private object? Resolve(ServiceNode node)
     {
         if (node.IsProvider) return this;
-        if (services.IsPerLeadership(node)) return Root.CreateOnce(node);
-        if (!services.IsConstructed(node)) return services.Bind(node.Type, services.Resolve(node, container.ServiceProvider), leadership);
+        if (services.IsPerLeadership(node))
+        {
+            // Its loops outlast the call that needs it first.
+            using (Root.EnterIfElsewhere()) return Root.CreateOnce(node);
+        }
+
+        if (!services.IsConstructed(node)) return services.Bind(node, services.Resolve(node, container.ServiceProvider), this);
         if (node.Items is not null) return CreateList(node.Type, node.Items);
         return node.Descriptor!.Lifetime == ServiceLifetime.Scoped ? CreateOnce(node) : Create(node);
     }
@@ -85,7 +113,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
         object? service = node.Factory is { } factory ? factory(this) : Construct(node.Construction!);
         if (node is { IsSingleton: true, Factory: not null } && service is not null) services.ThrowIfShared(node, service);
         if (service is IDisposable or IAsyncDisposable && service != this) Track(service);
-        return services.Bind(node.Type, service, leadership);
+        return services.Bind(node, service, this);
     }
 
     private object Construct(ServiceConstruction construction)
@@ -125,4 +153,22 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     }
 
     private void ThrowIfDisposed() => ObjectDisposedException.ThrowIf(_isDisposed, typeof(IServiceProvider));
+
+    private sealed class Entry : IDisposable
+    {
+        private readonly object? _previousCall = CurrentCall;
+        private readonly IDisposable _leadership;
+
+        public Entry(Leadership leadership, object? call)
+        {
+            _leadership = leadership.Enter();
+            AmbientCall.Value = call;
+        }
+
+        public void Dispose()
+        {
+            AmbientCall.Value = _previousCall;
+            _leadership.Dispose();
+        }
+    }
 }

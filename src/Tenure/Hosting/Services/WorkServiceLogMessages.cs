@@ -11,6 +11,19 @@ internal static partial class WorkServiceLogMessages
     [LoggerMessage(290, LogLevel.Warning, "Election '{Election}': {Problem}")]
     public static partial void TableNotGuarded(this ILogger logger, string election, string problem);
 
+    [LoggerMessage(291, LogLevel.Warning, "Election '{Election}': {Problem}. WithStrictFencing makes this an error")]
+    public static partial void WriteNotProtected(this ILogger logger, string election, string problem);
+
+    [LoggerMessage(292, LogLevel.Warning,
+        "Election '{Election}': {Method} has not retried its delegate, because {Reason}. A job repeats the tick in a "
+        + "new scope if it has Attempts left. To retry at once, load and create all entities inside the delegate")]
+    public static partial void DelegateNotRetried(this ILogger logger, string election, string method, string reason);
+
+    [LoggerMessage(293, LogLevel.Warning,
+        "Election '{Election}': a pool or a factory gives {Context} a {Service} that belongs to no leadership. If that "
+        + "creates a context in a callback, its writes are not fenced: call leadership.Enter() there")]
+    public static partial void DependencyNotFenced(this ILogger logger, string election, string context, string service);
+
     [LoggerMessage(295, LogLevel.Warning,
         "Election '{Election}': the work {Service} is a singleton that requests may use too, so its writes with {Context} are not fenced "
         + "in callbacks, nor on threads that its constructor starts. Remove its AddSingleton, or call leadership.Enter() there")]

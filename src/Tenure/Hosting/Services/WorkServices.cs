@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -10,9 +11,19 @@ namespace Tenure;
 /// <summary>Decides how the works of one election get the host's services: see docs/dev/adr/0048.</summary>
 internal sealed class WorkServices(Registration election, IServiceProvider host) : IWorkScopeFactory
 {
+    private static readonly ConditionalWeakTable<FencingToken, WorkServices> OfTokens = [];
+
+    private readonly IServiceBinding? _binding = host.GetKeyedService<IServiceBinding>(election.Name);
     private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, bool> _examined = new(concurrencyLevel: 1, capacity: 0);
-    private readonly ILogger _logger = host.GetRequiredService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category);
+
+    public string Election => election.Name;
+
+    public ILogger Logger { get; } = CreateLogger(host);
+
+    public UnprotectedWrites Unprotected { get; } = new(election, CreateLogger(host));
+
+    public bool HasBinding => _binding is not null;
 
     public ServiceGraph Graph { get; } = host.GetRequiredService<ServiceGraph>();
 
@@ -22,16 +33,18 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// <summary>Another container has registrations and rules that <see cref="Graph"/> does not know.</summary>
     public bool IsDefaultContainer { get; } = host.GetType().Assembly == typeof(ServiceProvider).Assembly;
 
-    private string FencedNames => string.Join(", ", election.Bindings.Select(binding => binding.Name));
+    /// <summary>Returns null if no host runs work with this token.</summary>
+    public static WorkServices? Of(FencingToken token) => OfTokens.TryGetValue(token, out var found) ? found : null;
 
-    public WorkScope CreateScope(Leadership leadership) => CreateScope(leadership, root: null);
+    public WorkScope CreateScope(Leadership leadership) => CreateScope(leadership, parent: null);
 
     /// <param name="leadership">The leadership that the scope's services carry.</param>
-    /// <param name="root">The first scope of that leadership; null to create it.</param>
-    public WorkScope CreateScope(Leadership leadership, WorkScope? root)
+    /// <param name="parent">The scope that creates this one; null for the first of a leadership.</param>
+    public WorkScope CreateScope(Leadership leadership, WorkScope? parent)
     {
         leadership.Token.Hosted ??= new(leadership);
-        return new(this, host.CreateAsyncScope(), leadership, root);
+        if (parent is null) OfTokens.TryAdd(leadership.Token, this);
+        return new(this, host.CreateAsyncScope(), leadership, parent);
     }
 
     public bool IsPerLeadership(ServiceNode node) => node.IsSingleton && election.PerLeadership.Contains(node.Type);
@@ -43,12 +56,8 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     public bool IsConstructed(ServiceNode node) =>
         _isConstructed.GetOrAdd(node, static (node, services) => services.NeedsConstruction(node), this);
 
-    public object? Bind(Type type, object? service, Leadership leadership)
-    {
-        if (service is null) return null;
-        foreach (IServiceBinding binding in election.Bindings) service = binding.Bind(type, service, leadership, _logger);
-        return service;
-    }
+    public object? Bind(ServiceNode node, object? service, WorkScope scope) =>
+        service is null || _binding is null ? service : _binding.Bind(node, service, scope);
 
     /// <summary>Gets a service from a scope of the container, so that no singleton is created within a leadership.</summary>
     public object? Resolve(ServiceNode node, IServiceProvider scope)
@@ -74,7 +83,10 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// <summary>Logs what the container keeps from being fenced. Returns why the works could never run, or null.</summary>
     public string? CheckContainer()
     {
-        if (!IsDefaultContainer && election.Bindings.Count > 0) _logger.ContainerNotFenced(election.Name, host.GetType().Name, FencedNames);
+        if (election.IsStrict && !IsFenced)
+            return $"{nameof(LeaderElectionBuilder.WithStrictFencing)} needs a fence. Add FenceDbContext or WithSqlFence.";
+        if (!IsDefaultContainer && _binding is not null)
+            Logger.ContainerNotFenced(election.Name, host.GetType().Name, _binding.Name);
         if (election.PerLeadership.FirstOrDefault(type => host.GetServices<IHostedService>().Any(type.IsInstanceOfType)) is { } hosted)
         {
             return $"{hosted.Name} is a hosted service, and nothing would start the instance that "
@@ -91,11 +103,11 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// <summary>Logs the singletons of a work that can write without its leadership, as far as the registrations show them.</summary>
     public void CheckWork(Type work)
     {
-        if (election.Bindings.Count == 0) return;
+        if (_binding is null) return;
         ServiceNode node = Graph.Find(work, key: null);
         if (node.IsSingleton && !IsPerLeadership(node))
         {
-            if (_examined.TryAdd(node, true)) _logger.SingletonWork(election.Name, work.Name, FencedNames);
+            if (_examined.TryAdd(node, true)) Logger.SingletonWork(election.Name, work.Name, _binding.Name);
             return;
         }
 
@@ -105,20 +117,29 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
         }
     }
 
+    /// <summary>Returns a dependency of a fenced class that can create further fenced services, if it has one.</summary>
+    public Type? FindWritingDependency(Type fenced, Type ignored) =>
+        ParametersOf(fenced, key: null)
+            .FirstOrDefault(node => !node.Type.IsAssignableTo(ignored) && CanWrite(node, seen: []))?.Type;
+
+    private static ILogger CreateLogger(IServiceProvider host) =>
+        host.GetRequiredService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category);
+
     private static object? Get(IServiceProvider scope, Type type, object? key) =>
         key is null ? scope.GetService(type) : scope.GetKeyedService(type, key);
 
     /// <summary>Many singletons of .NET, EF Core and Tenure take a provider, and none of them writes the application's data.</summary>
     private bool IsInfrastructure(Type type) =>
         type.Assembly == typeof(WorkServices).Assembly || type.Namespace?.Split('.')[0] is "System" or "Microsoft" or "Npgsql"
-        || election.Bindings.Any(binding => binding.GetType().Assembly == type.Assembly);
+        || _binding?.GetType().Assembly == type.Assembly;
 
     private bool NeedsConstruction(ServiceNode node)
     {
         if (node.IsSingleton || !IsDefaultContainer || (!IsFenced && election.PerLeadership.Count == 0)) return false;
         if (node is { Factory: null, Items: null, Construction: null } || node.Dependencies.Contains(node)) return false;
         // Nothing shows what a factory will request, and the container cannot create one entry of a list.
-        return node.Dependencies.Append(node).Any(each => each.IsProvider || IsPerLeadership(each) || IsCovered(each.Type)
+        return node.Dependencies.Append(node).Any(each => each.IsProvider || IsPerLeadership(each)
+            || _binding?.Covers(each.Type) == true
             || (!each.IsSingleton && (each.Factory is not null || each.Hidden is not null)));
     }
 
@@ -134,7 +155,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
                 : Get(scope, node.Type, node.Key);
         }
 
-        if (instance is not null && election.Bindings.Count > 0) Examine(node, instance.GetType());
+        if (instance is not null && HasBinding) Examine(node, instance.GetType());
         return instance;
     }
 
@@ -150,21 +171,25 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     private void Examine(ServiceNode singleton, Type implementation)
     {
         if (_examined.ContainsKey(singleton) || !_examined.TryAdd(singleton, true)) return;
-        if (election.Bindings.Any(binding => binding.CanBind(singleton.Type))) return;
+        if (_binding!.CanBind(singleton.Type)) return;
         if (GivesContext(implementation) || CanWrite(implementation, singleton.Key, seen: []))
-            _logger.SingletonNotFenced(election.Name, singleton.Type.Name, FencedNames);
+            Logger.SingletonNotFenced(election.Name, singleton.Type.Name, _binding.Name);
     }
 
     /// <summary>Inspects every constructor, because a factory can call one that the container could not.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = ServiceGraph.AsTheContainer)]
-    private bool CanWrite(Type type, object? key, HashSet<ServiceNode> seen) => !IsInfrastructure(type)
-        && type.GetConstructors().SelectMany(constructor => constructor.GetParameters())
-            .Select(parameter => Graph.Find(parameter, key)).SelectMany(node => node.Items ?? [node]).Where(seen.Add)
-            .Any(node => node.IsProvider || GivesContext(node.Implementation ?? node.Type)
-                || (node.Descriptor is not null && CanWrite(node.Implementation ?? node.Type, node.Key, seen)));
+    private IEnumerable<ServiceNode> ParametersOf(Type type, object? key) => type.GetConstructors()
+        .SelectMany(constructor => constructor.GetParameters())
+        .Select(parameter => Graph.Find(parameter, key))
+        .SelectMany(node => node.Items ?? [node]);
+
+    private bool CanWrite(Type type, object? key, HashSet<ServiceNode> seen) =>
+        !IsInfrastructure(type) && ParametersOf(type, key).Where(seen.Add).Any(node => CanWrite(node, seen));
+
+    private bool CanWrite(ServiceNode node, HashSet<ServiceNode> seen) =>
+        node.IsProvider || GivesContext(node.Implementation ?? node.Type)
+        || (node.Descriptor is not null && CanWrite(node.Implementation ?? node.Type, node.Key, seen));
 
     private bool GivesContext(Type type) =>
-        IsCovered(type) || (type.IsSubclassOf(typeof(Delegate)) && type.GenericTypeArguments.Any(IsCovered));
-
-    private bool IsCovered(Type type) => election.Bindings.Any(binding => binding.Covers(type));
+        _binding!.Fences(type) || (type.IsSubclassOf(typeof(Delegate)) && type.GenericTypeArguments.Any(_binding.Fences));
 }

@@ -15,10 +15,11 @@ internal static class HostedTicks
         await new DepositionNotice(election).WaitForFormerAsync(leadership, stopping);
         await runner.RunAsync(leadership, RunTickAsync, stopping);
 
-        Task<WorkOutcome> RunTickAsync(WorkRun run, Tick tick)
+        Task<WorkOutcome> RunTickAsync(WorkRun run, Tick tick) => run.ExecuteAsync(services, async (scope, lost) =>
         {
-            TickUses.Track(tick);
-            return run.ExecuteAsync(services, (scope, lost) => work(scope, tick, leadership, lost));
-        }
+            TickAttempt attempt = TickAttempt.Begin(tick, TickRun.OfCaller!, scope, lost);
+            await work(scope, tick, leadership, lost);
+            attempt.OnReturned();
+        });
     }
 }

@@ -27,6 +27,12 @@ internal sealed class TickRun : IDisposable
         _run = new WorkRun(election, leadership, policy: null, finishTime: election.Options.DrainTimeout, stop);
     }
 
+    /// <summary>The run whose work calls.</summary>
+    public static TickRun? OfCaller => Current.Value;
+
+    /// <summary>Whether the run can no longer succeed. It is true before the work sees its cancellation.</summary>
+    public bool IsCancelled => IsInterrupted || Volatile.Read(ref _abortReason) is not null;
+
     /// <inheritdoc cref="ScheduleRunner.RunsCommands"/>
     public bool IsCommand { get; init; }
 

@@ -5,7 +5,7 @@ namespace Tenure;
 // The end of a fenced transaction.
 internal sealed partial class FenceRow
 {
-    /// <summary>Whether the transaction is a <see cref="FencedTransaction"/>.</summary>
+    /// <summary>Whether Tenure sees the commit, as it does that of a <see cref="FencedTransaction"/>.</summary>
     public bool OwnsTransaction { get; init; }
 
     /// <summary>Runs a statement that controls the transaction, if the database has one.</summary>
@@ -17,5 +17,23 @@ internal sealed partial class FenceRow
         command.CommandText = statement;
         command.Transaction = transaction;
         await command.ExecuteNonQueryAsync();
+    }
+
+    /// <summary>Runs a step that fails if the transaction of this public method was aborted or has ended.</summary>
+    public async Task RequireIntactAsync(string method, Func<Task> step)
+    {
+        try
+        {
+            await step();
+        }
+        catch (Exception exception) when (exception is InvalidOperationException
+            || (exception is DbException error && Classify(error) == SqlErrorKind.NotIntact))
+        {
+            throw new FenceException(
+                FenceProblem.TransactionAborted,
+                $"The fenced transaction of {Subject} ended before its work did, so {method} could not complete it. The "
+                + "work must not catch an error that aborts the transaction, and must not commit or roll back itself.",
+                exception);
+        }
     }
 }

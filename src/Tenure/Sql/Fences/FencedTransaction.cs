@@ -1,6 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
+using Tenure.Jobs;
 
 namespace Tenure;
 
@@ -22,6 +23,12 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
     protected FenceRow Row { get; } = fence.Row(connection, token, ownsTransaction: true);
 
+    /// <summary>What messages call the writer.</summary>
+    protected virtual string Writer => nameof(SqlFence);
+
+    /// <summary>The run of a job that makes this transaction, if any.</summary>
+    protected virtual TickAttempt? Attempt => tick is null ? TickAttempt.Current : TickAttempt.Of(tick);
+
     protected bool HasTick => tick is not null;
 
     protected IsolationLevel Level => level;
@@ -33,9 +40,16 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     public async Task<T> RunAsync<T>(
         Func<DbConnection, DbTransaction, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
+        if (!HasTick) Attempt?.OnWrite(Writer, isRepeatable: true);
+        TickAttempt.Commit? commit = HasTick ? Attempt?.Expect(connection) : null;
         try
         {
-            if (await BeginAsync(cancellationToken) is not { } transaction) return default!;
+            if (await BeginAsync(cancellationToken) is not { } transaction)
+            {
+                commit?.Confirm();
+                return default!;
+            }
+
             using ReopenBlocker blocker = new(connection, Row.Provider, ConnectionLost);
             T result;
             Working.AddOrUpdate(connection, this);
@@ -50,23 +64,23 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
             cancellationToken.ThrowIfCancellationRequested();
             if (connection.State is ConnectionState.Closed or ConnectionState.Broken) throw ConnectionLost();
+            _claim?.ThrowIfCannotCommit();
             await CommitAsync(transaction);
+            commit?.Confirm();
             return result;
         }
-        catch
+        catch (Exception exception)
         {
+            commit?.Failure = exception;
             _claim?.Abandon();
             throw;
         }
         finally
         {
+            if (_transaction is not null) CheckedTransaction.OnEnded(connection);
             await EndAsync();
         }
     }
-
-    /// <summary>Keeps a statement from committing by itself after the database has ended the transaction.</summary>
-    public Task ThrowIfEndedAsync(DbTransaction transaction) =>
-        RequireIntactAsync(() => Row.ExecuteAsync(Row.Table.RequireTransaction, transaction));
 
     /// <summary>Opens the connection and calls <see cref="BeginFencedAsync"/>. Returns null if the tick is done.</summary>
     protected virtual async Task<DbTransaction?> BeginAsync(CancellationToken cancellationToken)
@@ -77,7 +91,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         return await BeginFencedAsync(cancellationToken);
     }
 
-    protected virtual Task CommitAsync(DbTransaction transaction) => RequireIntactAsync(async () =>
+    protected virtual Task CommitAsync(DbTransaction transaction) => Row.RequireIntactAsync(Method, async () =>
     {
         await CompleteAsync(transaction, Row.Table.CommitIfIntact);
         if (Row.Table.CommitIfIntact is null) await transaction.CommitAsync();
@@ -94,7 +108,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
     protected async Task<DbTransaction?> BeginFencedAsync(CancellationToken cancellationToken)
     {
-        _claim = tick is null ? null : new TickClaim(fence, Row, token, tick);
+        _claim = tick is null ? null : new TickClaim(fence, Row, token, tick, Attempt);
         _transaction = _claim is null
             ? await fence.BeginAsync(Row, token, level, cancellationToken)
             : await _claim.BeginAsync(level, cancellationToken);
@@ -106,24 +120,6 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     /// <summary>Completes the tick, if there is one, and runs a last statement in the same round trip.</summary>
     protected Task CompleteAsync(DbTransaction transaction, string? last) =>
         _claim?.CompleteAsync(transaction, last) ?? Row.ExecuteAsync(last, transaction);
-
-    /// <summary>Runs a step that fails if the transaction was aborted or has ended.</summary>
-    protected async Task RequireIntactAsync(Func<Task> step)
-    {
-        try
-        {
-            await step();
-        }
-        catch (Exception exception) when (
-            exception is InvalidOperationException || (exception is DbException error && Row.Classify(error) == SqlErrorKind.NotIntact))
-        {
-            throw new FenceException(
-                FenceProblem.TransactionAborted,
-                $"The fenced transaction of {Row.Subject} ended before its work did, so {Method} could not commit it. "
-                + "The work must not catch an error that aborts the transaction, and must not commit or roll back itself.",
-                exception);
-        }
-    }
 
     private FenceException ConnectionLost() => new(
         FenceProblem.TransactionAborted,

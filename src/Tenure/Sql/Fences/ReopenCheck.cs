@@ -246,7 +246,7 @@ internal sealed class ReopenCheck
     /// <summary>Work that catches this error could keep its connection for ever. The next leadership starts without the check.</summary>
     private FenceException GiveUp(string message)
     {
-        if (_token.Hosted is { } hosted && hosted.TryGetTarget(out Leadership? leadership)) leadership.HandOver();
+        _token.RestartWork();
         return new FenceException(FenceProblem.TransactionAborted, message);
     }
 }

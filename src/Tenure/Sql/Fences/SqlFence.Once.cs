@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Tenure.Jobs;
 
 namespace Tenure;
 
@@ -39,7 +40,8 @@ public sealed partial class SqlFence
     /// </summary>
     /// <remarks>
     /// Call this once in a run, with all of the tick's writes. If the call fails, you can repeat it, also after a commit whose
-    /// response was lost. The work follows the rules of <c>ExecuteAsync</c>.
+    /// response was lost. The work follows the rules of <c>ExecuteAsync</c>. A cancelled run commits nothing,
+    /// whichever token it passes.
     /// For a <see cref="Tick.IsRerun"/>, later ticks do not count.
     /// </remarks>
     /// <returns>True if the work ran and is committed. False if this tick or a later one was committed before.</returns>
@@ -66,7 +68,8 @@ public sealed partial class SqlFence
     /// </summary>
     /// <remarks>
     /// Call this once in a run, and commit all of the tick's writes in the transaction. The remarks of
-    /// <c>BeginTransactionAsync</c> apply, so prefer <c>ExecuteOnceAsync</c>.
+    /// <c>BeginTransactionAsync</c> apply, so prefer <c>ExecuteOnceAsync</c>. Pass the run's cancellation token to
+    /// the commit, so that a run that has ended early commits nothing.
     /// For a <see cref="Tick.IsRerun"/>, later ticks do not count.
     /// </remarks>
     /// <returns>The driver's transaction, or null if this tick or a later one was committed before.</returns>
@@ -83,13 +86,46 @@ public sealed partial class SqlFence
         return BeginOnceAndWatchAsync(connection, token, tick, isolationLevel, cancellationToken);
     }
 
+    /// <summary>
+    /// Checks the token and stores the tick in a transaction that you or a framework have begun, so at most one such
+    /// transaction commits for it. If another one is open, this call waits for its outcome.
+    /// </summary>
+    /// <remarks>
+    /// Call this once in a run, before the transaction's first read, write and savepoint. If it throws, roll back.
+    /// Afterwards the transaction is like one of <c>BeginOnceAsync</c>. With a fenced <c>DbContext</c>, prefer
+    /// <c>Database.ClaimOnceAsync</c>, which also checks the commit.
+    /// </remarks>
+    /// <returns>True if you have to do the tick's work, and commit. False if the tick is done: write nothing.</returns>
+    /// <exception cref="ArgumentException">The tick belongs to another job than this fence.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// This run has already used its tick in this database, or the transaction began before the fence was raised.
+    /// </exception>
+    /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
+    /// <exception cref="FenceException">The fence could not check the token or the tick.</exception>
+    public Task<bool> ClaimOnceAsync(
+        DbTransaction transaction, FencingToken token, Tick tick, CancellationToken cancellationToken = default)
+    {
+        ThrowIfForeign(tick, token);
+        ReopenCheck.MarkFlow();
+        return CheckAndClaimAsync();
+
+        async Task<bool> CheckAndClaimAsync()
+        {
+            CallerContext.Leave();
+            await CheckAndWatchAsync(transaction, token, isHeld: null, cancellationToken);
+            TickClaim claim = new(this, Row(transaction.Connection!, token), token, tick, TickAttempt.Of(tick));
+            return await claim.JoinAsync(transaction, cancellationToken);
+        }
+    }
+
     private async Task<DbTransaction?> BeginOnceAndWatchAsync(
         DbConnection connection, FencingToken token, Tick tick, IsolationLevel isolationLevel, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         FenceRow row = Row(connection, token);
         row.ThrowIfMarksWouldStay(token);
-        DbTransaction? transaction = await new TickClaim(this, row, token, tick).BeginAsync(isolationLevel, cancellationToken);
+        TickClaim claim = new(this, row, token, tick, TickAttempt.Of(tick));
+        DbTransaction? transaction = await claim.BeginAsync(isolationLevel, cancellationToken);
         if (transaction is not null) ReopenCheck.Watch(transaction, row, token, TransactionKind.Explicit, isHeld: null);
         return transaction;
     }

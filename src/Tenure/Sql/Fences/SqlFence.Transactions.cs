@@ -77,10 +77,18 @@ public sealed partial class SqlFence
         bool isOfContext = isHeld is not null || ReopenCheck.IsOfContext(connection, transaction);
         if (owner is null && !isOfContext) row.ThrowIfMarksWouldStay(token);
         // This comes first, because the next leader may end the session while it is being checked.
-        if (owner is not null) await owner.ThrowIfEndedAsync(transaction);
-        else ReopenCheck.Watch(transaction, Row(connection, token), token, TransactionKind.Borrowed, isHeld);
+        if (owner is null) ReopenCheck.Watch(transaction, Row(connection, token), token, TransactionKind.Borrowed, isHeld);
+        CheckedTransaction? known = CheckedTransaction.Find(connection, transaction);
+        // After the database has ended such a transaction, the next statement would commit by itself.
+        if (owner is not null || known?.Claim is not null)
+        {
+            await row.RequireIntactAsync(
+                owner?.Method ?? nameof(ClaimOnceAsync), () => row.ExecuteAsync(row.Table.RequireTransaction, transaction));
+        }
+
         if (!await row.LockAsync(transaction, token, cancellationToken)) throw NotRaised(token);
         await Raiser(token).EndStragglersAsync(row, token, cancellationToken);
+        if (known is null) CheckedTransaction.OnBegun(connection, transaction);
         token.Writes?.Accepted("sql", token);
     }
 
@@ -97,6 +105,7 @@ public sealed partial class SqlFence
         {
             if (await TryBeginAsync(row, token, isolationLevel, cancellationToken) is { } transaction)
             {
+                CheckedTransaction.OnBegun(row.Connection, transaction);
                 token.Writes?.Accepted("sql", token);
                 return transaction;
             }

@@ -41,7 +41,19 @@ internal sealed class MySqlProvider : SqlProvider
         return string.Join('@', parts.Select(part => $"`{part.Replace("`", "``", StringComparison.Ordinal)}`"));
     }
 
+    public override string WritingFunctions => """
+        SELECT routine_name FROM information_schema.routines
+        WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')
+        """;
+
     public override bool MatchesConnection(string typeName) => typeName is "MySqlConnection";
+
+    /// <remarks>The drivers leave the port out of the data source.</remarks>
+    public override string ServerOf(DbConnection connection)
+    {
+        DbConnectionStringBuilder settings = new() { ConnectionString = connection.ConnectionString };
+        return $"{base.ServerOf(connection)}:{(settings.TryGetValue("Port", out object? port) ? port : 3306)}";
+    }
 
     public override bool MatchesEntityFramework(string providerName) =>
         providerName.Contains("MySQL", StringComparison.OrdinalIgnoreCase);

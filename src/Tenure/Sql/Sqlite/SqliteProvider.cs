@@ -61,6 +61,9 @@ internal sealed class SqliteProvider : SqlProvider
 
     public override string DatabaseName(DbConnection connection) => connection.DataSource;
 
+    public override string ServerOf(DbConnection connection) =>
+        IsTemporary(connection) ? "" : Path.GetFullPath(connection.DataSource);
+
     public override bool IsTemporary(DbConnection connection) => connection.DataSource is "";
 
     private static bool MentionsAny(DbException exception, params string[] texts) =>

@@ -11,7 +11,7 @@ namespace Tenure;
 /// the work runs, the id is negative, so a commit that comes too early leaves evidence for the next attempt. A past
 /// tick that runs again leaves that evidence in its entry of the <see cref="TickLedger"/> instead.
 /// </remarks>
-internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token, Tick tick)
+internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token, Tick tick, TickAttempt? attempt)
 {
     /// <summary>How often a transaction begins again because another one has advanced the position meanwhile.</summary>
     private const int MaxConflicts = 20;
@@ -26,6 +26,25 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     /// <summary>The change of a row that records the end of the work.</summary>
     private (string Kind, long Partial, long Whole) _completion;
 
+    private enum Outcome
+    {
+        Stored,
+        AlreadyDone,
+
+        /// <summary>Another transaction has advanced the position since this one's snapshot.</summary>
+        Conflict,
+    }
+
+    public FenceRow Row => row;
+
+    /// <summary>What the run expects of a transaction that the application commits through an ORM.</summary>
+    public TickAttempt.Commit? Expected { get; init; }
+
+    /// <summary>What to throw instead of storing the tick. The caller may still learn that it is done.</summary>
+    public Exception? Refusal { get; init; }
+
+    public bool IsCompleted { get; private set; }
+
     /// <summary>Returns null if the tick is done. Nothing of the caller's is in the transaction yet, so it can begin again.</summary>
     public async Task<DbTransaction?> BeginAsync(IsolationLevel level, CancellationToken cancellationToken)
     {
@@ -38,15 +57,10 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             unusable = null;
             try
             {
-                if (await LockAsync(transaction, cancellationToken) is not { } stored) continue;
-                TickEffect effect = await FindEffectAsync(transaction, stored, cancellationToken);
-                if (effect != TickEffect.Missing) return Skip(effect, stored);
-                isStored = tick.IsCoveredBy(stored.Last)
-                    ? await TryStoreRerunAsync(transaction, stored, cancellationToken)
-                    : await TryAdvanceAsync(transaction, stored, cancellationToken);
-                if (!isStored) continue;
-                TickUses.TryAdd(tick, _id);
-                return transaction;
+                Outcome outcome = await TryClaimAsync(transaction, cancellationToken);
+                if (outcome == Outcome.Conflict) continue;
+                isStored = outcome == Outcome.Stored;
+                return isStored ? transaction : null;
             }
             catch (DbException exception) when (row.Classify(exception) == SqlErrorKind.Conflict)
             {
@@ -72,16 +86,60 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             + "transactions keep changing the job's row, or a trigger or a policy ignores the update. Nothing was written.");
     }
 
+    /// <summary>Stores the tick in a caller's transaction whose token is checked. Returns false if it is done.</summary>
+    public async Task<bool> JoinAsync(DbTransaction transaction, CancellationToken cancellationToken)
+    {
+        if (CheckedTransaction.Find(row.Connection, transaction)?.Claim?.Row.OwnsTransaction == true) throw UsedTwice();
+        try
+        {
+            Outcome outcome = await TryClaimAsync(transaction, cancellationToken);
+            if (outcome != Outcome.Conflict) return outcome == Outcome.Stored;
+        }
+        catch (DbException exception) when (_positions.IsUnusable(exception))
+        {
+            // Creating the tables could commit the caller's transaction.
+            throw _positions.Unusable(user: null, exception);
+        }
+
+        throw new FenceException(
+            FenceProblem.Busy,
+            $"The tick {tick} could not be claimed, because the job has committed since this transaction's snapshot. "
+            + "Roll the transaction back, and repeat it.");
+    }
+
+    /// <inheritdoc cref="TickAttempt.ThrowIfCannotCommit"/>
+    public void ThrowIfCannotCommit() => attempt?.ThrowIfCannotCommit();
+
     /// <summary>Records that the transaction has the tick's whole effect. Fails if the transaction has ended.</summary>
-    public Task CompleteAsync(DbTransaction transaction, string? last)
+    public async Task CompleteAsync(DbTransaction transaction, string? last)
     {
         // SqlClient would run the statements without a transaction that is over.
         if (transaction.Connection is null) throw new InvalidOperationException("The transaction has already ended.");
-        return _positions.EndEffectAsync(transaction, _completion.Kind, _completion.Partial, _completion.Whole, last);
+        await _positions.EndEffectAsync(transaction, _completion.Kind, _completion.Partial, _completion.Whole, last);
+        IsCompleted = true;
     }
 
     /// <summary>Lets the run repeat a transaction whose outcome is unknown.</summary>
     public void Abandon() => TickUses.Remove(tick, _id);
+
+    private async Task<Outcome> TryClaimAsync(DbTransaction transaction, CancellationToken cancellationToken)
+    {
+        attempt?.OnClaim();
+        if (await LockAsync(transaction, cancellationToken) is not { } stored) return Outcome.Conflict;
+        TickEffect effect = await FindEffectAsync(transaction, stored, cancellationToken);
+        if (effect != TickEffect.Missing) return Skip(effect, stored);
+        ThrowIfCannotCommit();
+        if (Refusal is not null) throw Refusal;
+
+        // The rows are locked by now. A caller who catches a cancellation must not commit half of a claim.
+        bool isStored = tick.IsCoveredBy(stored.Last)
+            ? await TryStoreRerunAsync(transaction, stored, CancellationToken.None)
+            : await TryAdvanceAsync(transaction, stored, CancellationToken.None);
+        if (!isStored) return Outcome.Conflict;
+        TickUses.TryAdd(tick, _id);
+        CheckedTransaction.Find(row.Connection, transaction)?.Claim = this;
+        return Outcome.Stored;
+    }
 
     /// <summary>Returns null if a row is newer than the transaction's snapshot.</summary>
     private async Task<Stored?> LockAsync(DbTransaction transaction, CancellationToken cancellationToken)
@@ -147,8 +205,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         return true;
     }
 
-    /// <summary>Returns null if skipping the tick loses no effect.</summary>
-    private DbTransaction? Skip(TickEffect effect, Stored found)
+    /// <summary>Throws if skipping the tick could lose an effect.</summary>
+    private Outcome Skip(TickEffect effect, Stored found)
     {
         if (effect == TickEffect.Unknown)
         {
@@ -185,16 +243,17 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         }
 
         if (!TickUses.TryAdd(tick, found.LastId != 0 ? Math.Abs(found.LastId) : (row.Place, row.Table.Name)))
-        {
-            throw new InvalidOperationException(
-                $"This run has already used the tick {tick} in this database, so a second transaction for it would be skipped. "
-                + $"Put all of the tick's writes into one call of {nameof(SqlFence.ExecuteOnceAsync)} or "
-                + $"{nameof(SqlFence.BeginOnceAsync)}, or give each schema or context a table of fences of its own.");
-        }
+            throw UsedTwice();
 
         token.Writes?.Logger.TickAlreadyCommitted(tick.Job, tick.Id, stored);
-        return null;
+        return Outcome.AlreadyDone;
     }
+
+    private InvalidOperationException UsedTwice() => new(
+        $"This run has already used the tick {tick} in this database, so a second transaction for it would be skipped. "
+        + $"Put all of the tick's writes into one call of {nameof(SqlFence.ExecuteOnceAsync)}, "
+        + $"{nameof(SqlFence.BeginOnceAsync)} or {nameof(SqlFence.ClaimOnceAsync)}, "
+        + "or give each schema or context a table of fences of its own.");
 
     /// <param name="Last">The latest committed tick, in milliseconds.</param>
     /// <param name="LastId">The id of the last transaction; 0 if there is none, or its version stored no id.</param>

@@ -3,6 +3,7 @@ using System.Data.Common;
 using System.Runtime.ExceptionServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
+using Tenure.Jobs;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -11,40 +12,64 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
     : FencedTransaction(leader.Fence, context.Database.GetDbConnection(), leader.Token, tick, level)
 {
     private IDbContextTransaction? _transaction;
-    private AttemptChanges? _changes;
     private bool _isTickDone;
-    private bool _isCommitted;
 
     public override string Method => MethodFor(HasTick);
+
+    protected override string Writer => context.GetType().Name;
+
+    protected override TickAttempt? Attempt => HasTick ? base.Attempt : leader.Attempt;
 
     /// <summary>Runs the work in the context's execution strategy. With a tick that is done, it returns the default value.</summary>
     public static async Task<T> ExecuteAsync<T>(
         DbContext context, Tick? tick, Func<CancellationToken, Task<T>> work, IsolationLevel level, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        string name = context.GetType().Name;
         string method = MethodFor(tick is not null);
-        LeaderContext leader = ContextFences.Of(context)?.Find(context) ?? throw new InvalidOperationException(
-            $"{name} is not fenced here. Call {method} in the leader work of an election with FenceDbContext<{name}>().");
+        LeaderContext leader = LeaderContext.Require(context, method);
         if (tick is not null) leader.Fence.ThrowIfForeign(tick, leader.Token);
+        RetryCheck retries = RetryCheck.For(context, leader.State, tick, leader.Attempt);
+        Exception? earlierFailure = retries.Failure;
 
-        // A refusal passes the strategy as a value, because a custom strategy may retry every IOException.
-        FenceRefusedException? refusal = null;
-        T result = await context.Database.CreateExecutionStrategy().ExecuteAsync(
-            async token =>
-            {
-                try
-                {
-                    return await new ContextTransaction(context, leader, tick, level).RunAsync((_, _, _) => work(token), token);
-                }
-                catch (Exception exception) when ((refusal = FenceRefusedException.FindIn(exception)) is not null)
-                {
-                    return default!;
-                }
-            },
-            cancellationToken);
-        if (refusal is not null) ExceptionDispatchInfo.Throw(refusal);
+        // These errors pass the strategy as a value, because a custom strategy may retry every IOException.
+        Exception? final = null;
+        T result = await context.Database.CreateExecutionStrategy().ExecuteAsync(AttemptAsync, cancellationToken);
+        if (final is UnsafeRetryException) final = Explain(final.Message);
+        if (final is not null) ExceptionDispatchInfo.Throw(final);
         return result;
+
+        async Task<T> AttemptAsync(CancellationToken token)
+        {
+            try
+            {
+                return await new ContextTransaction(context, leader, tick, level)
+                    .RunAsync((_, _, _) => retries.RunAsync(() => work(token)), token);
+            }
+            catch (Exception exception)
+            {
+                retries.OnFailed(exception, leader.State);
+                final = exception is UnsafeRetryException ? exception : FenceRefusedException.FindIn(exception);
+                if (final is null) throw;
+                return default!;
+            }
+        }
+
+        Exception Explain(string reason)
+        {
+            if (retries.Failure != earlierFailure)
+            {
+                WorkServices? host = WorkServices.Of(leader.Token);
+                host?.Logger.DelegateNotRetried(host.Election, method, reason);
+                return retries.Failure!;
+            }
+
+            // The application has called again by itself. A loop that catches this error would never write again.
+            if (tick is null && leader.Attempt is null) leader.Token.RestartWork();
+            return new InvalidOperationException(
+                $"{method} cannot run its delegate after a failed call, because {reason}. Let the error end the work, or "
+                + $"continue with a new {context.GetType().Name} and load the entities again.",
+                earlierFailure);
+        }
     }
 
     /// <summary>Called by the interceptor. EF Core needs a transaction also if the tick is done, and that one stays empty.</summary>
@@ -71,7 +96,6 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             await Row.LockAsync(transaction, leader.Token, cancellationToken);
         }
 
-        _changes = new AttemptChanges(context.ChangeTracker);
         return transaction;
     }
 
@@ -79,18 +103,17 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
     {
         // The work may have caught a refusal.
         leader.ThrowIfCannotWrite();
-        await RequireIntactAsync(async () =>
+        await Row.RequireIntactAsync(Method, async () =>
         {
             await CompleteAsync(transaction, Row.Table.RequireIntact);
             await Row.Provider.PrepareCommitAsync(transaction);
         });
         await _transaction!.CommitAsync();
-        _isCommitted = true;
+        leader.State.LastFailed = null;
     }
 
     protected override async Task EndAsync()
     {
-        using AttemptChanges? changes = _changes;
         await (_transaction is null ? base.EndAsync() : Rollback.OrCloseAsync(_transaction, Row.Connection));
         if (_transaction is not null && context.Database.CurrentTransaction == _transaction)
         {
@@ -98,8 +121,6 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             await context.Database.UseTransactionAsync(null);
             await context.Database.CloseConnectionAsync();
         }
-
-        if (!_isCommitted) changes?.Undo();
     }
 
     private static string MethodFor(bool hasTick) => hasTick

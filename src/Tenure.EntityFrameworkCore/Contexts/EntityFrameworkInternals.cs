@@ -1,0 +1,78 @@
+using System.Reflection;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking.Internal;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Internal;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
+
+// EF Core may change all of this in any release, so HookSelfTest tries it at startup.
+#pragma warning disable EF1001
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>Every use of what EF Core does not make public.</summary>
+internal static class EntityFrameworkInternals
+{
+    private const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
+
+    private static readonly FieldInfo? Options = typeof(DbContext).GetField("_options", Private);
+    private static readonly FieldInfo? Services = typeof(DbContext).GetField("_contextServices", Private);
+    private static readonly FieldInfo? Disposed = typeof(RelationalTransaction).GetField("_disposed", Private);
+
+    public static bool HasFields =>
+        Services is not null && Options?.FieldType == typeof(DbContextOptions) && Disposed?.FieldType == typeof(bool);
+
+    /// <summary>EF Core has no public event for a context that is constructed.</summary>
+    public static void TrackConstruction(DbContextOptionsBuilder options) =>
+        options.ReplaceService<IDbSetInitializer, SetInitializer>();
+
+    /// <summary>
+    /// Nor has it one for a context that is rented. This works in any order, because EF Core adds its own pool only if
+    /// there is none. Without pooling, nobody resolves it.
+    /// </summary>
+    public static void TrackPool<TContext>(IServiceCollection services)
+        where TContext : DbContext =>
+        services.AddSingleton<IDbContextPool<TContext>>(
+            provider => new Pool<TContext>(provider.GetRequiredService<DbContextOptions<TContext>>(), provider));
+
+    /// <summary>Whether this is the generic service that rents a scope's context from its pool.</summary>
+    public static bool IsLease(Type definition) => definition == typeof(IScopedDbContextLease<>);
+
+    /// <summary>Whether this is the factory of <c>AddDbContextFactory</c>, which only calls a constructor.</summary>
+    public static bool IsPlainFactory<TContext>(IDbContextFactory<TContext> factory)
+        where TContext : DbContext => factory.GetType() == typeof(DbContextFactory<TContext>);
+
+    public static bool IsDisposed(RelationalTransaction transaction) => (bool)Disposed!.GetValue(transaction)!;
+
+    /// <summary>No interceptor sees every end of SaveChanges, so a flag of our own could be stale.</summary>
+    public static bool IsSaving(DbContext context) => context.GetService<IStateManager>().SavingChanges;
+
+    /// <summary>The public way would detect changes, and configure an unused context before it has its tenant.</summary>
+    public static int CountTracked(DbContext context) =>
+        Services!.GetValue(context) is null ? 0 : context.GetService<IStateManager>().Count;
+
+    /// <summary>The constructor of every context calls this service.</summary>
+    private sealed class SetInitializer(IDbSetFinder finder, IDbSetSource source) : DbSetInitializer(finder, source)
+    {
+        public override void InitializeSets(DbContext context)
+        {
+            base.InitializeSets(context);
+            // The public way to the options would run OnConfiguring before the context's own constructor.
+            if (Options?.GetValue(context) is DbContextOptions options) ContextOwnership.OnConstructed(context, options);
+        }
+    }
+
+    private sealed class Pool<TContext>(DbContextOptions<TContext> options, IServiceProvider services)
+        : DbContextPool<TContext>(options, services)
+        where TContext : DbContext
+    {
+        public override IDbContextPoolable Rent()
+        {
+            DbContext context = (DbContext)base.Rent();
+            // The caller starts the next lease.
+            ContextOwnership.TieToCaller(context, new DbContextId(context.ContextId.InstanceId, context.ContextId.Lease + 1));
+            return context;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>
+/// One call of <c>FenceDbContext</c> or <c>FenceDatabase</c>. The fence is made late, because a later call may make the
+/// election a group.
+/// </summary>
+internal sealed record FenceRegistration(string Election, Type Context, Lazy<SqlFence> Fence, bool CoversDatabase);
+
+/// <summary>Which elections of a host fence which classes of context.</summary>
+/// <param name="host">The root services.</param>
+/// <param name="registered">All contexts of the host.</param>
+internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
+{
+    private readonly ILookup<string, FenceRegistration> _registrations =
+        host.GetServices<FenceRegistration>().ToLookup(registration => registration.Election);
+
+    private readonly ConcurrentDictionary<string, Dictionary<Type, SqlFence>> _fences = [];
+
+    /// <summary>A context's options are built before its database is known.</summary>
+    public bool MayFence(Type context) =>
+        _registrations.SelectMany(each => each).Any(each => each.CoversDatabase || each.Context == context);
+
+    /// <summary>The first call may create each context of the host, and check its model.</summary>
+    public IEnumerable<Type> Of(string election) => FencesOf(election).Keys;
+
+    public SqlFence? FenceOf(string election, Type context) =>
+        _registrations.Contains(election) ? FencesOf(election).GetValueOrDefault(context) : null;
+
+    /// <summary>Returns null for a context that has no database without a tenant.</summary>
+    private static Location? Locate(IServiceProvider scope, Type type)
+    {
+        try
+        {
+            DbContext context = (DbContext)scope.GetRequiredService(type);
+            if (!context.Database.IsRelational()) return new(Provider: null, Server: "", type.Name);
+            DbConnection connection = context.Database.GetDbConnection();
+            if (string.IsNullOrEmpty(connection.ConnectionString)) return null;
+            SqlProvider? provider = Providers.Find(context);
+            return new(provider, provider?.ServerOf(connection) ?? connection.DataSource, connection.Database);
+        }
+        catch (Exception)
+        {
+            // Without a tenant, the application's code may throw anything.
+            return null;
+        }
+    }
+
+    private Dictionary<Type, SqlFence> FencesOf(string election) =>
+        _fences.GetOrAdd(election, static (name, contexts) => contexts.FindFences(name), this);
+
+    private Dictionary<Type, SqlFence> FindFences(string election)
+    {
+        Dictionary<Type, SqlFence> fences = _registrations[election].ToDictionary(each => each.Context, each => each.Fence.Value);
+        foreach (FenceRegistration registration in _registrations[election].Where(each => each.CoversDatabase))
+            Synchronously.Run(() => AddNeighborsAsync(registration, fences));
+        return fences;
+    }
+
+    /// <summary>A context that reaches the database under another name is missed, and its first write is reported.</summary>
+    private async Task AddNeighborsAsync(FenceRegistration named, Dictionary<Type, SqlFence> fences)
+    {
+        using IDisposable outside = Leadership.Leave();
+        await using AsyncServiceScope scope = host.CreateAsyncScope();
+        Location? database = Locate(scope.ServiceProvider, named.Context);
+        foreach (Type type in registered.Where(type => !fences.ContainsKey(type) && Locate(scope.ServiceProvider, type) == database))
+        {
+            fences.Add(type, named.Fence.Value);
+            if (database is not null)
+                DatabaseGuards.CheckModel((DbContext)scope.ServiceProvider.GetRequiredService(type), named.Fence.Value, host);
+        }
+    }
+
+    private sealed record Location(SqlProvider? Provider, string Server, string Database);
+}

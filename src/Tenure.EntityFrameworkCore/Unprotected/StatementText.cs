@@ -1,0 +1,33 @@
+using System.Text.RegularExpressions;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>Finds the statements that write by themselves, without the help of a function.</summary>
+internal static partial class StatementText
+{
+    private const RegexOptions Keywords = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
+
+    public static bool Writes(string text)
+    {
+        string code = Quoted().Replace(text, match => match.Groups["comment"].Success ? " " : " _ ");
+        return code.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Any(statement => !StartOfRead().IsMatch(statement) || NestedWrite().IsMatch(statement));
+    }
+
+    /// <summary>Comments, strings and quoted names. One that never ends takes the rest, so the time stays linear.</summary>
+    [GeneratedRegex("""(?<comment>--[^\n]*|/\*(?!!).*?(\*/|\z))|'[^']*'?|"[^"]*"?|`[^`]*`?|\[\w+\]""", RegexOptions.Singleline)]
+    private static partial Regex Quoted();
+
+    /// <summary>Queries, and statements about the session or its transaction.</summary>
+    [GeneratedRegex(
+        @"^[\s(]*(SELECT|WITH|VALUES|TABLE|SHOW|DESCRIBE|EXPLAIN|ANALYZE|DECLARE|FETCH|CLOSE|PRAGMA|SET|RESET|USE|LOCK"
+        + @"|UNLOCK|LISTEN|UNLISTEN|SAVEPOINT|RELEASE|ROLLBACK|COMMIT|START|BEGIN)\b",
+        Keywords)]
+    private static partial Regex StartOfRead();
+
+    /// <summary>INSERT is also a function of MySQL, and UPDATE also asks for a lock.</summary>
+    [GeneratedRegex(
+        @"(?<![\w.@])(INSERT\b(?!\s*\()|DELETE\b|MERGE\s+INTO\b|EXEC(UTE)?\b|INTO\s+[^\s@]|UPDATE\b(?<!\b(FOR|KEY)\s+UPDATE))",
+        Keywords)]
+    private static partial Regex NestedWrite();
+}

@@ -1,0 +1,86 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Tenure.Jobs;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>Reports a command of a work that writes without a fence, or outside its tick's transaction.</summary>
+internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, Action report)
+{
+    /// <summary>Returns null for a command that is protected, only reads, or belongs to no work.</summary>
+    /// <param name="command">It is about to run.</param>
+    /// <param name="eventData">Its context and its source.</param>
+    /// <param name="leader">Null if the context is not fenced here.</param>
+    public static WriteCheck? For(DbCommand command, CommandEventData eventData, LeaderContext? leader)
+    {
+        if (eventData.Context is not { } context) return null;
+        ContextState? state = ContextState.Find(context);
+        if ((state?.Owner ?? Leadership.Current)?.Token is not { } token) return null;
+        if (UnprotectedWrites.AreIntended || state?.IsUnfenced == true) return null;
+        TickAttempt? attempt = state?.Attempt ?? TickAttempt.Current;
+        RetryCheck.OnUsed(context, attempt);
+        if (leader is not null && attempt is null) return null;
+
+        CheckedTransaction? transaction = CheckedTransaction.Find(command.Connection!, command.Transaction);
+        bool isProtected = transaction?.Claim is not null || FencedTransaction.On(command.Connection!) is not null;
+        if (isProtected || !Writes.MayWrite(command, eventData)) return null;
+        string name = context.GetType().Name;
+        bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal);
+        if (leader is null && transaction is null && !hasCondition)
+            return WorkServices.Of(token) is { } host ? new(command, eventData, () => ReportUnfenced(name, host, attempt)) : null;
+        return attempt is null ? null : new(command, eventData, () =>
+        {
+            // A former leader must see its refusal.
+            leader?.ThrowIfCannotWrite();
+            attempt.OnWrite(name, isRepeatable: false);
+        });
+    }
+
+    /// <summary>Identifies the one warning about a context that is not fenced.</summary>
+    public static object SubjectOf(string context) => (typeof(DbContext), context);
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        if (await WritesAsync(cancellationToken)) report();
+    }
+
+    private static void ReportUnfenced(string name, WorkServices host, TickAttempt? attempt)
+    {
+        string problem = $"its work writes with a {name} that is not fenced, so a former leader's write can land. Register "
+            + $"it with AddDbContext, and add FenceDbContext<{name}>() or FenceDatabase to the election. "
+            + (attempt is null ? "" : "To write once for each tick, it must also join the transaction of ExecuteOnceAsync. ")
+            + "If the write needs no fence, use ExecuteUnfencedAsync";
+        Exception? refusal = host.Unprotected.Report(SubjectOf(name), problem);
+        attempt?.OnUnfencedWrite(refusal);
+        if (refusal is not null) throw refusal;
+    }
+
+    /// <summary>The fence takes a doubtful command for a write, but a read must be neither reported nor refused.</summary>
+    private async Task<bool> WritesAsync(CancellationToken cancellationToken)
+    {
+        if (eventData.CommandSource is CommandSource.SaveChanges) return true;
+        // A range of keys is meant to outlast a rollback.
+        if (eventData.CommandSource is CommandSource.ValueGenerator) return false;
+        if (StatementText.Writes(command.CommandText)) return true;
+        string[] calls = [.. QueryText.UncommonCalls(command.CommandText)];
+        if (calls.Length == 0) return false;
+        DbContext context = eventData.Context!;
+        ContextState state = ContextState.Find(context) ?? ContextState.Create(context, context.ContextId, owner: null);
+        state.WritingFunctions ??= await ReadWritingFunctionsAsync(context, cancellationToken);
+        return calls.Any(state.WritingFunctions.Contains);
+    }
+
+    private async Task<HashSet<string>> ReadWritingFunctionsAsync(DbContext context, CancellationToken cancellationToken)
+    {
+        HashSet<string> names = new(StringComparer.OrdinalIgnoreCase);
+        if (Providers.Find(context)?.WritingFunctions is not { } text) return names;
+        await using DbCommand query = command.Connection!.CreateCommand();
+        query.CommandText = text;
+        query.Transaction = command.Transaction;
+        await using DbDataReader rows = await query.ExecuteReaderAsync(cancellationToken);
+        while (await rows.ReadAsync(cancellationToken)) names.Add(rows.GetString(0));
+        return names;
+    }
+}

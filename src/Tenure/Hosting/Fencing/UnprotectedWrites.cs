@@ -1,0 +1,33 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace Tenure;
+
+/// <summary>What one election does about the writes of its works that lack a guarantee: it warns, or refuses.</summary>
+internal sealed class UnprotectedWrites(Registration election, ILogger logger)
+{
+    private static readonly AsyncLocal<bool> Intended = new();
+
+    /// <summary>It has an entry for each class of context and each declared job, and none for tenants.</summary>
+    private readonly ConcurrentDictionary<object, bool> _logged = new(concurrencyLevel: 1, capacity: 0);
+
+    /// <summary>Whether the calling flow means its writes to be unprotected. Set it in an async method.</summary>
+    public static bool AreIntended
+    {
+        get => Intended.Value;
+        set => Intended.Value = value;
+    }
+
+    public bool IsStrict => election.IsStrict;
+
+    /// <summary>Returns true once for each subject of a warning.</summary>
+    public bool IsFirst(object subject) => _logged.TryAdd(subject, true);
+
+    /// <summary>Returns the exception to throw if the election is strict. Otherwise logs each subject once.</summary>
+    public InvalidOperationException? Report(object subject, string problem, Exception? cause = null)
+    {
+        if (IsStrict) return new($"Election '{election.Name}' has strict fencing, and {problem}.", cause);
+        if (IsFirst(subject)) logger.WriteNotProtected(election.Name, problem);
+        return null;
+    }
+}

@@ -1,0 +1,178 @@
+using System.Data.Common;
+using System.Runtime.CompilerServices;
+
+namespace Tenure.Jobs;
+
+/// <summary>
+/// What one run of a hosted job does to its databases. It keeps a cancelled run from committing its tick, and reports
+/// each write that another attempt would repeat.
+/// </summary>
+internal sealed class TickAttempt
+{
+    private static readonly ConditionalWeakTable<Tick, TickAttempt> OfTicks = [];
+
+    private readonly Lock _gate = new();
+    private readonly Tick _tick;
+    private readonly TickRun _run;
+    private readonly FencingToken _token;
+    private readonly UnprotectedWrites _unprotected;
+    private readonly CancellationToken _lost;
+    private readonly List<Commit> _outstanding = [];
+
+    /// <summary>Who has written while it was unknown whether the run has a transaction for its tick.</summary>
+    private readonly HashSet<string> _earlyWriters = [];
+
+    private bool _hasClaimed;
+    private Exception? _refusal;
+
+    private TickAttempt(Tick tick, TickRun run, WorkScope scope, CancellationToken lost)
+    {
+        _tick = tick;
+        _run = run;
+        _token = scope.Leadership.Token;
+        _unprotected = scope.Services.Unprotected;
+        _lost = lost;
+    }
+
+    /// <summary>The run whose work calls. A singleton's constructor is outside the leadership, and so in no run.</summary>
+    public static TickAttempt? Current =>
+        WorkScope.CurrentCall is TickAttempt attempt && attempt._token == Leadership.Current?.Token ? attempt : null;
+
+    /// <summary>Counts the writes that a rollback of the tick's transaction does not undo.</summary>
+    public int WritesBeside { get; private set; }
+
+    /// <summary>The job's name without its tenant, so that all tenants share one warning.</summary>
+    private string Declaration => _tick.ScheduleName is { } name && _tick.Job.EndsWith(name, StringComparison.Ordinal)
+        ? _tick.Job[..^name.Length]
+        : _tick.Job;
+
+    /// <summary>Call it in the async method that runs the work.</summary>
+    public static TickAttempt Begin(Tick tick, TickRun run, WorkScope scope, CancellationToken lost)
+    {
+        TickAttempt attempt = new(tick, run, scope, lost);
+        TickUses.Track(tick);
+        OfTicks.AddOrUpdate(tick, attempt);
+        scope.BeginCall(attempt);
+        return attempt;
+    }
+
+    /// <summary>Finds the run on any thread. In the run's own flow, a copy of its tick is enough.</summary>
+    public static TickAttempt? Of(Tick tick)
+    {
+        if (OfTicks.TryGetValue(tick, out TickAttempt? attempt)) return attempt;
+        return Current?._tick.Id == tick.Id ? Current : null;
+    }
+
+    /// <summary>Call it before a write that is not in a transaction of the tick.</summary>
+    /// <param name="writer">The context or the fence.</param>
+    /// <param name="isRepeatable">Whether the job has asked for a fenced transaction without a tick.</param>
+    public void OnWrite(string writer, bool isRepeatable)
+    {
+        if (UnprotectedWrites.AreIntended) return;
+        lock (_gate)
+        {
+            WritesBeside++;
+            // A strict election cannot wait to see whether a transaction of the tick follows.
+            if (_hasClaimed || (_unprotected.IsStrict && !isRepeatable)) ReportBeside(writer);
+            else _earlyWriters.Add(writer);
+        }
+    }
+
+    /// <summary>Call it for a write that has been reported as not fenced, with the refusal if there is one.</summary>
+    public void OnUnfencedWrite(Exception? refusal)
+    {
+        lock (_gate)
+        {
+            WritesBeside++;
+            _refusal ??= refusal;
+        }
+    }
+
+    /// <summary>Call it before the tick is looked up in a database.</summary>
+    public void OnClaim()
+    {
+        lock (_gate)
+        {
+            _hasClaimed = true;
+            foreach (string writer in _earlyWriters) ReportBeside(writer);
+        }
+    }
+
+    /// <summary>Notes that the run has not succeeded until this transaction, or a retry of it, has committed.</summary>
+    public Commit Expect(DbConnection connection)
+    {
+        Commit commit = new(this, connection);
+        lock (_gate)
+        {
+            int earlier = _outstanding.FindLastIndex(commit.MayRepeat);
+            if (earlier >= 0) _outstanding.RemoveAt(earlier);
+            _outstanding.Add(commit);
+        }
+
+        return commit;
+    }
+
+    /// <summary>Work that returns after a cancellation or a caught refusal may have left out a part of its effect.</summary>
+    public void ThrowIfCannotCommit()
+    {
+        if (_run.IsCancelled)
+        {
+            throw new OperationCanceledException(
+                $"The run of the tick {_tick} was cancelled or has ended, so the tick is not committed.", _lost);
+        }
+
+        ThrowIfRefused();
+    }
+
+    /// <summary>Call it when the work has returned without an exception.</summary>
+    public void OnReturned()
+    {
+        if (_run.IsCancelled) return;
+        ThrowIfRefused();
+        lock (_gate)
+        {
+            if (_outstanding is not [Commit missing, ..]) return;
+            string problem = $"the run of the tick {_tick} has returned, but the tick's transaction has not committed. "
+                + "Await ExecuteOnceAsync and let its exception end the run, or commit after ClaimOnceAsync";
+            if (_unprotected.Report(Declaration, problem, missing.Failure) is { } failure) throw failure;
+        }
+    }
+
+    private void ThrowIfRefused()
+    {
+        if (Volatile.Read(ref _refusal) is { } refusal) throw new InvalidOperationException(refusal.Message, refusal);
+    }
+
+    private void ReportBeside(string writer)
+    {
+        string alternative = _hasClaimed
+            ? "A second context joins with UseTransaction. If the write is meant to repeat, use ExecuteUnfencedAsync"
+            : "If all writes of the job are safe to repeat, use ExecuteFencedAsync";
+        string problem = $"the job '{_tick.Job}' writes with {writer} outside its tick's transaction, so each attempt "
+            + "repeats that write. Write inside ExecuteOnceAsync, or after ClaimOnceAsync, with the same instance of "
+            + $"the context. {alternative}";
+        if (_unprotected.Report((Declaration, writer), problem) is not { } refusal) return;
+        _refusal ??= refusal;
+        throw refusal;
+    }
+
+    /// <summary>The expected end of one transaction of the tick.</summary>
+    internal sealed class Commit(TickAttempt attempt, DbConnection connection)
+    {
+        private readonly DbConnection _connection = connection;
+        private readonly string _settings = connection.ConnectionString;
+        private readonly string _database = connection.Database;
+
+        public Exception? Failure { get; set; }
+
+        /// <summary>The transaction has committed, or has found the tick done.</summary>
+        public void Confirm()
+        {
+            lock (attempt._gate) attempt._outstanding.Remove(this);
+        }
+
+        /// <summary>A driver removes the password from the string of a connection that it opens.</summary>
+        public bool MayRepeat(Commit earlier) =>
+            earlier._settings == _settings || (earlier._connection == _connection && earlier._database == _database);
+    }
+}
