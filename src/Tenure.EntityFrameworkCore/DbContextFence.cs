@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using System.Net.Sockets;
 using Microsoft.EntityFrameworkCore;
@@ -30,6 +31,9 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
             if (FindError(context, isRegistered: context is not null || failure is not null, options?.Dialect) is { } error)
                 throw new InvalidOperationException($"The election '{fence.Scope}' cannot fence {typeof(TContext).Name}: {error}");
             if (context is not null) DatabaseGuards.CheckModel(context, fence, services);
+            GuardMonitor monitor = GuardMonitor.Attach(services, fence);
+            if (options?.PerTenant != true && context is not null && DatabaseGuards.Find(context) is not null)
+                monitor.WatchDefault(cancellationToken => VisitDefaultAsync(services, monitor, cancellationToken));
         }
         finally
         {
@@ -69,7 +73,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
                     isOpen = true;
                     // SQLite opens a temporary database then.
                     if (connection.ConnectionString is null or "") return Defer("it has no connection string", withoutDatabase);
-                    if (checksGuards) await DatabaseGuards.CheckAsync(context, connection, cancellationToken);
+                    if (checksGuards) await DatabaseGuards.CheckAsync(context, connection, fence, cancellationToken);
                     return await action(connection);
                 },
                 cancellationToken);
@@ -81,6 +85,26 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         catch (FenceException exception) when (exception is { Problem: FenceProblem.NotProvisioned } and not UnfitFenceException)
         {
             throw MissingFence.Of(context, fence, exception, " If only the tenants' databases have one, set SqlFenceOptions.PerTenant.");
+        }
+    }
+
+    private static async Task VisitDefaultAsync(
+        IServiceProvider services, GuardMonitor monitor, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        await using AsyncServiceScope scope = services.CreateAsyncScope();
+        TContext context = scope.ServiceProvider.GetRequiredService<TContext>();
+        DbConnection connection = context.Database.GetDbConnection();
+        // A connection that is open already is shared, as in a test, and another thread may be using it.
+        if (connection.State != ConnectionState.Closed) return;
+        await context.Database.OpenConnectionAsync(cancellationToken);
+        try
+        {
+            await monitor.VisitAsync(context, connection, mayHaveChangedSchema: false, cancellationToken);
+        }
+        finally
+        {
+            await context.Database.CloseConnectionAsync();
         }
     }
 

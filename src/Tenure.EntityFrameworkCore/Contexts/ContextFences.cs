@@ -11,9 +11,6 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
 {
     private readonly ConditionalWeakTable<FencingToken, VisitedDatabases> _visited = [];
 
-    /// <summary>Where a job has checked the guards. Each tick is a leadership, and need not repeat that.</summary>
-    public VisitedDatabases CheckedByJobs { get; } = new();
-
     public IInterceptor[] Interceptors =>
         field ??= [new ConnectionFence(this), new SaveChangesFence(this), new TransactionFence(this), new CommandFence(this)];
 

@@ -45,13 +45,8 @@ internal sealed partial class LeaderContext
         async Task VisitAsync(DbConnection through)
         {
             bool hasFence = await fence.TryRaiseAsync(through, Token, cancellationToken);
-            VisitedDatabases guardsChecked = Token.RegisteredAs is null ? Visited : fences.CheckedByJobs;
-            if (hasFence && !guardsChecked.Contains(connection))
-            {
-                await DatabaseGuards.WarnAsync(context, through, fence, cancellationToken);
-                guardsChecked.Add(connection, hasFence);
-            }
-
+            if (hasFence && GuardMonitor.Of(fence) is { } monitor)
+                await monitor.VisitAsync(context, through, state.MayHaveChangedSchema, cancellationToken);
             Visited.Add(connection, hasFence);
         }
     }

@@ -1,16 +1,24 @@
 using System.Data.Common;
+using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Migrations;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>The guards of a context's model, in its database.</summary>
 internal static class DatabaseGuards
 {
+    private static readonly ConditionalWeakTable<IModel, DeclaredGuards?> ByModel = [];
+
+    /// <summary>Returns null if the model has no guards.</summary>
+    public static DeclaredGuards? Find(DbContext context) => ModelOf(context) is { } model
+        ? ByModel.GetValue(model, _ => ModelGuards.Of(model) is [_, ..] tables ? new(context, tables) : null)
+        : null;
+
     public static async Task CreateAsync(DbContext context, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
@@ -26,7 +34,7 @@ internal static class DatabaseGuards
     /// <exception cref="UnfitFenceException">The model and the fence disagree about the kind or the table of fences.</exception>
     public static void CheckModel(DbContext context, SqlFence fence, IServiceProvider host)
     {
-        foreach (GuardedTable guarded in Declared(context))
+        foreach (GuardedTable guarded in ModelGuards.Of(ModelOf(context)))
         {
             ThrowIfMistaken(guarded, fence);
             foreach (GuardWriter writer in guarded.Rule.Writers)
@@ -41,51 +49,31 @@ internal static class DatabaseGuards
 
     /// <summary>Checks at startup that the guards exist, but not whom they accept: a migration may be ahead of this replica.</summary>
     /// <exception cref="UnfitFenceException">A guard is missing, or would refuse the fence's writes.</exception>
-    public static async Task CheckAsync(DbContext context, DbConnection connection, CancellationToken cancellationToken)
+    public static async Task CheckAsync(
+        DbContext context, DbConnection connection, SqlFence fence, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        if (Declared(context) is [var first, ..] && ProviderOf(context).FindPoolFix(connection) is string fix)
-            throw new UnfitFenceException(FenceProblem.NotProvisioned, $"{first.Table.DisplayName()} is guarded: {fix}");
-        if (await DescribeMissingAsync(context, connection, cancellationToken) is { } problem)
-            throw new UnfitFenceException(FenceProblem.NotProvisioned, problem);
+        if (Find(context) is not { } guards) return;
+        if (guards.Provider.FindPoolFix(connection) is string fix)
+            throw new UnfitFenceException(FenceProblem.NotProvisioned, $"{guards.Tables} is guarded: {fix}");
+        var (problem, hidden) =
+            await guards.CompareAsync(connection, transaction: null, needsTables: true, cancellationToken);
+        if (problem is not null) throw new UnfitFenceException(FenceProblem.NotProvisioned, problem);
+        // The monitor warns of these, and only once.
+        if (hidden.Count > 0 && GuardMonitor.Of(fence) is { } monitor)
+            await monitor.VisitAsync(context, connection, mayHaveChangedSchema: false, cancellationToken);
     }
 
-    /// <summary>Covers what the start did not see: a tenant's database, or one that was down. The work's own writes are fenced.</summary>
-    public static async Task WarnAsync(DbContext context, DbConnection connection, SqlFence fence, CancellationToken cancellationToken)
-    {
-        CallerContext.Leave();
-        if (await DescribeMissingAsync(context, connection, cancellationToken) is { } problem)
-            context.GetService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category).TableNotGuarded(fence.Scope, problem);
-    }
-
-    private static async Task<string?> DescribeMissingAsync(DbContext context, DbConnection connection, CancellationToken cancellationToken)
-    {
-        List<string> missing = [];
-        foreach (GuardedTable guarded in Declared(context))
-        {
-            TableGuard guard = guarded.InSql(context.GetService<ISqlGenerationHelper>());
-            bool exists = await ProviderOf(context).Guards.ExistsAsync(connection, guard, cancellationToken);
-            if (!exists) missing.Add(guarded.Table.DisplayName());
-        }
-
-        if (missing.Count == 0) return null;
-        string database = ProviderOf(context).DatabaseName(connection);
-        return $"The model of {context.GetType().Name} declares a guard for {string.Join(", ", missing)}, but the database '{database}' "
-            + "lacks it. Apply a migration that adds it. If it was dropped or disabled, call Database.CreateGuardsAsync() once.";
-    }
-
-    private static SqlProvider ProviderOf(DbContext context) => Providers.ForGuards(context.Database.ProviderName);
-
-    private static List<GuardedTable> Declared(DbContext context)
+    private static IModel? ModelOf(DbContext context)
     {
         try
         {
-            return ModelGuards.Of(context.Model);
+            return context.Model;
         }
         catch (Exception exception) when (exception is not NotSupportedException)
         {
             // The model may need a tenant. Any other failure repeats in each use of the context.
-            return [];
+            return null;
         }
     }
 

@@ -12,9 +12,6 @@ internal abstract partial class SqlProvider
     /// <summary>Whether each step of a migration commits by itself.</summary>
     public virtual bool CommitsEachSchemaChange => false;
 
-    /// <summary>Whether the type of a column cannot be changed while a trigger names it.</summary>
-    public virtual bool TriggersBlockColumnChanges => false;
-
     /// <summary>Whether a migration may change a table by copying it into a new one, without its triggers.</summary>
     public virtual bool RebuildsChangedTables => false;
 

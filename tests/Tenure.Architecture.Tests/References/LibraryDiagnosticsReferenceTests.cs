@@ -42,7 +42,8 @@ public sealed partial class LibraryDiagnosticsReferenceTests
     public void The_page_lists_every_problem()
     {
         Type monitor = TypeOf("IWorkloadMonitor");
-        IEnumerable<string> ofElections = (IEnumerable<string>)ValueOf("ElectionProblem.Kinds");
+        IEnumerable<string> ofElections =
+            [.. (IEnumerable<string>)ValueOf("ElectionProblem.Kinds"), (string)ValueOf("ElectionProblem.GuardMissing")];
         // A monitor's kinds are constants, so it needs no election.
         IEnumerable<string> ofWorkloads =
             from type in Types

@@ -11,6 +11,9 @@ internal sealed class Archive(Action<DbContextOptionsBuilder> configure, int ver
 {
     public const int Plain = 1, Guarded = 2, Rebuilt = 3, Renamed = 4, Extended = 5, Unguarded = 6;
 
+    /// <summary>An alternative to <see cref="Unguarded"/>, without a migration: the guard gets another writer.</summary>
+    public const int Shared = 7;
+
     private int Version => version;
 
     public static string Id(int version) => $"2026010100000{version}_V{version}";
@@ -28,14 +31,19 @@ internal sealed class Archive(Action<DbContextOptionsBuilder> configure, int ver
         report.Property(row => row.Tenant).HasColumnName("tenant").HasMaxLength(version < Rebuilt ? 20 : 30).IsRequired(version >= Rebuilt);
         report.HasData(new Report { Id = 1, Tenant = $"v{version}" });
         if (version >= Extended) report.Property<int?>("Pages");
-        if (version is >= Guarded and < Unguarded) report.WrittenOnlyByLeader("archive").WrittenOnlyByGroup("tenants", "Tenant");
+        if (version == Shared) report.WrittenOnlyByLeader("cleanup");
+        if (version is not (Plain or Unguarded))
+            report.WrittenOnlyByLeader("archive").WrittenOnlyByGroup("tenants", "Tenant");
     }
 
-    private IModel? ModelOf(int other)
+    public IModel? ModelOf(int other)
     {
         using Archive archive = new(configure, other);
         return other == 0 ? null : archive.GetService<IDesignTimeModel>().Model;
     }
+
+    public IReadOnlyList<MigrationOperation> Diff(int from, int to) => this.GetService<IMigrationsModelDiffer>()
+        .GetDifferences(ModelOf(from)?.GetRelationalModel(), ModelOf(to)?.GetRelationalModel());
 
     private sealed class Report
     {
@@ -70,12 +78,11 @@ internal sealed class Archive(Action<DbContextOptionsBuilder> configure, int ver
     {
         public override IModel TargetModel => archive.ModelOf(version)!;
 
-        protected override void Up(MigrationBuilder migrationBuilder) => migrationBuilder.Operations.AddRange(Diff(version - 1, version));
+        protected override void Up(MigrationBuilder migrationBuilder) =>
+            migrationBuilder.Operations.AddRange(archive.Diff(version - 1, version));
 
-        protected override void Down(MigrationBuilder migrationBuilder) => migrationBuilder.Operations.AddRange(Diff(version, version - 1));
-
-        private IReadOnlyList<MigrationOperation> Diff(int from, int to) => archive.GetService<IMigrationsModelDiffer>()
-            .GetDifferences(archive.ModelOf(from)?.GetRelationalModel(), archive.ModelOf(to)?.GetRelationalModel());
+        protected override void Down(MigrationBuilder migrationBuilder) =>
+            migrationBuilder.Operations.AddRange(archive.Diff(version, version - 1));
     }
 
     [Migration("20260101000001_V1")]

@@ -1,11 +1,14 @@
 using System.Data.Common;
+using Dapper;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Migrations;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
 /// <summary>Each migration of <see cref="Archive"/> also changes the seeded row, so it must pass the guard.</summary>
-public abstract class GuardMigrationTests<TDatabase>(TDatabase database, SqlDialect dialect) : IClassFixture<TDatabase>
+public abstract partial class GuardMigrationTests<TDatabase>(TDatabase database, SqlDialect dialect)
+    : IClassFixture<TDatabase>
     where TDatabase : Database
 {
     [SkippableFact]
@@ -107,10 +110,13 @@ public abstract class GuardMigrationTests<TDatabase>(TDatabase database, SqlDial
             options.UseMySQL($"{RelationalOptionsExtension.Extract(options.Options).ConnectionString};{forOracle}");
     }
 
-    private async Task<Archive> OpenAsync()
+    private async Task<Archive> OpenAsync(int version = Archive.Plain)
     {
         await database.ResetAsync();
-        Archive archive = new(options => Configure(options, "Pooling=false"), Archive.Plain);
+        Archive archive = new(options => Configure(options, "Pooling=false"), version);
+        string history = archive.GetService<ISqlGenerationHelper>().DelimitIdentifier(HistoryRepository.DefaultTableName);
+        foreach (string table in (string[])["report", "summary", "ef_temp_report", "ef_temp_summary", history])
+            await archive.Database.GetDbConnection().ExecuteAsync($"DROP TABLE IF EXISTS {table}");
         await archive.Database.MigrateAsync(Migration.InitialDatabase);
         return archive;
     }
@@ -138,7 +144,15 @@ public sealed class SqliteGuardMigrationTests(SqliteDatabase database)
     : GuardMigrationTests<SqliteDatabase>(database, SqlDialect.Sqlite);
 
 public sealed class MariaDbGuardMigrationTests(MariaDatabase database)
-    : GuardMigrationTests<MariaDatabase>(database, SqlDialect.MySql);
+    : GuardMigrationTests<MariaDatabase>(database, SqlDialect.MySql)
+{
+    [SkippableTheory]
+    [InlineData("MyISAM")]
+    [InlineData("Aria")]
+    [InlineData("MEMORY")]
+    public async Task A_host_does_not_start_if_a_guarded_table_cannot_roll_back(string engine) =>
+        (await FailToStartAfterAsync($"ALTER TABLE diary ENGINE = {engine}")).ShouldContain("cannot roll back");
+}
 
 [Trait("Category", "Long")]
 public sealed class MySqlGuardMigrationTests(MySqlDatabase database)

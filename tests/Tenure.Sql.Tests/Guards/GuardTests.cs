@@ -157,10 +157,10 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
         Skip.If(database.Dialect == SqlDialect.SqlServer, "It renames with a procedure.");
         await using DbConnection connection = await GuardAsync();
 
-        await connection.ExecuteAsync($"ALTER TABLE {Table} RENAME TO {Table}_old; CREATE TABLE {Table} (id int)");
+        await connection.ExecuteAsync($"ALTER TABLE {Table} RENAME TO old_{Table}; CREATE TABLE {Table} (id int)");
 
         (await ExistsAsync(connection)).ShouldBeFalse();
-        await ShouldRefuseAsync(connection.ExecuteAsync($"DELETE FROM {Table}_old"));
+        await ShouldRefuseAsync(connection.ExecuteAsync($"DELETE FROM old_{Table}"));
     }
 
     [SkippableFact]
@@ -177,15 +177,24 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
 
         (await Should.ThrowAsync<DbException>(connection.ExecuteAsync($"INSERT INTO {table} VALUES (1)"))).Message.ShouldContain(Scope);
         await WriteAsync(connection, fence, FencingToken.Create(fence.Scope, 1, "a"), $"INSERT INTO {table} VALUES (1)");
-        (await SqlProviders.Of(database.Dialect).Guards.ExistsAsync(connection, fence.GuardOf(table, new()), default)).ShouldBeTrue();
+        (await StateAsync(connection, table)).ShouldBe(GuardState.Present);
     }
 
     protected FencingToken Token(long number) => FencingToken.Create(Scope, number, "a");
 
     protected Task<int> CountAsync(DbConnection connection) => connection.ExecuteScalarAsync<int>($"SELECT n FROM {Table} WHERE id = 1");
 
-    protected Task<bool> ExistsAsync(DbConnection connection) =>
-        SqlProviders.Of(database.Dialect).Guards.ExistsAsync(connection, Fence.GuardOf(Table, new()), default);
+    protected async Task<bool> ExistsAsync(DbConnection connection) =>
+        await StateAsync(connection, Table) != GuardState.Missing;
+
+    private protected Task<GuardState> StateAsync(DbConnection connection, string table) =>
+        SqlProviders.Of(database.Dialect).Guards.ReadStateAsync(connection, null, Fence.GuardOf(table, new()), default);
+
+    protected Task<bool> TickAsync(DbConnection connection, string write) => Fence.ExecuteOnceAsync(
+        connection,
+        Token(1),
+        new Tick(Scope, DateTimeOffset.UnixEpoch.AddDays(1)),
+        (_, transaction, _) => connection.ExecuteAsync(write, transaction: transaction));
 
     protected static Task WriteAsync(DbConnection connection, SqlFence fence, FencingToken token, string write) =>
         fence.ExecuteAsync(connection, token, (_, transaction, _) => connection.ExecuteAsync(write, transaction: transaction));

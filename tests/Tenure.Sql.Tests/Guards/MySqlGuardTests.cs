@@ -52,8 +52,100 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
 
         (await ExistsAsync(user)).ShouldBeTrue();
         await WriteAsync(user, Fence, Token(1), Update);
+        await owner.ExecuteAsync($"RENAME TABLE {Table} TO old_{Table}; CREATE TABLE {Table} (id int)");
+        (await StateAsync(user, Table)).ShouldBe(Database is MariaDatabase ? GuardState.Missing : GuardState.Hidden);
         await owner.ExecuteAsync(SqlFence.DropGuardScript(SqlDialect.MySql, Table));
         (await ExistsAsync(user)).ShouldBeFalse();
+    }
+
+    [SkippableFact]
+    public async Task A_guard_stays_if_its_replacement_fails()
+    {
+        await using DbConnection connection = await GuardAsync();
+        string script = SqlFence.ForGroup(Scope).GuardScript(SqlDialect.MySql, Table, new() { PartitionColumn = "no" });
+
+        await Should.ThrowAsync<DbException>(connection.ExecuteAsync(script));
+
+        await ShouldRefuseAsync(connection.ExecuteAsync(Insert));
+    }
+
+    [SkippableFact]
+    public async Task The_partition_is_the_one_that_another_trigger_has_set()
+    {
+        SqlFence group = SqlFence.ForGroup(Scope);
+        await using DbConnection connection = await GuardAsync(group, new() { PartitionColumn = "tenant" });
+        await connection.ExecuteAsync($"CREATE TRIGGER {Table} BEFORE INSERT ON {Table} FOR EACH ROW SET NEW.tenant = 'a'");
+
+        await WriteAsync(connection, group, FencingToken.Create($"{Scope}/a", 1, "a"), Insert);
+
+        string[] writes =
+        [
+            $"INSERT IGNORE INTO {Table} (id, n, tenant) VALUES (4, 1, 'b')",
+            $"INSERT INTO {Table} (id, tenant) VALUES (3, 'b') ON DUPLICATE KEY UPDATE n = 1",
+            $"UPDATE IGNORE {Table} SET n = 1",
+            $"UPDATE IGNORE {Table} JOIN {Table}_parent AS other ON other.id = parent SET n = 1",
+        ];
+        foreach (string write in writes)
+        {
+            await ShouldRefuseAsync(WriteAsync(connection, group, FencingToken.Create($"{Scope}/b", 1, "a"), write));
+            await ShouldRefuseAsync(connection.ExecuteAsync(write));
+        }
+
+        (await connection.ExecuteScalarAsync<int>($"SELECT max(n) FROM {Table}")).ShouldBe(0);
+    }
+
+    [SkippableTheory]
+    [InlineData("")]
+    [InlineData("_position")]
+    [InlineData("_log")]
+    public async Task A_fence_whose_tables_cannot_roll_back_is_refused(string suffix)
+    {
+        SqlFence fence = new(Scope, new() { Table = Table });
+        await using DbConnection connection = await Database.OpenAsync();
+        await fence.ProvisionAsync(connection);
+        await connection.ExecuteAsync($"ALTER TABLE {Table}{suffix} MODIFY scope varchar(99), ENGINE = MyISAM");
+
+        FenceException refused = await Should.ThrowAsync<FenceException>(WriteAsync(connection, fence, Token(1), "DO 0"));
+
+        refused.Message.ShouldContain($"{Table}{suffix} (MyISAM)");
+        await connection.ExecuteAsync($"ALTER TABLE {Table}{suffix} ENGINE = InnoDB");
+        await WriteAsync(connection, fence, Token(1), "DO 0");
+    }
+
+    [SkippableFact]
+    public async Task Another_table_that_cannot_roll_back_gets_a_warning_and_no_guard_with_a_column()
+    {
+        using Warnings warnings = new();
+        await using DbConnection connection = await Database.OpenAsync();
+        await Fence.ProvisionAsync(connection);
+        await connection.ExecuteAsync($"CREATE TABLE {Table} (id int) ENGINE = MEMORY");
+
+        await Fence.RaiseAsync(connection, Token(1) with { Writes = new(warnings, ElectionRuntime.Of(time: null)) });
+
+        await warnings.WaitForAsync($"{Table} (MEMORY)");
+        string script = SqlFence.ForGroup(Scope).GuardScript(SqlDialect.MySql, Table, new() { PartitionColumn = "id" });
+        (await Should.ThrowAsync<DbException>(connection.ExecuteAsync(script))).Message.ShouldContain("ENGINE = InnoDB");
+    }
+
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_tick_that_changes_the_database_has_one_effect(bool isOraclesDriver)
+    {
+        await using DbConnection admin = await GuardAsync();
+        string text = $"{(await Database.MySqlServerAsync()).AdminConnectionString};Pooling=false"
+            .Replace("SSL Mode=None;Allow Public Key Retrieval", "SslMode=Disabled;AllowPublicKeyRetrieval");
+        await using DbConnection connection =
+            isOraclesDriver ? new MySql.Data.MySqlClient.MySqlConnection(text) : new MySqlConnection(text);
+        await connection.ExecuteAsync($"CREATE DATABASE {Table}; USE {Table}; {Fence.ProvisionScript(SqlDialect.MySql)}");
+        await connection.OpenAsync();
+        string write = $"{Update}; USE {Table}";
+
+        await Should.ThrowAsync<DbException>(TickAsync(connection, $"{write}; DELETE FROM no_such_table"));
+        (await TickAsync(connection, write)).ShouldBeTrue();
+
+        (await TickAsync(connection, write)).ShouldBeFalse();
+        (await CountAsync(admin)).ShouldBe(1);
     }
 
     [SkippableTheory]

@@ -192,6 +192,84 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
         await Should.ThrowAsync<PostgresException>(connection.ExecuteAsync(change));
     }
 
+    [SkippableTheory]
+    [InlineData("CASCADE", "DELETE FROM {0}")]
+    [InlineData("SET NULL", "UPDATE {0} SET n = 1")]
+    public async Task An_action_may_reach_a_table_by_several_paths_and_permits_nothing_else(string action, string write)
+    {
+        await using DbConnection connection = await GuardAsync();
+        await connection.ExecuteAsync($"""
+            CREATE TABLE {Table}_b (id int PRIMARY KEY REFERENCES {Table}_parent ON DELETE CASCADE);
+            CREATE TABLE {Table}_c (id int PRIMARY KEY REFERENCES {Table}_b ON DELETE CASCADE);
+            INSERT INTO {Table}_parent VALUES (2); INSERT INTO {Table}_b VALUES (2); INSERT INTO {Table}_c VALUES (2);
+            ALTER TABLE {Table} ADD a int DEFAULT 2 REFERENCES {Table}_parent ON DELETE {action},
+                ADD c int DEFAULT 2 REFERENCES {Table}_c ON DELETE {action},
+                ADD own int DEFAULT 1 REFERENCES {Table} ON DELETE {action}
+            """);
+        string cascade = $"DELETE FROM {Table}_parent WHERE id = 2";
+        write = string.Format(write, Table);
+
+        foreach (string refused in (string[])[write, $"{cascade}; {write}", $"WITH gone AS ({cascade}) {write}"])
+            await ShouldRefuseAsync(connection.ExecuteAsync(refused));
+        await connection.ExecuteAsync(cascade);
+
+        (await connection.ExecuteScalarAsync<int>($"SELECT count(c) FROM {Table}")).ShouldBe(0);
+    }
+
+    [SkippableFact]
+    public async Task An_owner_writes_although_new_functions_are_not_public()
+    {
+        SqlFence group = SqlFence.ForGroup(Scope, new() { Table = $"{Table}_fence" });
+        await using DbConnection admin = await Database.OpenAsync();
+        await admin.ExecuteAsync("ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC");
+        await using DbConnection connection = await GuardAsync(group, new() { PartitionColumn = "id" });
+        await admin.ExecuteAsync("ALTER DEFAULT PRIVILEGES GRANT EXECUTE ON FUNCTIONS TO PUBLIC");
+        await connection.ExecuteAsync($"CREATE ROLE {Table}; GRANT ALL ON {Table}, {Table}_fence TO {Table}; SET ROLE {Table}");
+
+        await WriteAsync(connection, group, FencingToken.Create($"{Scope}/1", 1, "a"), Update);
+
+        (await CountAsync(admin)).ShouldBe(1);
+    }
+
+    [SkippableFact]
+    public async Task A_new_schema_of_the_role_gets_no_second_fence()
+    {
+        await using DbConnection connection = await GuardAsync();
+        await TickAsync(connection, Update);
+        await connection.ExecuteAsync($"CREATE ROLE {Table} SUPERUSER; SET ROLE {Table}; CREATE SCHEMA {Table}");
+
+        await Fence.ProvisionAsync(connection);
+
+        (await TickAsync(connection, Update)).ShouldBeFalse();
+        await WriteAsync(connection, Fence, Token(2), Update);
+    }
+
+    [SkippableTheory]
+    [InlineData("SET LOCAL search_path =", false)]
+    [InlineData("SET LOCAL search_path =", true)]
+    [InlineData("SET search_path =", true)]
+    [InlineData("SET LOCAL ROLE", false)]
+    [InlineData("SET ROLE", true)]
+    public async Task A_tick_that_changes_the_schema_has_one_effect(string change, bool tenantHasFence)
+    {
+        await using DbConnection connection = await GuardAsync();
+        await connection.ExecuteAsync($"""
+            CREATE ROLE {Table}; CREATE SCHEMA AUTHORIZATION {Table}; SET LOCAL ROLE {Table};
+            CREATE TABLE report (id int); CREATE TABLE audit (id int);
+            CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql
+                AS 'BEGIN INSERT INTO audit VALUES (1); RETURN NULL; END';
+            CREATE CONSTRAINT TRIGGER audit AFTER INSERT ON report INITIALLY DEFERRED
+                FOR EACH ROW EXECUTE FUNCTION audit();
+            {(tenantHasFence ? Fence.ProvisionScript(SqlDialect.PostgreSql) : "")}
+            """);
+        string write = $"{change} {Table}; INSERT INTO report VALUES (1)";
+
+        (await TickAsync(connection, write)).ShouldBeTrue();
+
+        (await TickAsync(connection, write)).ShouldBeFalse();
+        (await connection.ExecuteScalarAsync<int>($"SELECT count(*) FROM {Table}.audit")).ShouldBe(1);
+    }
+
     [SkippableFact]
     public async Task A_trigger_of_another_table_cannot_change_a_guarded_one()
     {

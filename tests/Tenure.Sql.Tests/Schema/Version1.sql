@@ -28,9 +28,18 @@ CREATE TABLE IF NOT EXISTS "public"."tenure_election_record" (
     content bytea NOT NULL,
     PRIMARY KEY (election, key)
 );
-CREATE TABLE IF NOT EXISTS tenure_fence (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
-CREATE TABLE IF NOT EXISTS tenure_fence_position (scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind));
-CREATE TABLE IF NOT EXISTS tenure_fence_log (scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number));
+DO $$ BEGIN IF has_table_privilege(to_regclass('tenure_fence'), 'INSERT') IS NOT TRUE
+    OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
+THEN CREATE TABLE IF NOT EXISTS tenure_fence (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
+END IF; END $$;
+DO $$ BEGIN IF has_table_privilege(to_regclass('tenure_fence_position'), 'INSERT') IS NOT TRUE
+    OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
+THEN CREATE TABLE IF NOT EXISTS tenure_fence_position (scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind));
+END IF; END $$;
+DO $$ BEGIN IF has_table_privilege(to_regclass('tenure_fence_log'), 'INSERT') IS NOT TRUE
+    OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
+THEN CREATE TABLE IF NOT EXISTS tenure_fence_log (scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number));
+END IF; END $$;
 INSERT INTO tenure_fence (scope, format, number) VALUES ('report', 1, 0) ON CONFLICT DO NOTHING;
 ANALYZE tenure_fence;
 INSERT INTO tenure_fence (scope, format, number) VALUES ('billing/', 1, 0) ON CONFLICT DO NOTHING;

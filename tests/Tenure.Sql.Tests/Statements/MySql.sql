@@ -5,6 +5,10 @@ COMMIT AND NO CHAIN NO RELEASE
 -- MySqlFenceTable AddJob
 INSERT IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0); COMMIT AND NO CHAIN NO RELEASE
 
+-- MySqlFenceTable AllWithoutRollback
+(SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() LIMIT 20)
+
 -- MySqlFenceTable CannotRaise
 (SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))
 
@@ -62,6 +66,14 @@ FROM the_name WHERE scope = @scope LOCK IN SHARE MODE
 -- MySqlFenceTable Name
 the_name
 
+-- MySqlFenceTable OwnWithoutRollback
+(SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() AND table_name = 'the_name')
+UNION ALL (SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() AND table_name = 'the_name_position')
+UNION ALL (SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() AND table_name = 'the_name_log')
+
 -- MySqlFenceTable Provision
 CREATE TABLE IF NOT EXISTS the_name (
     scope varchar(2048) PRIMARY KEY, format int NOT NULL, number bigint NOT NULL, token text
@@ -102,12 +114,19 @@ WHERE fence.scope = @scope AND fence.number <= @number AND session.id <> CONNECT
 -- MySqlGuards (literal)
 EXECUTE IMMEDIATE
 
+-- MySqlGuards (literal)
+SHOW CREATE TRIGGER
+
 -- MySqlGuards BeginBypass
 SET /*! @tenure_bypass */ = 1;
 
 -- MySqlGuards Create
-DROP TRIGGER IF EXISTS tenure_the_table_insert;
-CREATE TRIGGER tenure_the_table_insert BEFORE INSERT ON the_table FOR EACH ROW guard: BEGIN
+SET sql_mode = IF(EXISTS (SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() AND table_name = 'the_table'),
+    'The guard of the_table needs ENGINE = InnoDB', @@sql_mode);
+DROP TRIGGER IF EXISTS tenure_the_table_insert2;
+CREATE TRIGGER tenure_the_table_insert2 AFTER INSERT
+ON the_table FOR EACH ROW guard: BEGIN
 DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
 DECLARE rest blob;
 IF /*! @tenure_bypass */ = 1 THEN LEAVE guard; END IF;
@@ -174,8 +193,79 @@ END IF;
 END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
 END;
-DROP TRIGGER IF EXISTS tenure_the_table_update;
-CREATE TRIGGER tenure_the_table_update BEFORE UPDATE ON the_table FOR EACH ROW guard: BEGIN
+DROP TRIGGER IF EXISTS tenure_the_table_insert;
+CREATE TRIGGER tenure_the_table_insert AFTER INSERT
+ON the_table FOR EACH ROW guard: BEGIN
+DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
+DECLARE rest blob;
+IF /*! @tenure_bypass */ = 1 THEN LEAVE guard; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.unreset.', CONNECTION_ID())) THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'the_table is guarded: set ConnectionReset=true, or the pool passes the leader''s token on to requests.'; END IF;
+SET wanted = 'the_election';
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SET wanted = IF(LEFT(/*! @tenure_partition */, 12) = CAST('the_group%2F' AS binary), /*! @tenure_partition */, '#');
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+SET /*! @tenure_partition */ = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary) = CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), NULL);
+WHILE LENGTH(rest) > 0 DO
+    SET wanted = CONCAT(wanted, IF(
+            ASCII(rest) IN (45, 46, 95, 126) OR ASCII(rest) BETWEEN 48 AND 57 OR (ASCII(rest) | 32) BETWEEN 97 AND 122,
+            LEFT(rest, 1), CONCAT('%', HEX(LEFT(rest, 1))))),
+        rest = SUBSTRING(rest, 2);
+END WHILE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+IF /*! @tenure_token */ IS NOT NULL THEN
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+IF IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(job.scope), '#') INTO wanted FROM the_name AS membership
+    STRAIGHT_JOIN the_name AS job ON job.scope = SUBSTRING(membership.scope, 14)
+    WHERE membership.scope BETWEEN 'the_election#' AND CONCAT(_ascii 'the_election#', _ascii x'7F')
+        AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(job.token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
+END;
+DROP TRIGGER IF EXISTS tenure_the_table_insert2;
+DROP TRIGGER IF EXISTS tenure_the_table_update2;
+CREATE TRIGGER tenure_the_table_update2 AFTER UPDATE
+ON the_table FOR EACH ROW guard: BEGIN
 DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
 DECLARE rest blob;
 IF /*! @tenure_bypass */ = 1 THEN LEAVE guard; END IF;
@@ -242,8 +332,79 @@ END IF;
 END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
 END;
-DROP TRIGGER IF EXISTS tenure_the_table_delete;
-CREATE TRIGGER tenure_the_table_delete BEFORE DELETE ON the_table FOR EACH ROW guard: BEGIN
+DROP TRIGGER IF EXISTS tenure_the_table_update;
+CREATE TRIGGER tenure_the_table_update AFTER UPDATE
+ON the_table FOR EACH ROW guard: BEGIN
+DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
+DECLARE rest blob;
+IF /*! @tenure_bypass */ = 1 THEN LEAVE guard; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.unreset.', CONNECTION_ID())) THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'the_table is guarded: set ConnectionReset=true, or the pool passes the leader''s token on to requests.'; END IF;
+SET wanted = 'the_election';
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SET wanted = IF(LEFT(/*! @tenure_partition */, 12) = CAST('the_group%2F' AS binary), /*! @tenure_partition */, '#');
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+SET /*! @tenure_partition */ = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary) = CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), NULL);
+WHILE LENGTH(rest) > 0 DO
+    SET wanted = CONCAT(wanted, IF(
+            ASCII(rest) IN (45, 46, 95, 126) OR ASCII(rest) BETWEEN 48 AND 57 OR (ASCII(rest) | 32) BETWEEN 97 AND 122,
+            LEFT(rest, 1), CONCAT('%', HEX(LEFT(rest, 1))))),
+        rest = SUBSTRING(rest, 2);
+END WHILE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+IF /*! @tenure_token */ IS NOT NULL THEN
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+IF IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(job.scope), '#') INTO wanted FROM the_name AS membership
+    STRAIGHT_JOIN the_name AS job ON job.scope = SUBSTRING(membership.scope, 14)
+    WHERE membership.scope BETWEEN 'the_election#' AND CONCAT(_ascii 'the_election#', _ascii x'7F')
+        AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(job.token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
+END;
+DROP TRIGGER IF EXISTS tenure_the_table_update2;
+DROP TRIGGER IF EXISTS tenure_the_table_delete2;
+CREATE TRIGGER tenure_the_table_delete2 BEFORE DELETE
+ON the_table FOR EACH ROW guard: BEGIN
 DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
 DECLARE rest blob;
 IF /*! @tenure_bypass */ = 1 THEN LEAVE guard; END IF;
@@ -310,17 +471,99 @@ END IF;
 END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
 END;
+DROP TRIGGER IF EXISTS tenure_the_table_delete;
+CREATE TRIGGER tenure_the_table_delete BEFORE DELETE
+ON the_table FOR EACH ROW guard: BEGIN
+DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
+DECLARE rest blob;
+IF /*! @tenure_bypass */ = 1 THEN LEAVE guard; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.unreset.', CONNECTION_ID())) THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'the_table is guarded: set ConnectionReset=true, or the pool passes the leader''s token on to requests.'; END IF;
+SET wanted = 'the_election';
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+SET wanted = IF(LEFT(/*! @tenure_partition */, 12) = CAST('the_group%2F' AS binary), /*! @tenure_partition */, '#');
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+SET /*! @tenure_partition */ = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary) = CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary), CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary), NULL);
+WHILE LENGTH(rest) > 0 DO
+    SET wanted = CONCAT(wanted, IF(
+            ASCII(rest) IN (45, 46, 95, 126) OR ASCII(rest) BETWEEN 48 AND 57 OR (ASCII(rest) | 32) BETWEEN 97 AND 122,
+            LEFT(rest, 1), CONCAT('%', HEX(LEFT(rest, 1))))),
+        rest = SUBSTRING(rest, 2);
+END WHILE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+IF /*! @tenure_token */ IS NOT NULL THEN
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+IF IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(job.scope), '#') INTO wanted FROM the_name AS membership
+    STRAIGHT_JOIN the_name AS job ON job.scope = SUBSTRING(membership.scope, 14)
+    WHERE membership.scope BETWEEN 'the_election#' AND CONCAT(_ascii 'the_election#', _ascii x'7F')
+        AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(job.token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
+SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
+END;
+DROP TRIGGER IF EXISTS tenure_the_table_delete2;
 
 -- MySqlGuards Drop
 DROP TRIGGER IF EXISTS tenure_the_table_insert;
 DROP TRIGGER IF EXISTS tenure_the_table_update;
 DROP TRIGGER IF EXISTS tenure_the_table_delete;
+DROP TRIGGER IF EXISTS tenure_the_table_insert2;
+DROP TRIGGER IF EXISTS tenure_the_table_update2;
+DROP TRIGGER IF EXISTS tenure_the_table_delete2;
 
 -- MySqlGuards EndBypass
 SET /*! @tenure_bypass */ = NULL;
 
 -- MySqlGuards Find
-SHOW CREATE TRIGGER tenure_the_table_the_change
+SELECT 1 FROM information_schema.triggers WHERE event_object_schema = DATABASE()
+    AND trigger_name = 'tenure_the_table_the_change' AND event_object_table = 'the_table'
+
+-- MySqlGuards FindTable
+SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'the_table' AND table_type <> 'VIEW'
+AND EXISTS (SELECT 1 FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = 'the_table' AND column_name = 'the_column')
+
+-- MySqlGuards FindWithoutRollback
+SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() AND table_name = 'the_table'
 
 -- MySqlPartitionFenceTable Add
 INSERT IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0);
@@ -328,6 +571,10 @@ COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlPartitionFenceTable AddJob
 INSERT IGNORE INTO the_name (scope, format, number) VALUES (@scope, 1, 0), (@membership, 1, 0); COMMIT AND NO CHAIN NO RELEASE
+
+-- MySqlPartitionFenceTable AllWithoutRollback
+(SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() LIMIT 20)
 
 -- MySqlPartitionFenceTable CannotRaise
 (SELECT CAST(@@read_only AS char) NOT IN ('0', 'OFF'))
@@ -395,6 +642,14 @@ SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 2
 
 -- MySqlPartitionFenceTable Name
 the_name
+
+-- MySqlPartitionFenceTable OwnWithoutRollback
+(SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() AND table_name = 'the_name')
+UNION ALL (SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() AND table_name = 'the_name_position')
+UNION ALL (SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
+    AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() AND table_name = 'the_name_log')
 
 -- MySqlPartitionFenceTable Provision
 CREATE TABLE IF NOT EXISTS the_name (
@@ -472,14 +727,14 @@ INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @fi
 
 -- MySqlPositionTables AdvanceAndRead
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @first) ON DUPLICATE KEY UPDATE number = number + @step;
-SELECT number, UNIX_TIMESTAMP() FROM the_fences_position WHERE scope = @scope AND kind = @kind
+SELECT number, UNIX_TIMESTAMP(), DATABASE() FROM the_fences_position WHERE scope = @scope AND kind = @kind
 
 -- MySqlPositionTables Append
 SAVEPOINT tenure_log; ROLLBACK TO SAVEPOINT tenure_log;
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @first) ON DUPLICATE KEY UPDATE number = number + @step;
 INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, COALESCE(UNHEX(@content), x'') FROM the_fences_position WHERE scope = @scope AND kind = @kind;
 RELEASE SAVEPOINT tenure_log;
-SELECT number, UNIX_TIMESTAMP() FROM the_fences_position WHERE scope = @scope AND kind = @kind
+SELECT number, UNIX_TIMESTAMP(), DATABASE() FROM the_fences_position WHERE scope = @scope AND kind = @kind
 
 -- MySqlPositionTables BeginEffect
 SAVEPOINT tenure_tick
@@ -522,6 +777,12 @@ SELECT number, content FROM the_fences_log WHERE scope = @scope AND number > @af
 
 -- MySqlPositionTables Replace
 UPDATE the_fences_position SET number = @next WHERE scope = @scope AND kind = @kind AND number = @seen
+
+-- MySqlPositionTables ReplaceAfterWork
+UPDATE the_fences_position SET number = @next WHERE scope = @scope AND kind = @kind AND number = @seen
+
+-- MySqlPositionTables RestoreDatabase
+DO 0; USE `the_session`
 
 -- MySqlPositionTables Trim
 DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @last

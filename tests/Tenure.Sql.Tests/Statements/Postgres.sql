@@ -176,7 +176,10 @@ SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', 
     CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true) FROM the_name WHERE scope = @scope AND current_setting('synchronous_standby_names') <> '' FOR SHARE
 
 -- PostgresFenceTable Create
-CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text)
+DO $$ BEGIN IF has_table_privilege(to_regclass('the_name'), 'INSERT') IS NOT TRUE
+    OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
+THEN CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
+END IF; END $$
 
 -- PostgresFenceTable End
 SELECT CASE WHEN EXISTS (
@@ -247,7 +250,10 @@ SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2 AND pid IS
 the_name
 
 -- PostgresFenceTable Provision
-CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
+DO $$ BEGIN IF has_table_privilege(to_regclass('the_name'), 'INSERT') IS NOT TRUE
+    OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
+THEN CREATE TABLE IF NOT EXISTS the_name (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text);
+END IF; END $$;
 INSERT INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0) ON CONFLICT DO NOTHING;
 ANALYZE the_name
 
@@ -296,15 +302,21 @@ CREATE OR REPLACE FUNCTION <tenure fences>_check() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $guard$
 DECLARE
     shown text := coalesce(current_setting('tenure.token', true), '');
-    note text := 'tenure.foreign_key_' || TG_RELID || '_' || TG_OP;
+    notes text := 'tenure.foreign_key_' || TG_RELID || '_' || TG_OP || '_';
+    note text := current_setting(notes || pg_trigger_depth(), true);
     stack text;
+    is_action boolean;
 BEGIN
     IF TG_WHEN = 'BEFORE' THEN
         GET DIAGNOSTICS stack = PG_CONTEXT;
-        PERFORM set_config(note, concat(split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]', current_setting('tenure.checked', true)), true);
+        is_action := split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]';
+        PERFORM set_config('tenure.foreign_key', 'on', true), set_config(
+            notes || (pg_trigger_depth() - is_action::integer), concat(is_action, TG_NARGS, current_setting('tenure.checked', true)), true);
         RETURN NULL;
-    ELSIF current_setting(note, true) = concat(true, current_setting('tenure.checked', true)) THEN
-        PERFORM set_config(note, '', true);
+    ELSIF note = concat(true, 1, current_setting('tenure.checked', true)) THEN
+        RETURN NULL;
+    ELSIF note = concat(true, 0, current_setting('tenure.checked', true)) THEN
+        PERFORM set_config(notes || pg_trigger_depth(), '', true);
         RETURN NULL;
     END IF;
     PERFORM pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(shown,CAST(tableoid AS int8))>>40)) FROM <tenure fences>
@@ -330,7 +342,9 @@ CREATE TRIGGER tenure_fence AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON the_
     EXECUTE FUNCTION <tenure fences>_check('the election ''the_election'' or a partition of ''the_group'' or a partition of ''the_tenants''', 'the_election#', 'the_group%2F', 'the_tenants%2F');
 ALTER TABLE the_table ENABLE ALWAYS TRIGGER tenure_fence;
 CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON the_table
-    FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION <tenure fences>_check();
+    FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0 OR current_setting('tenure.foreign_key', true) = 'on')
+    EXECUTE FUNCTION <tenure fences>_check('lasting note');
+ALTER TABLE the_table ENABLE ALWAYS TRIGGER tenure_fence_foreign_key;
 CREATE OR REPLACE FUNCTION <tenure fences>_shown_partition(prefix text) RETURNS text
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $shown$
 DECLARE
@@ -342,6 +356,7 @@ BEGIN
             '' ORDER BY place), 'UTF8')
         FROM regexp_matches(substr(scope, length(prefix) + 1), '%..|[^%]+', 'g') WITH ORDINALITY AS parts (part, place)) END;
 END $shown$;
+GRANT EXECUTE ON FUNCTION <tenure fences>_shown_partition(text) TO PUBLIC;
 CREATE OR REPLACE FUNCTION <tenure fences>_row_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
 BEGIN
     IF current_setting('tenure.bypass', true) = 'on' THEN RETURN NULL; END IF;
@@ -369,6 +384,108 @@ SET LOCAL tenure.bypass = off;
 -- PostgresGuards Find
 SELECT 1 FROM pg_trigger WHERE tgrelid = to_regclass('the_table') AND tgname = 'tenure_fence' AND tgenabled IN ('O', 'A')
     AND pg_get_triggerdef(oid) LIKE '% the_change OR %'
+    AND (SELECT NOT bool_or(tgname = 'tenure_fence_truncate') OR 2 = count(*) FILTER (
+            WHERE tgname IN ('tenure_fence_new_row', 'tenure_fence_old_row') AND tgenabled IN ('O', 'A'))
+        FROM pg_trigger AS part WHERE part.tgrelid = pg_trigger.tgrelid)
+
+-- PostgresGuards FindTable
+SELECT 1 FROM pg_class WHERE oid = to_regclass('the_table') AND relkind IN ('r', 'p')
+AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = pg_class.oid AND attname = 'the_column')
+
+-- PostgresGuards ReadSchemaChoice
+SELECT 'SET LOCAL search_path = ' || string_agg(quote_ident(name), ', ') FROM unnest(current_schemas(false)) AS name
+
+-- PostgresGuards ReleaseColumns
+DROP TRIGGER IF EXISTS tenure_fence_new_row ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_old_row ON the_table;
+
+-- PostgresGuards Restore
+DO $restore$ BEGIN IF EXISTS (SELECT 1 FROM pg_class WHERE oid = to_regclass('the_table') AND relkind IN ('r', 'p')
+AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = pg_class.oid AND attname = 'the_column')) AND NOT EXISTS (SELECT 1 FROM pg_trigger WHERE tgrelid = to_regclass('the_table') AND tgname = 'tenure_fence' AND tgenabled IN ('O', 'A')
+    AND pg_get_triggerdef(oid) LIKE '% DELETE OR %'
+    AND (SELECT NOT bool_or(tgname = 'tenure_fence_truncate') OR 2 = count(*) FILTER (
+            WHERE tgname IN ('tenure_fence_new_row', 'tenure_fence_old_row') AND tgenabled IN ('O', 'A'))
+        FROM pg_trigger AS part WHERE part.tgrelid = pg_trigger.tgrelid)) THEN
+DO $migration$ DECLARE fences text := coalesce((SELECT relnamespace::regnamespace::text FROM pg_class WHERE oid = to_regclass('the_name')), quote_ident(current_schema())) || '.the_name';
+BEGIN EXECUTE replace(replace($statements$
+DROP TRIGGER IF EXISTS tenure_fence ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_foreign_key ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_new_row ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_old_row ON the_table;
+DROP TRIGGER IF EXISTS tenure_fence_truncate ON the_table;
+CREATE OR REPLACE FUNCTION <tenure fences>_check() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $guard$
+DECLARE
+    shown text := coalesce(current_setting('tenure.token', true), '');
+    notes text := 'tenure.foreign_key_' || TG_RELID || '_' || TG_OP || '_';
+    note text := current_setting(notes || pg_trigger_depth(), true);
+    stack text;
+    is_action boolean;
+BEGIN
+    IF TG_WHEN = 'BEFORE' THEN
+        GET DIAGNOSTICS stack = PG_CONTEXT;
+        is_action := split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]';
+        PERFORM set_config('tenure.foreign_key', 'on', true), set_config(
+            notes || (pg_trigger_depth() - is_action::integer), concat(is_action, TG_NARGS, current_setting('tenure.checked', true)), true);
+        RETURN NULL;
+    ELSIF note = concat(true, 1, current_setting('tenure.checked', true)) THEN
+        RETURN NULL;
+    ELSIF note = concat(true, 0, current_setting('tenure.checked', true)) THEN
+        PERFORM set_config(notes || pg_trigger_depth(), '', true);
+        RETURN NULL;
+    END IF;
+    PERFORM pg_advisory_xact_lock_shared(hashtextextended(scope,0)#(hashtextextended(shown,CAST(tableoid AS int8))>>40)) FROM <tenure fences>
+    WHERE scope = split_part(shown, '#', 1) AND token = shown AND (shown ^@ ANY (TG_ARGV[1:]) OR EXISTS (SELECT FROM <tenure fences> AS membership WHERE membership.scope = ANY (ARRAY(
+    SELECT writer || split_part(shown, '#', 1) FROM unnest(TG_ARGV[1:]) AS writer WHERE writer LIKE '%#'))))
+        AND format = 1 AND starts_with(token, scope || '#' || number || '@') FOR SHARE;
+    IF FOUND OR current_setting('tenure.bypass', true) = 'on' THEN RETURN NULL; END IF;
+    IF EXISTS (SELECT FROM pg_stat_subscription WHERE pid = pg_backend_pid()) THEN RETURN NULL; END IF;
+    RAISE insufficient_privilege USING
+        MESSAGE = format(
+            '%I accepts only changes with the present token of %s, and this transaction showed %s. %s',
+            TG_TABLE_NAME, TG_ARGV[0], coalesce(quote_literal(nullif(shown, '')), 'no token'),
+            CASE WHEN shown = '' OR shown ^@ ANY (TG_ARGV[1:]) THEN 'Write in its work, with FenceDbContext or SqlFence.'
+                ELSE 'The guard does not list that writer: declare it, and migrate.' END),
+        DETAIL = coalesce(
+            (SELECT CASE number WHEN 0 THEN 'Nobody has raised the fence yet.' ELSE 'The fence was raised to the number ' || number || '.' END
+                FROM <tenure fences> WHERE scope = split_part(shown, '#', 1)),
+            CASE shown WHEN '' THEN 'The transaction is not fenced.' ELSE 'The token has no fence.' END),
+        HINT = 'A script shows its token with SET LOCAL tenure.token. An operator writes after SET LOCAL tenure.bypass = on.';
+END $guard$;
+CREATE TRIGGER tenure_fence AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON the_table
+    FOR EACH STATEMENT WHEN ((starts_with(current_setting('tenure.checked', true), '<quoted tenure fences> the_election#') OR starts_with(current_setting('tenure.checked', true), '<quoted tenure fences> the_group%2F') OR starts_with(current_setting('tenure.checked', true), '<quoted tenure fences> the_tenants%2F')) IS NOT TRUE)
+    EXECUTE FUNCTION <tenure fences>_check('the election ''the_election'' or a partition of ''the_group'' or a partition of ''the_tenants''', 'the_election#', 'the_group%2F', 'the_tenants%2F');
+ALTER TABLE the_table ENABLE ALWAYS TRIGGER tenure_fence;
+CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON the_table
+    FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0 OR current_setting('tenure.foreign_key', true) = 'on')
+    EXECUTE FUNCTION <tenure fences>_check('lasting note');
+ALTER TABLE the_table ENABLE ALWAYS TRIGGER tenure_fence_foreign_key;
+CREATE OR REPLACE FUNCTION <tenure fences>_shown_partition(prefix text) RETURNS text
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $shown$
+DECLARE
+    scope text := split_part(current_setting('tenure.token', true), '#', 1);
+BEGIN
+    RETURN CASE WHEN starts_with(scope, prefix) THEN (
+        SELECT convert_from(string_agg(
+            CASE WHEN starts_with(part[1], '%') THEN decode(substr(part[1], 2), 'hex') ELSE convert_to(part[1], 'UTF8') END,
+            '' ORDER BY place), 'UTF8')
+        FROM regexp_matches(substr(scope, length(prefix) + 1), '%..|[^%]+', 'g') WITH ORDINALITY AS parts (part, place)) END;
+END $shown$;
+GRANT EXECUTE ON FUNCTION <tenure fences>_shown_partition(text) TO PUBLIC;
+CREATE OR REPLACE FUNCTION <tenure fences>_row_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
+BEGIN
+    IF current_setting('tenure.bypass', true) = 'on' THEN RETURN NULL; END IF;
+    RAISE insufficient_privilege USING MESSAGE = format(
+        '%I accepts only changes of the rows of the partition whose token was shown, and this transaction showed ''%s''. %s',
+        TG_TABLE_NAME, current_setting('tenure.token', true), 'Check the value of the partition column.');
+END $guard$;
+CREATE TRIGGER tenure_fence_new_row AFTER INSERT OR UPDATE ON the_table FOR EACH ROW
+    WHEN (<tenure fences>_shown_partition('the_tenants%2F') <> coalesce(CAST(new.the_column AS text), '') COLLATE "C") EXECUTE FUNCTION <tenure fences>_row_guard();
+CREATE TRIGGER tenure_fence_old_row AFTER UPDATE OR DELETE ON the_table FOR EACH ROW
+    WHEN (<tenure fences>_shown_partition('the_tenants%2F') <> coalesce(CAST(old.the_column AS text), '') COLLATE "C") EXECUTE FUNCTION <tenure fences>_row_guard();
+CREATE TRIGGER tenure_fence_truncate BEFORE TRUNCATE ON the_table FOR EACH STATEMENT EXECUTE FUNCTION <tenure fences>_row_guard();
+$statements$, '<tenure fences>', fences), '<quoted tenure fences>', replace(fences, '''', '''''')); END $migration$;
+END IF; END $restore$;
 
 -- PostgresPartitionStatements Create
 SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
@@ -408,7 +525,7 @@ ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step
 
 -- PostgresPositionTables AdvanceAndRead
 INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @first)
-ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step RETURNING number, CAST(extract(epoch FROM clock_timestamp()) AS bigint)
+ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step RETURNING number, CAST(extract(epoch FROM clock_timestamp()) AS bigint), CAST(json_build_object('role', current_setting('role'), 'search_path', current_setting('search_path')) AS text)
 
 -- PostgresPositionTables Append
 WITH advanced AS (INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @first)
@@ -420,8 +537,14 @@ DECLARE tenure_tick CURSOR WITH HOLD FOR
 SELECT CAST('The work of ExecuteOnceAsync must not commit' || left(CAST(random() AS text), 0) AS integer)
 
 -- PostgresPositionTables Create
-CREATE TABLE IF NOT EXISTS the_fences_position (scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind));
-CREATE TABLE IF NOT EXISTS the_fences_log (scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number))
+DO $$ BEGIN IF has_table_privilege(to_regclass('the_fences_position'), 'INSERT') IS NOT TRUE
+    OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
+THEN CREATE TABLE IF NOT EXISTS the_fences_position (scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind));
+END IF; END $$;
+DO $$ BEGIN IF has_table_privilege(to_regclass('the_fences_log'), 'INSERT') IS NOT TRUE
+    OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
+THEN CREATE TABLE IF NOT EXISTS the_fences_log (scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number));
+END IF; END $$
 
 -- PostgresPositionTables CurrentUser
 SELECT quote_ident(current_user)
@@ -454,6 +577,14 @@ SELECT number, content FROM the_fences_log WHERE scope = @scope AND number > @af
 -- PostgresPositionTables Replace
 INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @next)
 ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @seen
+
+-- PostgresPositionTables ReplaceAfterWork
+SELECT set_config('tenure.work_' || key, current_setting(key), true),
+    CASE WHEN current_setting(key) <> value THEN set_config(key, value, false) END
+FROM json_each_text(CAST(@session AS json));
+INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @next)
+ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @seen;
+SELECT set_config(key, current_setting('tenure.work_' || key), true) FROM json_each_text(CAST(@session AS json))
 
 -- PostgresPositionTables Trim
 DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @last

@@ -173,6 +173,9 @@ SELECT 1 FROM sys.triggers AS guard JOIN sys.trigger_events AS event ON event.ob
 WHERE guard.parent_id = OBJECT_ID(N'the_table') AND guard.name = 'tenure_the_table_guard'
     AND guard.is_disabled = 0 AND event.type_desc = 'the_change'
 
+-- SqlServerGuards FindTable
+SELECT 1 WHERE OBJECT_ID(N'the_table', 'U') IS NOT NULL
+
 -- SqlServerPartitionStatements Create
 SET IMPLICIT_TRANSACTIONS OFF; SET XACT_ABORT ON; SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCK_TIMEOUT 250;
 INSERT INTO dbo.the_name (id, scope, format, number)
@@ -265,6 +268,9 @@ SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE id = HASHBYTES('SH
 SELECT TOP (@count) number, content FROM the_fences_log WITH (READCOMMITTED) WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND number > @after ORDER BY number
 
 -- SqlServerPositionTables Replace
+UPDATE the_fences_position SET number = @next WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind AND number = @seen
+
+-- SqlServerPositionTables ReplaceAfterWork
 UPDATE the_fences_position SET number = @next WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind AND number = @seen
 
 -- SqlServerPositionTables Trim

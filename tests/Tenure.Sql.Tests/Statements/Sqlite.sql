@@ -93,6 +93,10 @@ DELETE FROM tenure_bypass;
 -- SqliteGuards Find
 SELECT 1 FROM sqlite_master WHERE name = 'tenure_the_table_the_change' COLLATE NOCASE AND tbl_name = 'the_table' COLLATE NOCASE
 
+-- SqliteGuards FindTable
+SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = 'the_table' COLLATE NOCASE
+AND 'the_column' COLLATE NOCASE IN (SELECT name FROM pragma_table_xinfo('the_table'))
+
 -- SqlitePartitionStatements Create
 INSERT OR IGNORE INTO the_table (scope, format, number) SELECT scope, 1, 0 FROM (SELECT json_extract(value, '$.scope') AS scope, json_extract(value, '$.number') AS number, json_extract(value, '$.token') AS token
 FROM json_each(@batch)) AS wanted
@@ -164,6 +168,9 @@ SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0
 SELECT number, content FROM the_fences_log WHERE scope = @scope AND number > @after ORDER BY number LIMIT @count
 
 -- SqlitePositionTables Replace
+UPDATE the_fences_position SET number = @next WHERE scope = @scope AND kind = @kind AND number = @seen
+
+-- SqlitePositionTables ReplaceAfterWork
 UPDATE the_fences_position SET number = @next WHERE scope = @scope AND kind = @kind AND number = @seen
 
 -- SqlitePositionTables Trim

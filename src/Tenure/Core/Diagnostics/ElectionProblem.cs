@@ -14,6 +14,9 @@ internal sealed record ElectionProblem(string Kind, string Message, bool IsFatal
     /// <summary>The work waits for replicas that use its name for another kind of work.</summary>
     public const string OtherKind = "other_kind";
 
+    /// <summary>A database lacks a guard that a fenced model declares.</summary>
+    public const string GuardMissing = "guard_missing";
+
     /// <summary>The kinds that every election can have. An <see cref="IWorkloadMonitor"/> can add more.</summary>
     public static readonly string[] Kinds = [ServiceUnreachable, NoLeader, WorkFailing, TokenRefused, OtherKind];
 }

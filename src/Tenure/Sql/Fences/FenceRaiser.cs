@@ -61,6 +61,7 @@ internal sealed class FenceRaiser(string scope, SqlFenceOptions options, string?
     public async Task<bool> RaiseAsync(FenceRow row, FencingToken token, CancellationToken cancellationToken)
     {
         await ReopenCheck.HandOverAsync(row.Connection, token);
+        await row.Table.Storage.RunIfDueAsync(row, token, cancellationToken);
         long began = Stopwatch.GetTimestamp();
         bool wasRaised = HasRaised(row, token);
         bool wasBehind = false;

@@ -42,6 +42,17 @@ internal abstract class FenceTable(SqlProvider provider, string name)
 
     public PartitionStatements Partitions => field ??= provider.Partitions(name);
 
+    public StorageCheck Storage => field ??= new StorageCheck(this);
+
+    /// <summary>
+    /// Lists the name and engine of this table and of its <see cref="Positions"/>, if they have no transactions. Null
+    /// if all tables have them.
+    /// </summary>
+    public virtual string? OwnWithoutRollback => null;
+
+    /// <summary>The same for all tables of the session's database.</summary>
+    public virtual string? AllWithoutRollback => null;
+
     /// <summary>Creates the table unless it exists.</summary>
     public abstract string Create { get; }
 

@@ -73,6 +73,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         {
             commit?.Failure = exception;
             _claim?.Abandon();
+            if (_claim is not null && _transaction is not null) await _claim.RestoreDatabaseAsync(_transaction);
             throw;
         }
         finally

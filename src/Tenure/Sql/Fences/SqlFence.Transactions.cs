@@ -101,6 +101,7 @@ public sealed partial class SqlFence
         FenceRaiser raiser = Raiser(token);
         // This comes before the session's first mark. Until the row has our token, the former leader would end a marked session.
         if (!raiser.HasRaised(row, token)) await raiser.RaiseAsync(row, token, cancellationToken);
+        else await row.Table.Storage.RunIfDueAsync(row, token, cancellationToken);
         while (true)
         {
             if (await TryBeginAsync(row, token, isolationLevel, cancellationToken) is { } transaction)

@@ -30,6 +30,13 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
 
     public override string KeepSession => $"DO 0; {NoRelease}";
 
+    public override string OwnWithoutRollback => field ??= string.Join(
+        "\nUNION ALL ",
+        from table in new[] { Name, Positions.PositionName, Positions.LogName }
+        select $"({MySqlCatalog.WithoutRollback} {MySqlCatalog.Is(table)})");
+
+    public override string AllWithoutRollback => $"({MySqlCatalog.WithoutRollback} table_schema = DATABASE() LIMIT 20)";
+
     public override string Read => $"({base.Read})";
 
     public override string ReadJob => $"({base.ReadJob})";

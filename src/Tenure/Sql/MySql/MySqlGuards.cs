@@ -31,45 +31,83 @@ internal sealed class MySqlGuards : SqlGuards
     public override string CreateInClient(TableGuard guard) =>
         Lines(["DELIMITER //", .. Statements(guard).Select(statement => $"{statement}//"), "DELIMITER ;"]);
 
-    public override string Drop(string table) => Lines(TableGuard.AllEvents.Select(change => $"{DropTrigger(table, change)};"));
+    public override string Drop(string table) => Lines(TableGuard.AllEvents.Concat(TableGuard.AllEvents.Select(Interim))
+        .Select(purpose => $"{DropTrigger(table, purpose)};"));
 
-    /// <remarks>The information schema hides triggers from a user who may not create them. This statement's error reveals them.</remarks>
-    public override string Find(TableGuard guard, string change) => $"SHOW CREATE TRIGGER {Trigger(guard.Table, change)}";
+    public override string FindTable(TableGuard guard) => Lines([
+        $"SELECT 1 FROM information_schema.tables WHERE {MySqlCatalog.Is(guard.Table)} AND table_type <> 'VIEW'",
+        .. guard.Columns.Select(column => "AND EXISTS (SELECT 1 FROM information_schema.columns "
+            + $"WHERE {MySqlCatalog.Is(guard.Table)} AND column_name = {MySqlCatalog.Text(column)})")]);
+
+    public override string FindWithoutRollback(string table) =>
+        $"{MySqlCatalog.WithoutRollback} {MySqlCatalog.Is(table)}";
+
+    /// <remarks>A trigger keeps its name when its table is renamed, and another table may take that place.</remarks>
+    public override string Find(TableGuard guard, string change) =>
+        $"{FindOnAnyTable(guard, change)} AND event_object_table = {MySqlCatalog.NameOf(guard.Table)}";
 
     /// <summary><see cref="Create"/>, for the body of a procedure. Only MariaDB can create a trigger there.</summary>
     public static string CreateInProcedure(TableGuard guard) =>
         Lines(Statements(guard).Select(statement => $"EXECUTE IMMEDIATE {Quote(statement)};"));
 
-    protected override async Task<bool> IsFoundAsync(DbCommand find, TableGuard guard, CancellationToken cancellationToken)
+    /// <remarks>
+    /// The information schema hides a trigger from a user who may not create it (MySQL), or may not write its table
+    /// (MariaDB). The error of SHOW reveals whether it exists.
+    /// </remarks>
+    protected override async Task<bool> IsHiddenAsync(TableGuard guard, string change, Func<string, Task<bool>> hasRow)
     {
         try
         {
-            // A trigger keeps its name when its table is renamed, and another table may have taken that one's place.
-            await using DbDataReader trigger = await find.ExecuteReaderAsync(cancellationToken);
-            return await trigger.ReadAsync(cancellationToken) && Unquoted(trigger.GetString(2)).Contains(
-                $"{Unquoted(SqlName.Parse(guard.Table).Text)} FOR EACH ROW", StringComparison.OrdinalIgnoreCase);
+            await hasRow($"SHOW CREATE TRIGGER {Trigger(guard.Table, change)}");
+            return false;
         }
         catch (DbException exception) when (MySqlProvider.ErrorNumber(exception) is NoSuchTrigger or NoRightToTriggers)
         {
-            return MySqlProvider.ErrorNumber(exception) == NoRightToTriggers;
+            bool exists = MySqlProvider.ErrorNumber(exception) == NoRightToTriggers;
+            return exists && !await hasRow(FindOnAnyTable(guard, change));
         }
-
-        static string Unquoted(string text) => string.Concat(text.Split('`', '"'));
     }
 
+    private static string FindOnAnyTable(TableGuard guard, string change) => $"""
+        SELECT 1 FROM information_schema.triggers WHERE event_object_schema = {MySqlCatalog.SchemaOf(guard.Table)}
+            AND trigger_name = '{SqlName.Parse(guard.Table).Trigger(change)}'
+        """;
+
+    /// <remarks>Each statement commits, so a copy guards the table while a trigger is replaced.</remarks>
     private static IEnumerable<string> Statements(TableGuard guard)
     {
+        if (guard.Columns.Any()) yield return RequireRollback(guard.Table);
         foreach (string change in TableGuard.AllEvents)
         {
-            yield return DropTrigger(guard.Table, change);
-            if (guard.Events.Contains(change)) yield return CreateTrigger(guard, change);
+            foreach (string purpose in (string[])[Interim(change), change])
+            {
+                yield return DropTrigger(guard.Table, purpose);
+                if (guard.Events.Contains(change)) yield return CreateTrigger(guard, change, purpose);
+            }
+
+            yield return DropTrigger(guard.Table, Interim(change));
         }
     }
 
-    private static string DropTrigger(string table, string change) => $"DROP TRIGGER IF EXISTS {Trigger(table, change)}";
+    /// <remarks>Outside a procedure, MySQL has no conditional SIGNAL. The error for a wrong mode quotes it.</remarks>
+    private static string RequireRollback(string table) => $"""
+        SET sql_mode = IF(EXISTS ({MySqlCatalog.WithoutRollback} {MySqlCatalog.Is(table)}),
+            {MySqlCatalog.Text($"The guard of {table} needs ENGINE = InnoDB")}, @@sql_mode)
+        """;
 
-    private static string CreateTrigger(TableGuard guard, string change) => $"""
-        CREATE TRIGGER {Trigger(guard.Table, change)} BEFORE {change} ON {guard.Table} FOR EACH ROW guard: BEGIN
+    /// <summary>A trigger's name has room for only one more character.</summary>
+    private static string Interim(string change) => $"{change}2";
+
+    private static string DropTrigger(string table, string purpose) =>
+        $"DROP TRIGGER IF EXISTS {Trigger(table, purpose)}";
+
+    /// <summary>Another trigger may set a partition column, so its value is known only after the change.</summary>
+    private static string Timing(TableGuard guard, string change) =>
+        guard.Columns.Any() && change != "DELETE" ? "AFTER" : "BEFORE";
+
+    private static string CreateTrigger(TableGuard guard, string change, string purpose) => $"""
+        CREATE TRIGGER {Trigger(guard.Table, purpose)} {Timing(guard, change)} {change}
+        ON {guard.Table} FOR EACH ROW guard: BEGIN
         DECLARE wanted, present text CHARACTER SET ascii COLLATE ascii_bin;
         DECLARE rest blob;
         IF {Bypass} = 1 THEN LEAVE guard; END IF;

@@ -42,8 +42,14 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
 
     protected override string Now => "UNIX_TIMESTAMP()";
 
+    protected override string AndSession => ", DATABASE()";
+
     /// <remarks>In MariaDB's mode EMPTY_STRING_IS_NULL, empty content arrives as null.</remarks>
     protected override string InsertEntry =>
         $"INSERT INTO {LogName} (scope, number, content) "
         + $"SELECT scope, number, COALESCE(UNHEX(@content), x'') FROM {PositionName} WHERE {IsPosition}";
+
+    /// <remarks>Oracle's driver does not notice USE, so this cannot wait for a sign of one.</remarks>
+    public override string RestoreDatabase(string session) =>
+        $"DO 0; USE `{session.Replace("`", "``", StringComparison.Ordinal)}`";
 }

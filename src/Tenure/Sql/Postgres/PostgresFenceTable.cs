@@ -36,8 +36,8 @@ internal sealed class PostgresFenceTable(string name) : FenceTable(PostgresProvi
             CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true)
         """;
 
-    public override string Create =>
-        $"CREATE TABLE IF NOT EXISTS {Name} (scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text)";
+    public override string Create => PostgresSchemaStatements.CreateUnlessFound(
+        Name, "scope text PRIMARY KEY, format integer NOT NULL, number bigint NOT NULL, token text");
 
     /// <remarks>A planner that knows how small the table is reads it without the index, which saves a fifth of a fence's cost.</remarks>
     public override string Add(string scope) => $"""

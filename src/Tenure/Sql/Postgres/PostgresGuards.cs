@@ -20,12 +20,21 @@ internal sealed class PostgresGuards : SqlGuards
             SELECT writer || split_part(shown, '#', 1) FROM unnest(TG_ARGV[1:]) AS writer WHERE writer LIKE '%#')))
         """;
 
+    /// <summary>The setting that says that the transaction has a note of a foreign key's action.</summary>
+    private const string HasNotes = "'tenure.foreign_key'";
+
+    private static readonly string[] ColumnTriggers = ["tenure_fence_new_row", "tenure_fence_old_row"];
+
     private static readonly string[] Triggers =
-        ["tenure_fence", "tenure_fence_foreign_key", "tenure_fence_new_row", "tenure_fence_old_row", "tenure_fence_truncate"];
+        ["tenure_fence", "tenure_fence_foreign_key", .. ColumnTriggers, "tenure_fence_truncate"];
 
     public override string BeginBypass => "SET LOCAL tenure.bypass = on;";
 
     public override string EndBypass => "SET LOCAL tenure.bypass = off;";
+
+    public override string ReadSchemaChoice =>
+        "SELECT 'SET LOCAL search_path = ' || string_agg(quote_ident(name), ', ') "
+        + "FROM unnest(current_schemas(false)) AS name";
 
     /// <summary>The function of all guards. Its arguments are the writers for the message, and the starts of their tokens.</summary>
     /// <remarks>
@@ -41,6 +50,11 @@ internal sealed class PostgresGuards : SqlGuards
     /// skipped, so the note is valid only while the transaction has checked the same token.
     /// </para>
     /// <para>
+    /// If actions reach a table by several paths, only the AFTER trigger fires for each. So the note stays until the
+    /// next statement at the same depth replaces it. The BEFORE trigger of an earlier version has no argument, and does
+    /// not fire for a client's statement, so its note serves only once.
+    /// </para>
+    /// <para>
     /// A subscription's worker fires the trigger for its first copy and for TRUNCATE. A refusal would stop the replication.
     /// </para>
     /// </remarks>
@@ -49,15 +63,21 @@ internal sealed class PostgresGuards : SqlGuards
         LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $guard$
         DECLARE
             shown text := coalesce(current_setting('{Shown}', true), '');
-            note text := 'tenure.foreign_key_' || TG_RELID || '_' || TG_OP;
+            notes text := 'tenure.foreign_key_' || TG_RELID || '_' || TG_OP || '_';
+            note text := current_setting(notes || pg_trigger_depth(), true);
             stack text;
+            is_action boolean;
         BEGIN
             IF TG_WHEN = 'BEFORE' THEN
                 GET DIAGNOSTICS stack = PG_CONTEXT;
-                PERFORM set_config(note, concat(split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]', {Checked}), true);
+                is_action := split_part(stack, chr(10), 2) ~ ' WHERE [$][0-9][^ ]* OPERATOR[(]';
+                PERFORM set_config({HasNotes}, 'on', true), set_config(
+                    notes || (pg_trigger_depth() - is_action::integer), concat(is_action, TG_NARGS, {Checked}), true);
                 RETURN NULL;
-            ELSIF current_setting(note, true) = concat(true, {Checked}) THEN
-                PERFORM set_config(note, '', true);
+            ELSIF note = concat(true, 1, {Checked}) THEN
+                RETURN NULL;
+            ELSIF note = concat(true, 0, {Checked}) THEN
+                PERFORM set_config(notes || pg_trigger_depth(), '', true);
                 RETURN NULL;
             END IF;
             PERFORM {PostgresFenceTable.MarkOf("shown")} FROM {Fences}
@@ -81,7 +101,7 @@ internal sealed class PostgresGuards : SqlGuards
 
     /// <remarks>
     /// The first function decodes the partition's name in the token. It returns null for a token that is not of the group,
-    /// and leaves the decision to <see cref="Check"/>.
+    /// and leaves the decision to <see cref="Check"/>. Each writer calls it, and it reads only that session's setting.
     /// </remarks>
     private static string RowFunctions => $"""
         CREATE OR REPLACE FUNCTION {Fences}_shown_partition(prefix text) RETURNS text
@@ -95,6 +115,7 @@ internal sealed class PostgresGuards : SqlGuards
                     '' ORDER BY place), 'UTF8')
                 FROM regexp_matches(substr(scope, length(prefix) + 1), '%..|[^%]+', 'g') WITH ORDINALITY AS parts (part, place)) END;
         END $shown$;
+        GRANT EXECUTE ON FUNCTION {Fences}_shown_partition(text) TO PUBLIC;
         CREATE OR REPLACE FUNCTION {Fences}_row_guard() RETURNS trigger LANGUAGE plpgsql AS $guard$
         BEGIN
             IF {IsBypassed} THEN RETURN NULL; END IF;
@@ -115,17 +136,39 @@ internal sealed class PostgresGuards : SqlGuards
             EXECUTE FUNCTION {Fences}_check({Arguments(guard)});
         ALTER TABLE {guard.Table} ENABLE ALWAYS TRIGGER tenure_fence;
         CREATE TRIGGER tenure_fence_foreign_key BEFORE UPDATE OR DELETE ON {guard.Table}
-            FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION {Fences}_check();
+            FOR EACH STATEMENT WHEN (pg_trigger_depth() > 0 OR current_setting({HasNotes}, true) = 'on')
+            EXECUTE FUNCTION {Fences}_check('lasting note');
+        ALTER TABLE {guard.Table} ENABLE ALWAYS TRIGGER tenure_fence_foreign_key;
         {(guard.Writers.Any(writer => writer.Column is not null) ? RowTriggers(guard) : "")}
         $statements$, '{Fences}', fences), '{QuotedFences}', replace(fences, '''', '''''')); END $migration$;
         """;
 
-    public override string Drop(string table) => Lines(Triggers.Select(trigger => $"DROP TRIGGER IF EXISTS {trigger} ON {table};"));
+    public override string Drop(string table) => Drop(table, Triggers);
 
+    public override string ReleaseColumns(string table) => Drop(table, ColumnTriggers);
+
+    public override string Restore(TableGuard guard) => $"""
+        DO $restore$ BEGIN IF EXISTS ({FindTable(guard)}) AND NOT EXISTS ({Find(guard, "DELETE")}) THEN
+        {Create(guard)}
+        END IF; END $restore$;
+        """;
+
+    public override string FindTable(TableGuard guard) => Lines([
+        $"SELECT 1 FROM pg_class WHERE oid = to_regclass({Quote(guard.Table)}) AND relkind IN ('r', 'p')",
+        .. guard.Columns.Select(column =>
+            $"AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = pg_class.oid AND attname = {Quote(column)})")]);
+
+    /// <remarks>The trigger for TRUNCATE shows that the guard has a partition column, whatever a model says.</remarks>
     public override string Find(TableGuard guard, string change) => $"""
         SELECT 1 FROM pg_trigger WHERE tgrelid = to_regclass({Quote(guard.Table)}) AND tgname = 'tenure_fence' AND tgenabled IN ('O', 'A')
             AND pg_get_triggerdef(oid) LIKE '% {change} OR %'
+            AND (SELECT NOT bool_or(tgname = 'tenure_fence_truncate') OR {ColumnTriggers.Length} = count(*) FILTER (
+                    WHERE tgname IN ({string.Join(", ", ColumnTriggers.Select(Quote))}) AND tgenabled IN ('O', 'A'))
+                FROM pg_trigger AS part WHERE part.tgrelid = pg_trigger.tgrelid)
         """;
+
+    private static string Drop(string table, string[] triggers) =>
+        Lines(triggers.Select(trigger => $"DROP TRIGGER IF EXISTS {trigger} ON {table};"));
 
     /// <remarks>PostgreSQL compiles a trigger's condition for each statement, so it compares only with constants.</remarks>
     private static string IsChecked(TableGuard guard) =>

@@ -7,14 +7,17 @@ namespace Tenure;
 /// </remarks>
 internal sealed class PostgresPositionTables(string fences) : PositionTables(fences)
 {
+    private const string PositionColumns = "scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind)";
+    private const string LogColumns = "scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number)";
+
     public override string Create => $"""
-        CREATE TABLE IF NOT EXISTS {PositionName} (scope text, kind text, number bigint NOT NULL, PRIMARY KEY (scope, kind));
-        CREATE TABLE IF NOT EXISTS {LogName} (scope text, number bigint, content bytea NOT NULL, PRIMARY KEY (scope, number))
+        {PostgresSchemaStatements.CreateUnlessFound(PositionName, PositionColumns)};
+        {PostgresSchemaStatements.CreateUnlessFound(LogName, LogColumns)}
         """;
 
     public override string Advance => Upsert;
 
-    public override string AdvanceAndRead => $"{Advance} RETURNING number, {Now}";
+    public override string AdvanceAndRead => $"{Advance} RETURNING number, {Now}{AndSession}";
 
     public override string Replace => $"""
         INSERT INTO {PositionName} AS present (scope, kind, number) VALUES (@scope, @kind, @next)
@@ -40,4 +43,19 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
     public override string CurrentUser => "SELECT quote_ident(current_user)";
 
     protected override string Now => "CAST(extract(epoch FROM clock_timestamp()) AS bigint)";
+
+    protected override string AndSession => ", CAST(json_build_object("
+        + "'role', current_setting('role'), 'search_path', current_setting('search_path')) AS text)";
+
+    /// <remarks>
+    /// The settings return for the whole session, so that its next tick finds the same position. Those of the work then
+    /// apply again until the commit, which runs its deferred triggers.
+    /// </remarks>
+    public override string ReplaceAfterWork => $"""
+        SELECT set_config('tenure.work_' || key, current_setting(key), true),
+            CASE WHEN current_setting(key) <> value THEN set_config(key, value, false) END
+        FROM json_each_text(CAST(@session AS json));
+        {Replace};
+        SELECT set_config(key, current_setting('tenure.work_' || key), true) FROM json_each_text(CAST(@session AS json))
+        """;
 }

@@ -19,8 +19,6 @@ internal sealed class PostgresProvider : SqlProvider
     public override string HiddenRowAdvice =>
         "If it exists, row-level security must let this user select and update it.";
 
-    public override bool TriggersBlockColumnChanges => true;
-
     public override bool HasElectionSchema => true;
 
     public override SqlGuards Guards => new PostgresGuards();

@@ -3,6 +3,9 @@ namespace Tenure;
 /// <summary>The statements on one schema in the script of <see cref="TenureTables"/>.</summary>
 internal sealed class PostgresSchemaStatements(string schema)
 {
+    private const string HasPathOfClient =
+        "EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session'))";
+
     /// <remarks>IF NOT EXISTS would need the right to create schemas, which the owner of an existing one may lack.</remarks>
     public string Create => Block($"""
         IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = {Text(schema)}) THEN
@@ -32,12 +35,24 @@ internal sealed class PostgresSchemaStatements(string schema)
     /// </remarks>
     public string RefuseOtherSearchPath(string table) => Block($"""
         IF current_schema() IS DISTINCT FROM '{schema}'
-            AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session'))
+            AND {HasPathOfClient}
             AND NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = '{schema}' AND tablename = {Text(table)}) THEN
             RAISE 'The search path is %, not {schema}: name the schema of your elections with ElectionSchema or --election-schema.',
                 current_setting('search_path');
         END IF;
         """);
+
+    /// <summary>Creates a table, unless it would hide one that this role uses further down the search path.</summary>
+    /// <remarks>
+    /// A new schema with the role's name comes first in the default path. But a client that puts another schema first
+    /// selects a tenant, which gets its own tables. DbUp would take a tag between the dollars for a variable.
+    /// </remarks>
+    public static string CreateUnlessFound(string table, string columns) => $"""
+        DO $$ BEGIN IF has_table_privilege(to_regclass('{table}'), 'INSERT') IS NOT TRUE
+            OR (current_schema <> current_user AND {HasPathOfClient})
+        THEN CREATE TABLE IF NOT EXISTS {table} ({columns});
+        END IF; END $$
+        """;
 
     /// <summary>The constant means the same with any <c>standard_conforming_strings</c>.</summary>
     private static string Text(string name) =>

@@ -20,6 +20,9 @@ internal sealed class SqlServerGuards : SqlGuards
 
     public override string Drop(string table) => $"DROP TRIGGER IF EXISTS {Trigger(table)};";
 
+    public override string FindTable(TableGuard guard) =>
+        $"SELECT 1 WHERE OBJECT_ID(N{Quote(guard.Table)}, 'U') IS NOT NULL";
+
     public override string Find(TableGuard guard, string change) => $"""
         SELECT 1 FROM sys.triggers AS guard JOIN sys.trigger_events AS event ON event.object_id = guard.object_id
         WHERE guard.parent_id = OBJECT_ID(N{Quote(guard.Table)}) AND guard.name = '{SqlName.Parse(guard.Table).Trigger("guard")}'

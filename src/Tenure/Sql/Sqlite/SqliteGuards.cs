@@ -25,6 +25,16 @@ internal sealed class SqliteGuards : SqlGuards
         return Lines(TableGuard.AllEvents.Select(change => $"DROP TRIGGER IF EXISTS {name.Schema}{name.Trigger(change)};"));
     }
 
+    public override string FindTable(TableGuard guard)
+    {
+        SqlName table = SqlName.Parse(guard.Table);
+        string name = Quote(table.Text);
+        return Lines([
+            $"SELECT 1 FROM {table.Schema}sqlite_master WHERE type = 'table' AND name = {name} COLLATE NOCASE",
+            .. guard.Columns.Select(column =>
+                $"AND {Quote(column)} COLLATE NOCASE IN (SELECT name FROM pragma_table_xinfo({name}))")]);
+    }
+
     public override string Find(TableGuard guard, string change)
     {
         SqlName table = SqlName.Parse(guard.Table);

@@ -66,6 +66,15 @@ internal sealed class SqliteProvider : SqlProvider
 
     public override bool IsTemporary(DbConnection connection) => connection.DataSource is "";
 
+    /// <remarks>The copy neither creates a file that was deleted, nor keeps one open.</remarks>
+    public override DbConnection? Copy(DbConnection connection)
+    {
+        if (IsTemporary(connection)) return null;
+        DbConnection? copy = DbProviderFactories.GetFactory(connection)?.CreateConnection();
+        copy?.ConnectionString = $"{connection.ConnectionString};Mode=ReadWrite;Pooling=false";
+        return copy;
+    }
+
     private static bool MentionsAny(DbException exception, params string[] texts) =>
         texts.Any(text => exception.Message.Contains(text, StringComparison.Ordinal));
 }

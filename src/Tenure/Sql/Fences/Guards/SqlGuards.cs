@@ -10,6 +10,12 @@ internal abstract class SqlGuards
 
     public abstract string EndBypass { get; }
 
+    /// <summary>
+    /// Selects a statement that gives a transaction of another session the schemas of this one. Null if a session can
+    /// choose only its database.
+    /// </summary>
+    public virtual string? ReadSchemaChoice => null;
+
     /// <summary>Creates the guard, in place of the one that the table has. One command can run the text.</summary>
     public abstract string Create(TableGuard guard);
 
@@ -19,24 +25,45 @@ internal abstract class SqlGuards
     /// <summary>Removes the table's guard, if it has one.</summary>
     public abstract string Drop(string table);
 
+    /// <summary>
+    /// Removes the triggers that keep a partition column from being changed, and leaves the check of the token. Null if
+    /// no trigger does that.
+    /// </summary>
+    public virtual string? ReleaseColumns(string table) => null;
+
+    /// <summary>Creates the guard if it is missing and its table fits; null if a script cannot decide that.</summary>
+    public virtual string? Restore(TableGuard guard) => null;
+
+    /// <summary>A query that returns a row if the table exists, and has the guard's partition columns.</summary>
+    public abstract string FindTable(TableGuard guard);
+
+    /// <summary>A query that returns a row if the table has no transactions; null if all tables have them.</summary>
+    public virtual string? FindWithoutRollback(string table) => null;
+
     /// <summary>A query that returns a row if the guard has a trigger for the event, which is switched on.</summary>
     public abstract string Find(TableGuard guard, string change);
 
-    public async Task<bool> ExistsAsync(DbConnection connection, TableGuard guard, CancellationToken cancellationToken)
+    public async Task<GuardState> ReadStateAsync(
+        DbConnection connection, DbTransaction? transaction, TableGuard guard, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
+        GuardState state = GuardState.Present;
         foreach (string change in guard.Events)
         {
-            await using DbCommand command = connection.CreateCommand();
-            command.CommandText = Find(guard, change);
-            if (!await IsFoundAsync(command, guard, cancellationToken)) return false;
+            if (await HasRowAsync(Find(guard, change))) continue;
+            if (!await IsHiddenAsync(guard, change, HasRowAsync)) return GuardState.Missing;
+            state = GuardState.Hidden;
         }
 
-        return true;
+        return state;
+
+        async Task<bool> HasRowAsync(string query) =>
+            await connection.ReadValueAsync(query, transaction, cancellationToken) is not null;
     }
 
-    protected virtual async Task<bool> IsFoundAsync(DbCommand find, TableGuard guard, CancellationToken cancellationToken) =>
-        await find.ExecuteScalarAsync(cancellationToken) is not null;
+    /// <summary>Whether a trigger that <see cref="Find"/> did not return may be on the table nevertheless.</summary>
+    protected virtual Task<bool> IsHiddenAsync(TableGuard guard, string change, Func<string, Task<bool>> hasRow) =>
+        Task.FromResult(false);
 
     protected static string Quote(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 

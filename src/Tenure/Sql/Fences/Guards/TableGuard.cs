@@ -23,6 +23,10 @@ internal sealed record TableGuard(string Table, string Fences, IReadOnlyList<Gua
 
     public string[] Events => AllowsInserts ? AllEvents[1..] : AllEvents;
 
+    /// <summary>The partition columns, without their quotes.</summary>
+    public IEnumerable<string> Columns =>
+        Writers.Select(writer => writer.Column).OfType<string>().Select(column => SqlName.Parse(column).Text);
+
     /// <summary>Any writer but a group may be a job set. These are the starts of the keys of its memberships.</summary>
     public IEnumerable<string> MembershipPrefixes =>
         Writers.Where(writer => !writer.IsGroup).Select(writer => FenceRow.MembershipPrefix(writer.Name));

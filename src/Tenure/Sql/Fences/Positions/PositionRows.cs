@@ -9,6 +9,11 @@ internal sealed class PositionRows(FenceRow fence)
 {
     private readonly PositionTables _tables = fence.Table.Positions;
 
+    /// <summary>How the session found the position: see <see cref="PositionTables.ReplaceAfterWork"/>.</summary>
+    private string _session = "";
+
+    private string? RestoreDatabase => _session is "" ? null : _tables.RestoreDatabase(_session);
+
     /// <summary>Creates the tables, if this user may. The first statement that needs them reports it otherwise.</summary>
     public async Task TryCreateAsync(CancellationToken cancellationToken)
     {
@@ -80,10 +85,17 @@ internal sealed class PositionRows(FenceRow fence)
     /// <summary>Replaces a row's sign of a partial effect, and runs a last statement. It is not cancelled, because it may commit.</summary>
     public async Task EndEffectAsync(DbTransaction transaction, string kind, long seen, long next, string? last)
     {
-        string text = string.Join(";\n", new[] { _tables.EndEffect, _tables.Replace, last }.OfType<string>());
-        await using DbCommand command = Command(text, transaction, ("@kind", kind), ("@seen", seen), ("@next", next));
+        string?[] statements = [_tables.EndEffect, RestoreDatabase, _tables.ReplaceAfterWork, last];
+        await using DbCommand command = Command(
+            string.Join(";\n", statements.OfType<string>()),
+            transaction,
+            ("@kind", kind), ("@seen", seen), ("@next", next), ("@session", _session));
         await command.ExecuteNonQueryAsync();
     }
+
+    /// <summary>Follows a work that failed, so that the connection's next attempt finds the same position.</summary>
+    public Task RestoreDatabaseAsync(DbTransaction transaction) =>
+        RestoreDatabase is { } statement ? UndoAsync(transaction, statement) : Task.CompletedTask;
 
     public async Task<long> AppendAsync(DbTransaction transaction, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
@@ -143,13 +155,15 @@ internal sealed class PositionRows(FenceRow fence)
             inner);
     }
 
-    private static async Task<(long First, long Second)?> ReadPairAsync(DbCommand command, CancellationToken cancellationToken)
+    private async Task<(long First, long Second)?> ReadPairAsync(DbCommand command, CancellationToken cancellationToken)
     {
         await using DbDataReader row = await command.ExecuteReaderAsync(cancellationToken);
         // Some drivers return an empty result for each statement before the query.
         do
         {
-            if (await row.ReadAsync(cancellationToken)) return (row.GetInt64(0), row.GetInt64(1));
+            if (!await row.ReadAsync(cancellationToken)) continue;
+            if (row.FieldCount > 2 && row.GetValue(2) is string session) _session = session;
+            return (row.GetInt64(0), row.GetInt64(1));
         }
         while (await row.NextResultAsync(cancellationToken));
         return null;
@@ -162,8 +176,9 @@ internal sealed class PositionRows(FenceRow fence)
             await using DbCommand command = fence.Command(statement, transaction);
             await command.ExecuteNonQueryAsync();
         }
-        catch (Exception exception) when (exception is DbException or InvalidOperationException)
+        catch (Exception exception) when (exception is DbException or InvalidOperationException or IOException)
         {
+            // A session that is lost keeps nothing.
             // Without the savepoint, the append has not begun, is complete, or was rolled back with its transaction.
         }
     }

@@ -45,6 +45,9 @@ internal abstract class PositionTables(string fences)
     /// <summary>Changes no row if the transaction's snapshot has an older position than the locked row.</summary>
     public virtual string Replace => $"UPDATE {PositionName} SET number = @next WHERE {IsPosition} AND number = @seen";
 
+    /// <summary><see cref="Replace"/>, with the settings <c>@session</c> that a work may have changed since.</summary>
+    public virtual string ReplaceAfterWork => Replace;
+
     /// <summary>Sets a row to <c>@next</c>, or inserts it. One command can have several of these statements.</summary>
     public virtual string Put => $"""
         INSERT INTO {PositionName} (scope, kind, number) VALUES (@scope, @kind, @next)
@@ -84,12 +87,15 @@ internal abstract class PositionTables(string fences)
 
     protected abstract string Now { get; }
 
+    /// <summary>A further column with the session's settings that decide which table a name means.</summary>
+    protected virtual string AndSession => "";
+
     protected virtual string IsElection => "scope = @scope";
 
     protected string IsPosition => $"{IsElection} AND kind = @kind";
 
     /// <summary>Selects a position, and the database's time in seconds since 1970.</summary>
-    protected string Read => $"SELECT number, {Now} FROM {PositionName} WHERE {IsPosition}";
+    protected string Read => $"SELECT number, {Now}{AndSession} FROM {PositionName} WHERE {IsPosition}";
 
     protected virtual string InsertEntry =>
         $"INSERT INTO {LogName} (scope, number, content) SELECT scope, number, @content FROM {PositionName} WHERE {IsPosition}";
@@ -102,6 +108,10 @@ internal abstract class PositionTables(string fences)
 
     public string Grant(string user) =>
         $"GRANT SELECT, INSERT, UPDATE ON {PositionName} TO {user}; GRANT SELECT, INSERT, DELETE ON {LogName} TO {user}";
+
+    /// <summary>Undoes a work's USE, which no rollback does; null if the database needs no such statement.</summary>
+    /// <param name="session">The value of <see cref="AndSession"/> before the work.</param>
+    public virtual string? RestoreDatabase(string session) => null;
 
     private string End(string function) => $"coalesce((SELECT {function}(number) FROM {LogName} WHERE {IsElection}), 0)";
 

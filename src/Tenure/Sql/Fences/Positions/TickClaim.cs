@@ -122,6 +122,9 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     /// <summary>Lets the run repeat a transaction whose outcome is unknown.</summary>
     public void Abandon() => TickUses.Remove(tick, _id);
 
+    /// <inheritdoc cref="PositionRows.RestoreDatabaseAsync"/>
+    public Task RestoreDatabaseAsync(DbTransaction transaction) => _positions.RestoreDatabaseAsync(transaction);
+
     private async Task<Outcome> TryClaimAsync(DbTransaction transaction, CancellationToken cancellationToken)
     {
         attempt?.OnClaim();

@@ -1,0 +1,67 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>Checks the guards while a migration runs, and creates those that it has destroyed.</summary>
+/// <param name="database">The kind of database.</param>
+/// <param name="during">The guards until the last command. Of several for one table, the first that fits is used.</param>
+/// <param name="after">The guards after the last command.</param>
+/// <param name="presumed">Further guards, which count only if the database has them before the first command.</param>
+internal sealed class GuardRepair(
+    SqlProvider database, List<TableGuard> during, List<TableGuard> after, List<TableGuard> presumed)
+{
+    private List<TableGuard>? _found;
+
+    public async Task PrepareAsync(IRelationalConnection connection, CancellationToken cancellationToken) =>
+        _found ??= await presumed.ToAsyncEnumerable()
+            .Where((guard, token) => ExistsAsync(connection, guard, token)).ToListAsync(cancellationToken);
+
+    /// <remarks>It is not cancelled, because the command before it may have committed.</remarks>
+    public async Task RunAsync(IRelationalConnection connection, bool isAtEnd)
+    {
+        CallerContext.Leave();
+        foreach (var ofTable in (isAtEnd ? after : during).Concat(_found ?? []).GroupBy(guard => guard.Table))
+        {
+            List<TableGuard> fitting = [];
+            foreach (TableGuard guard in ofTable)
+            {
+                if (await ExecuteAsync(connection, database.Guards.FindTable(guard)) is not null) fitting.Add(guard);
+            }
+
+            bool isGuarded = await fitting.ToAsyncEnumerable()
+                .AnyAsync((guard, token) => ExistsAsync(connection, guard, token));
+            if (!isGuarded && fitting is [var first, ..]) await ExecuteAsync(connection, database.Guards.Create(first));
+        }
+    }
+
+    /// <summary>Repairs what no rollback will.</summary>
+    public async Task RunAfterFailureAsync(IRelationalConnection connection)
+    {
+        CallerContext.Leave();
+        if (connection.CurrentTransaction is not null && !database.CommitsEachSchemaChange) return;
+        try
+        {
+            if (database.CommitsEachSchemaChange) await ExecuteAsync(connection, database.Guards.EndBypass);
+            await RunAsync(connection, isAtEnd: false);
+        }
+        catch (Exception exception) when (exception is DbException or InvalidOperationException or IOException)
+        {
+            // The caller needs the migration's own error. The hosts report a guard that is still missing.
+        }
+    }
+
+    private static Task<object?> ExecuteAsync(IRelationalConnection connection, string sql) =>
+        connection.DbConnection.ReadValueAsync(sql, TransactionOf(connection), CancellationToken.None);
+
+    private static DbTransaction? TransactionOf(IRelationalConnection connection) =>
+        connection.CurrentTransaction?.GetDbTransaction();
+
+    private async ValueTask<bool> ExistsAsync(
+        IRelationalConnection connection, TableGuard guard, CancellationToken cancellationToken)
+    {
+        GuardState state = await database.Guards.ReadStateAsync(
+            connection.DbConnection, TransactionOf(connection), guard, cancellationToken);
+        return state != GuardState.Missing;
+    }
+}

@@ -1,0 +1,47 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using Microsoft.Extensions.Logging;
+
+namespace Tenure;
+
+/// <summary>
+/// Finds tables that can neither roll back nor lock a row, such as MyISAM's. Tenure's own are refused. Others get one
+/// warning, because the work may not write them at all.
+/// </summary>
+internal sealed class StorageCheck(FenceTable table)
+{
+    private const long RecheckMilliseconds = 60_000;
+
+    private readonly ConcurrentDictionary<(string Server, string Database), long> _validUntil =
+        new(concurrencyLevel: 1, capacity: 1);
+
+    /// <exception cref="FenceException">One of Tenure's own tables has no transactions.</exception>
+    public async Task RunIfDueAsync(FenceRow row, FencingToken token, CancellationToken cancellationToken)
+    {
+        if (table.OwnWithoutRollback is not { } query) return;
+        if (_validUntil.GetValueOrDefault(row.Place) > Environment.TickCount64) return;
+        if (await ListAsync(row, query, cancellationToken) is { } own)
+        {
+            throw new FenceException(
+                FenceProblem.Damaged,
+                $"The fence of {row.Subject} needs tables with transactions, but these have none: {own}. "
+                + "Nothing was written. Convert each with ALTER TABLE name ENGINE = InnoDB.");
+        }
+
+        long until = Environment.TickCount64 + RecheckMilliseconds;
+        bool isFirst = _validUntil.TryAdd(row.Place, until);
+        _validUntil[row.Place] = until;
+        if (!isFirst || token.Writes?.Logger is not ILogger logger) return;
+        if (await ListAsync(row, table.AllWithoutRollback!, cancellationToken) is { } others)
+            logger.TablesCannotRollBack(row.Scope, row.Place.Database, others);
+    }
+
+    private static async Task<string?> ListAsync(FenceRow row, string query, CancellationToken cancellationToken)
+    {
+        await using DbCommand command = row.Command(query);
+        await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
+        List<string> tables = [];
+        while (await rows.ReadAsync(cancellationToken)) tables.Add($"{rows.GetString(0)} ({rows.GetString(1)})");
+        return tables.Count == 0 ? null : string.Join(", ", tables);
+    }
+}
