@@ -1,4 +1,3 @@
-using System.Data;
 using System.Data.Common;
 using System.Net.Sockets;
 using Microsoft.EntityFrameworkCore;
@@ -32,8 +31,8 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
                 throw new InvalidOperationException($"The election '{fence.Scope}' cannot fence {typeof(TContext).Name}: {error}");
             if (context is not null) DatabaseGuards.CheckModel(context, fence, services);
             GuardMonitor monitor = GuardMonitor.Attach(services, fence);
-            if (options?.PerTenant != true && context is not null && DatabaseGuards.Find(context) is not null)
-                monitor.WatchDefault(cancellationToken => VisitDefaultAsync(services, monitor, cancellationToken));
+            if (options?.PerTenant != true && context is not null)
+                foreach (Type type in GuardedContexts(scope.ServiceProvider, fence)) monitor.WatchDefault(type);
         }
         finally
         {
@@ -73,7 +72,7 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
                     isOpen = true;
                     // SQLite opens a temporary database then.
                     if (connection.ConnectionString is null or "") return Defer("it has no connection string", withoutDatabase);
-                    if (checksGuards) await DatabaseGuards.CheckAsync(context, connection, fence, cancellationToken);
+                    if (checksGuards) await CheckGuardsAsync(scope.ServiceProvider, cancellationToken);
                     return await action(connection);
                 },
                 cancellationToken);
@@ -88,23 +87,40 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         }
     }
 
-    private static async Task VisitDefaultAsync(
-        IServiceProvider services, GuardMonitor monitor, CancellationToken cancellationToken)
+    /// <summary>Returns the fence's contexts that have guards. <c>FenceDatabase</c> gives it several.</summary>
+    private static IEnumerable<Type> GuardedContexts(IServiceProvider scope, SqlFence fence)
     {
-        CallerContext.Leave();
-        await using AsyncServiceScope scope = services.CreateAsyncScope();
-        TContext context = scope.ServiceProvider.GetRequiredService<TContext>();
-        DbConnection connection = context.Database.GetDbConnection();
-        // A connection that is open already is shared, as in a test, and another thread may be using it.
-        if (connection.State != ConnectionState.Closed) return;
-        await context.Database.OpenConnectionAsync(cancellationToken);
-        try
+        FencedContexts all = scope.GetRequiredService<FencedContexts>();
+        return all.Of(fence.Scope).Where(type => all.FenceOf(fence.Scope, type) == fence && HasGuards(type));
+
+        bool HasGuards(Type type)
         {
-            await monitor.VisitAsync(context, connection, mayHaveChangedSchema: false, cancellationToken);
+            try
+            {
+                return DatabaseGuards.Find((DbContext)scope.GetRequiredService(type)) is not null;
+            }
+            catch (Exception exception) when (!IsInvalidDeclaration(exception))
+            {
+                // It needs a tenant.
+                return false;
+            }
         }
-        finally
+    }
+
+    private async Task CheckGuardsAsync(IServiceProvider scope, CancellationToken cancellationToken)
+    {
+        foreach (Type type in GuardedContexts(scope, fence))
         {
-            await context.Database.CloseConnectionAsync();
+            DbContext context = (DbContext)scope.GetRequiredService(type);
+            await context.Database.OpenConnectionAsync(cancellationToken);
+            try
+            {
+                await DatabaseGuards.CheckAsync(context, context.Database.GetDbConnection(), fence, cancellationToken);
+            }
+            finally
+            {
+                await context.Database.CloseConnectionAsync();
+            }
         }
     }
 

@@ -34,12 +34,13 @@ internal sealed class GuardChanges
 
     public IEnumerable<string> RawSql => Others.OfType<SqlOperation>().Select(operation => operation.Sql);
 
-    /// <summary>
-    /// The guards that a table may have during the migration, the old one first. A renamed table takes its triggers
-    /// along, and its name may pass to another table.
-    /// </summary>
-    public IEnumerable<GuardedTable> During => Kept.Concat(Removed.Where(old => NamesOf(old).Count == 1))
-        .SelectMany(old => Added.Where(added => added.Table == old.Table).Prepend(old));
+    /// <summary>The guards that a table may have during the migration, the old one first.</summary>
+    public IEnumerable<GuardedTable> During => Kept.Concat(
+        from old in Removed
+        from name in NamesOf(old)
+        where !PassesOn(name)
+        from guarded in Added.Where(added => added.Table == name).Prepend(old with { Table = name })
+        select guarded);
 
     /// <summary>The names that a removed guard's table has had, and that get no other guard.</summary>
     public IEnumerable<StoreObjectIdentifier> Unguarded =>
@@ -78,4 +79,10 @@ internal sealed class GuardChanges
         select Before.Any(old => old.Rule.Fences == options.Table)
             ? $"{database.Fences(options.Table).Add(FenceRow.KeyOf(writer.Name, writer.IsGroup))};"
             : fence.ProvisionScript(database.Dialect));
+
+    /// <summary>Whether a rename frees the name and another table takes it. Each keeps its own triggers then.</summary>
+    private bool PassesOn(StoreObjectIdentifier name) =>
+        Others.OfType<RenameTableOperation>().Any(rename => TableOf(rename) == name)
+        && (Others.OfType<RenameTableOperation>().Any(rename => rename.NewName == name.Name)
+            || Others.OfType<CreateTableOperation>().Any(created => TableOf(created) == name));
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Data;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
@@ -25,7 +26,7 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
     private static readonly ConditionalWeakTable<SqlFence, GuardMonitor> ByFence = [];
 
     private readonly ConcurrentDictionary<Place, WatchedDatabase> _databases = [];
-    private readonly ConcurrentQueue<Func<CancellationToken, Task>> _defaults = [];
+    private readonly ConcurrentQueue<Type> _defaults = [];
     private readonly ILogger _logger =
         host.GetRequiredService<ILoggerFactory>().CreateLogger(WorkServiceLogMessages.Category);
 
@@ -47,10 +48,10 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
     /// <summary>Returns null if no host has the fence.</summary>
     public static GuardMonitor? Of(SqlFence fence) => ByFence.TryGetValue(fence, out var monitor) ? monitor : null;
 
-    /// <param name="visit">Calls <see cref="VisitAsync"/> with a new context.</param>
-    public void WatchDefault(Func<CancellationToken, Task> visit)
+    /// <summary>Watches the database that a class of context has without a tenant.</summary>
+    public void WatchDefault(Type context)
     {
-        _defaults.Enqueue(visit);
+        _defaults.Enqueue(context);
         Start();
     }
 
@@ -105,7 +106,7 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
 
     private async Task RunRoundAsync(int round, CancellationToken stopping)
     {
-        foreach (Func<CancellationToken, Task> visit in _defaults) await TryAsync(visit, stopping);
+        foreach (Type context in _defaults) await TryAsync(token => VisitDefaultAsync(context, token), stopping);
         var due = _databases.Where(entry => entry.Value.TriedIn < round).OrderBy(entry => entry.Value.TriedIn)
             .GroupBy(entry => entry.Value.Problem is null).SelectMany(alike => alike.Take(DatabasesPerRound));
         foreach ((Place place, WatchedDatabase database) in due)
@@ -113,6 +114,24 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
             bool hasFailedForLong = database.TriedIn - (database.CheckedIn ?? 0) >= RoundsUntilForgotten;
             await TryAsync(token => database.ReconnectAndCheckAsync(round, token), stopping);
             if (hasFailedForLong && database.CheckedIn != round) _databases.TryRemove(place, out _);
+        }
+    }
+
+    private async Task VisitDefaultAsync(Type type, CancellationToken cancellationToken)
+    {
+        await using AsyncServiceScope scope = host.CreateAsyncScope();
+        DbContext context = (DbContext)scope.ServiceProvider.GetRequiredService(type);
+        DbConnection connection = context.Database.GetDbConnection();
+        // A connection that is open already is shared, as in a test, and another thread may be using it.
+        if (connection.State != ConnectionState.Closed) return;
+        await context.Database.OpenConnectionAsync(cancellationToken);
+        try
+        {
+            await VisitAsync(context, connection, mayHaveChangedSchema: false, cancellationToken);
+        }
+        finally
+        {
+            await context.Database.CloseConnectionAsync();
         }
     }
 

@@ -5,7 +5,7 @@ namespace Tenure.EntityFrameworkCore;
 
 /// <summary>Checks the guards while a migration runs, and creates those that it has destroyed.</summary>
 /// <param name="database">The kind of database.</param>
-/// <param name="during">The guards until the last command. Of several for one table, the first that fits is used.</param>
+/// <param name="during">The guards until the last command. A table gets the first that fits.</param>
 /// <param name="after">The guards after the last command.</param>
 /// <param name="presumed">Further guards, which count only if the database has them before the first command.</param>
 internal sealed class GuardRepair(

@@ -76,7 +76,7 @@ internal sealed class GuardedMigration(
             return all.ElementAtOrDefault(index + 1)?.TransactionSuppressed == true;
         });
 
-    /// <summary>Old guards go first only in a single transaction. Otherwise they stay until the new ones exist.</summary>
+    /// <summary>Old guards go first only in a single transaction. Otherwise they stay until the end.</summary>
     private void AddGuardChanges(List<MigrationCommand> commands)
     {
         bool isAtomic = !_database.CommitsEachSchemaChange

@@ -17,7 +17,8 @@ internal static partial class SchemaText
     [GeneratedRegex(@"\b(COMMIT|END)\b", RegexOptions.IgnoreCase)]
     private static partial Regex Commit();
 
-    [GeneratedRegex(@"\b(DROP|(sp_)?RENAME|DISABLE|(CREATE|REPLACE)\s+TABLE|CALL|EXEC(UTE)?)\b", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        @"\b(DROP|(sp_)?RENAME|DISABLE|(CREATE|REPLACE)\s+TABLE|CALL|EXEC(UTE)?)\b", RegexOptions.IgnoreCase)]
     private static partial Regex Removal();
 
     [GeneratedRegex(@"\bALTER\s+TABLE\b[^;]*\b(TYPE|DROP)\b", RegexOptions.IgnoreCase)]

@@ -6,7 +6,7 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>What is known of one model's guards in one database or schema. It logs each change once.</summary>
 /// <param name="guards">The model's guards.</param>
 /// <param name="first">An open connection, which is not kept.</param>
-/// <param name="schemaChoice">The result of <see cref="SqlGuards.ReadSchemaChoice"/>, if the work chose a schema.</param>
+/// <param name="schemaChoice">The result of <see cref="SqlGuards.ReadSchemaChoice"/>, if it was read.</param>
 /// <param name="election">The election that fences the model's context.</param>
 /// <param name="logger">The host's log.</param>
 internal sealed class WatchedDatabase(
@@ -32,7 +32,8 @@ internal sealed class WatchedDatabase(
         CallerContext.Leave();
         TriedIn = round;
         // A table that is gone, as with a removed tenant, needs no guard.
-        var (problem, hidden) = await guards.CompareAsync(connection, transaction, needsTables: false, cancellationToken);
+        var (problem, hidden) =
+            await guards.CompareAsync(connection, transaction, needsTables: false, cancellationToken);
         CheckedIn = round;
         string name = guards.Provider.DatabaseName(connection);
         if (hidden.Count > 0 && !Interlocked.Exchange(ref _hasReportedHidden, true))

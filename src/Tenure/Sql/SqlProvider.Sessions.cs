@@ -23,7 +23,7 @@ internal abstract partial class SqlProvider
     /// <summary>Whether closing the connection deletes its database.</summary>
     public virtual bool IsTemporary(DbConnection connection) => false;
 
-    /// <summary>Returns a closed connection with the same settings and credentials; null if there can be none.</summary>
+    /// <summary>Returns a closed connection with the same settings and credentials; null if it cannot.</summary>
     public virtual DbConnection? Copy(DbConnection connection) => (connection as ICloneable)?.Clone() as DbConnection;
 
     /// <summary>Whether the driver shares its sessions among open connections.</summary>

@@ -11,7 +11,7 @@ internal sealed class Archive(Action<DbContextOptionsBuilder> configure, int ver
 {
     public const int Plain = 1, Guarded = 2, Rebuilt = 3, Renamed = 4, Extended = 5, Unguarded = 6;
 
-    /// <summary>An alternative to <see cref="Unguarded"/>, without a migration: the guard gets another writer.</summary>
+    /// <summary>An alternative to <see cref="Unguarded"/>, without a migration: it adds a writer.</summary>
     public const int Shared = 7;
 
     private int Version => version;

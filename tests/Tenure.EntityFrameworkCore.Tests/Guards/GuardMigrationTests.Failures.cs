@@ -19,10 +19,10 @@ public abstract partial class GuardMigrationTests<TDatabase>
     [SkippableTheory]
     [InlineData(Archive.Extended, Archive.Shared, false)]
     [InlineData(Archive.Extended, Archive.Shared, true)]
-    [InlineData(Archive.Extended, Archive.Unguarded, false)]
+    [InlineData(Archive.Guarded, Archive.Unguarded, false)]
     [InlineData(Archive.Guarded, Archive.Rebuilt, false)]
     [InlineData(Archive.Guarded, Archive.Rebuilt, true)]
-    [InlineData(Archive.Rebuilt, Archive.Renamed, false)]
+    [InlineData(Archive.Guarded, Archive.Renamed, false)]
     [InlineData(Archive.Renamed, Archive.Rebuilt, true)]
     public async Task A_migration_that_fails_after_a_commit_leaves_the_table_guarded(int from, int to, bool isScript)
     {

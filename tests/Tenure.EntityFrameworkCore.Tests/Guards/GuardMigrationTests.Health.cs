@@ -28,7 +28,8 @@ public abstract partial class GuardMigrationTests<TDatabase>
             isIdle.TrySetResult();
         });
         await using Diary admin = await CreateDiaryAsync(host);
-        if (hasSchema) await ExecuteAsync($"CREATE SCHEMA acme; {ChooseTenant}; {admin.Database.GenerateCreateScript()}");
+        if (hasSchema)
+            await ExecuteAsync($"CREATE SCHEMA acme; {ChooseTenant}; {admin.Database.GenerateCreateScript()}");
         await host.StartAsync();
         await isIdle.Task.WaitAsync(Eventually.Deadline);
         (await HealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
@@ -61,13 +62,14 @@ public abstract partial class GuardMigrationTests<TDatabase>
     }
 
     private IHost BuildHost(bool perTenant, ConcurrentQueue<string> warnings, Func<Diary, Task> work) =>
-        Leader.Build("diary", election => election.FenceDbContext<Diary>(new() { PerTenant = perTenant })
+        Leader.Build("diary", election => election.FenceDatabase<Shop>(new() { PerTenant = perTenant })
             .RunWhileLeader(async (services, _, lost) =>
             {
                 await work(services.GetRequiredService<Diary>());
                 await Task.Delay(Timeout.Infinite, lost);
             })
             .Services.AddDbContextFactory<Diary>(options => Configure(options, "Pooling=false"))
+            .AddDbContext<Shop>(options => Configure(options, "Pooling=false"))
             .AddSingleton<TimeProvider, ShortRounds>().AddSingleton<ILoggerProvider>(new DependencyWarnings(warnings))
             .AddHealthChecks().AddLeaderElection("diary"));
 

@@ -11,6 +11,8 @@ public abstract partial class GuardMigrationTests<TDatabase>(TDatabase database,
     : IClassFixture<TDatabase>
     where TDatabase : Database
 {
+    protected TDatabase Server => database;
+
     [SkippableFact]
     public async Task The_guard_follows_the_model_up_and_down()
     {
@@ -114,7 +116,8 @@ public abstract partial class GuardMigrationTests<TDatabase>(TDatabase database,
     {
         await database.ResetAsync();
         Archive archive = new(options => Configure(options, "Pooling=false"), version);
-        string history = archive.GetService<ISqlGenerationHelper>().DelimitIdentifier(HistoryRepository.DefaultTableName);
+        string history =
+            archive.GetService<ISqlGenerationHelper>().DelimitIdentifier(HistoryRepository.DefaultTableName);
         foreach (string table in (string[])["report", "summary", "ef_temp_report", "ef_temp_summary", history])
             await archive.Database.GetDbConnection().ExecuteAsync($"DROP TABLE IF EXISTS {table}");
         await archive.Database.MigrateAsync(Migration.InitialDatabase);
@@ -138,7 +141,33 @@ public abstract partial class GuardMigrationTests<TDatabase>(TDatabase database,
 }
 
 public sealed class PostgresGuardMigrationTests(PostgresDatabase database)
-    : GuardMigrationTests<PostgresDatabase>(database, SqlDialect.PostgreSql);
+    : GuardMigrationTests<PostgresDatabase>(database, SqlDialect.PostgreSql)
+{
+    [SkippableFact]
+    public async Task A_tick_may_change_its_schema_and_no_local_choice_reaches_the_session()
+    {
+        await using Leader leader = await Leader.StartAsync(Server);
+        await leader.InWorkAsync(async shop =>
+        {
+            DatabaseFacade work = shop.Database;
+            await work.OpenConnectionAsync();
+            await work.ExecuteOnceAsync(Day(1), token => work.ExecuteSqlRawAsync("SET search_path = a", token));
+            await using (await work.BeginTransactionAsync())
+            {
+                await work.ExecuteSqlRawAsync("SET LOCAL search_path = b, public");
+                (await work.ClaimOnceAsync(Day(2))).ShouldBeTrue();
+                await work.ExecuteSqlRawAsync("SET LOCAL search_path = c");
+                await work.CommitTransactionAsync();
+            }
+
+            string? path = await work.GetDbConnection().ExecuteScalarAsync<string>("SHOW search_path");
+            path.ShouldBe("\"$user\", public");
+            (await work.ExecuteOnceAsync(Day(2), _ => Task.CompletedTask)).ShouldBeFalse();
+        });
+
+        Tick Day(int day) => new(leader.Election, DateTimeOffset.UnixEpoch.AddDays(day));
+    }
+}
 
 public sealed class SqliteGuardMigrationTests(SqliteDatabase database)
     : GuardMigrationTests<SqliteDatabase>(database, SqlDialect.Sqlite);

@@ -21,6 +21,8 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
 
     protected string Insert => $"INSERT INTO {Table} (id, n) VALUES (3, 0)";
 
+    protected Tick FirstTick => new(Scope, DateTimeOffset.UnixEpoch.AddDays(1));
+
     private SqlFenceOptions Options => new() { Dialect = database.Dialect };
 
     [SkippableFact]
@@ -191,9 +193,7 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
         SqlProviders.Of(database.Dialect).Guards.ReadStateAsync(connection, null, Fence.GuardOf(table, new()), default);
 
     protected Task<bool> TickAsync(DbConnection connection, string write) => Fence.ExecuteOnceAsync(
-        connection,
-        Token(1),
-        new Tick(Scope, DateTimeOffset.UnixEpoch.AddDays(1)),
+        connection, Token(1), FirstTick,
         (_, transaction, _) => connection.ExecuteAsync(write, transaction: transaction));
 
     protected static Task WriteAsync(DbConnection connection, SqlFence fence, FencingToken token, string write) =>

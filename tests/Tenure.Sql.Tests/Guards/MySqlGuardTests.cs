@@ -74,7 +74,8 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
     {
         SqlFence group = SqlFence.ForGroup(Scope);
         await using DbConnection connection = await GuardAsync(group, new() { PartitionColumn = "tenant" });
-        await connection.ExecuteAsync($"CREATE TRIGGER {Table} BEFORE INSERT ON {Table} FOR EACH ROW SET NEW.tenant = 'a'");
+        await connection.ExecuteAsync(
+            $"CREATE TRIGGER {Table} BEFORE INSERT ON {Table} FOR EACH ROW SET NEW.tenant = 'a'");
 
         await WriteAsync(connection, group, FencingToken.Create($"{Scope}/a", 1, "a"), Insert);
 
@@ -105,7 +106,8 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
         await fence.ProvisionAsync(connection);
         await connection.ExecuteAsync($"ALTER TABLE {Table}{suffix} MODIFY scope varchar(99), ENGINE = MyISAM");
 
-        FenceException refused = await Should.ThrowAsync<FenceException>(WriteAsync(connection, fence, Token(1), "DO 0"));
+        FenceException refused =
+            await Should.ThrowAsync<FenceException>(WriteAsync(connection, fence, Token(1), "DO 0"));
 
         refused.Message.ShouldContain($"{Table}{suffix} (MyISAM)");
         await connection.ExecuteAsync($"ALTER TABLE {Table}{suffix} ENGINE = InnoDB");
@@ -124,7 +126,7 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
 
         await warnings.WaitForAsync($"{Table} (MEMORY)");
         string script = SqlFence.ForGroup(Scope).GuardScript(SqlDialect.MySql, Table, new() { PartitionColumn = "id" });
-        (await Should.ThrowAsync<DbException>(connection.ExecuteAsync(script))).Message.ShouldContain("ENGINE = InnoDB");
+        (await Should.ThrowAsync<DbException>(connection.ExecuteAsync(script))).Message.ShouldContain("InnoDB");
     }
 
     [SkippableTheory]
@@ -137,7 +139,8 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
             .Replace("SSL Mode=None;Allow Public Key Retrieval", "SslMode=Disabled;AllowPublicKeyRetrieval");
         await using DbConnection connection =
             isOraclesDriver ? new MySql.Data.MySqlClient.MySqlConnection(text) : new MySqlConnection(text);
-        await connection.ExecuteAsync($"CREATE DATABASE {Table}; USE {Table}; {Fence.ProvisionScript(SqlDialect.MySql)}");
+        await connection.ExecuteAsync(
+            $"CREATE DATABASE {Table}; USE {Table}; {Fence.ProvisionScript(SqlDialect.MySql)}");
         await connection.OpenAsync();
         string write = $"{Update}; USE {Table}";
 

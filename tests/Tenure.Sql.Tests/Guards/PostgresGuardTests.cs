@@ -224,7 +224,8 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
         await admin.ExecuteAsync("ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC");
         await using DbConnection connection = await GuardAsync(group, new() { PartitionColumn = "id" });
         await admin.ExecuteAsync("ALTER DEFAULT PRIVILEGES GRANT EXECUTE ON FUNCTIONS TO PUBLIC");
-        await connection.ExecuteAsync($"CREATE ROLE {Table}; GRANT ALL ON {Table}, {Table}_fence TO {Table}; SET ROLE {Table}");
+        await connection.ExecuteAsync(
+            $"CREATE ROLE {Table}; GRANT ALL ON {Table}, {Table}_fence TO {Table}; SET ROLE {Table}");
 
         await WriteAsync(connection, group, FencingToken.Create($"{Scope}/1", 1, "a"), Update);
 
@@ -264,7 +265,12 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
             """);
         string write = $"{change} {Table}; INSERT INTO report VALUES (1)";
 
-        (await TickAsync(connection, write)).ShouldBeTrue();
+        await Fence.ExecuteOnceAsync(connection, Token(1), FirstTick, async (_, transaction, cancellationToken) =>
+        {
+            await connection.ExecuteAsync(write);
+            // A second context does this before each write.
+            await Fence.CheckAsync(transaction, Token(1), cancellationToken);
+        });
 
         (await TickAsync(connection, write)).ShouldBeFalse();
         (await connection.ExecuteScalarAsync<int>($"SELECT count(*) FROM {Table}.audit")).ShouldBe(1);

@@ -790,6 +790,10 @@ DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @l
 -- MySqlPositionTables UndoAppend
 ROLLBACK TO SAVEPOINT tenure_log; RELEASE SAVEPOINT tenure_log
 
+-- MySqlProvider (literal)
+SELECT routine_name FROM information_schema.routines
+WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')
+
 -- MySqlRecordTable (literal)
 ROLLBACK AND NO CHAIN RELEASE
 

@@ -580,14 +580,22 @@ ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @s
 
 -- PostgresPositionTables ReplaceAfterWork
 SELECT set_config('tenure.work_' || key, current_setting(key), true),
-    CASE WHEN current_setting(key) <> value THEN set_config(key, value, false) END
+    CASE WHEN current_setting(key) <> value THEN set_config(key, value, @joined) END
 FROM json_each_text(CAST(@session AS json));
 INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @next)
 ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @seen;
 SELECT set_config(key, current_setting('tenure.work_' || key), true) FROM json_each_text(CAST(@session AS json))
 
+-- PostgresPositionTables RequireEffect
+MOVE 0 IN tenure_tick
+
 -- PostgresPositionTables Trim
 DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @last
+
+-- PostgresProvider (literal)
+SELECT CAST(proname AS text) FROM pg_catalog.pg_proc AS routine
+WHERE provolatile = 'v' AND pronamespace <> CAST('pg_catalog' AS regnamespace) AND NOT EXISTS (
+    SELECT FROM pg_catalog.pg_depend WHERE classid = routine.tableoid AND objid = routine.oid AND deptype = 'e')
 
 -- PostgresRecord (literal)
 SELECT to_regclass($1) IS NOT NULL

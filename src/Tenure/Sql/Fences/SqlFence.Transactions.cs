@@ -79,6 +79,14 @@ public sealed partial class SqlFence
         // This comes first, because the next leader may end the session while it is being checked.
         if (owner is null) ReopenCheck.Watch(transaction, Row(connection, token), token, TransactionKind.Borrowed, isHeld);
         CheckedTransaction? known = CheckedTransaction.Find(connection, transaction);
+        bool isInOwnTick = owner is not null && known?.Claim?.Covers(row, token) == true;
+        if (isInOwnTick && row.Table.Positions.RequireEffect is { } probe)
+        {
+            // The row is still locked, and the work may have chosen a schema in which the table's name means another.
+            await row.RequireIntactAsync(owner!.Method, () => row.ExecuteAsync(probe, transaction));
+            return;
+        }
+
         // After the database has ended such a transaction, the next statement would commit by itself.
         if (owner is not null || known?.Claim is not null)
         {

@@ -33,6 +33,8 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
         SELECT CAST('The work of ExecuteOnceAsync must not commit' || left(CAST(random() AS text), 0) AS integer)
         """;
 
+    public override string RequireEffect => "MOVE 0 IN tenure_tick";
+
     public override string EndEffect => "CLOSE tenure_tick";
 
     public override string Append => $"""
@@ -49,11 +51,12 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
 
     /// <remarks>
     /// The settings return for the whole session, so that its next tick finds the same position. Those of the work then
-    /// apply again until the commit, which runs its deferred triggers.
+    /// apply again until the commit, which runs its deferred triggers. In a joined transaction, the first settings may
+    /// have been local ones, which must not reach the session.
     /// </remarks>
     public override string ReplaceAfterWork => $"""
         SELECT set_config('tenure.work_' || key, current_setting(key), true),
-            CASE WHEN current_setting(key) <> value THEN set_config(key, value, false) END
+            CASE WHEN current_setting(key) <> value THEN set_config(key, value, @joined) END
         FROM json_each_text(CAST(@session AS json));
         {Replace};
         SELECT set_config(key, current_setting('tenure.work_' || key), true) FROM json_each_text(CAST(@session AS json))

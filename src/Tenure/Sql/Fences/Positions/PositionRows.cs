@@ -12,6 +12,9 @@ internal sealed class PositionRows(FenceRow fence)
     /// <summary>How the session found the position: see <see cref="PositionTables.ReplaceAfterWork"/>.</summary>
     private string _session = "";
 
+    /// <summary>Whether the application began the transaction, and so may have prepared it.</summary>
+    public bool HasJoined { get; set; }
+
     private string? RestoreDatabase => _session is "" ? null : _tables.RestoreDatabase(_session);
 
     /// <summary>Creates the tables, if this user may. The first statement that needs them reports it otherwise.</summary>
@@ -89,7 +92,7 @@ internal sealed class PositionRows(FenceRow fence)
         await using DbCommand command = Command(
             string.Join(";\n", statements.OfType<string>()),
             transaction,
-            ("@kind", kind), ("@seen", seen), ("@next", next), ("@session", _session));
+            ("@kind", kind), ("@seen", seen), ("@next", next), ("@session", _session), ("@joined", HasJoined));
         await command.ExecuteNonQueryAsync();
     }
 

@@ -59,6 +59,9 @@ internal abstract class PositionTables(string fences)
     /// <summary>Precedes the work of a tick; null if the driver notices every end of a transaction.</summary>
     public virtual string? BeginEffect => "SAVEPOINT tenure_tick";
 
+    /// <summary>Fails like <see cref="EndEffect"/>, but changes nothing; null if no statement does that.</summary>
+    public virtual string? RequireEffect => null;
+
     /// <summary>Follows the work of a tick, and fails unless the transaction is still that of <see cref="BeginEffect"/>.</summary>
     public virtual string? EndEffect => "RELEASE SAVEPOINT tenure_tick";
 

@@ -90,6 +90,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     public async Task<bool> JoinAsync(DbTransaction transaction, CancellationToken cancellationToken)
     {
         if (CheckedTransaction.Find(row.Connection, transaction)?.Claim?.Row.OwnsTransaction == true) throw UsedTwice();
+        _positions.HasJoined = true;
         try
         {
             Outcome outcome = await TryClaimAsync(transaction, cancellationToken);
@@ -118,6 +119,10 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         await _positions.EndEffectAsync(transaction, _completion.Kind, _completion.Partial, _completion.Whole, last);
         IsCompleted = true;
     }
+
+    /// <summary>Whether the tick's work runs in a transaction that has checked this token in this table.</summary>
+    public bool Covers(FenceRow other, FencingToken shown) =>
+        row.OwnsTransaction && !IsCompleted && shown == token && other.Table.Name == row.Table.Name;
 
     /// <summary>Lets the run repeat a transaction whose outcome is unknown.</summary>
     public void Abandon() => TickUses.Remove(tick, _id);
