@@ -1,0 +1,105 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Tenure.EntityFrameworkCore.Tests.Effects;
+
+/// <summary>Runs single ticks on PostgreSQL with retries on. Each starts with one customer and an invoice of 1 cent.</summary>
+public sealed class BillingDatabase : IAsyncLifetime
+{
+    private PostgresServer? _server;
+
+    public string ConnectionString => _server!.ConnectionString;
+
+    /// <summary>What the last host has logged about its fence.</summary>
+    public ConcurrentQueue<string> Warnings { get; private set; } = [];
+
+    public void Configure(DbContextOptionsBuilder options) => TestContext.AllowMany(options)
+        .UseNpgsql(ConnectionString, npgsql => npgsql.EnableRetryOnFailure(3, TimeSpan.Zero, errorCodesToAdd: null));
+
+    /// <summary>Returns a context that no container knows.</summary>
+    public Billing Open()
+    {
+        DbContextOptionsBuilder<Billing> options = new();
+        Configure(options);
+        return new Billing(options.Options);
+    }
+
+    /// <summary>Returns the results of the attempts, of which there are at most two.</summary>
+    public async Task<string> RunAsync(
+        Func<JobCall, Task> work, Action<LeaderElectionBuilder>? register = null, Func<Task>? beforeStop = null)
+    {
+        string name = await ResetAsync();
+        using IHost host = Leader.Build(
+            name, Register, builder => builder.Logging.AddProvider(new DependencyWarnings(Warnings)));
+        ScheduledJob job = host.Services.GetRequiredService<ScheduledJob>();
+        await job.RunNowAsync();
+        await host.StartAsync();
+        RunResult[] results = [];
+        await Eventually.IsTrueAsync("the tick is over", async token =>
+        {
+            JobStatus status = (await job.GetStatusAsync(token))!;
+            results = [.. status.Runs.Reverse().Select(run => run.Result)];
+            return results is [.., RunResult.Succeeded] || status.FailedTicks.Count > 0;
+        });
+        if (beforeStop is not null) await beforeStop();
+        await host.StopAsync();
+        return string.Join(' ', results);
+
+        void Register(LeaderElectionBuilder election)
+        {
+            election.Services.AddDbContext<Billing>(Configure).AddDbContext<Accounting>(Configure);
+            election.FenceDbContext<Billing>().RunOnSchedule(
+                Schedule.Never,
+                (services, tick, leadership, lost) => work(new JobCall(services, tick, leadership, lost)),
+                options => (options.Attempts, options.RetryDelay) = (2, TimeSpan.Zero));
+            register?.Invoke(election);
+        }
+    }
+
+    /// <summary>Returns the customer's balance and tags, and the amounts of the invoices.</summary>
+    public async Task<string> ReadAsync()
+    {
+        await using Billing billing = Open();
+        Customer customer = await billing.Customers.Include(each => each.Invoices).SingleAsync();
+        IEnumerable<int> amounts = customer.Invoices.Select(invoice => invoice.Cents).Order();
+        return $"{customer.Balance}{string.Concat(customer.Tags)}: {string.Join(' ', amounts)}";
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        if (_server is not null) await _server.DisposeAsync();
+    }
+
+    /// <summary>Returns the name of a new fence.</summary>
+    private async Task<string> ResetAsync()
+    {
+        _server ??= await PostgresServer.StartAsync();
+        Warnings = [];
+        string name = $"job-{Guid.NewGuid():n}";
+        await using Billing billing = Open();
+        await billing.Database.EnsureCreatedAsync();
+        await billing.Database.CreateFenceAsync(name);
+        await billing.Customers.ExecuteDeleteAsync();
+        billing.Add(new Customer { Id = 1, Invoices = { new Invoice { Cents = 1 } } });
+        await billing.SaveChangesAsync();
+        return name;
+    }
+}
+
+/// <summary>What one attempt of a job gets.</summary>
+public sealed record JobCall(IServiceProvider Services, Tick Tick, Leadership Leadership, CancellationToken Lost)
+{
+    public Billing Db => Services.GetRequiredService<Billing>();
+
+    public Accounting Accounting => Services.GetRequiredService<Accounting>();
+
+    /// <summary>It omits the optional token.</summary>
+    public Task<bool> OnceAsync(Func<Task> work) => Db.Database.ExecuteOnceAsync(Tick, _ => work());
+}
+
+/// <summary>The classes of this folder share one server.</summary>
+[CollectionDefinition(nameof(BillingDatabase))]
+public sealed class SharedBillingDatabase : ICollectionFixture<BillingDatabase>;

@@ -1,0 +1,146 @@
+using Dapper;
+
+namespace Tenure.EntityFrameworkCore.Tests.Effects;
+
+[Collection(nameof(BillingDatabase))]
+public sealed class UnprotectedWriteTests(BillingDatabase database)
+{
+    private const string Insert = """INSERT INTO "Invoices" ("CustomerId", "Cents", "Version") VALUES (1, 5, '')""";
+
+    /// <summary>Each adds an invoice without protection, beside an empty transaction of its tick.</summary>
+    public static TheoryData<string, string> Programs => new()
+    {
+        { "before", "Billing" },
+        { "after", "Billing" },
+        { "a handler's scope", "Billing" },
+        { "a handler's thread", "Billing" },
+        { "a handler's transaction", "Billing" },
+        { "a query", "Billing" },
+        { "a function", "Billing" },
+        { "Dapper", "SqlFence" },
+        { "another module", "Accounting that is not fenced" },
+        { "another module's thread", "Accounting that is not fenced" },
+        { "new", "Billing that is not fenced" },
+    };
+
+    [SkippableTheory]
+    [MemberData(nameof(Programs))]
+    public async Task An_unprotected_write_lands_with_one_warning_and_is_refused_in_strict_mode(string program, string writer)
+    {
+        (await database.RunAsync(job => RunAsync(job, program, times: 2))).ShouldBe("Succeeded");
+
+        (await database.ReadAsync()).ShouldBe("0: 1 5 5");
+        database.Warnings.ShouldHaveSingleItem().ShouldMatch($"writes with (a )?{writer}.*ExecuteOnceAsync");
+
+        (await database.RunAsync(job => RunAsync(job, program, times: 1), Strict)).ShouldBe("Failed Failed");
+
+        (await database.ReadAsync()).ShouldBe("0: 1");
+    }
+
+    [SkippableFact]
+    public async Task A_run_that_catches_the_refusal_commits_no_tick()
+    {
+        (await database.RunAsync(
+            job => Record.ExceptionAsync(() => job.OnceAsync(async () =>
+            {
+                await job.Db.AddInvoiceAsync();
+                await Record.ExceptionAsync(job.Accounting.AddInvoiceAsync);
+            })),
+            Strict)).ShouldBe("Failed Failed");
+
+        (await database.ReadAsync()).ShouldBe("0: 1");
+    }
+
+    [SkippableFact]
+    public async Task A_run_that_catches_the_failure_of_its_transaction_does_not_succeed_in_silence()
+    {
+        (await database.RunAsync(SwallowAsync)).ShouldBe("Succeeded");
+        database.Warnings.ShouldHaveSingleItem().ShouldContain("has not committed");
+
+        (await database.RunAsync(SwallowAsync, Strict)).ShouldBe("Failed Succeeded");
+        (await database.ReadAsync()).ShouldBe("0: 1 5");
+
+        static Task SwallowAsync(JobCall job) => Record.ExceptionAsync(
+            () => job.OnceAsync(() => job.Tick.Attempt == 1 ? throw new FormatException() : job.Db.AddInvoiceAsync()));
+    }
+
+    [SkippableFact]
+    public async Task Strict_mode_allows_reads_and_writes_that_are_meant_to_be_unprotected()
+    {
+        (await database.RunAsync(
+            async job =>
+            {
+                await job.Db.Database.ExecuteUnfencedAsync(async token =>
+                {
+                    await job.Db.Database.ExecuteSqlRawAsync("CREATE FUNCTION one() RETURNS int STABLE RETURN 1", token);
+                    await job.Accounting.AddInvoiceAsync();
+                });
+                await job.Db.Database.SqlQueryRaw<int>("SELECT one() + length(md5('delete'))").ToListAsync();
+                await job.Accounting.Invoices.FromSqlRaw("""SELECT * FROM "Invoices" FOR UPDATE""").ToListAsync();
+                await job.OnceAsync(job.Db.AddInvoiceAsync);
+                await job.Db.SaveChangesAsync();
+            },
+            Strict)).ShouldBe("Succeeded");
+
+        (await database.ReadAsync()).ShouldBe("0: 1 5 5");
+    }
+
+    [SkippableFact]
+    public async Task A_job_without_a_transaction_of_its_tick_says_so_only_in_strict_mode()
+    {
+        (await database.RunAsync(job => job.Db.AddInvoiceAsync())).ShouldBe("Succeeded");
+        database.Warnings.ShouldBeEmpty();
+
+        (await database.RunAsync(job => job.Db.AddInvoiceAsync(), Strict)).ShouldBe("Failed Failed");
+        (await database.RunAsync(job => job.Db.Database.ExecuteFencedAsync(_ => job.Db.AddInvoiceAsync()), Strict))
+            .ShouldBe("Succeeded");
+    }
+
+    private static void Strict(LeaderElectionBuilder election) => election.WithStrictFencing();
+
+    private static Task InCallbackAsync(Func<Task> code)
+    {
+        using (ExecutionContext.SuppressFlow()) return Task.Run(code);
+    }
+
+    private async Task RunAsync(JobCall job, string program, int times)
+    {
+        if (program == "before") await RepeatAsync();
+        await job.OnceAsync(() => program is "before" or "after" ? Task.CompletedTask : RepeatAsync());
+        if (program == "after") await RepeatAsync();
+
+        async Task RepeatAsync()
+        {
+            for (int time = 0; time < times; time++)
+            {
+                bool isCallback = program.EndsWith("thread", StringComparison.Ordinal);
+                await (isCallback ? InCallbackAsync(() => WriteAsync(job, program)) : WriteAsync(job, program));
+            }
+        }
+    }
+
+    private async Task WriteAsync(JobCall job, string program)
+    {
+        await using AsyncServiceScope scope = job.Services.CreateAsyncScope();
+        JobCall handler = job with { Services = scope.ServiceProvider };
+        await using Billing unregistered = database.Open();
+        if (program == "a function")
+        {
+            await unregistered.Database.GetDbConnection()
+                .ExecuteAsync($"CREATE OR REPLACE FUNCTION bill() RETURNS int LANGUAGE sql AS $${Insert} RETURNING 1$$");
+        }
+
+        await (program switch
+        {
+            "before" or "after" => job.Db.AddInvoiceAsync(),
+            "a handler's transaction" => handler.Db.Database.ExecuteFencedAsync(_ => handler.Db.AddInvoiceAsync()),
+            "a query" => handler.Db.Invoices.FromSqlRaw($"WITH added AS ({Insert} RETURNING *) TABLE added").ToListAsync(),
+            "a function" => handler.Db.Database.SqlQueryRaw<int>("SELECT public.bill()").ToListAsync(),
+            "Dapper" => new SqlFence(job.Tick.Job).ExecuteAsync(
+                unregistered.Database.GetDbConnection(), job.Leadership.Token, (connection, _, _) => connection.ExecuteAsync(Insert)),
+            "another module" or "another module's thread" => handler.Accounting.AddInvoiceAsync(),
+            "new" => unregistered.AddInvoiceAsync(),
+            _ => (Task)handler.Db.AddInvoiceAsync(),
+        });
+    }
+}

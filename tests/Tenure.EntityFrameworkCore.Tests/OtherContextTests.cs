@@ -1,0 +1,147 @@
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Internal;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+/// <summary>Contexts of other modules, pools and factories. A test's own thread has no leadership, like a callback.</summary>
+public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<SqliteDatabase>
+{
+    private const string Insert = "INSERT INTO orders (text) VALUES ('other')";
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task FenceDatabase_fences_the_contexts_of_one_database_and_reports_the_others(bool isPooled)
+    {
+        await using Leader leader = await Leader.StartAsync(database, election =>
+        {
+            election.FenceDatabase<Shop>();
+            election.Services.AddDbContext<Shop>(Configure).AddDbContext<Elsewhere>(options => options.UseSqlite("Data Source=:memory:"));
+            _ = isPooled ? election.Services.AddDbContextPool<Warehouse>(Configure) : election.Services.AddDbContext<Warehouse>(Configure);
+        });
+        await using AsyncServiceScope request = leader.Services.CreateAsyncScope();
+
+        await WriteAsync<Warehouse>(leader.WorkServices);
+        await leader.SupersedeAsync();
+        await Should.ThrowAsync<FenceRefusedException>(() => WriteAsync<Warehouse>(leader.WorkServices));
+        await WriteAsync<Warehouse>(request.ServiceProvider);
+        await leader.WorkServices.GetRequiredService<Elsewhere>().Database.ExecuteSqlRawAsync("CREATE TABLE notes (id int)");
+
+        (await database.ReadAsync()).ShouldBe(["seed", "other", "other"]);
+        leader.Warnings.ShouldHaveSingleItem().ShouldContain("FenceDbContext<Elsewhere>()");
+    }
+
+    [Fact]
+    public async Task Strict_mode_refuses_an_unfenced_context_of_a_factory_but_not_its_next_user()
+    {
+        await using Leader leader = await StartAsync(election =>
+            election.WithStrictFencing().Services.AddPooledDbContextFactory<Warehouse>(Configure));
+
+        await Should.ThrowAsync<InvalidOperationException>(() => WriteWithFactoryAsync<Warehouse>(leader.WorkServices));
+        await WriteWithFactoryAsync<Warehouse>(leader.Services);
+
+        (await database.ReadAsync()).ShouldBe(["seed", "other"]);
+    }
+
+    [Fact]
+    public async Task The_applications_own_pool_is_fenced_in_each_lease_of_the_work()
+    {
+        await using Leader leader = await StartAsync(election => election.FenceDbContext<Warehouse>().Services
+            .AddDbContextFactory<Warehouse>(Configure).AddSingleton<IDbContextFactory<Warehouse>>(CreatePool));
+        PooledDbContextFactory<Warehouse> ofWork = CreatePool(leader.WorkServices);
+        await leader.SupersedeAsync();
+
+        for (int lease = 0; lease < 2; lease++)
+        {
+            await Should.ThrowAsync<FenceRefusedException>(() => WriteWithFactoryAsync<Warehouse>(leader.WorkServices));
+            await WriteWithFactoryAsync<Warehouse>(leader.Services);
+            await using Warehouse rented = ofWork.CreateDbContext();
+            await Should.ThrowAsync<FenceRefusedException>(() => rented.Database.ExecuteSqlRawAsync(Insert));
+        }
+
+        leader.Warnings.ShouldBeEmpty();
+
+        static PooledDbContextFactory<Warehouse> CreatePool(IServiceProvider services) =>
+            new(services.GetRequiredService<DbContextOptions<Warehouse>>());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_scope_that_a_factorys_context_opens_is_fenced_and_that_of_a_pool_is_reported(bool isPooled)
+    {
+        await using Leader leader = await StartAsync(election => _ = isPooled
+            ? election.FenceDbContext<Publishing>().Services.AddPooledDbContextFactory<Publishing>(Configure)
+            : election.FenceDbContext<Publishing>().Services.AddDbContextFactory<Publishing>(Configure));
+        await using Publishing context = leader.WorkServices.GetRequiredService<IDbContextFactory<Publishing>>().CreateDbContext();
+        await using AsyncServiceScope handler = context.Scopes.CreateAsyncScope();
+        await leader.SupersedeAsync();
+
+        if (isPooled) leader.Warnings.ShouldHaveSingleItem().ShouldContain("gives Publishing a IServiceScopeFactory");
+        else await Should.ThrowAsync<FenceRefusedException>(() => WriteAsync<Shop>(handler.ServiceProvider));
+    }
+
+    [Fact]
+    public async Task Leader_work_gets_the_error_if_a_retry_meets_a_dirty_second_context_and_restarts_if_it_insists()
+    {
+        await using Leader leader = await Leader.StartAsync(database, retry: true);
+        Shop shop = leader.WorkServices.GetRequiredService<Shop>();
+        await using Shop second = new(leader.WorkServices.GetRequiredService<DbContextOptions<Shop>>());
+        second.Database.SetDbConnection(shop.Database.GetDbConnection());
+        int calls = 0;
+
+        await Should.ThrowAsync<EndOfStreamException>(() => shop.Database.ExecuteFencedAsync(async token =>
+        {
+            second.Add(new Order { Text = "twice" });
+            if (++calls == 1) throw new EndOfStreamException();
+            await second.Database.UseTransactionAsync(shop.Database.CurrentTransaction!.GetDbTransaction(), token);
+            await second.SaveChangesAsync(token);
+        }));
+        shop.Add(new Order { Text = "rolled back, but taken for saved" });
+        await Should.ThrowAsync<FormatException>(() => shop.Database.ExecuteFencedAsync(async token =>
+        {
+            await shop.SaveChangesAsync(token);
+            throw new FormatException();
+        }));
+        await Should.ThrowAsync<InvalidOperationException>(() => shop.Database.ExecuteFencedAsync(shop.SaveChangesAsync));
+
+        await Eventually.IsTrueAsync("the work restarts", _ => Task.FromResult(leader.Leadership.LossReason == LossReason.HandedOver));
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+#pragma warning disable EF1001 // The original service is a stand-in for an EF Core that no longer calls ours.
+    [Fact]
+    public async Task The_host_does_not_start_if_a_hook_into_EF_Core_is_not_called() =>
+        (await Should.ThrowAsync<InvalidOperationException>(() => StartAsync(election =>
+            election.Services.ConfigureDbContext<Shop>(options => options.ReplaceService<IDbSetInitializer, DbSetInitializer>()))))
+            .Message.ShouldMatch("cannot fence Shop: the self-test .* a new context was not noticed");
+#pragma warning restore EF1001
+
+    private static Task<int> WriteAsync<TContext>(IServiceProvider services)
+        where TContext : DbContext => services.GetRequiredService<TContext>().Database.ExecuteSqlRawAsync(Insert);
+
+    private static async Task WriteWithFactoryAsync<TContext>(IServiceProvider services)
+        where TContext : DbContext
+    {
+        await using TContext context = await services.GetRequiredService<IDbContextFactory<TContext>>().CreateDbContextAsync();
+        await context.Database.ExecuteSqlRawAsync(Insert);
+    }
+
+    private void Configure(DbContextOptionsBuilder options) => database.Configure(options);
+
+    private Task<Leader> StartAsync(Action<LeaderElectionBuilder> register) => Leader.StartAsync(database, election =>
+    {
+        election.FenceDbContext<Shop>().Services.AddDbContext<Shop>(Configure);
+        register(election);
+    });
+
+    private sealed class Warehouse(DbContextOptions<Warehouse> options) : TestContext(options);
+
+    private sealed class Elsewhere(DbContextOptions<Elsewhere> options) : TestContext(options);
+
+    private sealed class Publishing(DbContextOptions<Publishing> options, IServiceScopeFactory scopes) : TestContext(options)
+    {
+        public IServiceScopeFactory Scopes => scopes;
+    }
+}

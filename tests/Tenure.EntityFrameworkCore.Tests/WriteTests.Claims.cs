@@ -1,0 +1,60 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+// Ticks in transactions that the application owns.
+public abstract partial class WriteTests<TDatabase>
+{
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_claim_commits_each_tick_once_and_refuses_a_former_leader(bool isOfDriver)
+    {
+        await using Leader leader = await Leader.StartAsync(database);
+
+        await BillAsync(day: 1, commits: false);
+        foreach (int day in (int[])[1, 1, 2, 1]) await BillAsync(day, commits: true);
+        await leader.InWorkAsync(shop => shop.Database.ExecuteOnceAsync(TickOf(leader, 2), _ => shop.AddOrderAsync("again")));
+        await leader.SupersedeAsync();
+
+        await Should.ThrowAsync<FenceRefusedException>(() => BillAsync(day: 3, commits: true));
+        (await database.ReadAsync()).ShouldBe(["seed", "day 1", "day 2"]);
+
+        Task BillAsync(int day, bool commits) => leader.InWorkAsync(async shop =>
+        {
+            await shop.Database.OpenConnectionAsync();
+            await using DbTransaction? own = isOfDriver ? await shop.Database.GetDbConnection().BeginTransactionAsync() : null;
+            await using IDbContextTransaction transaction = shop.Database.UseTransaction(own) ?? shop.Database.BeginTransaction();
+            if (await shop.Database.ClaimOnceAsync(TickOf(leader, day))) await shop.AddOrderAsync($"day {day}");
+            if (commits) await (own?.CommitAsync() ?? transaction.CommitAsync());
+        });
+    }
+
+    [SkippableFact]
+    public async Task A_claim_names_its_misuses_and_does_not_commit_after_it_was_rolled_back()
+    {
+        await using Leader leader = await Leader.StartAsync(database);
+
+        await leader.InWorkAsync(async shop =>
+        {
+            await ShouldRefuseAsync("has no transaction");
+            await using IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync();
+            shop.Add(new Order { Text = "early" });
+            await ShouldRefuseAsync("unsaved changes");
+            shop.ChangeTracker.Clear();
+            await shop.Database.ExecuteSqlRawAsync("SAVEPOINT early");
+            await shop.Database.ClaimOnceAsync(TickOf(leader, 1));
+            await ShouldRefuseAsync("already used");
+            await shop.Database.ExecuteSqlRawAsync("ROLLBACK TO SAVEPOINT early");
+            await shop.AddOrderAsync("without its tick");
+            Should.Throw<FenceException>(transaction.Commit).Problem.ShouldBe(FenceProblem.TransactionAborted);
+
+            async Task ShouldRefuseAsync(string reason) =>
+                (await Should.ThrowAsync<InvalidOperationException>(() => shop.Database.ClaimOnceAsync(TickOf(leader, 1))))
+                    .Message.ShouldContain(reason);
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+}
