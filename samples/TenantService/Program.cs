@@ -25,6 +25,7 @@ builder.Services.AddDbContext<Shop>(options => options.UseNpgsql(
 builder.Services.AddLeaderElection("shop")
     .UsePostgres(server)
     .FenceDbContext<Shop>(new() { PerTenant = true })
+    .WithStrictFencing()
     .RunForEachName<Shipping, TenantList>()
     .ServeOwnerEndpoints();
 builder.Services.AddHealthChecks().AddLeaderElection("shop").AddGroupReadiness("shop", tags: ["ready"]);

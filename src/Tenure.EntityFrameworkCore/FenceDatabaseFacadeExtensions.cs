@@ -4,6 +4,7 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Tenure;
 using Tenure.EntityFrameworkCore;
+using Tenure.Jobs;
 
 namespace Microsoft.EntityFrameworkCore;
 
@@ -129,6 +130,8 @@ public static class FenceDatabaseFacadeExtensions
         ArgumentNullException.ThrowIfNull(tick);
         ArgumentNullException.ThrowIfNull(work);
         DbContext context = database.GetService<ICurrentDbContext>().Context;
+        // The run may also catch an error that precedes the transaction.
+        if (database.IsRelational()) TickAttempt.Of(tick)?.Expect(database.GetDbConnection());
         if (context.ChangeTracker.HasChanges())
         {
             throw new InvalidOperationException(

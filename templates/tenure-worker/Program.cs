@@ -13,7 +13,8 @@ builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
 builder.Services.AddDbContext<ReportContext>(options => options.UseSqlite("Data Source=reports.db"));
 var jobs = builder.Services.AddJobs("jobs")
     .UseLocal()
-    .FenceDbContext<ReportContext>();
+    .FenceDbContext<ReportContext>()
+    .WithStrictFencing();
 
 // Add a line for each further job. They share the backend and the fence.
 jobs.Add<Work>("report", "30 2 * * *", job => job.Attempts = 3);

@@ -33,6 +33,14 @@ public sealed class FencedContextTests
     private const string Main = "Console.WriteLine();";
 
     [Fact]
+    public Task Every_context_may_be_in_a_fenced_database() => Test(
+        OutputKind.ConsoleApplication,
+        Main,
+        Model,
+        Registration.Replace("FenceDbContext<Shop>", "FenceDatabase<Archive>", StringComparison.Ordinal),
+        Worker("await shop.SaveChangesAsync(lost);")).RunAsync();
+
+    [Fact]
     public Task Only_the_writes_of_the_registered_context_are_fenced() =>
         Test(OutputKind.DynamicallyLinkedLibrary, Model, Registration, Worker("""
         await shop.SaveChangesAsync(lost);

@@ -38,6 +38,16 @@ public sealed partial class ManualLayoutTests
     public void No_page_links_to_a_stub() =>
         Repository.Files.Where(IsMarkdown).Where(page => LinkedFiles(page).Intersect(Stubs).Any()).ShouldBeEmpty();
 
+    [Fact]
+    public void Every_test_that_the_guarantees_name_exists()
+    {
+        string[] names = [.. TestName().Matches(Repository.Read("docs/start/guarantees.md")).Select(name => name.Value)];
+        string code = string.Concat(FilesIn("tests/Tenure.").Concat(FilesIn("src/Tenure.Contract/")).Select(Repository.Read));
+
+        names.ShouldNotBeEmpty();
+        names.Where(name => !code.Contains($" {name}(", StringComparison.Ordinal)).ShouldBeEmpty();
+    }
+
     private static HashSet<string> Unreachable(string index, IEnumerable<string> pages)
     {
         HashSet<string> unvisited = [.. pages];
@@ -67,6 +77,9 @@ public sealed partial class ManualLayoutTests
         Repository.Files.Where(file => file.StartsWith(folder, StringComparison.Ordinal));
 
     private static bool IsMarkdown(string file) => file.EndsWith(".md", StringComparison.Ordinal);
+
+    [GeneratedRegex("(?<=`)[A-Z][A-Za-z]*(_[A-Za-z0-9]+){3,}(?=`)")]
+    private static partial Regex TestName();
 
     /// <summary>A path in docs, unless it is part of another site's URL.</summary>
     [GeneratedRegex(@"(?<!://\S*)\bdocs/[\w/-]+(\.\w+)?")]

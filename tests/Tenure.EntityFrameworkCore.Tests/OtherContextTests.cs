@@ -45,22 +45,21 @@ public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<S
     }
 
     [Fact]
-    public async Task The_applications_own_pool_is_fenced_in_each_lease_of_the_work()
+    public async Task The_applications_own_pool_is_fenced_if_it_is_registered_and_else_reported()
     {
         await using Leader leader = await StartAsync(election => election.FenceDbContext<Warehouse>().Services
             .AddDbContextFactory<Warehouse>(Configure).AddSingleton<IDbContextFactory<Warehouse>>(CreatePool));
-        PooledDbContextFactory<Warehouse> ofWork = CreatePool(leader.WorkServices);
         await leader.SupersedeAsync();
 
         for (int lease = 0; lease < 2; lease++)
         {
             await Should.ThrowAsync<FenceRefusedException>(() => WriteWithFactoryAsync<Warehouse>(leader.WorkServices));
             await WriteWithFactoryAsync<Warehouse>(leader.Services);
-            await using Warehouse rented = ofWork.CreateDbContext();
-            await Should.ThrowAsync<FenceRefusedException>(() => rented.Database.ExecuteSqlRawAsync(Insert));
         }
 
         leader.Warnings.ShouldBeEmpty();
+        await using Warehouse ofUnknownPool = CreatePool(leader.WorkServices).CreateDbContext();
+        leader.Warnings.ShouldHaveSingleItem().ShouldContain("IDbContextFactory");
 
         static PooledDbContextFactory<Warehouse> CreatePool(IServiceProvider services) =>
             new(services.GetRequiredService<DbContextOptions<Warehouse>>());

@@ -32,6 +32,26 @@ public abstract partial class WriteTests<TDatabase>
     }
 
     [SkippableFact]
+    public async Task Nothing_is_written_after_the_transaction_of_a_claim_has_lost_its_connection()
+    {
+        await using Leader leader = await Leader.StartAsync(database);
+
+        await leader.InWorkAsync(async shop =>
+        {
+            const string Insert = "INSERT INTO orders (text) VALUES ('alone')";
+            DbConnection connection = shop.Database.GetDbConnection();
+            IDbContextTransaction transaction = await shop.Database.BeginTransactionAsync();
+            await shop.Database.ClaimOnceAsync(TickOf(leader, 1));
+            await connection.CloseAsync();
+            await Should.ThrowAsync<Exception>(() => shop.Database.ExecuteSqlRawAsync(Insert));
+            await Should.ThrowAsync<Exception>(() => Dapper.SqlMapper.ExecuteAsync(connection, Insert));
+            await Should.ThrowAsync<Exception>(() => transaction.CommitAsync());
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
     public async Task A_claim_names_its_misuses_and_does_not_commit_after_it_was_rolled_back()
     {
         await using Leader leader = await Leader.StartAsync(database);

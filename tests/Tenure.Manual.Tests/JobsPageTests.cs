@@ -60,7 +60,11 @@ public sealed class JobsPageTests
         jobs.Add<Invoices>("invoices", "30 2 * * *", job => job.Timeout = TimeSpan.FromHours(1));
         jobs.Add<Reindex>("reindex", Schedule.Never);   // only by hand
         jobs.Add("cleanup", TimeSpan.FromHours(6), (services, tick, leadership, lost) =>
-            services.GetRequiredService<ShopContext>().Carts.Where(cart => cart.Expires < tick.Time).ExecuteDeleteAsync(lost));
+        {
+            var db = services.GetRequiredService<ShopContext>();
+            var expired = db.Carts.Where(cart => cart.Expires < tick.Time);
+            return db.Database.ExecuteOnceAsync(tick, token => expired.ExecuteDeleteAsync(token), lost);
+        });
         builder.Services.AddHealthChecks().AddJobs("shop");
         jobs.AddForEach<Statement, TenantSchedules>("statement");
         jobs.ConfigureJobs(builder.Configuration.GetSection("Jobs"));

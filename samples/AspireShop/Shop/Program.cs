@@ -7,9 +7,9 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Services.AddOpenTelemetry().WithMetrics().WithTracing().UseOtlpExporter();
 
 builder.AddNpgsqlDbContext<ShopContext>("shop");
-builder.Services.AddLeaderElection("outbox").UsePostgres().FenceDbContext<ShopContext>()
+builder.Services.AddLeaderElection("outbox").UsePostgres().FenceDbContext<ShopContext>().WithStrictFencing()
     .RunWhileLeader<Relay>().ServeLeaderEndpoints();
-builder.Services.AddJobs("shop").UsePostgres().FenceDbContext<ShopContext>()
+builder.Services.AddJobs("shop").UsePostgres().FenceDbContext<ShopContext>().WithStrictFencing()
     .Add<Report>("report", "30 2 * * *");
 builder.Services.AddTenureDiagnostics();
 

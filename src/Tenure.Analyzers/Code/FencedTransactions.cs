@@ -10,7 +10,7 @@ namespace Tenure.Analyzers;
 internal static class FencedTransactions
 {
     private const string Begin = "BeginTransactionAsync", Check = "CheckAsync", Execute = "ExecuteAsync";
-    private const string BeginOnce = "BeginOnceAsync", ExecuteOnce = "ExecuteOnceAsync";
+    private const string BeginOnce = "BeginOnceAsync", ExecuteOnce = "ExecuteOnceAsync", ClaimOnce = "ClaimOnceAsync";
 
     /// <summary>Whether the call runs a function in a fenced transaction, and gives it the connection.</summary>
     public static bool Runs(IInvocationOperation call) => call.TargetMethod.Name is Execute or ExecuteOnce && IsOfFence(call);
@@ -37,7 +37,7 @@ internal static class FencedTransactions
             .OfType<ISymbol>()];
     }
 
-    private static bool IsTransaction(string? method) => method is Begin or BeginOnce or Check or Execute or ExecuteOnce;
+    private static bool IsTransaction(string? method) => method is Begin or BeginOnce or Check or ClaimOnce or Execute or ExecuteOnce;
 
     private static bool IsOfFence(IInvocationOperation call) => call.TargetMethod.ContainingType.Is("Tenure", "SqlFence");
 

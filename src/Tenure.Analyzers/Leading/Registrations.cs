@@ -8,11 +8,14 @@ namespace Tenure.Analyzers;
 internal sealed class Registrations
 {
     private const string Package = "Tenure.EntityFrameworkCore";
-    private const string RunService = "RunWhileLeader", FenceContext = "FenceDbContext";
+    private const string RunService = "RunWhileLeader", FenceContext = "FenceDbContext", FenceDatabase = "FenceDatabase";
 
     private readonly HashSet<ITypeSymbol> _services = new(SymbolEqualityComparer.Default);
     private readonly List<ITypeSymbol> _contexts = [];
     private readonly bool _mayBeFencedElsewhere;
+
+    /// <summary>Only the running host knows which contexts share a database, and reports the others.</summary>
+    private readonly bool _fencesDatabase;
 
     public Registrations(Compilation compilation)
     {
@@ -21,6 +24,7 @@ internal sealed class Registrations
         {
             IMethodSymbol method = call.TargetMethod;
             registersContext |= method.Name == FenceContext;
+            _fencesDatabase |= method.Name == FenceDatabase;
             ITypeSymbol? type = Contexts.RunsTransaction(method)
                 ? Contexts.Of(call)?.Type // A fenced transaction throws unless its context is registered.
                 : method.TypeArguments.FirstOrDefault();
@@ -42,7 +46,7 @@ internal sealed class Registrations
 
     /// <param name="context">The declared type of a context; null if the code does not show it.</param>
     public bool Fences(ITypeSymbol? context) =>
-        _mayBeFencedElsewhere || _contexts.Any(
+        _mayBeFencedElsewhere || _fencesDatabase || _contexts.Any(
             fenced => context is null || fenced is ITypeParameterSymbol || Derives(fenced, context) || Derives(context, fenced));
 
     private static bool Derives(ITypeSymbol? type, ITypeSymbol ancestor) =>
@@ -53,7 +57,7 @@ internal sealed class Registrations
     {
         InvocationExpressionSyntax[] calls = [.. tree.GetRoot().DescendantNodes().OfType<InvocationExpressionSyntax>().Where(call =>
             call.Expression is MemberAccessExpressionSyntax { Name.Identifier.ValueText: var name }
-            && (name is RunService or FenceContext || Contexts.IsTransactionName(name)))];
+            && (name is RunService or FenceContext or FenceDatabase || Contexts.IsTransactionName(name)))];
         if (calls.Length == 0) return [];
 #pragma warning disable RS1030 // The alternative is to report at the end of the compilation, which editors do not show while one types.
         SemanticModel model = compilation.GetSemanticModel(tree);

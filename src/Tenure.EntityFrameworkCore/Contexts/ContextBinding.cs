@@ -22,7 +22,7 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
         _ when IsFactory(node.Type) => Activator.CreateInstance(
             typeof(LeaderFactory<>).MakeGenericType(node.Type.GenericTypeArguments), this, service, scope, node.IsSingleton)!,
         DbContextOptions options when IsFenced(options.ContextType) => OptionsOwner.Bind(options, scope),
-        DbContext context => Inspect(context, scope, mayBeShared: node.IsSingleton || IsConstructedElsewhere(context)),
+        DbContext context => Inspect(context, scope, mayBeShared: node.IsSingleton || IsTiedByConstructor(context)),
         _ => service,
     };
 
@@ -41,9 +41,9 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
 
     private bool IsFenced(Type context) => contexts.Of(election).Any(context.IsAssignableTo);
 
-    /// <summary>A registration may forward to a context that requests use too.</summary>
-    private bool IsConstructedElsewhere(DbContext context) =>
-        context.ContextId.Lease == 0 && IsFenced(context.GetType()) && ContextState.Find(context)?.Owner is null;
+    /// <summary>If the constructor has not tied such a context, its registration forwards to one that requests use.</summary>
+    private bool IsTiedByConstructor(DbContext context) =>
+        context.ContextId.Lease == 0 && contexts.Of(election).Contains(context.GetType());
 
     /// <summary>The startup cannot check a context that needs a tenant, nor the application's own factory or pool.</summary>
     private DbContext Inspect(DbContext context, WorkScope scope, bool mayBeShared)

@@ -13,10 +13,8 @@ internal static class ContextOwnership
     public static void OnConstructed(DbContext context, DbContextOptions options)
     {
         IEnumerable<IInterceptor> interceptors = options.FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
-        OptionsOwner? owner = interceptors.OfType<OptionsOwner>().LastOrDefault();
-        using IDisposable? entry = owner?.Claim(options)?.Enter();
-        if (TieToCaller(context, context.ContextId) is not { Owner: not null } state) return;
-        state.HasOwnersOptions = owner?.HasGiven(options) == true;
+        using IDisposable? entry = interceptors.OfType<OptionsOwner>().LastOrDefault()?.Claim(options)?.Enter();
+        if (TieToCaller(context, context.ContextId)?.Owner is null) return;
 
         // EF Core has no event for a connection that the application has put into the options.
         if (options.Extensions.OfType<RelationalOptionsExtension>().FirstOrDefault()?.Connection is { } connection)

@@ -34,14 +34,14 @@ internal sealed class ContextState
     /// <summary>The run of a job in which the context was resolved, if any.</summary>
     public TickAttempt? Attempt { get; }
 
-    /// <summary>Whether it has the very options that the work was given. A pool over these serves only that work.</summary>
-    public bool HasOwnersOptions { get; set; }
-
     /// <summary>The attempts of the last delegate that has failed, until one commits.</summary>
     public RetryCheck? LastFailed { get; set; }
 
     /// <summary>The id of the last tick that <c>ClaimOnceAsync</c> has claimed.</summary>
     public string? ClaimedTick { get; set; }
+
+    /// <summary>The claim in a transaction that the application has not rolled back.</summary>
+    public TickClaim? Claim { get; set; }
 
     /// <inheritdoc cref="SqlProvider.WritingFunctions"/>
     public HashSet<string>? WritingFunctions { get; set; }
@@ -70,15 +70,8 @@ internal sealed class ContextState
     /// <summary>Whether <c>ExecuteUnfencedAsync</c> is running.</summary>
     public bool IsUnfenced { get; set; }
 
-    public static ContextState? Find(DbContext? context)
-    {
-        if (context is null || !States.TryGetValue(context, out ContextState? state)) return null;
-        if (state._lease == context.ContextId) return state;
-        if (!state.HasOwnersOptions) return null;
-        ContextState next = Create(context, context.ContextId, state.Owner);
-        next.HasOwnersOptions = true;
-        return next;
-    }
+    public static ContextState? Find(DbContext? context) =>
+        context is not null && States.TryGetValue(context, out ContextState? state) && state._lease == context.ContextId ? state : null;
 
     public static ContextState Create(DbContext context, DbContextId lease, Leadership? owner)
     {

@@ -38,6 +38,7 @@ internal static class HookSelfTest
         using (Probe constructed = new(options))
         {
             if (ContextState.Find(constructed) is null) return "a new context was not noticed";
+            if (EntityFrameworkInternals.CountTracked(constructed) != 0) return "a new context tracks entities";
         }
 
         ServiceCollection services = [];
@@ -49,7 +50,9 @@ internal static class HookSelfTest
             if (ContextState.Find(scope.ServiceProvider.GetService<Probe>()) is null) return "a pooled context was not noticed";
         }
 
-        using Probe reused = provider.GetRequiredService<IDbContextFactory<Probe>>().CreateDbContext();
+        IDbContextFactory<Probe> factory = provider.GetRequiredService<IDbContextFactory<Probe>>();
+        if (EntityFrameworkInternals.IsPlainFactory(factory)) return "a pooled factory has no pool";
+        using Probe reused = factory.CreateDbContext();
         return ContextState.Find(reused) is null ? "a reused context was not noticed" : null;
     }
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -21,7 +22,25 @@ internal sealed class OptionsOwner(WorkScope scope) : IInterceptor
     /// Returns the scope of a new context with these options. A copy that is used again may come from a cache, such as one
     /// for each tenant, which also serves requests and later leaderships. So a copy passes the leadership on only once.
     /// </summary>
-    public WorkScope? Claim(DbContextOptions options) => HasGiven(options) || UsedCopies.TryAdd(options, null) ? scope : null;
+    public WorkScope? Claim(DbContextOptions options)
+    {
+        if (ReferenceEquals(options, _given)) return scope;
+        bool isFirstUse = UsedCopies.TryAdd(options, null);
+        WorkServices host = scope.Services;
+        string context = options.ContextType.Name;
+        if (PoolSizeOf(options) != PoolSizeOf(_given!))
+        {
+            string problem = $"its work has built a pool of {context} from its options, whose contexts are not fenced in "
+                + $"callbacks. Call AddPooledDbContextFactory, and inject IDbContextFactory<{context}>";
+            if (host.Unprotected.Report(options.GetType(), problem) is { } refusal) throw refusal;
+        }
+        else if (!isFirstUse && Leadership.Current is null && host.Unprotected.IsFirst(options.GetType()))
+        {
+            host.Logger.OptionsReused(host.Election, context);
+        }
 
-    public bool HasGiven(DbContextOptions options) => ReferenceEquals(options, _given);
+        return isFirstUse ? scope : null;
+    }
+
+    private static int? PoolSizeOf(DbContextOptions options) => options.FindExtension<CoreOptionsExtension>()?.MaxPoolSize;
 }

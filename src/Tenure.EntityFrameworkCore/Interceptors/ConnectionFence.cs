@@ -117,9 +117,15 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     {
         if (change.CurrentState != ConnectionState.Open || !_contexts.TryGetValue(connection, out DbContext? context)) return;
         if (HasNewUser(context)) ReopenCheck.Stop(connection);
-        if (FindUnlessDisposed(context) is not { State.IsOpening: false } leader) return;
-        SqlProvider? provider = Providers.Find(context);
-        if (provider is null || !provider.AllowsAsyncInOpenEvent) return;
+        if (FindUnlessDisposed(context) is not { } leader || Providers.Find(context) is not { } provider) return;
+        if (leader.State.Claim is { IsCompleted: false })
+        {
+            // The rest of the tick's statements would commit one by one.
+            provider.UndoOpen(connection);
+            throw ContextClaim.HasFailed(context, leader.State);
+        }
+
+        if (leader.State.IsOpening || !provider.AllowsAsyncInOpenEvent) return;
         // This event has to block, so it does not repeat the host's raise.
         if (leader.Fence.HasRaised(connection, leader.Token) || !leader.NeedsRaise(connection)) return;
         try

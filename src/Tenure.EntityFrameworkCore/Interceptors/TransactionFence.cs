@@ -71,6 +71,20 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
         return Task.CompletedTask;
     }
 
+    public override InterceptionResult TransactionRollingBack(
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
+    {
+        ContextState.Find(eventData.Context)?.Claim = null;
+        return result;
+    }
+
+    public override ValueTask<InterceptionResult> TransactionRollingBackAsync(
+        DbTransaction transaction,
+        TransactionEventData eventData,
+        InterceptionResult result,
+        CancellationToken cancellationToken = default) =>
+        new(TransactionRollingBack(transaction, eventData, result));
+
     public override void TransactionRolledBack(DbTransaction transaction, TransactionEndEventData eventData) =>
         ConnectionToClose(eventData.Context)?.Close();
 

@@ -14,6 +14,9 @@ internal static class ContextClaim
     {
         CallerContext.Leave();
         string name = context.GetType().Name;
+        DbConnection connection = context.Database.GetDbConnection();
+        TickAttempt? attempt = TickAttempt.Of(tick);
+        TickAttempt.Commit? commit = attempt?.Expect(connection);
         LeaderContext leader = LeaderContext.Require(context, Method);
         leader.Fence.ThrowIfForeign(tick, leader.Token);
         leader.ThrowIfCannotWrite();
@@ -23,20 +26,28 @@ internal static class ContextClaim
 
         // Only a transaction that the context has begun is certain to commit through it.
         bool seesCommit = leader.State.FencedTransactionId == current.TransactionId;
-        DbConnection connection = context.Database.GetDbConnection();
-        TickAttempt? attempt = TickAttempt.Of(tick);
         TickClaim claim = new(
             leader.Fence, leader.Fence.Row(connection, leader.Token, ownsTransaction: seesCommit), leader.Token, tick, attempt)
         {
-            Expected = seesCommit ? attempt?.Expect(connection) : null,
+            Expected = commit,
             Refusal = FindRefusal(context, leader.State, tick),
         };
         if (!seesCommit) await leader.CheckAsync(current, cancellationToken);
         bool isClaimed = await claim.JoinAsync(current.GetDbTransaction(), cancellationToken);
-        if (isClaimed) leader.State.ClaimedTick = tick.Id;
-        else claim.Expected?.Confirm();
-        return isClaimed;
+        if (!isClaimed || !seesCommit) commit?.Confirm();
+        if (!isClaimed) return false;
+
+        leader.State.ClaimedTick = tick.Id;
+        leader.State.Claim = seesCommit ? claim : null;
+        ContextFences.InterceptorsOf(context).OfType<ConnectionFence>().First().Watch(context, connection);
+        return true;
     }
+
+    /// <summary>A retry keeps the failed attempt's entities, and an outbox in the same scope keeps its messages.</summary>
+    public static InvalidOperationException HasFailed(DbContext context, ContextState state) => new(
+        $"{context.GetType().Name} has claimed the tick {state.ClaimedTick} in a transaction that has ended without a commit, "
+        + "and its scope may still hold that attempt's changes. Let the run fail, so that the job's Attempts repeat it, "
+        + "or retry in a new scope.");
 
     /// <summary>Returns the claim in a transaction of a work, whichever method or context has made it.</summary>
     public static TickClaim? Find(DbContext? context, DbTransaction transaction) =>
@@ -58,16 +69,10 @@ internal static class ContextClaim
         });
     }
 
-    /// <summary>A retry keeps the failed attempt's entities, and an outbox in the same scope keeps its messages.</summary>
     private static InvalidOperationException? FindRefusal(DbContext context, ContextState state, Tick tick)
     {
+        if (state.ClaimedTick == tick.Id) return HasFailed(context, state);
         string name = context.GetType().Name;
-        if (state.ClaimedTick == tick.Id)
-        {
-            return new($"{name} has claimed the tick {tick} in a transaction that has failed, and its scope may still hold "
-                + "that attempt's changes. Let the run fail, so that the job's Attempts repeat it, or retry in a new scope.");
-        }
-
         return context.ChangeTracker.HasChanges()
             ? new($"{name} has unsaved changes, which would be saved again if the tick {tick} were done. Call {Method} first.")
             : null;

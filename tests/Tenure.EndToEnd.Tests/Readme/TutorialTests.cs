@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.RegularExpressions;
+using Npgsql;
 using Tenure.EndToEnd.Tests.Packages;
 
 namespace Tenure.EndToEnd.Tests.Readme;
@@ -32,9 +33,10 @@ public sealed partial class TutorialTests
         (await client.GetStringAsync($"{first.Url}/tenure")).ShouldContain("<title>");
         string runNow = console[1].Replace("http://localhost:5001", first.Url);
 
-        await user.TypeAsync("Shop", runNow);
+        await KillConnectionOfTickAsync(user.Environment["ConnectionStrings__shop"], () => user.TypeAsync("Shop", runNow));
         await Eventually.IsTrueAsync("the first run has succeeded", async token =>
             (await client.GetStringAsync($"{first.Url}/tenure/api/job?name=report", token)).Contains("\"Succeeded\""));
+        replicas.Sum(replica => replica.Runs.Length).ShouldBe(1, "the strategy has retried within the run");
         int[] earlier = [.. replicas.Select(replica => replica.Runs.Length)];
         await user.TypeAsync("Shop", runNow);
         Replica frozen = await Eventually.HasAsync("the second run has begun", _ =>
@@ -53,6 +55,19 @@ public sealed partial class TutorialTests
         await Eventually.IsTrueAsync("all is well", async token => await client.GetStringAsync($"{other.Url}/health", token) == "Healthy");
 
         async Task<Report[]> ReportsAsync(Replica replica) => (await client.GetFromJsonAsync<Report[]>($"{replica.Url}/reports"))!;
+    }
+
+    /// <summary>A lock on the table holds the tick's transaction at its insertion.</summary>
+    private static async Task KillConnectionOfTickAsync(string database, Func<Task> startTick)
+    {
+        await using NpgsqlConnection connection = new($"{database};Pooling=false");
+        await connection.OpenAsync();
+        await using NpgsqlCommand block = new("BEGIN; LOCK \"Reports\" IN SHARE MODE", connection);
+        await block.ExecuteNonQueryAsync();
+        await startTick();
+        await using NpgsqlCommand kill = new(
+            "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE relation = '\"Reports\"'::regclass AND NOT granted", connection);
+        await Eventually.IsTrueAsync("the tick has lost its connection", async token => await kill.ExecuteScalarAsync(token) is true);
     }
 
     private static async Task BuildAsync(Newcomer user)

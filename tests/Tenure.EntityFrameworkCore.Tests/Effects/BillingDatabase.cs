@@ -40,7 +40,8 @@ public sealed class BillingDatabase : IAsyncLifetime
         {
             JobStatus status = (await job.GetStatusAsync(token))!;
             results = [.. status.Runs.Reverse().Select(run => run.Result)];
-            return results is [.., RunResult.Succeeded] || status.FailedTicks.Count > 0;
+            return results is [RunResult.Succeeded] or [_, not RunResult.Running]
+                || status.Runs is [{ Error: "a cancellation by an operator" }];
         });
         if (beforeStop is not null) await beforeStop();
         await host.StopAsync();

@@ -16,7 +16,6 @@ public sealed class CancelledRunTests(BillingDatabase database)
 
         await database.RunAsync(async job =>
         {
-            if (job.Tick.Attempt > 1) return;
             Billing db = job.Db;
             thrown = await Record.ExceptionAsync(() => way switch
             {

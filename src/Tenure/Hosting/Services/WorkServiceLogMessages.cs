@@ -24,6 +24,11 @@ internal static partial class WorkServiceLogMessages
         + "creates a context in a callback, its writes are not fenced: call leadership.Enter() there")]
     public static partial void DependencyNotFenced(this ILogger logger, string election, string context, string service);
 
+    [LoggerMessage(294, LogLevel.Warning,
+        "Election '{Election}': a cache reuses the work's options for {Context}. Requests may share it, so its "
+        + "contexts are not fenced in callbacks. Register an IDbContextFactory, or call leadership.Enter() there")]
+    public static partial void OptionsReused(this ILogger logger, string election, string context);
+
     [LoggerMessage(295, LogLevel.Warning,
         "Election '{Election}': the work {Service} is a singleton that requests may use too, so its writes with {Context} are not fenced "
         + "in callbacks, nor on threads that its constructor starts. Remove its AddSingleton, or call leadership.Enter() there")]

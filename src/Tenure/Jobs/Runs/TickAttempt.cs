@@ -165,7 +165,7 @@ internal sealed class TickAttempt
 
         public Exception? Failure { get; set; }
 
-        /// <summary>The transaction has committed, or has found the tick done.</summary>
+        /// <summary>The transaction has committed, has found the tick done, or will be committed unseen.</summary>
         public void Confirm()
         {
             lock (attempt._gate) attempt._outstanding.Remove(this);

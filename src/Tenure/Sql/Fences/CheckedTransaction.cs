@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 
@@ -21,7 +22,7 @@ internal sealed class CheckedTransaction
 
     public static void OnBegun(DbConnection connection, DbTransaction transaction)
     {
-        CheckedTransaction latest = Latest.GetValue(connection, _ => new());
+        CheckedTransaction latest = Latest.GetValue(connection, Watch);
         latest._transaction = transaction;
         latest.Claim = null;
     }
@@ -31,5 +32,15 @@ internal sealed class CheckedTransaction
         if (!Latest.TryGetValue(connection, out CheckedTransaction? latest)) return;
         latest._transaction = null;
         latest.Claim = null;
+    }
+
+    /// <summary>A command may still name the transaction of a session that has ended.</summary>
+    private static CheckedTransaction Watch(DbConnection connection)
+    {
+        connection.StateChange += (_, change) =>
+        {
+            if (change.CurrentState == ConnectionState.Open) OnEnded(connection);
+        };
+        return new();
     }
 }
