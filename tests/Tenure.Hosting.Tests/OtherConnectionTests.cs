@@ -86,8 +86,12 @@ public sealed class OtherConnectionTests
         host.Election.UseSql<ShopContext>();
 
         await host.LeadAsync();
+        await host.Services.GetRequiredService<IHost>().StopAsync();
 
-        (await CountRecordsAsync(new SqliteConnection($"Data Source={folder["shop.db"]}"))).ShouldBeGreaterThan(0);
+        // A pooled connection may have read the schema before the table existed, and keeps it while the file is locked.
+        SqliteConnection shop = new($"Data Source={folder["shop.db"]};Pooling=false");
+        (await CountRecordsAsync(shop)).ShouldBeGreaterThan(0);
+        File.Exists(folder["identity.db"]).ShouldBeFalse();
     }
 
     [Theory]

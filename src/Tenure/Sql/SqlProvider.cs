@@ -42,6 +42,12 @@ internal abstract partial class SqlProvider
 
     public abstract SqlErrorKind Classify(DbException exception);
 
+    /// <summary>
+    /// Returns a statement after which the connection knows whether a table exists; null if
+    /// <see cref="SqlErrorKind.NoTable"/> is always right.
+    /// </summary>
+    public virtual string? RefreshSchema(string table) => null;
+
     /// <summary>Whether only an operator can fix an election's error, such as a wrong password.</summary>
     public virtual bool IsPermanent(DbException exception) => Classify(exception) == SqlErrorKind.Denied;
 

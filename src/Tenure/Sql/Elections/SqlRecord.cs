@@ -69,7 +69,7 @@ internal sealed class SqlRecord(
         try
         {
             using DbCommand command = Command(open, table.Read);
-            using DbDataReader row = command.ExecuteReader();
+            using DbDataReader row = Execute(open, command.ExecuteReader);
             return row.Read() ? new VersionedContent(row.GetFieldValue<byte[]>(1), row.GetString(0)) : null;
         }
         catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable)
@@ -83,7 +83,7 @@ internal sealed class SqlRecord(
         try
         {
             using DbCommand command = Command(open, table.List, ("@pattern", $"%{ending}"));
-            using DbDataReader rows = command.ExecuteReader();
+            using DbDataReader rows = Execute(open, command.ExecuteReader);
             List<string> names = [];
             while (rows.Read()) names.Add(rows[0] is byte[] utf8 ? Encoding.UTF8.GetString(utf8) : rows.GetString(0));
             return names;
@@ -103,7 +103,7 @@ internal sealed class SqlRecord(
             : Command(open, table.Update, ("@version", version), ("@content", content), ("@expected", expected));
         try
         {
-            return table.Write(command) ? version : null;
+            return Execute(open, () => table.Write(command)) ? version : null;
         }
         catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable)
         {
@@ -113,6 +113,21 @@ internal sealed class SqlRecord(
 
         using (DbCommand create = Command(open, table.Create)) create.ExecuteNonQuery();
         return table.Write(command) ? version : null;
+    }
+
+    /// <summary>Runs a statement, and fails for a missing table only if the table is really missing.</summary>
+    private T Execute<T>(DbConnection open, Func<T> statement)
+    {
+        try
+        {
+            return statement();
+        }
+        catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.NoTable
+            && table.Provider.RefreshSchema(table.Name) is { } refresh)
+        {
+            using (DbCommand command = Command(open, refresh)) command.ExecuteNonQuery();
+            return statement();
+        }
     }
 
     private NotSupportedException NoTable(DbException exception) => new(

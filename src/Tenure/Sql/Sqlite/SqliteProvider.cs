@@ -22,6 +22,8 @@ internal sealed class SqliteProvider : SqlProvider
 
     public override SqlGuards Guards => new SqliteGuards();
 
+    public static string SchemaOf(string table) => table.Split('.') is [var schema, _] ? schema : "main";
+
     public override FenceTable Fences(string name, bool isForGroup = false, bool poolKeepsMarks = false) =>
         new SqliteFenceTable(name);
 
@@ -51,6 +53,12 @@ internal sealed class SqliteProvider : SqlProvider
         if (MentionsAny(exception, "no such table")) return SqlErrorKind.NoTable;
         return SqlErrorKind.Other;
     }
+
+    /// <remarks>
+    /// A connection caches the schema. If the cache lacks a table while a writer has locked the file, SQLite reports
+    /// "no such table" instead of the lock. A query of the catalog waits for the lock, and reloads the cache.
+    /// </remarks>
+    public override string RefreshSchema(string table) => $"SELECT 1 FROM {SchemaOf(table)}.sqlite_master LIMIT 0";
 
     public override bool IsPermanent(DbException exception) =>
         Classify(exception) != SqlErrorKind.Locked

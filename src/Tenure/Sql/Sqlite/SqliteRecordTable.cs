@@ -17,7 +17,7 @@ internal sealed class SqliteRecordTable(string name) : RecordTable(SqliteProvide
 
     public override List<string> Check(Func<string, DbCommand> command)
     {
-        string schema = Name.Split('.') is [var named, _] ? named : "main";
+        string schema = SqliteProvider.SchemaOf(Name);
         string file = Scalar($"SELECT file FROM pragma_database_list WHERE name = '{schema}' COLLATE NOCASE");
         if (!File.Exists(file))
         {
