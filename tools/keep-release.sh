@@ -69,6 +69,22 @@ users() (
     tenure backup $ETCDCTL_ENDPOINTS users.backup
 )
 
+# One member with checkpoints in its snapshot and in its log, and a backup of it. Its lease is half a minute old.
+checkpoints() (
+    export ETCDCTL_ENDPOINTS=http://127.0.0.1:20942
+    dotnet "$root/artifacts/releases/$release/tenure.dll" serve --name n0 --data-dir checkpoints \
+        --feature-gates LeaseCheckpoint=true --lease-checkpoint-interval 2s --initial-cluster "${initial%%,*}" \
+        --listen-peer-urls http://127.0.0.1:20941 --listen-client-urls $ETCDCTL_ENDPOINTS >&2 &
+    member=$!
+    trap 'kill $member; wait' EXIT
+    until etcdctl put first 1 >/dev/null 2>&1; do sleep 1; done
+    etcdctl lease grant 1000
+    sleep 15
+    etcdctl defrag
+    sleep 15
+    tenure backup $ETCDCTL_ENDPOINTS checkpoints.backup
+)
+
 # A directory with a fence, whose highest token is 34, an election on this machine, whose last token is 3, and the
 # ledger of its three leaderships.
 files() {
@@ -116,6 +132,13 @@ stores() {
     done
 }
 
+# The database of a service with a job set, a group of names and guarded tables, and the JSON of its page.
+service() {
+    mkdir service
+    TENURE_KEEP=$release dotnet test "$root/artifacts/bin/Tenure.Hosting.Tests/release/Tenure.Hosting.Tests.dll" \
+        --filter StoredServiceTests
+}
+
 # flags COMMAND...: all flags of a command and of those below it, as its help lists them.
 flags() {
     tenure "$@" --help | sed -n 's/^  \(-[^ ]*, \)*\(--[a-z-]*\).*/\2/p' | sed "s/^/$* /"
@@ -124,16 +147,38 @@ flags() {
 
 # Each log event with its number and its name.
 events() {
-    git -C "$root" grep -h -A 4 'LoggerMessage(' "$release" -- src | grep -oE 'LoggerMessage\([0-9]+|void [A-Za-z]+' | sed 's/.*[( ]//' | paste -d ' ' - - | sort -n
+    {
+        git -C "$root" grep -h -A 9 'LoggerMessage(' "$release" -- src |
+            grep -oE 'LoggerMessage\([0-9]+|partial void [A-Za-z0-9]+'
+        git -C "$root" grep -hoE 'EventId\([0-9]+, nameof\([A-Za-z0-9]+' "$release" -- src | tr , '\n'
+    } | sed 's/.*[( ]//' | paste -d ' ' - - | sort -n
+}
+
+# The names of the library's instruments, tags and activities, and of the server's metrics.
+metrics() {
+    {
+        git -C "$root" grep -hoE '`tenure\.[a-z_.]+`' "$release" -- docs/reference/health-and-metrics.md
+        git -C "$root" grep -hoE '"[a-z]+(_[a-z0-9]+)+"' "$release" -- src/Tenure.Server/Metrics
+    } | tr -d '`"' | sort -u
+}
+
+# Each dependency of the libraries, with the version that their packages require.
+dependencies() {
+    git -C "$root" show "$release:Directory.Packages.props" |
+        sed -n 's/.*Include="\([^"]*\)".*Lowest="\([^"]*\)".*/\1 \2/p'
 }
 
 members
 users
+checkpoints
 files
 table
 fences
 flags | sed 's/^ //' | sort -u >flags.txt
 events >events.txt
+metrics >metrics.txt
+dependencies >dependencies.txt
 mkdir api
 git -C "$root" archive "$release" tests/Tenure.Architecture.Tests/Approved | tar -x --strip-components 3 -C api
 stores
+service

@@ -1,6 +1,6 @@
 namespace Tenure.Postgres.Tests;
 
-/// <summary>Deployments beside the previous release. The long run repeats them on every backend.</summary>
+/// <summary>Deployments beside the previous release. The long run has such deployments on every backend.</summary>
 public sealed class DeploymentTests(SharedPostgres shared) : IClassFixture<SharedPostgres>
 {
     [SkippableFact]
@@ -10,10 +10,12 @@ public sealed class DeploymentTests(SharedPostgres shared) : IClassFixture<Share
     public async Task Each_partition_has_one_owner() => await RollingUpgrade.OfGroupAsync(await PlaceAsync());
 
     [SkippableFact]
-    public async Task A_group_follows_the_leaders() => await KindChanges.FromLeaderToGroupAndBackAsync(await PlaceAsync());
+    public async Task A_group_follows_the_leaders() =>
+        await KindChanges.FromLeaderToGroupAndBackAsync(Released.Previous, await PlaceAsync());
 
     [SkippableFact]
-    public async Task A_job_follows_the_group() => await KindChanges.FromGroupToJobAndBackAsync(await PlaceAsync());
+    public async Task A_job_follows_the_group() =>
+        await KindChanges.FromGroupToJobAndBackAsync(Released.Previous, await PlaceAsync());
 
     private async Task<string[]> PlaceAsync() => ["--connection", (await shared.Server).ConnectionString];
 }

@@ -1,13 +1,12 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Reflection;
-using System.Runtime.Loader;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Tenure.Postgres.Tests;
 
-/// <summary>Members of the previous release and of this version share a group of names.</summary>
+/// <summary>Members of a release and of this version share a group of names.</summary>
 public sealed class MixedNamesTests : IAsyncLifetime
 {
     /// <summary>It covers several reads of the list, and the time after which a member acts on differing lists.</summary>
@@ -24,12 +23,13 @@ public sealed class MixedNamesTests : IAsyncLifetime
 
     private GroupSnapshot Group => _hosts["new"].Services.GetRequiredService<PartitionGroup>().Current!;
 
-    [SkippableFact]
+    [SkippableTheory]
+    [MemberData(nameof(Released.PreviousAnd535), MemberType = typeof(Released))]
     [Trait("Category", "Liveness")]
     [Trait("Category", "Long")]
-    public async Task An_upgrade_and_a_rollback_with_a_stuck_name_run_no_name_twice_and_stop_writing()
+    public async Task An_upgrade_and_a_rollback_with_a_stuck_name_run_no_name_twice_and_stop_writing(string commit)
     {
-        Type released = LoadReleasedMember();
+        Type released = new Released(commit).Load(typeof(Member));
         _server = await PostgresServer.StartAsync();
         await StartAsync("old", released);
         await RunOnAsync("old");
@@ -46,12 +46,13 @@ public sealed class MixedNamesTests : IAsyncLifetime
         _violations.ShouldBeEmpty();
     }
 
-    /// <summary>The release cannot read a hold, so it must not get the partition of a held name.</summary>
-    [SkippableFact]
+    /// <summary>Version 0.1.535 cannot read a hold, so it must not get the partition of a held name.</summary>
+    [SkippableTheory]
+    [MemberData(nameof(Released.PreviousAnd535), MemberType = typeof(Released))]
     [Trait("Category", "Liveness")]
-    public async Task A_member_of_the_release_that_joins_later_does_not_start_a_held_name()
+    public async Task A_member_of_the_release_that_joins_later_does_not_start_a_held_name(string commit)
     {
-        Type released = LoadReleasedMember();
+        Type released = new Released(commit).Load(typeof(Member));
         _server = await PostgresServer.StartAsync();
         await StartAsync("stuck", typeof(Member));
         await StartAsync("new", typeof(Member));
@@ -81,9 +82,6 @@ public sealed class MixedNamesTests : IAsyncLifetime
         foreach (IHost host in _hosts.Values) host.Dispose();
         if (_server is not null) await _server.DisposeAsync();
     }
-
-    private static Type LoadReleasedMember() =>
-        new ReleaseContext(Path.GetDirectoryName(Released.Previous.Command)!).Load(typeof(Member));
 
     private Task StartAsync(string member, Type version)
     {
@@ -175,19 +173,6 @@ public sealed class MixedNamesTests : IAsyncLifetime
                     group.NamesInterval = TimeSpan.FromMilliseconds(200);
                 });
             return builder.Build();
-        }
-    }
-
-    /// <summary>Loads these tests again, with the assemblies of a release. Its command has no groups of names.</summary>
-    private sealed class ReleaseContext(string folder) : AssemblyLoadContext
-    {
-        public Type Load(Type type) => LoadFromAssemblyPath(type.Assembly.Location).GetType(type.FullName!)!;
-
-        protected override Assembly? Load(AssemblyName assemblyName)
-        {
-            string file = Path.Combine(folder, $"{assemblyName.Name}.dll");
-            bool isOfTenure = assemblyName.Name!.StartsWith("Tenure.", StringComparison.Ordinal);
-            return isOfTenure && File.Exists(file) ? LoadFromAssemblyPath(file) : null;
         }
     }
 }

@@ -1,3 +1,6 @@
+using System.Reflection;
+using System.Runtime.Loader;
+
 namespace Tenure.Testing;
 
 /// <summary>An earlier release: its command, and what its users have on their disks.</summary>
@@ -10,6 +13,16 @@ public sealed record Released(string Commit)
 
     /// <summary>Version 0.1.467, whose members lack what some tests are about. Only the long run builds it.</summary>
     public static Released Version467 { get; } = new("b00d4a8");
+
+    /// <summary>Version 0.1.535, which knows no aliases, holds or other kinds. Only the long run builds it.</summary>
+    public static Released Version535 { get; } = new("10949f9");
+
+    /// <summary>The commit whose data tools/keep-release.sh is keeping; null in a run of the tests.</summary>
+    public static string? Keeping { get; } = Environment.GetEnvironmentVariable("TENURE_KEEP");
+
+    /// <summary>The previous release, and in the long run also <see cref="Version535"/>, for a theory.</summary>
+    public static TheoryData<string> PreviousAnd535 =>
+        TestRun.IsLong ? [Previous.Commit, Version535.Commit] : [Previous.Commit];
 
     /// <summary>All whose data is kept, for a theory.</summary>
     public static TheoryData<string> All => With(".");
@@ -50,5 +63,20 @@ public sealed record Released(string Commit)
         }
 
         return into[name];
+    }
+
+    /// <summary>Loads a type of the tests again, so that it uses the libraries of this release.</summary>
+    public Type Load(Type type) => new Libraries(Path.GetDirectoryName(Command)!)
+        .LoadFromAssemblyPath(type.Assembly.Location)
+        .GetType(type.FullName!)!;
+
+    private sealed class Libraries(string folder) : AssemblyLoadContext
+    {
+        protected override Assembly? Load(AssemblyName assemblyName)
+        {
+            string file = Path.Combine(folder, $"{assemblyName.Name}.dll");
+            bool isOfTenure = assemblyName.Name!.StartsWith("Tenure.", StringComparison.Ordinal);
+            return isOfTenure && File.Exists(file) ? LoadFromAssemblyPath(file) : null;
+        }
     }
 }

@@ -45,20 +45,29 @@ async Task WriteKeysAsync(IDatabase redis)
 async Task WriteObjectAsync(FileObject file) =>
     await (await FencedObject.ProvisionAsync(file, "job")).WriteAsync("second\n"u8.ToArray(), leader);
 
-/// <summary>An object in a file, for a single writer. Its content is its version.</summary>
+/// <summary>An object in a file, for a single process. Its content is its version.</summary>
 internal sealed class FileObject(string path) : IVersionedObject
 {
+    private readonly Lock _gate = new();
+
     public string Name => path;
 
     private string? Version => File.Exists(path) ? File.ReadAllText(path) : null;
 
-    public async Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) =>
-        Version is { } version ? new VersionedContent(await File.ReadAllBytesAsync(path, cancellationToken), version) : null;
-
-    public async Task<string?> TryWriteAsync(ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
+    public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken)
     {
-        if (Version != expected) return null;
-        await File.WriteAllBytesAsync(path, content, cancellationToken);
-        return Version;
+        lock (_gate)
+            return Task.FromResult(Version is { } text ? new VersionedContent(File.ReadAllBytes(path), text) : null);
+    }
+
+    public Task<string?> TryWriteAsync(
+        ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            if (Version != expected) return Task.FromResult<string?>(null);
+            File.WriteAllBytes(path, content.Span);
+            return Task.FromResult(Version);
+        }
     }
 }

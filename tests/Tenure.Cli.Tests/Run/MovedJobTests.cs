@@ -6,7 +6,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Run;
 
-/// <summary>A job set beside the previous release, which has the job as an election of its own.</summary>
+/// <summary>A job set beside a release, which has the job as an election of its own.</summary>
 public sealed class MovedJobTests : IDisposable
 {
     private const string Expression = "@every 1s";
@@ -16,10 +16,11 @@ public sealed class MovedJobTests : IDisposable
 
     public void Dispose() => _job.Dispose();
 
-    [SkippableFact]
-    public async Task A_job_moves_into_a_set_and_back_and_no_tick_starts_twice()
+    [SkippableTheory]
+    [MemberData(nameof(Released.PreviousAnd535), MemberType = typeof(Released))]
+    public async Task A_job_moves_into_a_set_and_back_and_no_tick_starts_twice(string commit)
     {
-        await using ChildProcess old = StartPrevious();
+        await using ChildProcess old = StartReleased(commit);
         await old.Output.WaitForLinesAsync(1);
         using IHost set = BuildSet();
         await set.StartAsync();
@@ -28,7 +29,7 @@ public sealed class MovedJobTests : IDisposable
         await old.WaitForExitAsync();
         await Eventually.IsTrueAsync("the set runs the job", _ => Task.FromResult(!_ticksOfSet.IsEmpty));
         (await _job.Job.GetStatusAsync())!.Runs.ShouldContain(run => _ticksOfSet.Contains(run.Tick.Time));
-        await using ChildProcess back = StartPrevious();
+        await using ChildProcess back = StartReleased(commit);
         await set.StopAsync();
         await back.Output.WaitForLinesAsync(1);
 
@@ -50,10 +51,10 @@ public sealed class MovedJobTests : IDisposable
         return builder.Build();
     }
 
-    private ChildProcess StartPrevious() => ChildProcess.Start(
+    private ChildProcess StartReleased(string commit) => ChildProcess.Start(
         "dotnet",
         [
-            Released.Previous.Command, "run", "report", "--directory", _job.Folder["elections"], "--schedule", Expression,
-            "--", "sh", "-c", "echo $TENURE_TICK",
+            new Released(commit).Command, "run", "report", "--directory", _job.Folder["elections"],
+            "--schedule", Expression, "--", "sh", "-c", "echo $TENURE_TICK",
         ]);
 }

@@ -16,14 +16,13 @@ public abstract class StoredRecordSuite(string export)
     private const int BeaconPort = 20947;
     private const string Work = "echo $TENURE_TOKEN; exec sleep 600";
 
-    private static readonly string? Keeping = Environment.GetEnvironmentVariable("TENURE_KEEP");
     private static readonly string[] Schedule = ["--schedule", "0 0 29 2 *", "--time-zone", "Europe/Berlin"];
     private static readonly string[] Partitions = ["--partitions", "2", "--settle-time", "0"];
 
     private string _command = TenureCommand.File;
     private string[] _place = [];
 
-    public static TheoryData<string> Releases => Keeping is null ? Released.With("stores") : [Keeping];
+    public static TheoryData<string> Releases => Released.Keeping is { } commit ? [commit] : Released.With("stores");
 
     /// <summary>False if tokens are a counter of the server, which an export lacks.</summary>
     protected virtual bool ExportsTokens => true;
@@ -40,7 +39,7 @@ public abstract class StoredRecordSuite(string export)
         Released release = new(commit);
         string data = release[$"stores/{export}"], expectations = Path.ChangeExtension(data, "expected.json");
         _place = await StartAsync();
-        if (Keeping is not null)
+        if (Released.Keeping is not null)
         {
             _command = release.Command;
             await File.WriteAllTextAsync(expectations, $"{(await FillAsync()).ToJsonString()}\n");

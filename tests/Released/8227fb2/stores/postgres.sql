@@ -1,0 +1,58 @@
+CREATE TABLE public.tenure_election (
+    election text NOT NULL,
+    token bigint NOT NULL,
+    holder text,
+    lease_id uuid,
+    expires timestamp with time zone NOT NULL
+);
+CREATE TABLE public.tenure_election_record (
+    election text NOT NULL,
+    key text NOT NULL,
+    version bigint NOT NULL,
+    content bytea NOT NULL
+);
+CREATE TABLE public.tenure_fence (
+    scope text NOT NULL,
+    format integer NOT NULL,
+    number bigint NOT NULL,
+    token text
+);
+CREATE TABLE public.tenure_fence_log (
+    scope text NOT NULL,
+    number bigint NOT NULL,
+    content bytea NOT NULL
+);
+CREATE TABLE public.tenure_fence_position (
+    scope text NOT NULL,
+    kind text NOT NULL,
+    number bigint NOT NULL
+);
+INSERT INTO public.tenure_election VALUES ('kept', 1, 'worker', '25082f22-3ddb-492c-d6e8-d9128059fb75', '2026-12-31 11:48:55.713901+00');
+INSERT INTO public.tenure_election VALUES ('kept-job', 1, 'worker', 'e4321870-9302-afd1-f03c-006f2da2287d', '2026-12-31 11:48:58.792141+00');
+INSERT INTO public.tenure_election VALUES ('kept-group.seat-1', 1, 'worker', 'c088917f-f84f-49ea-e32c-1e12b2678f48', '2026-12-31 11:49:02.339681+00');
+INSERT INTO public.tenure_election VALUES ('kept-group', 1, '(group) worker', '04db2302-3bc3-59f5-b66f-8efcc7233228', '2026-12-31 11:49:02.35729+00');
+INSERT INTO public.tenure_election_record VALUES ('kept', 'tenure-beacon', 22088093376326, '\x74656e7572652d7265636f726420312064396565653633343332393036643461306332653361643963326436326336660a7b22666f726d6174223a312c22686f6c646572223a22776f726b6572222c22746f6b656e223a312c226964223a2232343534663735662d353965332d343337312d613634352d616364633463623062663435222c22656e64706f696e7473223a5b223132372e302e302e313a3230393437225d7d');
+INSERT INTO public.tenure_election_record VALUES ('kept-job', 'schedule', 22088093996595, '\x74656e7572652d7265636f726420312030363031393235363231366233663732323462396332393331666339343134620a7363686564756c6520310a7b2265787072657373696f6e223a223020302032392032202a222c2274696d655a6f6e65223a224575726f70652f4265726c696e222c22746f6b656e223a312c22637572736f72223a313739383731373733383633372c226e657874223a313833353339313630303030302c22736b6970706564223a302c2272657472794174223a6e756c6c2c226973506175736564223a747275652c22726573756d65644174223a6e756c6c2c226973526571756573746564223a66616c73652c2272756e73223a5b7b227469636b223a313739383731373733383633372c22617474656d7074223a312c2269734d616e75616c223a747275652c2272756e6e6572223a22776f726b6572222c2273746172746564223a313739383731373733383633372c22656e646564223a313739383731373733383736342c22737461747573223a22537563636565646564222c226572726f72223a6e756c6c7d5d2c227375636365656465644174223a313739383731373733383736347d');
+INSERT INTO public.tenure_election_record VALUES ('kept-group', 'group', 22088094230212, '\x74656e7572652d7265636f726420312036326137316339323834316531393830386230643337643064396331346463320a67726f757020310a0200020100000001a2cbee9cd9000000000000000000ffffffff03000001a2cbee99cb0106776f726b657200000000000001a2cbee99cb060000000002000001a2cbee9cd90206776f726b6572000000022a8c4a3d');
+INSERT INTO public.tenure_fence VALUES ('job', 1, 34, 'job#34@worker');
+INSERT INTO public.tenure_fence VALUES ('orders/', 1, 0, NULL);
+INSERT INTO public.tenure_fence VALUES ('orders%2Facme', 1, 34, 'orders%2Facme#34@worker');
+INSERT INTO public.tenure_fence_log VALUES ('job', 1, '\x00ff');
+INSERT INTO public.tenure_fence_log VALUES ('orders%2Facme', 1, '\x00ff');
+INSERT INTO public.tenure_fence_position VALUES ('job', 'tick', 1767225600000);
+INSERT INTO public.tenure_fence_position VALUES ('job', 'ledger.0', -497084774400007);
+INSERT INTO public.tenure_fence_position VALUES ('job', 'ledger.1', 14137804800000);
+INSERT INTO public.tenure_fence_position VALUES ('job', 'ledger', 65436490137601026);
+INSERT INTO public.tenure_fence_position VALUES ('job', 'log', 1);
+INSERT INTO public.tenure_fence_position VALUES ('job', 'transaction', 8506936697544048102);
+INSERT INTO public.tenure_fence_position VALUES ('orders%2Facme', 'log', 1);
+ALTER TABLE ONLY public.tenure_election
+    ADD CONSTRAINT tenure_election_pkey PRIMARY KEY (election);
+ALTER TABLE ONLY public.tenure_election_record
+    ADD CONSTRAINT tenure_election_record_pkey PRIMARY KEY (election, key);
+ALTER TABLE ONLY public.tenure_fence_log
+    ADD CONSTRAINT tenure_fence_log_pkey PRIMARY KEY (scope, number);
+ALTER TABLE ONLY public.tenure_fence
+    ADD CONSTRAINT tenure_fence_pkey PRIMARY KEY (scope);
+ALTER TABLE ONLY public.tenure_fence_position
+    ADD CONSTRAINT tenure_fence_position_pkey PRIMARY KEY (scope, kind);

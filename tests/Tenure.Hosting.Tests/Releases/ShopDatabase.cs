@@ -1,0 +1,117 @@
+using System.Data.Common;
+using Microsoft.Data.Sqlite;
+using MySqlConnector;
+
+namespace Tenure.Hosting.Tests;
+
+/// <summary>The database of a <see cref="ShopService"/>, as another program sees it.</summary>
+internal sealed class ShopDatabase(IDatabaseServer? server) : IAsyncDisposable
+{
+    private readonly TempFolder _folder = new(inMemory: true);
+
+    public static string[] Kinds => ["postgres", "mysql", "sqlite"];
+
+    public bool IsPostgres => server is PostgresServer;
+
+    private string SqliteFile => $"Data Source={_folder["shop.db"]};Pooling=false";
+
+    /// <summary>The arguments with which the database's own programs find it.</summary>
+    private string Place => server switch
+    {
+        PostgresServer postgres => $"-h 127.0.0.1 -p {postgres.Port} -U postgres postgres",
+        MySqlServer maria => $"--no-defaults -h 127.0.0.1 -P {maria.Port} -u root app",
+        _ => $"'{_folder["shop.db"]}'",
+    };
+
+    public static async Task<ShopDatabase> StartAsync(string kind) => new(kind switch
+    {
+        "postgres" => await PostgresServer.StartAsync(),
+        "mysql" => await MySqlServer.StartMariaDbAsync(),
+        _ => null,
+    });
+
+    /// <summary>Each program gets a pool of its own or none, as if it were another process.</summary>
+    public Action<DbContextOptionsBuilder> For(string program) => options => _ = server switch
+    {
+        PostgresServer => options.UseNpgsql($"{server.ConnectionString};Application Name={program}"),
+        MySqlServer => options.UseMySql(
+            $"{server.ConnectionString};Application Name={program}", new MariaDbServerVersion("10.11")),
+        _ => options.UseSqlite(SqliteFile),
+    };
+
+    public LeaderElection OpenElection(string name) => server switch
+    {
+        PostgresServer =>
+            PostgresElection.Create(name, new PostgresOptions { ConnectionString = server.ConnectionString }),
+        MySqlServer => SqlElection.Create(name, () => new MySqlConnection(server.ConnectionString)),
+        _ => SqlElection.Create(name, () => new SqliteConnection(SqliteFile)),
+    };
+
+    public async Task ExportAsync(string file) => await File.WriteAllLinesAsync(file, await RunAsync(server switch
+    {
+        PostgresServer => $@"pg_dump --no-owner --inserts {Place} | grep -v -e '^--' -e '^\\'",
+        MySqlServer => $"mariadb-dump {Place} --compact --hex-blob --routines --single-transaction",
+        _ => $"sqlite3 {Place} '.timeout 30000' .dump",
+    }));
+
+    public Task ImportAsync(string file) => RunAsync(server switch
+    {
+        PostgresServer => $"psql -X -v ON_ERROR_STOP=1 {Place} <'{file}'",
+        MySqlServer => $"mariadb {Place} <'{file}'",
+        _ => $"{Installed.Program("sqlite3", "sqlite3")} -bail {Place} <'{file}'",
+    });
+
+    public Task<List<Invoice>> InvoicesAsync() => ReadAsync<Invoice>("SELECT * FROM invoices ORDER BY 1");
+
+    public Task<List<TenantStart>> StartsAsync() => ReadAsync<TenantStart>("SELECT * FROM starts ORDER BY 1");
+
+    public Task HasAllWorkOfAsync(string replica) => Eventually.IsTrueAsync(
+        $"'{replica}' has run a tick and all tenants",
+        async _ => (await InvoicesAsync()).Any(invoice => invoice.Replica == replica)
+            && (await StartsAsync()).Where(start => start.Replica == replica).Select(start => start.Tenant)
+                .ToHashSet().SetEquals(ShopService.Tenants));
+
+    /// <summary>No tick has two effects, a tenant's tokens rise, and the guards refuse others.</summary>
+    public async Task ShouldBeFencedAsync()
+    {
+        (await InvoicesAsync()).Select(invoice => invoice.Tick).ShouldBeUnique();
+        foreach (IGrouping<string, TenantStart> starts in (await StartsAsync()).GroupBy(start => start.Tenant))
+        {
+            starts.Select(start => start.Token).ShouldBeInOrder();
+            starts.DistinctBy(start => start.Replica).Select(start => start.Token).ShouldBeUnique();
+        }
+
+        await using DbContext context = Open();
+        foreach (string write in new[] { "DELETE FROM invoices", "DELETE FROM starts" })
+        {
+            DbException refusal = await Should.ThrowAsync<DbException>(context.Database.ExecuteSqlRawAsync(write));
+            refusal.Message.ShouldContain("only");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (server is not null) await server.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    private static async Task<IReadOnlyList<string>> RunAsync(string script)
+    {
+        CommandOutput output = await Command.RunAsync("sh", ["-c", script]);
+        output.ShouldSucceed();
+        return output.Lines;
+    }
+
+    private async Task<List<T>> ReadAsync<T>(string query)
+    {
+        await using DbContext context = Open();
+        return await context.Database.SqlQueryRaw<T>(query).ToListAsync();
+    }
+
+    private DbContext Open()
+    {
+        DbContextOptionsBuilder options = new();
+        For("test")(options);
+        return new(options.Options);
+    }
+}
