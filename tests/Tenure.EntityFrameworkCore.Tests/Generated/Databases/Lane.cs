@@ -4,7 +4,7 @@ using Dapper;
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
 /// <summary>The databases and connection pools for one trial at a time. Reusing them makes a trial cheap.</summary>
-internal sealed class Lane(Server server) : IAsyncDisposable
+internal sealed class Lane(Server server, string name) : IAsyncDisposable
 {
     public const string Election = "ledger";
     public const string Group = "shards";
@@ -24,10 +24,15 @@ internal sealed class Lane(Server server) : IAsyncDisposable
     /// <summary>For the successor and the judge.</summary>
     public Dictionary<Place, Endpoint> Direct { get; } = [];
 
-    public async Task CreateAsync(string name, Place place)
+    public async Task CreateEmptyAsync(Place place)
     {
         await server.CreateAsync(name, place);
         (Direct[place], Relayed[place]) = (server.Connect(name, place, relay: null), server.Connect(name, place, Relay));
+    }
+
+    public async Task CreateLedgerAsync(Place place)
+    {
+        await CreateEmptyAsync(place);
         await using DbConnection connection = await Direct[place].Source.OpenConnectionAsync();
         string blanks = string.Join(", ", Enumerable.Range(1, BlankRows).Select(number => $"({-number}, 0, '')"));
         foreach (string table in Ledger.Tables)

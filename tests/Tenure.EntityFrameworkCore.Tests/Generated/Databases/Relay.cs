@@ -12,9 +12,8 @@ internal sealed class Relay : IDisposable
     private const int BufferSize = 16 * 1024;
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-    private readonly List<(int RoundTrip, Func<string, Task<Delivery>> Strike)> _plans = [];
+    private readonly List<(Func<string, bool> IsDue, Func<string, Task<Delivery>> Strike)> _plans = [];
     private readonly Func<ReadOnlyMemory<byte>, bool> _isStatement;
-    private int _roundTrips;
     private int _losses;
     private int _unnoticed;
 
@@ -40,7 +39,14 @@ internal sealed class Relay : IDisposable
     /// <summary>Holds a later request until the function, which gets its text, has decided what happens to it.</summary>
     public void Plan(int roundTrip, Func<string, Task<Delivery>> strike)
     {
-        lock (_plans) _plans.Add((_roundTrips + roundTrip, strike));
+        int count = 0;
+        Plan(_ => ++count == roundTrip, strike);
+    }
+
+    /// <summary>Does the same for the first request whose text meets a condition.</summary>
+    public void Plan(Func<string, bool> isDue, Func<string, Task<Delivery>> strike)
+    {
+        lock (_plans) _plans.Add((isDue, strike));
     }
 
     public void CancelPlans()
@@ -92,17 +98,18 @@ internal sealed class Relay : IDisposable
     private async ValueTask<Delivery> DecideAsync(ReadOnlyMemory<byte> request)
     {
         if (!_isStatement(request)) return Delivery.Normal;
-        Func<string, Task<Delivery>>[] due;
+        string whole = Encoding.ASCII.GetString(request.Span);
+        List<(Func<string, bool> IsDue, Func<string, Task<Delivery>> Strike)> due;
         lock (_plans)
         {
-            _roundTrips++;
-            due = [.. _plans.Where(plan => plan.RoundTrip == _roundTrips).Select(plan => plan.Strike)];
+            due = _plans.FindAll(plan => plan.IsDue(whole));
+            _plans.RemoveAll(due.Contains);
         }
 
         Delivery delivery = Delivery.Normal;
-        foreach (Func<string, Task<Delivery>> strike in due)
+        foreach ((_, Func<string, Task<Delivery>> strike) in due)
         {
-            string text = string.Concat(Encoding.ASCII.GetString(request.Span).Where(letter => !char.IsControl(letter)).Take(120));
+            string text = string.Concat(whole.Where(letter => !char.IsControl(letter)).Take(120));
             if (await strike(text) is not Delivery.Normal and var loss) delivery = loss;
         }
 

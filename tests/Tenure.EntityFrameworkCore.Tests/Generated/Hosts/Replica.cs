@@ -11,9 +11,6 @@ namespace Tenure.EntityFrameworkCore.Tests.Generated;
 /// </summary>
 internal sealed class Replica(Trial trial, bool isSuccessor)
 {
-    /// <summary>Above the date in milliseconds, from which a group takes its tokens.</summary>
-    private const long FirstToken = 10_000_000_000_000;
-
     private readonly Setup _setup = trial.Application.Setup;
     private IHost? _host;
 
@@ -24,7 +21,7 @@ internal sealed class Replica(Trial trial, bool isSuccessor)
     public async Task StartAsync()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Logging.AddProvider(new TrialLog(trial));
+        builder.Logging.AddProvider(new TrialLog(LogLevel.Warning, (_, _, text) => trial.Note($"log: {text}")));
         builder.Services.AddSingleton(this).AddSingleton<TimeProvider>(new StoppedCalendar(trial.Number)).UseInMemoryElections();
         builder.Services.AddScoped<Tenant>().AddScoped(typeof(Scoped<>)).AddTransient(typeof(Transient<>));
         if (_setup.HasAuditLog) builder.Services.AddSingleton<AuditLog>();
@@ -87,12 +84,9 @@ internal sealed class Replica(Trial trial, bool isSuccessor)
 
     private void AddElection(IServiceCollection services)
     {
-        LeaderElectionBuilder election = services.AddLeaderElection(_setup.Work == WorkKind.Group ? Lane.Group : Lane.Election, options =>
-        {
-            options.CandidateId = isSuccessor ? "b" : "a";
-            options.TokensAbove = FirstToken + (((2L * trial.Number) + (isSuccessor ? 1 : 0)) * 1_000_000);
-            (options.LeaseDuration, options.RetryDelay, options.WarmUp) = (TimeSpan.FromHours(1), TimeSpan.FromMilliseconds(20), false);
-        });
+        LeaderElectionBuilder election = services.AddLeaderElection(
+            _setup.Work == WorkKind.Group ? Lane.Group : Lane.Election,
+            options => Candidates.Configure(options, trial.Number, isSuccessor));
         election.UseInMemory().FenceDbContext<Ledger>();
         if (_setup.HasSqlFence) election.WithSqlFence(_ => Endpoints[Place.Main].Source);
         typeof(Replica).GetMethod(nameof(AddWork), BindingFlags.NonPublic | BindingFlags.Instance)!
@@ -107,10 +101,4 @@ internal sealed class Replica(Trial trial, bool isSuccessor)
             WorkKind.Job => election.RunOnSchedule<Work<T>>("@yearly", job => (job.Attempts, job.RetryDelay) = (2, TimeSpan.Zero)),
             _ => election.RunForEachPartition<Work<T>>(1, group => group.SettleTime = TimeSpan.Zero),
         };
-
-    /// <summary>Gives both replicas the same tick, which is later than those of the lane's earlier trials.</summary>
-    private sealed class StoppedCalendar(int trial) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(30).AddDays(1).AddSeconds(trial);
-    }
 }

@@ -1,15 +1,13 @@
 using System.Data;
-using System.Security.Cryptography;
 
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
 /// <summary>Derives an application from a seed: it expands the <see cref="Grammar"/>, and inserts faults anywhere.</summary>
-internal sealed class Generator
+internal sealed class Generator : SeededChoices
 {
     private const int MaxDepth = 5;
     private const int MaxBlocks = 5;
 
-    private readonly Random _random;
     private readonly Setup _setup;
     private readonly Type _dependency;
     private readonly SortedSet<Place> _places = [];
@@ -18,9 +16,8 @@ internal sealed class Generator
     private int _blocks;
 
     private Generator(int seed)
+        : base(seed)
     {
-        // Random gives similar sequences for consecutive seeds.
-        _random = new(BitConverter.ToInt32(SHA256.HashData(BitConverter.GetBytes(seed))));
         _setup = NextSetup(EngineOf(seed));
         _dependency = NextService(mayBeContext: !_setup.HasScopedTenant);
     }
@@ -66,7 +63,7 @@ internal sealed class Generator
     }
 
     private List<Step> NextBody(Situation at) =>
-        [.. Enumerable.Range(0, _random.Next(1, at.HasConnection ? 4 : 3)).Select(_ => NextStep(at with { Depth = at.Depth + 1 }))];
+        [.. Enumerable.Range(0, Random.Next(1, at.HasConnection ? 4 : 3)).Select(_ => NextStep(at with { Depth = at.Depth + 1 }))];
 
     private Step NextStep(Situation at)
     {
@@ -80,7 +77,7 @@ internal sealed class Generator
         if (inside.Owner == at.Owner) return rule.ToStep() with { Body = body };
 
         // A transaction without a write would have no effect to judge.
-        body.Insert(_random.Next(body.Count + 1), NextRule(inside, Grammar.Writes).ToStep());
+        body.Insert(Random.Next(body.Count + 1), NextRule(inside, Grammar.Writes).ToStep());
         _transactions.Add(rule.ToStep() with { Body = MaybeEnclose(inside, body) });
         return _transactions[^1];
     }
@@ -130,12 +127,8 @@ internal sealed class Generator
     }
 
     private Step NextTakeover() =>
-        _setup.Engine != Engine.Sqlite && OneIn(3) ? Faults.PauseAt(_random.Next(1, 6)) : OneIn(8) ? Faults.Race : Faults.Pause;
+        _setup.Engine != Engine.Sqlite && OneIn(3) ? Faults.PauseAt(Random.Next(1, 6)) : OneIn(8) ? Faults.Race : Faults.Pause;
 
     private Step NextLoss() =>
-        _setup.Engine == Engine.Sqlite ? Faults.Close : Faults.LossAt(OneIn(2) ? 1 : _random.Next(2, 6), isDelivered: OneIn(2));
-
-    private bool OneIn(int count) => _random.Next(count) == 0;
-
-    private T Pick<T>(params T[] choices) => choices[_random.Next(choices.Length)];
+        _setup.Engine == Engine.Sqlite ? Faults.Close : Faults.LossAt(OneIn(2) ? 1 : Random.Next(2, 6), isDelivered: OneIn(2));
 }

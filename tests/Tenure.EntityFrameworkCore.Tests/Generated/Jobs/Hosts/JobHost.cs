@@ -1,0 +1,166 @@
+using System.Collections.Concurrent;
+using System.Threading.Channels;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Tenure.EntityFrameworkCore.Tests.Generated;
+
+internal enum Cancellation { Timeout, Stop, Deposition }
+
+/// <summary>A host of the job. Like a <see cref="Replica"/>, it never learns of its successor.</summary>
+internal sealed class JobHost(JobTrial trial, bool isSuccessor) : IAsyncDisposable
+{
+    private const string NameInSet = "billing";
+
+    private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(7);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromMinutes(2);
+
+    private readonly JobApplication _job = trial.Job;
+    private readonly StoppedCalendar _calendar = new(trial.Number);
+    private readonly SkippingClock _clock = new();
+    private readonly Channel<Attempt> _attempts = Channel.CreateUnbounded<Attempt>();
+    private readonly Channel<bool> _successes = Channel.CreateUnbounded<bool>();
+    private IHost? _host;
+    private Task? _stopped;
+
+    public JobTrial Trial => trial;
+
+    public bool IsSuccessor => isSuccessor;
+
+    /// <summary>Whether the successor continues after the present attempt.</summary>
+    public bool IsRetired { get; set; }
+
+    public Endpoint Endpoint => (isSuccessor ? trial.Lane.Direct : trial.Lane.Relayed)[Place.Main];
+
+    public Hooks Hooks { get; } = new();
+
+    public ConcurrentQueue<string> Warnings { get; } = [];
+
+    private ScheduledJob Scheduled =>
+        _host!.Services.GetService<JobSet>()?.GetJob(NameInSet) ?? _host.Services.GetRequiredService<ScheduledJob>();
+
+    /// <summary>Starts the host, and requests the first tick.</summary>
+    public async Task StartAsync()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Logging.AddProvider(new TrialLog(LogLevel.Information, OnEvent));
+        builder.Logging.AddProvider(new TrialLog(LogLevel.Warning, OnWarning));
+        builder.Services.AddSingleton<TimeProvider>(_calendar).UseInMemoryElections(new(_clock));
+        if (_job.Has(Habits.ElectionFirst)) AddElection(builder.Services);
+        AddContexts(builder.Services);
+        if (!_job.Has(Habits.ElectionFirst)) AddElection(builder.Services);
+        _host = builder.Build();
+        await _host.StartAsync();
+        await Eventually.IsTrueAsync("the job exists", async token => await Scheduled.GetStatusAsync(token) != null);
+        await Scheduled.RunNowAsync();
+    }
+
+    /// <summary>Requests a past tick or a new one.</summary>
+    public async Task RequestTickAsync(Tick? past)
+    {
+        await Eventually.IsTrueAsync("the result is stored", async token =>
+            (await Scheduled.GetStatusAsync(token))!.Runs.All(run => run.Result != RunResult.Running));
+        _calendar.MoveToNextTick();
+        await (past is null ? Scheduled.RunNowAsync() : Scheduled.RunAgainAsync(past));
+    }
+
+    /// <summary>Waits until Tenure has reported the result of one more attempt.</summary>
+    public async Task<Attempt> NextAttemptAsync()
+    {
+        Attempt attempt = await _attempts.Reader.ReadAsync();
+        attempt.HasSucceeded = await _successes.Reader.ReadAsync();
+        return attempt;
+    }
+
+    public Task RequestAsync(Func<Sales, Task> serve) => Callback.RunAsync(async () =>
+    {
+        await using AsyncServiceScope scope = _host!.Services.CreateAsyncScope();
+        await serve(scope.ServiceProvider.GetRequiredService<Sales>());
+    });
+
+    public Task CancelAsync(Cancellation cause, Attempt attempt)
+    {
+        if (cause == Cancellation.Stop) _ = StopAsync();
+        if (cause == Cancellation.Deposition)
+            _host!.Services.GetRequiredService<InMemoryElections>().Depose(attempt.Tick.Job);
+        return Eventually.IsTrueAsync("the run is cancelled", () =>
+        {
+            if (attempt.Lost.IsCancellationRequested) return true;
+            if (cause != Cancellation.Deposition) _clock.Skip(cause == Cancellation.Stop ? DrainTimeout : RunTimeout);
+            return false;
+        });
+    }
+
+    public Task StopAsync() => _stopped ??= Callback.RunAsync(() => _host?.StopAsync() ?? Task.CompletedTask);
+
+    public async ValueTask DisposeAsync()
+    {
+        using (_host) await StopAsync();
+    }
+
+    private void AddContexts(IServiceCollection services)
+    {
+        services.AddDbContext<Accounting>(Configure);
+        if (_job.Has(Habits.Pool)) services.AddDbContextPool<Sales>(ConfigureSales);
+        else services.AddDbContext<Sales>(ConfigureSales);
+        services.AddSingleton<IDbContextFactory<Sales>>(provider =>
+            new PooledDbContextFactory<Sales>(provider.GetRequiredService<DbContextOptions<Sales>>()));
+
+        void Configure(DbContextOptionsBuilder options) => trial.Lane.Server.Configure(
+            TestContext.AllowMany(options), Endpoint.ConnectionString, _job.Has(Habits.Retries));
+
+        void ConfigureSales(DbContextOptionsBuilder options)
+        {
+            Configure(options);
+            if (_job.Has(Habits.Interceptors)) options.AddInterceptors(new Auditor());
+            if (_job.Has(Traits.NeedsHooks)) options.AddInterceptors(Hooks);
+        }
+    }
+
+    private void AddElection(IServiceCollection services)
+    {
+        LeaderElectionBuilder election = _job.Has(Habits.JobSet)
+            ? services.AddJobs(Lane.Election).Add(NameInSet, Schedule.Never, WorkAsync, ConfigureJob)
+            : services.AddLeaderElection(Lane.Election).RunOnSchedule(Schedule.Never, WorkAsync, ConfigureJob);
+        election.Configure(options =>
+        {
+            Candidates.Configure(options, trial.Number, isSuccessor);
+            options.DrainTimeout = DrainTimeout;
+        });
+        if (_job.Fencing == Fencing.Database) election.FenceDatabase<Sales>();
+        else election.FenceDbContext<Sales>();
+        if (_job.Fencing == Fencing.EachContext) election.FenceDbContext<Accounting>();
+        if (_job.UsesSqlFence) election.WithSqlFence(_ => Endpoint.Source);
+        if (_job.IsStrict) election.WithStrictFencing();
+    }
+
+    private void ConfigureJob(ScheduleOptions options)
+    {
+        options.Attempts = _job.Attempts;
+        options.RetryDelay = TimeSpan.Zero;
+        options.Timeout = RunTimeout;
+    }
+
+    private async Task WorkAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    {
+        if (IsRetired) return;
+        if (isSuccessor) await trial.WaitForFormerAsync();
+        Attempt attempt = new(this, tick, leadership.Token, lost);
+        _attempts.Writer.TryWrite(attempt);
+        await attempt.RunAsync(services);
+    }
+
+    private void OnEvent(string category, EventId id, string text)
+    {
+        if (id.Name is "RunSucceeded" or "RunFailed" or "RunInterrupted")
+            _successes.Writer.TryWrite(id.Name == "RunSucceeded");
+    }
+
+    private void OnWarning(string category, EventId id, string text)
+    {
+        trial.Note($"log: {text}");
+        bool explainsFault = id.Name == "DelegateNotRetried" && trial.UsedFaults.Count > 0;
+        if (category == "Tenure.Dependencies" && !explainsFault) Warnings.Enqueue(text);
+    }
+}
