@@ -66,7 +66,7 @@ internal sealed class GuardMonitor(IServiceProvider host, string election) : IWo
             : null;
         WatchedDatabase database = _databases.GetOrAdd(
             new Place(guards.Tables, connection.ConnectionString, connection.Database, schemaChoice),
-            _ => new WatchedDatabase(guards, connection, schemaChoice, election, _logger));
+            place => new WatchedDatabase(guards, connection, place.SchemaChoice, election, _logger));
         Start();
         if (database.CheckedIn == _round) return;
         await database.CheckAsync(connection, transaction: null, _round, cancellationToken);

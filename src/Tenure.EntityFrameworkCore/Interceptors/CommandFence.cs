@@ -93,6 +93,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         if (eventData is { CommandSource: CommandSource.Migrations, ExecuteMethod: DbCommandMethod.ExecuteNonQuery })
             throw leader.CannotMigrate();
         leader.ThrowIfCannotWrite();
+        ImplicitCommits.ThrowIfInTick(command, eventData);
 
         // Somebody else's transaction is checked before each write. Its owner may have rolled back to a savepoint, or begun another.
         if (eventData.Context!.Database.CurrentTransaction is not { } transaction

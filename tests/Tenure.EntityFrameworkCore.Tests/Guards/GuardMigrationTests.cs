@@ -181,6 +181,26 @@ public sealed class MariaDbGuardMigrationTests(MariaDatabase database)
     [InlineData("MEMORY")]
     public async Task A_host_does_not_start_if_a_guarded_table_cannot_roll_back(string engine) =>
         (await FailToStartAfterAsync($"ALTER TABLE diary ENGINE = {engine}")).ShouldContain("cannot roll back");
+
+    [SkippableTheory]
+    [InlineData("TRUNCATE orders")]
+    [InlineData("DO 0; /* it's new */ create table staging (id int)")]
+    public async Task A_statement_that_would_commit_a_part_of_a_tick_is_refused(string statement)
+    {
+        await using Leader leader = await Leader.StartAsync(Server);
+        Tick tick = new(leader.Election, DateTimeOffset.UnixEpoch);
+
+        await Should.ThrowAsync<FenceException>(RunAsync(statement));
+        await RunAsync("CREATE TEMPORARY TABLE t SELECT '; DROP' AS a, TRUNCATE(1.5, 0) AS b; DROP TEMPORARY TABLE t");
+
+        (await Server.ReadAsync()).ShouldBe(["seed", "tick"]);
+
+        Task RunAsync(string sql) => leader.InWorkAsync(shop => shop.Database.ExecuteOnceAsync(tick, async token =>
+        {
+            await shop.AddOrderAsync("tick");
+            await shop.Database.ExecuteSqlRawAsync(sql, token);
+        }));
+    }
 }
 
 [Trait("Category", "Long")]

@@ -203,11 +203,12 @@ public sealed class PostgresGuardTests(PostgresDatabase database) : GuardTests<P
             CREATE TABLE {Table}_c (id int PRIMARY KEY REFERENCES {Table}_b ON DELETE CASCADE);
             INSERT INTO {Table}_parent VALUES (2); INSERT INTO {Table}_b VALUES (2); INSERT INTO {Table}_c VALUES (2);
             ALTER TABLE {Table} ADD a int DEFAULT 2 REFERENCES {Table}_parent ON DELETE {action},
-                ADD c int DEFAULT 2 REFERENCES {Table}_c ON DELETE {action},
-                ADD own int DEFAULT 1 REFERENCES {Table} ON DELETE {action}
+                ADD c int DEFAULT 2 REFERENCES {Table}_c ON DELETE {action}
             """);
         string cascade = $"DELETE FROM {Table}_parent WHERE id = 2";
         write = string.Format(write, Table);
+        await connection.ExecuteAsync($"BEGIN; {cascade}; ROLLBACK");
+        await connection.ExecuteAsync($"ALTER TABLE {Table} ADD o int DEFAULT 1 REFERENCES {Table} ON DELETE {action}");
 
         foreach (string refused in (string[])[write, $"{cascade}; {write}", $"WITH gone AS ({cascade}) {write}"])
             await ShouldRefuseAsync(connection.ExecuteAsync(refused));
