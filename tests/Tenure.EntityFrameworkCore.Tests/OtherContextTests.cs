@@ -84,7 +84,8 @@ public sealed class OtherContextTests(SqliteDatabase database) : IClassFixture<S
     [Fact]
     public async Task Leader_work_gets_the_error_if_a_retry_meets_a_dirty_second_context_and_restarts_if_it_insists()
     {
-        await using Leader leader = await Leader.StartAsync(database, retry: true);
+        await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().WithStrictFencing()
+            .Services.AddDbContext<Shop>(options => database.Configure(options, retry: true)));
         Shop shop = leader.WorkServices.GetRequiredService<Shop>();
         await using Shop second = new(leader.WorkServices.GetRequiredService<DbContextOptions<Shop>>());
         second.Database.SetDbConnection(shop.Database.GetDbConnection());

@@ -34,14 +34,11 @@ internal sealed class ContextState
     /// <summary>The run of a job in which the context was resolved, if any.</summary>
     public TickAttempt? Attempt { get; }
 
-    /// <summary>The attempts of the last delegate that has failed, until one commits.</summary>
-    public RetryCheck? LastFailed { get; set; }
+    /// <summary>Null if no delegate has failed, or a later one has committed on a clean tracker.</summary>
+    public Leftovers? Leftovers { get; set; }
 
-    /// <summary>The id of the last tick that <c>ClaimOnceAsync</c> has claimed.</summary>
-    public string? ClaimedTick { get; set; }
-
-    /// <summary>The claim in a transaction that the application has not rolled back.</summary>
-    public TickClaim? Claim { get; set; }
+    /// <summary>The last claim of <c>ClaimOnceAsync</c>.</summary>
+    public ContextClaim? Claim { get; set; }
 
     /// <inheritdoc cref="SqlProvider.WritingFunctions"/>
     public HashSet<string>? WritingFunctions { get; set; }

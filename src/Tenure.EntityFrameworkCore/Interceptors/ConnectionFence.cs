@@ -58,6 +58,7 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     public override InterceptionResult ConnectionClosing(
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
     {
+        OnClosing(eventData);
         if (FindMarkingJob(eventData) is { } job) Synchronously.Run(() => job.UnmarkAsync(connection));
         return result;
     }
@@ -66,6 +67,7 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         DbConnection connection, ConnectionEventData eventData, InterceptionResult result)
     {
         CallerContext.Leave();
+        OnClosing(eventData);
         if (FindMarkingJob(eventData) is { } job) await job.UnmarkAsync(connection);
         return result;
     }
@@ -78,6 +80,13 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     {
         ConnectionFailed(connection, eventData);
         return Task.CompletedTask;
+    }
+
+    /// <summary>EF Core has no event for the disposal of a transaction, but then closes the connection.</summary>
+    private static void OnClosing(ConnectionEventData eventData)
+    {
+        if (ContextState.Find(eventData.Context)?.Claim is { IsCurrent: false } claim && eventData.Connection.State == ConnectionState.Open)
+            claim.IsEnded = true;
     }
 
     private static LeaderContext? FindMarkingJob(ConnectionEventData eventData) =>
@@ -118,11 +127,11 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
         if (change.CurrentState != ConnectionState.Open || !_contexts.TryGetValue(connection, out DbContext? context)) return;
         if (HasNewUser(context)) ReopenCheck.Stop(connection);
         if (FindUnlessDisposed(context) is not { } leader || Providers.Find(context) is not { } provider) return;
-        if (leader.State.Claim is { IsCompleted: false })
+        if (leader.State.Claim is { LacksCommit: true, IsEnded: false } claim)
         {
             // The rest of the tick's statements would commit one by one.
             provider.UndoOpen(connection);
-            throw ContextClaim.HasFailed(context, leader.State);
+            throw claim.HasFailed();
         }
 
         if (leader.State.IsOpening || !provider.AllowsAsyncInOpenEvent) return;

@@ -11,9 +11,15 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
 {
     public override InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
-        if (eventData.Context is not { } context || fences.Find(context) is not { } leader) return result;
-        FailureCleanup.ForgetDisposedTransaction(context);
-        leader.ThrowIfCannotWrite();
+        if (eventData.Context is not { } context) return result;
+        LeaderContext? leader = fences.Find(context);
+        if (leader is not null) FailureCleanup.ForgetDisposedTransaction(context);
+        leader?.ThrowIfCannotWrite();
+        // Even ExecuteUnfencedAsync must not save what a rolled-back transaction has left in the tracker.
+        if (ContextState.Find(context) is not { } state) return result;
+        if (state.Claim is { LacksCommit: true, IsCurrent: false } claim) throw claim.HasFailed();
+        Leftovers.Report(context, state);
+        if (leader is null) return result;
         // A pool restores this setting and the event for the context's next user.
         context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
         // Only the event comes after the rollback of a concurrency conflict.

@@ -74,7 +74,7 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     public override InterceptionResult TransactionRollingBack(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        ContextState.Find(eventData.Context)?.Claim = null;
+        ContextState.Find(eventData.Context)?.Claim?.IsEnded = true;
         return result;
     }
 

@@ -9,7 +9,8 @@ internal sealed class NearbyContexts
 {
     private static readonly ConditionalWeakTable<TickAttempt, NearbyContexts> OfRuns = [];
 
-    private readonly ConditionalWeakTable<DbContext, StrongBox<DbContextId>> _leases = [];
+    private readonly ConditionalWeakTable<DbContext, Lease> _leases = [];
+    private volatile bool _hasSuspects;
 
     public static NearbyContexts Of(TickAttempt run) => OfRuns.GetValue(run, _ => new());
 
@@ -29,11 +30,32 @@ internal sealed class NearbyContexts
     /// <summary>Returns whether the context is new here.</summary>
     public bool Add(DbContext context, DbContextId lease)
     {
-        if (_leases.TryGetValue(context, out StrongBox<DbContextId>? known) && known.Value == lease) return false;
+        if (_leases.TryGetValue(context, out Lease? known) && known.Id == lease) return false;
         _leases.AddOrUpdate(context, new(lease));
         return true;
     }
 
-    public DbContext? FindWithState(DbContext except) => _leases
-        .FirstOrDefault(each => each.Key != except && each.Key.ContextId == each.Value.Value && HasState(each.Key)).Key;
+    /// <summary>Remembers the contexts that have state when an attempt has failed, and returns one of them.</summary>
+    public DbContext? MarkSuspects(DbContext except)
+    {
+        _hasSuspects = true;
+        DbContext? found = null;
+        foreach ((DbContext context, Lease lease) in _leases.Where(each => each.Key != except))
+        {
+            lease.IsSuspect = context.ContextId == lease.Id && HasState(context);
+            if (lease.IsSuspect) found = context;
+        }
+
+        return found;
+    }
+
+    /// <summary>Returns those of them that the application has neither cleared nor disposed of since.</summary>
+    public DbContext[] FindSuspects(DbContext except) => _hasSuspects
+        ? [.. _leases.Where(each => each.Value.IsSuspect && each.Key != except && HasState(each.Key)).Select(each => each.Key)]
+        : [];
+
+    private sealed record Lease(DbContextId Id)
+    {
+        public bool IsSuspect { get; set; }
+    }
 }

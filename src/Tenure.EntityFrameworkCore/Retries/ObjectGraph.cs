@@ -2,7 +2,6 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
@@ -60,7 +59,9 @@ internal sealed class ObjectGraph
             case DbContext or IServiceProvider:
                 return;
             case byte[] bytes:
-                pending.Enqueue(Convert.ToBase64String(SHA256.HashData(bytes)));
+                HashCode content = default;
+                content.AddBytes(bytes);
+                pending.Enqueue(content.ToHashCode());
                 return;
             case JsonNode or XNode or StringBuilder:
                 pending.Enqueue(value.ToString());
@@ -71,8 +72,16 @@ internal sealed class ObjectGraph
         foreach (FieldInfo field in fields) pending.Enqueue(field.GetValue(value));
         if (!isCollection) return;
         int before = pending.Count;
-        foreach (object? item in (IEnumerable)value) pending.Enqueue(item);
-        pending.Enqueue(pending.Count - before);
+        try
+        {
+            foreach (object? item in (IEnumerable)value) pending.Enqueue(item);
+            pending.Enqueue(pending.Count - before);
+        }
+        catch (Exception)
+        {
+            // Another thread changes a shared collection. No other graph has this object.
+            pending.Enqueue(new object());
+        }
     }
 
     private static (FieldInfo[], bool) LayoutOf(Type type)

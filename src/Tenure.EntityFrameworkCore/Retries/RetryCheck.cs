@@ -6,47 +6,33 @@ namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
 /// Lets a delegate run again only on state that its failed attempts have not changed: see docs/dev/adr/0064. One object
-/// serves the attempts of one call, and those of later calls for the same tick.
+/// serves one call. The strategy retries only without any doubt, and the application unless there is evidence.
 /// </summary>
-internal sealed class RetryCheck(DbContext context, Tick? tick, TickAttempt? run)
+internal sealed class RetryCheck(DbContext context, ContextState state, Tick? tick, TickAttempt? run)
 {
     private static readonly AsyncLocal<RetryCheck?> Ambient = new();
 
     private readonly NearbyContexts _nearby = run is null ? new() : NearbyContexts.Of(run);
 
-    /// <summary>The entities that failed attempts have loaded or added. A variable may still refer to one.</summary>
-    private readonly HashSet<object> _dropped = new(ReferenceEqualityComparer.Instance);
+    /// <summary>The entities of failed attempts that are no longer tracked. A variable may still refer to one.</summary>
+    private readonly HashSet<object> _dropped = tick is not null && state.Leftovers?.Tick == tick.Id
+        ? state.Leftovers.Dropped
+        : new(ReferenceEqualityComparer.Instance);
 
     private readonly List<object> _newlyTracked = [];
     private AttemptChanges? _changes;
-    private ObjectGraph? _droppedBefore;
     private int _writesBeside;
 
-    /// <summary>What the tracker had after an undo that was not enough; null if there was none.</summary>
-    private object[]? _dirty;
-
-    /// <summary>Why a retry is not safe, apart from the trackers.</summary>
+    /// <summary>Why the strategy must not retry.</summary>
     private string? _doubt;
 
-    private bool _isRetry;
+    /// <summary>How the present attempt has used the state of a failed one.</summary>
+    private string? _evidence;
 
-    /// <summary>The error of the last attempt in which the delegate ran.</summary>
+    /// <summary>The error of the last attempt in which the delegate ran; null before the first retry.</summary>
     public Exception? Failure { get; private set; }
 
-    private string? TickId => tick?.Id;
-
-    private string Name => context.GetType().Name;
-
-    /// <summary>Returns the check for a new call, which may be the application's own retry.</summary>
-    public static RetryCheck For(DbContext context, ContextState state, Tick? tick, TickAttempt? run)
-    {
-        if (state.LastFailed is not { } last) return new(context, tick, run);
-        bool isStillDirty = last._dirty?.Any(AttemptChanges.FindTracked(context.ChangeTracker).ContainsKey) == true;
-        // An application that clears the tracker knows that it has to load its entities again.
-        bool wasCleared = last._dirty is [_, ..] && !isStillDirty;
-        if (wasCleared) last._dirty = null;
-        return isStillDirty || (tick is not null && last.TickId == tick.Id) ? last : new(context, tick, run);
-    }
+    private string DirtyTracker => $"the failed attempt has changed entities that {context.GetType().Name} tracked before it";
 
     /// <summary>Call it when a work gets a context, which tracks nothing yet.</summary>
     public static void OnCreated(DbContext other, DbContextId lease, TickAttempt? run)
@@ -66,57 +52,67 @@ internal sealed class RetryCheck(DbContext context, Tick? tick, TickAttempt? run
     /// <exception cref="UnsafeRetryException">The transaction must be rolled back.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> work)
     {
-        if (_isRetry && FindDoubt() is { } reason) throw new UnsafeRetryException(reason);
-        _changes = new AttemptChanges(context.ChangeTracker);
-        _droppedBefore = new ObjectGraph(_dropped, excluded: _changes.Earlier);
-        _writesBeside = run?.WritesBeside ?? 0;
-        Ambient.Value = this;
+        if (tick is not null && state.Leftovers?.AreTrackedBy(context) == true) _evidence = DirtyTracker;
+        ThrowIfUnsafe();
         ChangeTracker tracker = context.ChangeTracker;
+        _changes = new AttemptChanges(tracker);
+        _writesBeside = run?.WritesBeside ?? 0;
+        ObjectGraph droppedBefore = new(_dropped, excluded: _changes.Earlier);
+        DbContext[] suspects = tick is null ? [] : _nearby.FindSuspects(except: context);
+        Ambient.Value = this;
         tracker.Tracked += OnTracked;
+        foreach (DbContext suspect in suspects) suspect.SavingChanges += OnSuspectSaving;
         try
         {
             T result = await work();
-            if (_isRetry) ThrowIfStateWasKept();
+            // Only the retry itself can show that the application has kept an object of a failed attempt.
+            if (_newlyTracked.Any(_dropped.Contains) || !new ObjectGraph(_dropped, _changes.Earlier).IsSameAs(droppedBefore))
+                _evidence ??= "it uses an entity of the failed attempt again";
+            ThrowIfUnsafe();
             return result;
         }
         finally
         {
             tracker.Tracked -= OnTracked;
+            foreach (DbContext suspect in suspects) suspect.SavingChanges -= OnSuspectSaving;
         }
     }
 
     /// <summary>Call it after each transaction that has failed, also before or after the delegate.</summary>
-    public void OnFailed(Exception failure, ContextState state)
+    public void OnFailed(Exception failure)
     {
         if (Interlocked.Exchange(ref _changes, null) is not { } changes) return;
         if (failure is not UnsafeRetryException) Failure = failure;
-        _isRetry = true;
-        state.LastFailed = this;
-        _dropped.UnionWith(_newlyTracked);
-        _newlyTracked.Clear();
+        bool isClean = changes.TryUndo();
+        if (!isClean) _doubt ??= DirtyTracker;
+        if (_nearby.MarkSuspects(except: context) is { } other) _doubt ??= Describe(other);
         if (tick is not null && run?.WritesBeside > _writesBeside) _doubt ??= "it has written outside its transaction";
-        if (!changes.TryUndo()) _dirty = [.. AttemptChanges.FindTracked(context.ChangeTracker).Keys];
+
+        object[] dirty = isClean ? state.Leftovers?.Dirty ?? [] : changes.Earlier;
+        _dropped.UnionWith(_newlyTracked.Concat(dirty));
+        _newlyTracked.Clear();
+        state.Leftovers = new Leftovers(tick?.Id, dirty, _dropped);
     }
 
-    private string? FindDoubt()
+    private static string Describe(DbContext other) =>
+        $"a second context, {other.GetType().Name}, tracks entities that the failed attempt may have changed";
+
+    private void ThrowIfUnsafe()
     {
-        if (_dirty is not null) return $"the failed attempt has changed entities that {Name} tracked before it";
-        return _doubt ?? (_nearby.FindWithState(except: context) is { } other ? Describe(other) : null);
+        string? reason = Failure is null ? _evidence : _evidence ?? _doubt;
+        if (reason is not null) throw new UnsafeRetryException(reason);
     }
 
-    /// <summary>Only the retry itself can show that the application has kept an object of a failed attempt.</summary>
-    private void ThrowIfStateWasKept()
-    {
-        bool isKept = _newlyTracked.Any(_dropped.Contains)
-            || !new ObjectGraph(_dropped, excluded: _changes!.Earlier).IsSameAs(_droppedBefore!);
-        if (isKept) _doubt ??= "it uses an entity of the failed attempt again";
-        if (_doubt is not null) throw new UnsafeRetryException(_doubt);
-    }
-
+    /// <summary>The failed attempt may have changed a context without sending a command.</summary>
     private void Notice(DbContext other)
     {
         bool isNew = other != context && _nearby.Add(other, other.ContextId);
-        if (isNew && _isRetry && NearbyContexts.HasState(other)) _doubt ??= Describe(other);
+        if (isNew && Failure is not null && NearbyContexts.HasState(other)) _doubt ??= Describe(other);
+    }
+
+    private void OnSuspectSaving(object? suspect, SavingChangesEventArgs arguments)
+    {
+        if (Ambient.Value == this) _evidence ??= Describe((DbContext)suspect!);
     }
 
     private void OnTracked(object? sender, EntityTrackedEventArgs arguments)
@@ -125,11 +121,8 @@ internal sealed class RetryCheck(DbContext context, Tick? tick, TickAttempt? run
         _newlyTracked.Add(entry.Entity);
         // Such an entity may be older than the attempt, and nothing knows its earlier values.
         if (!arguments.FromQuery && entry.State != EntityState.Added && !entry.Metadata.IsPropertyBag)
-            _doubt ??= $"it attaches an entity of the type {entry.Metadata.ShortName()} that {Name} has not loaded";
+            _doubt ??= $"it attaches an entity of the type {entry.Metadata.ShortName()} that the context has not loaded";
     }
-
-    private static string Describe(DbContext other) =>
-        $"a second context, {other.GetType().Name}, tracks entities that the failed attempt may have changed";
 }
 
 /// <summary>Ends a retry, with the reason as its message. The caller gets another exception in its place.</summary>

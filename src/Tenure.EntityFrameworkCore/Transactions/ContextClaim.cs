@@ -6,9 +6,19 @@ using Tenure.Jobs;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>A tick in a transaction that the application or its framework begins and commits through a context.</summary>
-internal static class ContextClaim
+internal sealed class ContextClaim(DbContext owner, string tickId, Guid transactionId, TickClaim stored)
 {
     private const string Method = nameof(FenceDatabaseFacadeExtensions.ClaimOnceAsync);
+
+    /// <summary>Whether the application has ended the transaction itself, and so knows that it is over.</summary>
+    public bool IsEnded { get; set; }
+
+    public bool IsCurrent => owner.Database.CurrentTransaction?.TransactionId == transactionId;
+
+    /// <summary>It is false if the driver's transaction commits unseen.</summary>
+    public bool LacksCommit => stored.Row.OwnsTransaction && !stored.IsCompleted;
+
+    private string TickId => tickId;
 
     public static async Task<bool> ClaimAsync(DbContext context, Tick tick, CancellationToken cancellationToken)
     {
@@ -37,17 +47,10 @@ internal static class ContextClaim
         if (!isClaimed || !seesCommit) commit?.Confirm();
         if (!isClaimed) return false;
 
-        leader.State.ClaimedTick = tick.Id;
-        leader.State.Claim = seesCommit ? claim : null;
+        leader.State.Claim = new ContextClaim(context, tick.Id, current.TransactionId, claim);
         ContextFences.InterceptorsOf(context).OfType<ConnectionFence>().First().Watch(context, connection);
         return true;
     }
-
-    /// <summary>A retry keeps the failed attempt's entities, and an outbox in the same scope keeps its messages.</summary>
-    public static InvalidOperationException HasFailed(DbContext context, ContextState state) => new(
-        $"{context.GetType().Name} has claimed the tick {state.ClaimedTick} in a transaction that has ended without a commit, "
-        + "and its scope may still hold that attempt's changes. Let the run fail, so that the job's Attempts repeat it, "
-        + "or retry in a new scope.");
 
     /// <summary>Returns the claim in a transaction of a work, whichever method or context has made it.</summary>
     public static TickClaim? Find(DbContext? context, DbTransaction transaction) =>
@@ -69,9 +72,15 @@ internal static class ContextClaim
         });
     }
 
+    /// <summary>A retry keeps the failed attempt's entities, and an outbox in the same scope keeps its messages.</summary>
+    public InvalidOperationException HasFailed() => new(
+        $"{owner.GetType().Name} has claimed the tick {tickId} in a transaction that has lost its connection or was rolled "
+        + "back, and its scope may still hold that attempt's changes. Let the run fail, so that the job's Attempts repeat "
+        + "it, or retry in a new scope.");
+
     private static InvalidOperationException? FindRefusal(DbContext context, ContextState state, Tick tick)
     {
-        if (state.ClaimedTick == tick.Id) return HasFailed(context, state);
+        if (state.Claim?.TickId == tick.Id) return state.Claim.HasFailed();
         string name = context.GetType().Name;
         return context.ChangeTracker.HasChanges()
             ? new($"{name} has unsaved changes, which would be saved again if the tick {tick} were done. Call {Method} first.")

@@ -28,8 +28,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         string method = MethodFor(tick is not null);
         LeaderContext leader = LeaderContext.Require(context, method);
         if (tick is not null) leader.Fence.ThrowIfForeign(tick, leader.Token);
-        RetryCheck retries = RetryCheck.For(context, leader.State, tick, leader.Attempt);
-        Exception? earlierFailure = retries.Failure;
+        RetryCheck retries = new(context, leader.State, tick, leader.Attempt);
 
         // These errors pass the strategy as a value, because a custom strategy may retry every IOException.
         Exception? final = null;
@@ -47,7 +46,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             }
             catch (Exception exception)
             {
-                retries.OnFailed(exception, leader.State);
+                retries.OnFailed(exception);
                 final = exception is UnsafeRetryException ? exception : FenceRefusedException.FindIn(exception);
                 if (final is null) throw;
                 return default!;
@@ -56,19 +55,11 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
 
         Exception Explain(string reason)
         {
-            if (retries.Failure != earlierFailure)
-            {
-                WorkServices? host = WorkServices.Of(leader.Token);
-                host?.Logger.DelegateNotRetried(host.Election, method, reason);
-                return retries.Failure!;
-            }
-
-            // The application has called again by itself. A loop that catches this error would never write again.
-            if (tick is null && leader.Attempt is null) leader.Token.RestartWork();
-            return new InvalidOperationException(
-                $"{method} cannot run its delegate after a failed call, because {reason}. Let the error end the work, or "
-                + $"continue with a new {context.GetType().Name} and load the entities again.",
-                earlierFailure);
+            WorkServices? host = WorkServices.Of(leader.Token);
+            host?.Logger.DelegateNotRetried(host.Election, method, reason);
+            return retries.Failure ?? new InvalidOperationException(
+                $"{method} cannot repeat its delegate after a failed call, because {reason}. Let the error end the run, or "
+                + "retry in a new scope and load the entities again.");
         }
     }
 
@@ -109,7 +100,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             await Row.Provider.PrepareCommitAsync(transaction);
         });
         await _transaction!.CommitAsync();
-        leader.State.LastFailed = null;
+        if (leader.State.Leftovers?.AreTrackedBy(context) == false) leader.State.Leftovers = null;
     }
 
     protected override async Task EndAsync()

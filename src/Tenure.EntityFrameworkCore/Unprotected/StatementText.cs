@@ -7,16 +7,28 @@ internal static partial class StatementText
 {
     private const RegexOptions Keywords = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
 
-    public static bool Writes(string text)
+    public static bool Writes(string text, bool hasBackslashEscapes)
     {
-        string code = Quoted().Replace(text, match => match.Groups["comment"].Success ? " " : " _ ");
+        Regex quoted = hasBackslashEscapes ? QuotedWithBackslashes() : Quoted();
+        string code = quoted.Replace(text, match => match.Groups["comment"].Success ? " " : " _ ");
         return code.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             .Any(statement => !StartOfRead().IsMatch(statement) || NestedWrite().IsMatch(statement));
     }
 
     /// <summary>Comments, strings and quoted names. One that never ends takes the rest, so the time stays linear.</summary>
-    [GeneratedRegex("""(?<comment>--[^\n]*|/\*(?!!).*?(\*/|\z))|'[^']*'?|"[^"]*"?|`[^`]*`?|\[\w+\]""", RegexOptions.Singleline)]
+    [GeneratedRegex(
+        """
+        (?<comment> --[^\n]* | /\*.*?(\*/|\z)) | \b[Ee]'(?>[^'\\]+|\\.|'')*'? | '[^']*'? | "[^"]*"? | `[^`]*`? | \[\w+\]
+        | (?<!\w)(?<tag>\$\w*\$) .*? (\k<tag>|\z)
+        """,
+        RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Quoted();
+
+    /// <summary>These databases also have comments after a hash, and execute those that begin with an exclamation mark.</summary>
+    [GeneratedRegex(
+        """(?<comment> (--(?=\s)|\#)[^\n]* | /\*(?!M?!).*?(\*/|\z)) | '(?>[^'\\]+|\\.)*'? | "(?>[^"\\]+|\\.)*"? | `[^`]*`?""",
+        RegexOptions.Singleline | RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex QuotedWithBackslashes();
 
     /// <summary>Queries, and statements about the session or its transaction.</summary>
     [GeneratedRegex(

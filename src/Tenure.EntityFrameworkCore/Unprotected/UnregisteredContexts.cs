@@ -18,7 +18,8 @@ internal sealed class UnregisteredContexts : IObserver<DiagnosticListener>, IObs
 
     public void OnNext(DiagnosticListener value)
     {
-        if (value.Name == DbLoggerCategory.Name) value.Subscribe(this, IsCommandOfWork);
+        // A pooled context remembers a "no" for a second, so this must not depend on the caller.
+        if (value.Name == DbLoggerCategory.Name) value.Subscribe(this, name => name == RelationalEventId.CommandExecuting.Name);
     }
 
     /// <summary>It also receives the events that other subscribers have asked for.</summary>

@@ -23,10 +23,13 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         if (leader is not null && attempt is null) return null;
 
         CheckedTransaction? transaction = CheckedTransaction.Find(command.Connection!, command.Transaction);
-        bool isProtected = transaction?.Claim is not null || FencedTransaction.On(command.Connection!) is not null;
+        // Npgsql's next transaction on the connection is the same object.
+        bool hasTick = transaction?.Claim is not null && state?.Claim?.IsCurrent != false;
+        bool isProtected = hasTick || FencedTransaction.On(command.Connection!) is not null;
         if (isProtected || !Writes.MayWrite(command, eventData)) return null;
         string name = context.GetType().Name;
-        bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal);
+        bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal)
+            && command.CommandText.Contains($"'{Uri.EscapeDataString(token.Scope)}'", StringComparison.Ordinal);
         if (leader is null && transaction is null && !hasCondition)
             return WorkServices.Of(token) is { } host ? new(command, eventData, () => ReportUnfenced(name, host, attempt)) : null;
         return attempt is null ? null : new(command, eventData, () =>
@@ -53,7 +56,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
             + (attempt is null ? "" : "To write once for each tick, it must also join the transaction of ExecuteOnceAsync. ")
             + "If the write needs no fence, use ExecuteUnfencedAsync";
         Exception? refusal = host.Unprotected.Report(SubjectOf(name), problem);
-        attempt?.OnUnfencedWrite(refusal);
+        attempt?.OnReportedWrite(refusal);
         if (refusal is not null) throw refusal;
     }
 
@@ -63,10 +66,10 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         if (eventData.CommandSource is CommandSource.SaveChanges) return true;
         // A range of keys is meant to outlast a rollback.
         if (eventData.CommandSource is CommandSource.ValueGenerator) return false;
-        if (StatementText.Writes(command.CommandText)) return true;
+        DbContext context = eventData.Context!;
+        if (StatementText.Writes(command.CommandText, Providers.Find(context)?.HasBackslashEscapes == true)) return true;
         string[] calls = [.. QueryText.UncommonCalls(command.CommandText)];
         if (calls.Length == 0) return false;
-        DbContext context = eventData.Context!;
         ContextState state = ContextState.Find(context) ?? ContextState.Create(context, context.ContextId, owner: null);
         state.WritingFunctions ??= await ReadWritingFunctionsAsync(context, cancellationToken);
         return calls.Any(state.WritingFunctions.Contains);

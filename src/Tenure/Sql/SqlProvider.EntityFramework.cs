@@ -6,6 +6,9 @@ internal abstract partial class SqlProvider
     /// <summary>Whether a SELECT can write by calling a stored function.</summary>
     public virtual bool FunctionsCanWrite => true;
 
+    /// <summary>Whether a backslash escapes a quote in an ordinary string.</summary>
+    public virtual bool HasBackslashEscapes => false;
+
     /// <summary>Selects the names of the stored functions that are not declared as read-only; null if none can be.</summary>
     public virtual string? WritingFunctions => null;
 

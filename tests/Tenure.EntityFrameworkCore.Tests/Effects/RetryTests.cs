@@ -132,31 +132,106 @@ public sealed class RetryTests(BillingDatabase database)
         _calls.ShouldBe(2);
     }
 
-    [SkippableTheory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task The_caller_gets_the_error_and_can_retry_only_after_clearing_the_tracker(bool hasTick)
+    [SkippableFact]
+    public async Task The_caller_gets_the_error_and_can_retry_only_after_clearing_the_tracker()
     {
         (await database.RunAsync(async job =>
         {
             Customer customer = await job.Db.Customers.SingleAsync();
-            await Should.ThrowAsync<Npgsql.PostgresException>(CallAsync);
-            await Should.ThrowAsync<InvalidOperationException>(CallAsync);
+            await Should.ThrowAsync<Npgsql.PostgresException>(() => job.OnceAsync(TagAsync));
+            await Should.ThrowAsync<InvalidOperationException>(() => job.OnceAsync(TagAsync));
             job.Db.ChangeTracker.Clear();
-            customer = await job.Db.Customers.SingleAsync();
-            await CallAsync();
-
-            Task CallAsync() => hasTick ? job.OnceAsync(TagAsync) : job.Db.Database.ExecuteFencedAsync(_ => TagAsync());
+            customer = await job.Db.Customers.AsNoTracking().SingleAsync();
+            await job.OnceAsync(TagAsync);
 
             async Task TagAsync()
             {
-                customer.Tags.Add("x");
+                job.Db.Update(customer).Entity.Tags.Add("x");
                 await job.Db.SaveChangesAsync();
                 await FailOnceAsync(job.Db);
             }
         })).ShouldBe(InPlace);
 
         (await database.ReadAsync()).ShouldBe("0x: 1");
+    }
+
+    [SkippableTheory]
+    [InlineData(false, InPlace)]
+    [InlineData(true, InNewScope)]
+    public async Task A_retry_with_a_new_context_succeeds_unless_a_dirty_one_joins(bool joins, string attempts)
+    {
+        (await database.RunAsync(
+            async job =>
+            {
+                if (await Record.ExceptionAsync(() => TryAsync(job)) is not null) await TryAsync(job);
+            },
+            election => election.WithStrictFencing())).ShouldBe(attempts);
+
+        (await database.ReadAsync()).ShouldBe("0: 1 5");
+
+        async Task TryAsync(JobCall job)
+        {
+            await using Billing db = new(job.Services.GetRequiredService<DbContextOptions<Billing>>());
+            // An open connection no longer shows its password.
+            db.Database.SetConnectionString($"Password=unused;{database.ConnectionString}");
+            if (_calls == 0) await db.Database.OpenConnectionAsync();
+            await db.Database.ExecuteOnceAsync(job.Tick, async token =>
+            {
+                (joins ? job.Accounting : db).Add(new Invoice { CustomerId = 1, Cents = 5 });
+                if (++_calls == 1) throw new FormatException();
+                job.Accounting.Database.SetDbConnection(db.Database.GetDbConnection());
+                await job.Accounting.Database.UseTransactionAsync(db.Database.CurrentTransaction!.GetDbTransaction(), token);
+                await job.Accounting.SaveChangesAsync(token);
+            });
+        }
+    }
+
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Recording_a_failure_does_not_save_the_changes_of_the_failed_attempt(bool claims)
+    {
+        (await database.RunAsync(RunAsync, election => election.WithStrictFencing())).ShouldBe(InNewScope);
+
+        (await database.ReadAsync()).ShouldBe("0: 1 5");
+
+        async Task RunAsync(JobCall job)
+        {
+            Customer customer = await job.Db.Customers.SingleAsync();
+            Task tick = claims ? job.Db.Database.CreateExecutionStrategy().ExecuteAsync(ClaimAsync) : job.OnceAsync(BillAsync);
+            if (await Record.ExceptionAsync(() => tick) is not null) await job.Db.Database.ExecuteUnfencedAsync(job.Db.SaveChangesAsync);
+
+            Task BillAsync()
+            {
+                customer.Invoices.Add(new() { Cents = 5 });
+                return ++_calls == 1 ? throw new FormatException() : job.Db.SaveChangesAsync();
+            }
+
+            async Task ClaimAsync()
+            {
+                await using IDbContextTransaction transaction = await job.Db.Database.BeginTransactionAsync();
+                if (await job.Db.Database.ClaimOnceAsync(job.Tick)) await BillAsync();
+                await transaction.CommitAsync();
+            }
+        }
+    }
+
+    [SkippableFact]
+    public async Task A_loop_that_skips_a_failed_item_continues_with_a_warning()
+    {
+        (await database.RunAsync(async job =>
+        {
+            await job.Db.Customers.LoadAsync();
+            await Should.ThrowAsync<FormatException>(() => job.Db.Database.ExecuteFencedAsync(async token =>
+            {
+                await job.Db.Invoices.LoadAsync(token);
+                throw new FormatException();
+            }));
+            await job.Db.Database.ExecuteFencedAsync(_ => job.Db.AddInvoiceAsync());
+        })).ShouldBe(InPlace);
+
+        (await database.ReadAsync()).ShouldBe("0: 1 5");
+        database.Warnings.ShouldHaveSingleItem().ShouldContain("ChangeTracker.Clear()");
     }
 
     [SkippableTheory]

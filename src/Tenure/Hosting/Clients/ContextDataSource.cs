@@ -90,7 +90,7 @@ internal sealed class ContextDataSource : DbDataSource
         _ => failure.Message.TrimEnd('.'),
     };
 
-    private static DbConnectionStringBuilder WithoutCredentials(string text)
+    public static DbConnectionStringBuilder WithoutCredentials(string text)
     {
         DbConnectionStringBuilder settings = new() { ConnectionString = text };
         foreach (string key in settings.Keys.Cast<string>().ToArray())

@@ -78,8 +78,8 @@ internal sealed class TickAttempt
         }
     }
 
-    /// <summary>Call it for a write that has been reported as not fenced, with the refusal if there is one.</summary>
-    public void OnUnfencedWrite(Exception? refusal)
+    /// <summary>Call it for a write that has been reported for another reason, with the refusal if there is one.</summary>
+    public void OnReportedWrite(Exception? refusal)
     {
         lock (_gate)
         {
@@ -159,11 +159,14 @@ internal sealed class TickAttempt
     /// <summary>The expected end of one transaction of the tick.</summary>
     internal sealed class Commit(TickAttempt attempt, DbConnection connection)
     {
-        private readonly DbConnection _connection = connection;
+        private readonly (DbConnection, string) _connection = (connection, connection.Database);
         private readonly string _settings = connection.ConnectionString;
-        private readonly string _database = connection.Database;
 
         public Exception? Failure { get; set; }
+
+        /// <summary>When a driver opens a connection, it removes the password, and may rename and reorder the keys.</summary>
+        private HashSet<string> Values => field ??=
+            new(ContextDataSource.WithoutCredentials(_settings).Values.Cast<string>(), StringComparer.OrdinalIgnoreCase);
 
         /// <summary>The transaction has committed, has found the tick done, or will be committed unseen.</summary>
         public void Confirm()
@@ -171,8 +174,7 @@ internal sealed class TickAttempt
             lock (attempt._gate) attempt._outstanding.Remove(this);
         }
 
-        /// <summary>A driver removes the password from the string of a connection that it opens.</summary>
         public bool MayRepeat(Commit earlier) =>
-            earlier._settings == _settings || (earlier._connection == _connection && earlier._database == _database);
+            earlier._connection == _connection || earlier._settings == _settings || earlier.Values.SetEquals(Values);
     }
 }

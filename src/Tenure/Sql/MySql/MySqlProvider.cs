@@ -41,6 +41,8 @@ internal sealed class MySqlProvider : SqlProvider
         return string.Join('@', parts.Select(part => $"`{part.Replace("`", "``", StringComparison.Ordinal)}`"));
     }
 
+    public override bool HasBackslashEscapes => true;
+
     public override string WritingFunctions => """
         SELECT routine_name FROM information_schema.routines
         WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')

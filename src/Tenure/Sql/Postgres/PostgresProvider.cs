@@ -63,11 +63,10 @@ internal sealed class PostgresProvider : SqlProvider
         ? throw new ArgumentException("'public' means every role: name the role of your service.")
         : PostgresName.Quote(PostgresName.Checked(user, "a role"));
 
-    /// <remarks>The functions of extensions, such as generators of ids, are not the application's to declare.</remarks>
+    /// <remarks>Native functions, such as generators of ids, are volatile without writing.</remarks>
     public override string WritingFunctions => """
-        SELECT CAST(proname AS text) FROM pg_catalog.pg_proc AS routine
-        WHERE provolatile = 'v' AND pronamespace <> CAST('pg_catalog' AS regnamespace) AND NOT EXISTS (
-            SELECT FROM pg_catalog.pg_depend WHERE classid = routine.tableoid AND objid = routine.oid AND deptype = 'e')
+        SELECT CAST(proname AS text) FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language ON pg_language.oid = prolang
+        WHERE provolatile = 'v' AND pronamespace <> CAST('pg_catalog' AS regnamespace) AND lanname NOT IN ('c', 'internal')
         """;
 
     public override bool MatchesConnection(string typeName) => typeName is "NpgsqlConnection";

@@ -1,0 +1,37 @@
+using Microsoft.EntityFrameworkCore;
+using Tenure.Jobs;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>What the last failed delegate has left in a context, for the application's later calls.</summary>
+/// <param name="Tick">The id of its tick, if it had one.</param>
+/// <param name="Dirty">The entities that were tracked before it, if the undo could not restore all of them.</param>
+/// <param name="Dropped">The entities that a retry of the tick must not use again.</param>
+internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> Dropped)
+{
+    /// <summary>Call it before a save, which would also store the changes of the failed attempt.</summary>
+    public static void Report(DbContext context, ContextState state)
+    {
+        if (state.Leftovers?.AreTrackedBy(context) != true) return;
+        if ((state.Owner ?? Leadership.Current)?.Token is not { } token || WorkServices.Of(token) is not { } host) return;
+        string problem = $"its work saves a {context.GetType().Name} whose entities still have changes of a transaction "
+            + "that was rolled back. After such an error, call ChangeTracker.Clear() and load them again, or use a new context";
+        if (host.Unprotected.Report((typeof(Leftovers), context.GetType()), problem) is not { } refusal) return;
+        if ((state.Attempt ?? TickAttempt.Current) is { } run)
+        {
+            run.OnReportedWrite(refusal);
+        }
+        else
+        {
+            // A loop that catches the refusal would never write again.
+            host.Logger.WriteNotProtected(host.Election, problem);
+            token.RestartWork();
+        }
+
+        throw refusal;
+    }
+
+    /// <summary>It is false once the application has cleared the tracker.</summary>
+    public bool AreTrackedBy(DbContext context) =>
+        Dirty.Length > 0 && Dirty.Any(AttemptChanges.FindTracked(context.ChangeTracker).ContainsKey);
+}
