@@ -5,7 +5,7 @@ namespace Tenure.Sql.Tests;
 
 /// <summary>
 /// A connection has read SQLite's schema before another one created the table, and a writer has locked the file. SQLite
-/// then reports "no such table", which must not be taken for a missing record.
+/// then reports "no such table", which must not be taken for a missing record or fence.
 /// </summary>
 public sealed class StaleSchemaTests : IDisposable
 {
@@ -38,6 +38,22 @@ public sealed class StaleSchemaTests : IDisposable
             "list" => await early.ListNamesAsync("", default) is ["report"],
             _ => await early.TryWriteAsync(new byte[2], version, default) is not null,
         };
+    }
+
+    [Fact]
+    public async Task A_locked_file_is_not_reported_as_a_missing_fence_or_log()
+    {
+        SqlFence fence = new("report");
+        await using SqliteConnection early = Connect(), writer = Connect();
+        early.DefaultTimeout = 1;
+        await Task.WhenAll(early.OpenAsync(), writer.OpenAsync());
+        await Should.ThrowAsync<FenceException>(fence.GetStatusAsync(early));
+        await fence.ProvisionAsync(writer);
+
+        await writer.ExecuteAsync("BEGIN EXCLUSIVE");
+
+        (await Record.ExceptionAsync(() => fence.GetStatusAsync(early))).Message.ShouldContain("locked");
+        (await Record.ExceptionAsync(() => fence.ReadLogAsync(early, after: null, 1))).Message.ShouldContain("locked");
     }
 
     private SqliteConnection Connect() => new($"Data Source={_folder["app.db"]};Pooling=false");

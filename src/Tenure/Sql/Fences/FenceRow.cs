@@ -146,6 +146,22 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         Has(token, Status(StoredFence.Of(row), token));
     }
 
+    /// <summary>Runs a query, and fails for a missing table only if the table is really missing.</summary>
+    public async Task<DbDataReader> QueryAsync(DbCommand query, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await query.ExecuteReaderAsync(cancellationToken);
+        }
+        catch (DbException exception) when (
+            Classify(exception) == SqlErrorKind.NoTable && Provider.RefreshSchema(table.Name) is { } statement)
+        {
+            await using DbCommand refresh = Command(statement, query.Transaction);
+            await refresh.ExecuteNonQueryAsync(cancellationToken);
+            return await query.ExecuteReaderAsync(cancellationToken);
+        }
+    }
+
     /// <summary>Lists the sessions of older leaders.</summary>
     public Task<List<long>> HoldersAsync(FencingToken token, CancellationToken cancellationToken) =>
         ListAsync(table.Holders, token, cancellationToken);
@@ -251,7 +267,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         CallerContext.Leave();
         try
         {
-            await using DbDataReader row = await command.ExecuteReaderAsync(cancellationToken);
+            await using DbDataReader row = await QueryAsync(command, cancellationToken);
             if (!await row.ReadAsync(cancellationToken))
                 return IsCreatedByRaise ? (new FenceStatus(scope, Highest: null), false) : throw NotProvisioned();
             bool isSeen = row.FieldCount > 3 && !row.IsDBNull(3) && row.GetInt64(3) == 0;

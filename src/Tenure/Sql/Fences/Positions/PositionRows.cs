@@ -121,7 +121,7 @@ internal sealed class PositionRows(FenceRow fence)
     public async Task<List<SqlLogEntry>> ReadEntriesAsync(long after, int count, CancellationToken cancellationToken)
     {
         await using DbCommand command = Command(_tables.ReadEntries, transaction: null, ("@after", after), ("@count", count));
-        await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
+        await using DbDataReader rows = await fence.QueryAsync(command, cancellationToken);
         List<SqlLogEntry> entries = [];
         while (await rows.ReadAsync(cancellationToken)) entries.Add(new SqlLogEntry(rows.GetInt64(0), (byte[])rows.GetValue(1)));
         return entries;
