@@ -182,7 +182,10 @@ public static class FenceDatabaseFacadeExtensions
     /// Runs what cannot be fenced in leader work, such as the migration of a new tenant's database or <c>VACUUM</c>. A former
     /// leader may run it too, so it must be safe to repeat. Outside leader work, this only runs the work.
     /// </summary>
-    /// <remarks>No write of the work causes a warning or a refusal by <c>WithStrictFencing</c>, with any context.</remarks>
+    /// <remarks>
+    /// The work may write outside its tick's transaction, and with any context, also with <c>WithStrictFencing</c>. If such
+    /// a write needs the token, as for a guarded table, call <c>ExecuteFencedAsync</c> inside the work.
+    /// </remarks>
     /// <param name="database">The context's database.</param>
     /// <param name="work">Uses this context, whose commands carry no token meanwhile.</param>
     /// <param name="cancellationToken">Cancels the operation. The work receives it.</param>

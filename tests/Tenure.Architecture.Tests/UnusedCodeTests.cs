@@ -17,6 +17,7 @@ public sealed partial class UnusedCodeTests
         // Kestrel
         "CreateContext", "ProcessRequestAsync", "DisposeContext", "BindAsync", "ApplicationProtocol", "GetClientCertificateAsync",
         "GetCredential", "IsBypassed", // IWebProxy
+        "OnNext", "OnError", // IObserver
         "AcquireTime", "RenewTime", "Uid", // Kubernetes
         "Behavior", "NodeChecks", "Verb", // Consul
         "DataBytes", "ElectionsSince", "Gap", "History", "RefusedSince", // The page of the dashboard

@@ -11,7 +11,8 @@ public sealed class ManualTests
     [InlineData("src/Tenure.EntityFrameworkCore/README.md")]
     public void Every_example_is_code_that_a_test_runs(string page) => new ManualPage(page).ShouldHaveItsCodeIn(
         "samples/OutboxService/Program.cs", "samples/OutboxService/Relay.cs", "samples/OutboxService/ShopContext.cs",
-        "tests/Tenure.EntityFrameworkCore.Tests/ManualTests.cs");
+        "tests/Tenure.EntityFrameworkCore.Tests/ManualTests.cs",
+        "tests/Tenure.EntityFrameworkCore.Tests/Effects/UnprotectedWriteTests.cs");
 
     [Fact]
     public async Task The_migration_creates_the_fence()

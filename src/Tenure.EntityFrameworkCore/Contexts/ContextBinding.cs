@@ -17,14 +17,18 @@ internal sealed class ContextBinding(string election, FencedContexts contexts) :
 
     public bool CanBind(Type type) => IsFactory(type) || type.IsAssignableTo(typeof(DbContextOptions));
 
-    public object Bind(ServiceNode node, object service, WorkScope scope) => service switch
+    public object Bind(ServiceNode node, object service, WorkScope scope)
     {
-        _ when IsFactory(node.Type) => Activator.CreateInstance(
-            typeof(LeaderFactory<>).MakeGenericType(node.Type.GenericTypeArguments), this, service, scope, node.IsSingleton)!,
-        DbContextOptions options when IsFenced(options.ContextType) => OptionsOwner.Bind(options, scope),
-        DbContext context => Inspect(context, scope, mayBeShared: node.IsSingleton || IsTiedByConstructor(context)),
-        _ => service,
-    };
+        WolverineOutbox.OnResolved(node.Type);
+        return service switch
+        {
+            _ when IsFactory(node.Type) => Activator.CreateInstance(
+                typeof(LeaderFactory<>).MakeGenericType(node.Type.GenericTypeArguments), this, service, scope, node.IsSingleton)!,
+            DbContextOptions options when IsFenced(options.ContextType) => OptionsOwner.Bind(options, scope),
+            DbContext context => Inspect(context, scope, mayBeShared: node.IsSingleton || IsTiedByConstructor(context)),
+            _ => service,
+        };
+    }
 
     private static bool IsFactory(Type type) =>
         type.IsConstructedGenericType && type.GetGenericTypeDefinition() == typeof(IDbContextFactory<>);

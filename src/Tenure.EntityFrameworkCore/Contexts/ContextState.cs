@@ -46,6 +46,12 @@ internal sealed class ContextState
     /// <summary>EF Core's id of the last transaction that began with the fence's check. Drivers reuse their transaction objects.</summary>
     public Guid? FencedTransactionId { get; set; }
 
+    /// <summary>The same id, which stays after an error that may have undone the check.</summary>
+    public Guid? BegunTransactionId { get; set; }
+
+    /// <summary>The error that <c>SaveChanges</c> has ignored when it released its savepoint in this transaction.</summary>
+    public Exception? IgnoredFailure { get; set; }
+
     /// <summary>The rows of the last query that had a transaction of its own.</summary>
     public CommittingReader? LastReader { get; set; }
 

@@ -13,6 +13,9 @@ internal sealed class GuardRepair(
 {
     private List<TableGuard>? _found;
 
+    /// <summary>Whether raw SQL may have committed a part of what EF Core takes for one transaction.</summary>
+    public bool HasRawCommits { get; init; }
+
     public async Task PrepareAsync(IRelationalConnection connection, CancellationToken cancellationToken) =>
         _found ??= await presumed.ToAsyncEnumerable()
             .Where((guard, token) => ExistsAsync(connection, guard, token)).ToListAsync(cancellationToken);
@@ -39,10 +42,13 @@ internal sealed class GuardRepair(
     public async Task RunAfterFailureAsync(IRelationalConnection connection)
     {
         CallerContext.Leave();
-        if (connection.CurrentTransaction is not null && !database.CommitsEachSchemaChange) return;
+        bool willRollBack = connection.CurrentTransaction is not null && !database.CommitsEachSchemaChange;
+        if (willRollBack && !HasRawCommits) return;
         try
         {
-            if (database.CommitsEachSchemaChange) await ExecuteAsync(connection, database.Guards.EndBypass);
+            // The rollback would undo the repair.
+            if (willRollBack) await Rollback.OrCloseAsync(connection.CurrentTransaction, connection.DbConnection);
+            if (database.CommitsEachSchemaChange || HasRawCommits) await ExecuteAsync(connection, database.Guards.EndBypass);
             await RunAsync(connection, isAtEnd: false);
         }
         catch (Exception exception) when (exception is DbException or InvalidOperationException or IOException)

@@ -40,6 +40,9 @@ internal sealed class GuardedMigration(
     private static bool MayWriteRows(MigrationOperation operation) => operation
         is InsertDataOperation or UpdateDataOperation or DeleteDataOperation or SqlOperation or AlterColumnOperation;
 
+    private bool MayCommit(MigrationCommand command) =>
+        SchemaText.MayCommit(command.CommandText) && changes.RawSql.Any(SchemaText.MayCommit);
+
     private IEnumerable<MigrationCommand> ReleaseColumns(MigrationCommand command) => Commands(
         from old in changes.Before
         from table in changes.NamesOf(old)
@@ -56,6 +59,9 @@ internal sealed class GuardedMigration(
         {
             if (isBypassing == command.TransactionSuppressed) yield return SwitchBypass();
             yield return command;
+            if (!isBypassing || !MayCommit(command)) continue;
+            // The commit has ended the bypass on some databases, and kept it on others.
+            yield return SwitchBypass();
         }
 
         if (isBypassing) yield return SwitchBypass();
@@ -73,7 +79,7 @@ internal sealed class GuardedMigration(
         {
             if (_database.CommitsEachSchemaChange) return SchemaText.MayRemoveTriggers(command.CommandText);
             if (command.TransactionSuppressed) return own.Contains(command);
-            return all.ElementAtOrDefault(index + 1)?.TransactionSuppressed == true;
+            return all.ElementAtOrDefault(index + 1) is { } next && (next.TransactionSuppressed || MayCommit(next));
         });
 
     /// <summary>Old guards go first only in a single transaction. Otherwise they stay until the end.</summary>
@@ -121,7 +127,10 @@ internal sealed class GuardedMigration(
             _database,
             during: [.. changes.During.Select(InSql)],
             after: [.. changes.Kept.Concat(changes.Added).Select(InSql)],
-            presumed.ConvertAll(InSql));
+            presumed.ConvertAll(InSql))
+        {
+            HasRawCommits = changes.RawSql.Any(SchemaText.MayCommit),
+        };
         return commands.ConvertAll<MigrationCommand>(command =>
             new CheckedCommand(command, repair, checkpoints.Contains(command), isLast: command == commands[^1]));
     }

@@ -22,6 +22,16 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
             ? new(BeginAsync(leader, connection, eventData, cancellationToken))
             : new(result);
 
+    public override DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
+    {
+        if (ContextClaim.Find(eventData.Context, result) is { } claim) UnsavedChanges.Watch(claim, eventData.Context!);
+        return result;
+    }
+
+    public override ValueTask<DbTransaction> TransactionUsedAsync(
+        DbConnection connection, TransactionEventData eventData, DbTransaction result, CancellationToken cancellationToken = default) =>
+        new(TransactionUsed(connection, eventData, result));
+
     public override InterceptionResult TransactionCommitting(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
@@ -62,6 +72,7 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
         TickClaim? claim = ContextClaim.Find(eventData.Context, transaction);
         claim?.Expected?.Failure ??= eventData.Exception;
         claim?.Abandon();
+        if (eventData.Action == "ReleaseSavepoint") ContextState.Find(eventData.Context)?.IgnoredFailure = eventData.Exception;
     }
 
     public override Task TransactionFailedAsync(
@@ -121,6 +132,7 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
             ? await owned.OnStartingAsync(cancellationToken)
             : await leader.BeginAsync(connection, eventData.IsolationLevel, kind, cancellationToken);
         leader.State.FencedTransactionId = eventData.TransactionId;
+        leader.State.BegunTransactionId = eventData.TransactionId;
         return InterceptionResult<DbTransaction>.SuppressWithResult(transaction);
     }
 }

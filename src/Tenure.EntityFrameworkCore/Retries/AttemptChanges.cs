@@ -13,8 +13,8 @@ internal sealed class AttemptChanges
 {
     private readonly ChangeTracker _tracker;
 
-    /// <summary>The entities that were unchanged before the attempt, with the values of their properties.</summary>
-    private readonly (object Entity, IEntityType Type, object?[] Values)[] _unchanged;
+    /// <summary>The entities that were unchanged before the attempt, with their values and complex objects.</summary>
+    private readonly (object Entity, IEntityType Type, object?[] Values, object?[] Parts)[] _unchanged;
 
     private readonly ObjectGraph _before;
 
@@ -24,8 +24,11 @@ internal sealed class AttemptChanges
         EntityEntry[] entries = [.. tracker.Entries()];
         Earlier = [.. entries.Select(entry => entry.Entity)];
         using IDisposable passive = new PassiveTracker(tracker);
-        _unchanged = [.. entries.Where(entry => entry.State == EntityState.Unchanged).Select(entry =>
-            (entry.Entity, entry.Metadata, PropertiesOf(entry).Select(property => property.CurrentValue).ToArray()))];
+        _unchanged = [.. entries.Where(entry => entry.State == EntityState.Unchanged).Select(entry => (
+            entry.Entity,
+            entry.Metadata,
+            PropertiesOf(entry).Select(property => property.CurrentValue).ToArray(),
+            PartsOf(entry.ComplexProperties).ToArray()))];
         _before = Describe(entries);
     }
 
@@ -63,6 +66,9 @@ internal sealed class AttemptChanges
     private static IEnumerable<PropertyEntry> PropertiesOf(EntityEntry entry) =>
         entry.Metadata.GetFlattenedProperties().Select(entry.Property);
 
+    private static IEnumerable<object?> PartsOf(IEnumerable<ComplexPropertyEntry> properties) => properties.SelectMany(property =>
+        PartsOf(property.ComplexProperties).Prepend(property.Metadata.ClrType.IsValueType ? null : property.CurrentValue));
+
     private static ObjectGraph Describe(IEnumerable<EntityEntry> entries) => new(entries.SelectMany(StateOf), excluded: []);
 
     /// <summary>The entity, and what only the tracker knows about it.</summary>
@@ -99,10 +105,12 @@ internal sealed class AttemptChanges
         // A saved deletion detaches an entity, and so does ChangeTracker.Clear.
         Dictionary<object, EntityEntry> tracked = FindTracked(_tracker);
         bool canAttach = !_unchanged.Any(each => !tracked.ContainsKey(each.Entity) && HasNavigations(each.Type));
-        foreach ((object entity, _, object?[] values) in _unchanged)
+        foreach ((object entity, _, object?[] values, object?[] parts) in _unchanged)
         {
             if (!tracked.TryGetValue(entity, out EntityEntry? entry) && !canAttach) continue;
             entry ??= _tracker.Context.Entry(entity);
+            // EF Core would write the former values into the new object, even if that is immutable and shared.
+            if (!PartsOf(entry.ComplexProperties).SequenceEqual(parts, ReferenceEqualityComparer.Instance)) continue;
             foreach ((PropertyEntry property, object? value) in PropertiesOf(entry).Zip(values))
             {
                 if (ObjectGraph.AreSame(property.CurrentValue, value)) continue;
@@ -112,7 +120,7 @@ internal sealed class AttemptChanges
                 property.IsModified = false;
             }
 
-            entry.State = EntityState.Unchanged;
+            if (entry.State != EntityState.Modified || !entry.ComplexCollections.Any()) entry.State = EntityState.Unchanged;
         }
     }
 

@@ -17,17 +17,10 @@ internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> D
         string problem = $"its work saves a {context.GetType().Name} whose entities still have changes of a transaction "
             + "that was rolled back. After such an error, call ChangeTracker.Clear() and load them again, or use a new context";
         if (host.Unprotected.Report((typeof(Leftovers), context.GetType()), problem) is not { } refusal) return;
-        if ((state.Attempt ?? TickAttempt.Current) is { } run)
-        {
-            run.OnReportedWrite(refusal);
-        }
-        else
-        {
-            // A loop that catches the refusal would never write again.
-            host.Logger.WriteNotProtected(host.Election, problem);
-            token.RestartWork();
-        }
-
+        TickAttempt? run = state.Attempt ?? TickAttempt.Current;
+        run?.OnReportedWrite(refusal);
+        // A loop that catches the refusal would never write again.
+        if (run is null) token.RestartWork();
         throw refusal;
     }
 

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
@@ -58,9 +59,10 @@ internal sealed class ObjectGraph
         {
             case DbContext or IServiceProvider:
                 return;
-            case byte[] bytes:
+            case Array numbers when numbers.GetType().GetElementType()!.IsPrimitive:
                 HashCode content = default;
-                content.AddBytes(bytes);
+                ref byte first = ref MemoryMarshal.GetArrayDataReference(numbers);
+                content.AddBytes(MemoryMarshal.CreateReadOnlySpan(ref first, Buffer.ByteLength(numbers)));
                 pending.Enqueue(content.ToHashCode());
                 return;
             case JsonNode or XNode or StringBuilder:

@@ -87,6 +87,8 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
         if (!isClean) _doubt ??= DirtyTracker;
         if (_nearby.MarkSuspects(except: context) is { } other) _doubt ??= Describe(other);
         if (tick is not null && run?.WritesBeside > _writesBeside) _doubt ??= "it has written outside its transaction";
+        if (WolverineOutbox.IsUsedBy(run) || _newlyTracked.Any(entity => WolverineOutbox.Owns(entity.GetType())))
+            _doubt ??= WolverineOutbox.Doubt;
 
         object[] dirty = isClean ? state.Leftovers?.Dirty ?? [] : changes.Earlier;
         _dropped.UnionWith(_newlyTracked.Concat(dirty));

@@ -31,23 +31,24 @@ internal sealed class ContextClaim(DbContext owner, string tickId, Guid transact
         leader.Fence.ThrowIfForeign(tick, leader.Token);
         leader.ThrowIfCannotWrite();
         IDbContextTransaction current = context.Database.CurrentTransaction ?? throw new InvalidOperationException(
-            $"{name} has no transaction in which {Method} could store the tick {tick}. Begin one first, or use "
-            + "ExecuteOnceAsync.");
+            $"{name} has no transaction in which {Method} could store the tick {tick}. Begin one first. With a mediator, "
+            + "call it in the handler, and check that the transaction behavior runs for this request.");
 
         // Only a transaction that the context has begun is certain to commit through it.
-        bool seesCommit = leader.State.FencedTransactionId == current.TransactionId;
+        bool seesCommit = leader.State.BegunTransactionId == current.TransactionId;
         TickClaim claim = new(
             leader.Fence, leader.Fence.Row(connection, leader.Token, ownsTransaction: seesCommit), leader.Token, tick, attempt)
         {
             Expected = commit,
             Refusal = FindRefusal(context, leader.State, tick),
         };
-        if (!seesCommit) await leader.CheckAsync(current, cancellationToken);
+        if (leader.State.FencedTransactionId != current.TransactionId) await leader.CheckAsync(current, cancellationToken);
         bool isClaimed = await claim.JoinAsync(current.GetDbTransaction(), cancellationToken);
         if (!isClaimed || !seesCommit) commit?.Confirm();
         if (!isClaimed) return false;
 
         leader.State.Claim = new ContextClaim(context, tick.Id, current.TransactionId, claim);
+        UnsavedChanges.Watch(claim, context);
         ContextFences.InterceptorsOf(context).OfType<ConnectionFence>().First().Watch(context, connection);
         return true;
     }
@@ -63,6 +64,7 @@ internal sealed class ContextClaim(DbContext owner, string tickId, Guid transact
     {
         CallerContext.Leave();
         claim.ThrowIfCannotCommit();
+        UnsavedChanges.Report(claim);
         FenceRow row = claim.Row;
         await row.RequireIntactAsync(Method, async () =>
         {

@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using System.Runtime.ExceptionServices;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
 using Tenure.Jobs;
 
@@ -25,41 +26,24 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         DbContext context, Tick? tick, Func<CancellationToken, Task<T>> work, IsolationLevel level, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        string method = MethodFor(tick is not null);
-        LeaderContext leader = LeaderContext.Require(context, method);
-        if (tick is not null) leader.Fence.ThrowIfForeign(tick, leader.Token);
-        RetryCheck retries = new(context, leader.State, tick, leader.Attempt);
-
-        // These errors pass the strategy as a value, because a custom strategy may retry every IOException.
-        Exception? final = null;
-        T result = await context.Database.CreateExecutionStrategy().ExecuteAsync(AttemptAsync, cancellationToken);
-        if (final is UnsafeRetryException) final = Explain(final.Message);
-        if (final is not null) ExceptionDispatchInfo.Throw(final);
-        return result;
-
-        async Task<T> AttemptAsync(CancellationToken token)
+        // Inside ExecuteUnfencedAsync, this is the way to a write that has the token, but is meant to have no tick.
+        ContextState? unfenced = ContextState.Find(context) is { IsUnfenced: true } state ? state : null;
+        unfenced?.IsUnfenced = false;
+        try
         {
-            try
-            {
-                return await new ContextTransaction(context, leader, tick, level)
-                    .RunAsync((_, _, _) => retries.RunAsync(() => work(token)), token);
-            }
-            catch (Exception exception)
-            {
-                retries.OnFailed(exception);
-                final = exception is UnsafeRetryException ? exception : FenceRefusedException.FindIn(exception);
-                if (final is null) throw;
-                return default!;
-            }
+            return await ExecuteInStrategyAsync(context, tick, work, level, cancellationToken);
         }
-
-        Exception Explain(string reason)
+        catch (InvalidOperationException exception)
+            when (tick is not null && exception.Message == RelationalStrings.TransactionAlreadyStarted)
         {
-            WorkServices? host = WorkServices.Of(leader.Token);
-            host?.Logger.DelegateNotRetried(host.Election, method, reason);
-            return retries.Failure ?? new InvalidOperationException(
-                $"{method} cannot repeat its delegate after a failed call, because {reason}. Let the error end the run, or "
-                + "retry in a new scope and load the entities again.");
+            throw new InvalidOperationException(
+                $"ExecuteOnceAsync and other code have both begun a transaction of {context.GetType().Name}. If a mediator or a "
+                + "unit of work owns the transaction, remove ExecuteOnceAsync, and call ClaimOnceAsync first in the handler.",
+                exception);
+        }
+        finally
+        {
+            unfenced?.IsUnfenced = true;
         }
     }
 
@@ -94,6 +78,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
     {
         // The work may have caught a refusal.
         leader.ThrowIfCannotWrite();
+        UnsavedChanges.Report(ContextClaim.Find(context, transaction));
         await Row.RequireIntactAsync(Method, async () =>
         {
             await CompleteAsync(transaction, Row.Table.RequireIntact);
@@ -111,6 +96,50 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             // If the rollback fails, EF Core keeps the transaction, and would refuse every later one.
             await context.Database.UseTransactionAsync(null);
             await context.Database.CloseConnectionAsync();
+        }
+    }
+
+    private static async Task<T> ExecuteInStrategyAsync<T>(
+        DbContext context, Tick? tick, Func<CancellationToken, Task<T>> work, IsolationLevel level, CancellationToken cancellationToken)
+    {
+        string method = MethodFor(tick is not null);
+        LeaderContext leader = LeaderContext.Require(context, method);
+        if (tick is not null) leader.Fence.ThrowIfForeign(tick, leader.Token);
+        RetryCheck retries = new(context, leader.State, tick, leader.Attempt);
+
+        // These errors pass the strategy as a value, because a custom strategy may retry every IOException.
+        Exception? final = null;
+        T result = await context.Database.CreateExecutionStrategy().ExecuteAsync(AttemptAsync, cancellationToken);
+        if (final is UnsafeRetryException) final = Explain(final.Message);
+        if (final is not null) ExceptionDispatchInfo.Throw(final);
+        return result;
+
+        async Task<T> AttemptAsync(CancellationToken token)
+        {
+            leader.State.IgnoredFailure = null;
+            try
+            {
+                return await new ContextTransaction(context, leader, tick, level)
+                    .RunAsync((_, _, _) => retries.RunAsync(() => work(token)), token);
+            }
+            catch (Exception exception)
+            {
+                retries.OnFailed(exception);
+                final = exception is UnsafeRetryException ? exception : FenceRefusedException.FindIn(exception);
+                if (final is not null) return default!;
+                // The strategy can recognize only the driver's own error as transient.
+                if (leader.State.IgnoredFailure is DbException { IsTransient: true } cause) ExceptionDispatchInfo.Throw(cause);
+                throw;
+            }
+        }
+
+        Exception Explain(string reason)
+        {
+            WorkServices? host = WorkServices.Of(leader.Token);
+            host?.Logger.DelegateNotRetried(host.Election, method, reason);
+            return retries.Failure ?? new InvalidOperationException(
+                $"{method} cannot repeat its delegate after a failed call, because {reason}. Let the error end the run, or "
+                + "retry in a new scope and load the entities again.");
         }
     }
 

@@ -51,8 +51,9 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
 
     private static void ReportUnfenced(string name, WorkServices host, TickAttempt? attempt)
     {
-        string problem = $"its work writes with a {name} that is not fenced, so a former leader's write can land. Register "
-            + $"it with AddDbContext, and add FenceDbContext<{name}>() or FenceDatabase to the election. "
+        string problem = $"its work writes with an instance of {name} that is not fenced, so a former leader's write can "
+            + $"land. Get it from AddDbContext, and add FenceDbContext<{name}>(). FenceDatabase covers it only if the "
+            + "connection strings spell the server alike. "
             + (attempt is null ? "" : "To write once for each tick, it must also join the transaction of ExecuteOnceAsync. ")
             + "If the write needs no fence, use ExecuteUnfencedAsync";
         Exception? refusal = host.Unprotected.Report(SubjectOf(name), problem);

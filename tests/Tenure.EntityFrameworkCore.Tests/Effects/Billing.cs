@@ -46,6 +46,8 @@ public sealed class Customer
 
     public int Balance { get; set; }
 
+    public Plan Plan { get; set; } = new(0);
+
     public List<string> Tags { get; set; } = [];
 
     public List<Invoice> Invoices { get; } = [];
@@ -53,6 +55,9 @@ public sealed class Customer
     [NotMapped]
     public List<int> Events { get; } = [];
 }
+
+[ComplexType]
+public sealed record Plan(int Price);
 
 public sealed class Invoice
 {

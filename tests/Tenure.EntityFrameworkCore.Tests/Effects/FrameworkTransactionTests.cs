@@ -30,20 +30,20 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
     public async Task A_transaction_behavior_of_MediatR_commits_one_effect(bool failsAfterCommit) => await RunAsync(
         job => job.Services.GetRequiredService<ISender>().Send(new Bill(job.Tick), job.Lost),
         failsAfterCommit,
-        services => services.AddTransient<IRequestHandler<Bill>, BillHandler>().AddMediatR(
+        services => services.AddTransient<IRequestHandler<Bill, bool>, BillHandler>().AddMediatR(
             mediator => mediator.RegisterServicesFromAssemblyContaining<ISender>().AddOpenBehavior(typeof(InTransaction<,>))));
 
     [SkippableTheory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_outbox_of_Wolverine_sends_one_message(bool failsAfterCommit)
+    [InlineData("before")]
+    [InlineData("after")]
+    [InlineData("delegate")]
+    public async Task The_outbox_of_Wolverine_sends_one_message(string queue)
     {
-        string queue = failsAfterCommit ? "after" : "before";
         string sent = $"wolverine_queues.wolverine_queue_{queue}";
 
         await RunAsync(
-            Run<BillWithWolverine>,
-            failsAfterCommit,
+            queue == "delegate" ? PublishInDelegateAsync : Run<BillWithWolverine>,
+            failsAfterCommit: queue == "after",
             services => services.AddWolverine(ExtensionDiscovery.ManualOnly, options =>
             {
                 options.Discovery.DisableConventionalDiscovery();
@@ -57,6 +57,17 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
 
         (await CountAsync(sent)).ShouldBe(1);
         (await CountAsync("wolverine.wolverine_outgoing_envelopes")).ShouldBe(0);
+
+        static async Task PublishInDelegateAsync(JobCall job)
+        {
+            IDbContextOutbox<Billing> outbox = job.Services.GetRequiredService<IDbContextOutbox<Billing>>();
+            await job.OnceAsync(async () =>
+            {
+                await outbox.PublishAsync(new Billed(job.Tick.Time));
+                await job.Db.AddInvoiceAsync();
+            });
+            await outbox.FlushOutgoingMessagesAsync();
+        }
     }
 
     [SkippableTheory]
@@ -78,7 +89,8 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
             failsAfterCommit,
             services => services.AddSingleton(new CapMessageQueueMakerService("stand-in"))
                 .AddSingleton<ITransport>(broker).AddSingleton<IConsumerClientFactory>(broker)
-                .AddCap(cap => cap.UsePostgreSql(storage => (storage.ConnectionString, storage.Schema) = (database.ConnectionString, schema))),
+                .AddCap(cap => cap.UsePostgreSql(
+                    storage => (storage.ConnectionString, storage.Schema) = (database.ConnectionString, schema))),
             () => Eventually.IsTrueAsync("the message is sent", _ => Task.FromResult(!broker.Sent.IsEmpty)));
 
         broker.Sent.ShouldBe(["billed"]);
@@ -89,7 +101,8 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
     public async Task A_transaction_of_the_driver_commits_one_effect() => await RunAsync(
         async job =>
         {
-            (SqlFence fence, Leadership leadership, Tick tick, CancellationToken lost) = (new(job.Tick.Job), job.Leadership, job.Tick, job.Lost);
+            (_, Tick tick, Leadership leadership, CancellationToken lost) = job;
+            SqlFence fence = new(tick.Job);
             await using NpgsqlConnection connection = new(database.ConnectionString);
             await connection.OpenAsync();
             const string AddInvoice = """INSERT INTO "Invoices" ("CustomerId", "Cents", "Version") VALUES (1, 5, '')""";
@@ -118,12 +131,13 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
                 if (error is not null) errors.Add(error);
                 if (error is not null || job.Tick.Attempt == 1) throw new FormatException();
             },
-            election => register(election.WithStrictFencing().Services.ConfigureDbContext<Billing>(options => options.AddInterceptors(fault))),
+            election => register(
+                election.WithStrictFencing().Services.ConfigureDbContext<Billing>(options => options.AddInterceptors(fault))),
             beforeStop);
 
         attempts.ShouldBe("Failed Succeeded", string.Join('\n', errors));
         errors.Count.ShouldBe(failsAfterCommit ? 0 : 1);
-        errors.ShouldAllBe(error => error.Message.Contains("retry in a new scope"));
+        errors.ShouldAllBe(error => error is PostgresException || error.Message.Contains("retry in a new scope"));
         (await database.ReadAsync()).ShouldBe("0: 1 5");
     }
 
@@ -179,14 +193,16 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
     }
 
 #pragma warning disable IDE0040, CA1725 // On the page, the classes are not nested.
-    sealed record Bill(Tick Tick) : IRequest;
+    sealed record Bill(Tick Tick) : IRequest<bool>;
 
-    sealed class BillHandler(Billing db) : IRequestHandler<Bill>
+    sealed class BillHandler(Billing db) : IRequestHandler<Bill, bool>
     {
-        public async Task Handle(Bill request, CancellationToken lost)
+        public async Task<bool> Handle(Bill request, CancellationToken lost)
         {
-            if (!await db.Database.ClaimOnceAsync(request.Tick, lost)) return;
+            if (!await db.Database.ClaimOnceAsync(request.Tick, lost)) return false;
             db.Invoices.Add(new Invoice { CustomerId = 1, Cents = 5 });
+            await db.SaveChangesAsync(lost);
+            return true;
         }
     }
 

@@ -64,10 +64,13 @@ public sealed class RetryTests(BillingDatabase database)
     [InlineData("collection", "0: 1 5")]
     [InlineData("mutable value", "0x: 1")]
     [InlineData("unmapped list", "1: 1")]
+    [InlineData("shared complex value", "9: 1")]
     [InlineData("explicit load", "0: 3")]
     [InlineData("untracked entity", "0: 3")]
     public async Task A_delegate_does_not_run_again_on_dirty_state(string changed, string effect)
     {
+        Plan shared = new(9);
+
         (await database.RunAsync(async job =>
         {
             Billing db = job.Db;
@@ -78,12 +81,13 @@ public sealed class RetryTests(BillingDatabase database)
             {
                 if (changed == "collection") customer.Invoices.Add(new() { Cents = 5 });
                 if (changed == "mutable value") customer.Tags.Add("x");
+                if (changed == "shared complex value") customer.Plan = shared;
                 if (changed == "unmapped list") customer.Events.Add(1);
                 if (changed == "explicit load") await db.Entry(customer).Collection(each => each.Invoices).LoadAsync();
                 if (changed == "explicit load") customer.Invoices.ForEach(invoice => invoice.Cents += 2);
                 if (changed == "untracked entity") db.Update(untracked).Entity.Cents += 2;
                 await FailOnceAsync(db);
-                customer.Balance = customer.Events.Sum();
+                customer.Balance = customer.Events.Sum() + customer.Plan.Price;
             });
         })).ShouldBe(InNewScope);
 

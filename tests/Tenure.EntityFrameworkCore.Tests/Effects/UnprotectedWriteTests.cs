@@ -1,4 +1,5 @@
 using Dapper;
+using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Tenure.EntityFrameworkCore.Tests.Effects;
 
@@ -30,7 +31,7 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
         (await database.RunAsync(job => RunAsync(job, program, times: 2))).ShouldBe("Succeeded");
 
         (await database.ReadAsync()).ShouldBe("0: 1 5 5");
-        database.Warnings.ShouldHaveSingleItem().ShouldMatch($"writes with (a )?{writer}.*ExecuteOnceAsync");
+        database.Warnings.ShouldHaveSingleItem().ShouldMatch($"writes with (an instance of )?{writer}.*ExecuteOnceAsync");
 
         (await database.RunAsync(job => RunAsync(job, program, times: 1), Strict)).ShouldBe("Failed Failed");
 
@@ -74,6 +75,7 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
                 {
                     await job.Db.Database.ExecuteSqlRawAsync("CREATE FUNCTION one() RETURNS int STABLE RETURN 1", token);
                     await job.Accounting.AddInvoiceAsync();
+                    await job.Db.Database.ExecuteFencedAsync(_ => job.Db.AddInvoiceAsync(), token);
                 });
                 await job.Db.Database.SqlQueryRaw<int>("SELECT one() + length(md5('delete'))").ToListAsync();
                 await job.Accounting.Invoices.FromSqlRaw("""SELECT * FROM "Invoices" FOR UPDATE""").ToListAsync();
@@ -82,7 +84,7 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
             },
             Strict)).ShouldBe("Succeeded");
 
-        (await database.ReadAsync()).ShouldBe("0: 1 5 5");
+        (await database.ReadAsync()).ShouldBe("0: 1 5 5 5");
     }
 
     [SkippableFact]
@@ -96,6 +98,59 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
             .ShouldBe("Succeeded");
     }
 
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_tick_does_not_commit_with_unsaved_changes(bool claims)
+    {
+        (await database.RunAsync(
+            job => claims ? job.Db.Database.CreateExecutionStrategy().ExecuteAsync(job, ClaimAsync) : job.OnceAsync(() => JoinAsync(job)),
+            election => Strict(election.FenceDbContext<Accounting>()))).ShouldBe("Failed Succeeded");
+
+        (await database.ReadAsync()).ShouldBe("0: 1 5");
+
+        static async Task ClaimAsync(JobCall job)
+        {
+            await using IDbContextTransaction transaction = await job.Db.Database.BeginTransactionAsync();
+            await job.Db.Database.ClaimOnceAsync(job.Tick);
+            await AddAsync(job.Db, job);
+            await transaction.CommitAsync();
+        }
+
+        static async Task JoinAsync(JobCall job)
+        {
+            (Billing db, Accounting accounting, CancellationToken token) = (job.Db, job.Accounting, job.Lost);
+            accounting.Database.SetDbConnection(db.Database.GetDbConnection());
+            await accounting.Database.UseTransactionAsync(db.Database.CurrentTransaction!.GetDbTransaction(), token);
+            await AddAsync(accounting, job);
+        }
+
+        static async Task AddAsync(Billing context, JobCall job)
+        {
+            context.Add(new Invoice { CustomerId = 1, Cents = 5 });
+            if (job.Tick.Attempt > 1) await context.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+        }
+    }
+
+    [SkippableFact]
+    public async Task A_second_transaction_inside_the_tick_is_refused_with_the_way_to_join()
+    {
+        List<string?> errors = [];
+
+        await database.RunAsync(
+            async job =>
+            {
+                await NestAsync(job, () => job.Db.Database.BeginTransactionAsync());
+                await NestAsync(job, () => job.Accounting.Database.ExecuteOnceAsync(job.Tick, _ => Task.CompletedTask));
+            },
+            election => election.FenceDbContext<Accounting>());
+
+        string.Join('\n', errors).ShouldMatch("ClaimOnceAsync first in the handler.*\n.*SetDbConnection");
+
+        async Task NestAsync(JobCall job, Func<Task> inner) =>
+            errors.Add((await Record.ExceptionAsync(() => job.OnceAsync(inner)))?.Message);
+    }
+
     private static void Strict(LeaderElectionBuilder election) => election.WithStrictFencing();
 
     private static Task InCallbackAsync(Func<Task> code)
@@ -106,8 +161,8 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
     private async Task RunAsync(JobCall job, string program, int times)
     {
         if (program == "before") await RepeatAsync();
-        await job.OnceAsync(() => program is "before" or "after" ? Task.CompletedTask : RepeatAsync());
-        if (program == "after") await RepeatAsync();
+        bool hasRun = await job.OnceAsync(() => program is "before" or "after" ? Task.CompletedTask : RepeatAsync());
+        if (program == "after" && hasRun) await RepeatAsync();
 
         async Task RepeatAsync()
         {

@@ -70,6 +70,7 @@ public abstract partial class GuardMigrationTests<TDatabase>
         [
             [Sql(Swap), Sql(Failure, true)], [Sql(Swap, true), Sql(Failure)],
             [Sql(Swap + Failure)], [Sql(Swap + Failure, true)],
+            [Sql(Swap), Sql("COMMIT; BEGIN;"), Sql("DELETE FROM report"), Sql(Failure)], [Sql($"{Swap} COMMIT; BEGIN;"), Sql(Failure)],
         ];
 
         foreach (MigrationOperation[] operations in migrations)

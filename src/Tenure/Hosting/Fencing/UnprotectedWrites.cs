@@ -23,11 +23,12 @@ internal sealed class UnprotectedWrites(Registration election, ILogger logger)
     /// <summary>Returns true once for each subject of a warning.</summary>
     public bool IsFirst(object subject) => _logged.TryAdd(subject, true);
 
-    /// <summary>Returns the exception to throw if the election is strict. Otherwise logs each subject once.</summary>
+    /// <summary>Logs each subject once, and returns the exception to throw if the election is strict.</summary>
     public InvalidOperationException? Report(object subject, string problem, Exception? cause = null)
     {
-        if (IsStrict) return new($"Election '{election.Name}' has strict fencing, and {problem}.", cause);
-        if (IsFirst(subject)) logger.WriteNotProtected(election.Name, problem);
-        return null;
+        // A refusal is logged too, because the work may catch it.
+        string policy = IsStrict ? "Strict fencing refuses this" : "WithStrictFencing would refuse this";
+        if (IsFirst(subject)) logger.WriteNotProtected(election.Name, $"{problem}. {policy}");
+        return IsStrict ? new($"Election '{election.Name}' has strict fencing, and {problem}.", cause) : null;
     }
 }

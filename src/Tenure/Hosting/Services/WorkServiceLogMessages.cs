@@ -11,12 +11,12 @@ internal static partial class WorkServiceLogMessages
     [LoggerMessage(290, LogLevel.Warning, "Election '{Election}': {Problem}")]
     public static partial void TableNotGuarded(this ILogger logger, string election, string problem);
 
-    [LoggerMessage(291, LogLevel.Warning, "Election '{Election}': {Problem}. WithStrictFencing makes this an error")]
+    [LoggerMessage(291, LogLevel.Warning, "Election '{Election}': {Problem}")]
     public static partial void WriteNotProtected(this ILogger logger, string election, string problem);
 
     [LoggerMessage(292, LogLevel.Warning,
         "Election '{Election}': {Method} has not retried its delegate, because {Reason}. A job repeats the tick in a "
-        + "new scope if it has Attempts left. To retry at once, load and create all entities inside the delegate")]
+        + "new scope if it has Attempts left. To retry at once, create all entities and further contexts inside the delegate")]
     public static partial void DelegateNotRetried(this ILogger logger, string election, string method, string reason);
 
     [LoggerMessage(293, LogLevel.Warning,

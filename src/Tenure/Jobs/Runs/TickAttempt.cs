@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 
@@ -11,6 +12,13 @@ internal sealed class TickAttempt
 {
     private static readonly ConditionalWeakTable<Tick, TickAttempt> OfTicks = [];
 
+    /// <summary>
+    /// For each job of an election, the last tick that had committed when a write was refused. Its next attempt would find it
+    /// done, and succeed without that write.
+    /// </summary>
+    private static readonly ConditionalWeakTable<UnprotectedWrites, ConcurrentDictionary<string, (DateTimeOffset, Exception)>>
+        Incomplete = [];
+
     private readonly Lock _gate = new();
     private readonly Tick _tick;
     private readonly TickRun _run;
@@ -23,6 +31,7 @@ internal sealed class TickAttempt
     private readonly HashSet<string> _earlyWriters = [];
 
     private bool _hasClaimed;
+    private bool _hasCommitted;
     private Exception? _refusal;
 
     private TickAttempt(Tick tick, TickRun run, WorkScope scope, CancellationToken lost)
@@ -32,6 +41,8 @@ internal sealed class TickAttempt
         _token = scope.Leadership.Token;
         _unprotected = scope.Services.Unprotected;
         _lost = lost;
+        (DateTimeOffset time, Exception refusal) = Incomplete.GetOrCreateValue(_unprotected).GetValueOrDefault(tick.Job);
+        if (time == tick.Time) _refusal = refusal;
     }
 
     /// <summary>The run whose work calls. A singleton's constructor is outside the leadership, and so in no run.</summary>
@@ -84,8 +95,16 @@ internal sealed class TickAttempt
         lock (_gate)
         {
             WritesBeside++;
-            _refusal ??= refusal;
+            if (refusal is not null) Remember(refusal);
         }
+    }
+
+    /// <summary>Call it before a commit of the tick that would leave out changes of this context.</summary>
+    public void OnUnsavedChanges(string context)
+    {
+        string problem = $"commits its tick while {context} has unsaved changes, which no later attempt would save. Call its "
+            + "SaveChangesAsync inside ExecuteOnceAsync, or between ClaimOnceAsync and the commit";
+        lock (_gate) Report((Declaration, context), problem);
     }
 
     /// <summary>Call it before the tick is looked up in a database.</summary>
@@ -145,15 +164,31 @@ internal sealed class TickAttempt
 
     private void ReportBeside(string writer)
     {
-        string alternative = _hasClaimed
-            ? "A second context joins with UseTransaction. If the write is meant to repeat, use ExecuteUnfencedAsync"
-            : "If all writes of the job are safe to repeat, use ExecuteFencedAsync";
-        string problem = $"the job '{_tick.Job}' writes with {writer} outside its tick's transaction, so each attempt "
-            + "repeats that write. Write inside ExecuteOnceAsync, or after ClaimOnceAsync, with the same instance of "
-            + $"the context. {alternative}";
-        if (_unprotected.Report((Declaration, writer), problem) is not { } refusal) return;
-        _refusal ??= refusal;
+        string fix = (_hasClaimed, _hasCommitted) switch
+        {
+            (false, _) => "Write inside ExecuteOnceAsync, or call ClaimOnceAsync first. If all writes of the job are safe "
+                + "to repeat, use ExecuteFencedAsync",
+            (true, false) => "Write inside ExecuteOnceAsync with its context, or let this one join with SetDbConnection and "
+                + "UseTransaction. If the write is meant to repeat, use ExecuteUnfencedAsync",
+            (true, true) => "The tick is already committed. Move the write into ExecuteOnceAsync, or return if ClaimOnceAsync "
+                + "returns false. For bookkeeping, such as marking a message as sent, use ExecuteUnfencedAsync",
+        };
+        Report(
+            (Declaration, writer),
+            $"writes with {writer} outside its tick's transaction, so a retry can repeat or lose that write. {fix}");
+    }
+
+    private void Report(object subject, string problem)
+    {
+        if (_unprotected.Report(subject, $"the job '{_tick.Job}' {problem}") is not { } refusal) return;
+        Remember(refusal);
         throw refusal;
+    }
+
+    private void Remember(Exception refusal)
+    {
+        _refusal ??= refusal;
+        if (_hasCommitted) Incomplete.GetOrCreateValue(_unprotected)[_tick.Job] = (_tick.Time, refusal);
     }
 
     /// <summary>The expected end of one transaction of the tick.</summary>
@@ -171,7 +206,11 @@ internal sealed class TickAttempt
         /// <summary>The transaction has committed, has found the tick done, or will be committed unseen.</summary>
         public void Confirm()
         {
-            lock (attempt._gate) attempt._outstanding.Remove(this);
+            lock (attempt._gate)
+            {
+                attempt._outstanding.Remove(this);
+                attempt._hasCommitted = true;
+            }
         }
 
         public bool MayRepeat(Commit earlier) =>

@@ -112,7 +112,9 @@ internal sealed class JobJudge(JobTrial trial, Snapshot initial)
 
     private void CheckWarnings(string[] warnings, Attempt[] attempts)
     {
-        if (warnings.Length > ContextsOf(attempts.SelectMany(attempt => attempt.SideWrites)).Count())
+        bool mayHideFailure = _job.Has(Habits.IgnoresFailedCall) && attempts.Any(attempt => attempt.IsDisturbed);
+        int ofHiddenFailure = mayHideFailure && warnings.Any(text => text.Contains("has not committed", StringComparison.Ordinal)) ? 1 : 0;
+        if (warnings.Length - ofHiddenFailure > ContextsOf(attempts.SelectMany(attempt => attempt.SideWrites)).Count())
             trial.Report("warning", $"Too many: {string.Join('\n', warnings)}");
 
         // Only a run that has reached its transaction shows that a write was beside one.

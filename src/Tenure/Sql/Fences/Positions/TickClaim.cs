@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using System.Runtime.CompilerServices;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 
@@ -19,6 +20,11 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     /// <summary>How far the clock of a replica may be ahead of the database's, in seconds.</summary>
     private const int MaxClockSkew = 60;
 
+    /// <summary>How long a claim waits for a lock that another transaction of the same run may hold.</summary>
+    private static readonly TimeSpan SelfBlockTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly ConditionalWeakTable<TickAttempt, TickClaim> LastOfRun = [];
+
     private readonly PositionRows _positions = new(row);
     private readonly long _time = tick.Time.ToUnixTimeMilliseconds();
     private readonly long _id = Random.Shared.NextInt64(1, long.MaxValue);
@@ -36,6 +42,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     }
 
     public FenceRow Row => row;
+
+    public TickAttempt? Attempt => attempt;
 
     /// <summary>What the run expects of a transaction that the application commits through an ORM.</summary>
     public TickAttempt.Commit? Expected { get; init; }
@@ -133,7 +141,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     private async Task<Outcome> TryClaimAsync(DbTransaction transaction, CancellationToken cancellationToken)
     {
         attempt?.OnClaim();
-        if (await LockAsync(transaction, cancellationToken) is not { } stored) return Outcome.Conflict;
+        if (await LockUnlessSelfBlockedAsync(transaction, cancellationToken) is not { } stored) return Outcome.Conflict;
         TickEffect effect = await FindEffectAsync(transaction, stored, cancellationToken);
         if (effect != TickEffect.Missing) return Skip(effect, stored);
         ThrowIfCannotCommit();
@@ -146,7 +154,27 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         if (!isStored) return Outcome.Conflict;
         TickUses.TryAdd(tick, _id);
         CheckedTransaction.Find(row.Connection, transaction)?.Claim = this;
+        if (attempt is not null) LastOfRun.AddOrUpdate(attempt, this);
         return Outcome.Stored;
+    }
+
+    /// <summary>A nested call would wait for its own run for ever. Only the lock shows whether both use the same table.</summary>
+    private async Task<Stored?> LockUnlessSelfBlockedAsync(DbTransaction transaction, CancellationToken cancellationToken)
+    {
+        bool mayBeNested = attempt is not null && LastOfRun.TryGetValue(attempt, out TickClaim? last) && !last.IsCompleted
+            && last.Row.Connection is { State: ConnectionState.Open } other
+            && other != row.Connection && other.Database == row.Connection.Database;
+        if (!mayBeNested) return await LockAsync(transaction, cancellationToken);
+        using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(SelfBlockTimeout);
+        try
+        {
+            return await LockAsync(transaction, timeout.Token);
+        }
+        catch (Exception) when (timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw UsedTwice();
+        }
     }
 
     /// <summary>Returns null if a row is newer than the transaction's snapshot.</summary>
@@ -260,8 +288,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     private InvalidOperationException UsedTwice() => new(
         $"This run has already used the tick {tick} in this database, so a second transaction for it would be skipped. "
         + $"Put all of the tick's writes into one call of {nameof(SqlFence.ExecuteOnceAsync)}, "
-        + $"{nameof(SqlFence.BeginOnceAsync)} or {nameof(SqlFence.ClaimOnceAsync)}, "
-        + "or give each schema or context a table of fences of its own.");
+        + $"{nameof(SqlFence.BeginOnceAsync)} or {nameof(SqlFence.ClaimOnceAsync)}, which a second context joins with "
+        + "SetDbConnection and UseTransaction, or give each schema or context a table of fences of its own.");
 
     /// <param name="Last">The latest committed tick, in milliseconds.</param>
     /// <param name="LastId">The id of the last transaction; 0 if there is none, or its version stored no id.</param>
