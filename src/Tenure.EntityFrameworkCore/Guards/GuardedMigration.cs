@@ -40,8 +40,7 @@ internal sealed class GuardedMigration(
     private static bool MayWriteRows(MigrationOperation operation) => operation
         is InsertDataOperation or UpdateDataOperation or DeleteDataOperation or SqlOperation or AlterColumnOperation;
 
-    private bool MayCommit(MigrationCommand command) =>
-        SchemaText.MayCommit(command.CommandText) && changes.RawSql.Any(SchemaText.MayCommit);
+    private static bool HasCommit(MigrationCommand command) => SchemaText.HasCommit(command.CommandText);
 
     private IEnumerable<MigrationCommand> ReleaseColumns(MigrationCommand command) => Commands(
         from old in changes.Before
@@ -59,7 +58,7 @@ internal sealed class GuardedMigration(
         {
             if (isBypassing == command.TransactionSuppressed) yield return SwitchBypass();
             yield return command;
-            if (!isBypassing || !MayCommit(command)) continue;
+            if (!isBypassing || !HasCommit(command)) continue;
             // The commit has ended the bypass on some databases, and kept it on others.
             yield return SwitchBypass();
         }
@@ -79,7 +78,7 @@ internal sealed class GuardedMigration(
         {
             if (_database.CommitsEachSchemaChange) return SchemaText.MayRemoveTriggers(command.CommandText);
             if (command.TransactionSuppressed) return own.Contains(command);
-            return all.ElementAtOrDefault(index + 1) is { } next && (next.TransactionSuppressed || MayCommit(next));
+            return all.ElementAtOrDefault(index + 1) is { } next && (next.TransactionSuppressed || HasCommit(next));
         });
 
     /// <summary>Old guards go first only in a single transaction. Otherwise they stay until the end.</summary>
@@ -129,7 +128,7 @@ internal sealed class GuardedMigration(
             after: [.. changes.Kept.Concat(changes.Added).Select(InSql)],
             presumed.ConvertAll(InSql))
         {
-            HasRawCommits = changes.RawSql.Any(SchemaText.MayCommit),
+            HasRawCommits = changes.RawSql.Any(SchemaText.HasCommit),
         };
         return commands.ConvertAll<MigrationCommand>(command =>
             new CheckedCommand(command, repair, checkpoints.Contains(command), isLast: command == commands[^1]));

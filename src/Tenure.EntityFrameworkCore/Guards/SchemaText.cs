@@ -7,6 +7,10 @@ internal static partial class SchemaText
 {
     public static bool MayCommit(string sql) => Commit().IsMatch(sql);
 
+    /// <summary>Leaves out END, which mostly closes a CASE or a block.</summary>
+    public static bool HasCommit(string sql) =>
+        Commit().Matches(sql).Any(word => word.Value.Equals("COMMIT", StringComparison.OrdinalIgnoreCase));
+
     public static bool MayRemoveTriggers(string sql) => Removal().IsMatch(sql);
 
     public static bool MayChangeColumn(string sql, string table, string column) =>
