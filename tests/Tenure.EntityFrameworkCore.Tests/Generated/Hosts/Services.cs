@@ -34,9 +34,10 @@ internal sealed class Scoped<T>(T inner) : IWrapper
     public object Inner => inner!;
 }
 
-internal sealed class Transient<T>(T inner) : IWrapper
+/// <summary>It gets its dependency through a list, as a mediator gets its handlers.</summary>
+internal sealed class Transient<T>(IEnumerable<Scoped<T>> handlers) : IWrapper
 {
-    public object Inner => inner!;
+    public object Inner => handlers.Single();
 }
 
 internal sealed class Tenant

@@ -61,7 +61,7 @@ internal sealed record Subject(Statement Read, Statement[] Changes)
             new Change<Payment>("attach one, and raise it", async (frame, rows) =>
                 (frame.Payments.Local.FindEntry(-1) ?? frame.Payments.Attach(rows[0])).Entity.Amount++)),
         Holding<byte[]>("a byte array", bytes => bytes[0]++, bytes => [.. bytes, 1]),
-        Holding<List<int>>("a list", list => list.Add(2), list => [.. list, 3]),
+        Holding<List<int>>("a list", list => list[0]++, list => [.. list, 3]),
         Holding<OwnedValue>("an owned value"),
         Holding<JsonValue>("a JSON value"),
         Holding<ComplexValue>("a complex value"),
