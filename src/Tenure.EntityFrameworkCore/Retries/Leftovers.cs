@@ -20,7 +20,7 @@ internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> D
         TickAttempt? run = state.Attempt ?? TickAttempt.Current;
         run?.OnReportedWrite(refusal);
         // A loop that catches the refusal would never write again.
-        if (run is null) token.RestartWork();
+        if (run is null) host.Unprotected.RestartWork(token);
         throw refusal;
     }
 

@@ -43,10 +43,13 @@ internal sealed class ContextClaim(DbContext owner, string tickId, Guid transact
             Refusal = FindRefusal(context, leader.State, tick),
         };
         if (leader.State.FencedTransactionId != current.TransactionId) await leader.CheckAsync(current, cancellationToken);
-        bool isClaimed = await claim.JoinAsync(current.GetDbTransaction(), cancellationToken);
-        if (!isClaimed || !seesCommit) commit?.Confirm();
-        if (!isClaimed) return false;
+        if (!await claim.JoinAsync(current.GetDbTransaction(), cancellationToken))
+        {
+            commit?.Confirm();
+            return false;
+        }
 
+        if (!seesCommit) commit?.Dismiss();
         leader.State.Claim = new ContextClaim(context, tick.Id, current.TransactionId, claim);
         UnsavedChanges.Watch(claim, context);
         ContextFences.InterceptorsOf(context).OfType<ConnectionFence>().First().Watch(context, connection);

@@ -112,8 +112,8 @@ internal sealed class TickAttempt
     {
         lock (_gate)
         {
-            _hasClaimed = true;
             foreach (string writer in _earlyWriters) ReportBeside(writer);
+            _hasClaimed = true;
         }
     }
 
@@ -166,8 +166,8 @@ internal sealed class TickAttempt
     {
         string fix = (_hasClaimed, _hasCommitted) switch
         {
-            (false, _) => "Write inside ExecuteOnceAsync, or call ClaimOnceAsync first. If all writes of the job are safe "
-                + "to repeat, use ExecuteFencedAsync",
+            (false, _) => "Write inside ExecuteOnceAsync, or call ClaimOnceAsync first. If the write is meant to repeat, "
+                + "use ExecuteUnfencedAsync, or ExecuteFencedAsync in a job without a transaction for its tick",
             (true, false) => "Write inside ExecuteOnceAsync with its context, or let this one join with SetDbConnection and "
                 + "UseTransaction. If the write is meant to repeat, use ExecuteUnfencedAsync",
             (true, true) => "The tick is already committed. Move the write into ExecuteOnceAsync, or return if ClaimOnceAsync "
@@ -203,14 +203,17 @@ internal sealed class TickAttempt
         private HashSet<string> Values => field ??=
             new(ContextDataSource.WithoutCredentials(_settings).Values.Cast<string>(), StringComparer.OrdinalIgnoreCase);
 
-        /// <summary>The transaction has committed, has found the tick done, or will be committed unseen.</summary>
+        /// <summary>The transaction has committed, or has found the tick done.</summary>
         public void Confirm()
         {
-            lock (attempt._gate)
-            {
-                attempt._outstanding.Remove(this);
-                attempt._hasCommitted = true;
-            }
+            lock (attempt._gate) attempt._hasCommitted = true;
+            Dismiss();
+        }
+
+        /// <summary>Nothing will report the transaction's end.</summary>
+        public void Dismiss()
+        {
+            lock (attempt._gate) attempt._outstanding.Remove(this);
         }
 
         public bool MayRepeat(Commit earlier) =>
