@@ -71,7 +71,8 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     {
         TickClaim? claim = ContextClaim.Find(eventData.Context, transaction);
         claim?.Expected?.Failure ??= eventData.Exception;
-        claim?.Abandon();
+        // Only a commit that was sent has an unknown outcome. After other errors, the transaction may go on.
+        if (eventData.Action == "Commit" && claim is { IsCompleted: true } or { Row.OwnsTransaction: false }) claim.Abandon();
         if (eventData.Action == "ReleaseSavepoint") ContextState.Find(eventData.Context)?.IgnoredFailure = eventData.Exception;
     }
 

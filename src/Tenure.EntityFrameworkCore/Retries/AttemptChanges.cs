@@ -16,7 +16,8 @@ internal sealed class AttemptChanges
     /// <summary>The entities that were unchanged before the attempt, with their values and complex objects.</summary>
     private readonly (object Entity, IEntityType Type, object?[] Values, object?[] Parts)[] _unchanged;
 
-    private readonly ObjectGraph _before;
+    private readonly ObjectGraph _entities;
+    private readonly ObjectGraph _entries;
 
     public AttemptChanges(ChangeTracker tracker)
     {
@@ -29,7 +30,8 @@ internal sealed class AttemptChanges
             entry.Metadata,
             PropertiesOf(entry).Select(property => property.CurrentValue).ToArray(),
             PartsOf(entry.ComplexProperties).ToArray()))];
-        _before = Describe(entries);
+        _entities = new ObjectGraph(Earlier, excluded: []);
+        _entries = Describe(entries);
     }
 
     /// <summary>The entities that were tracked before the attempt.</summary>
@@ -44,6 +46,9 @@ internal sealed class AttemptChanges
         return tracked;
     }
 
+    /// <summary>Whether the earlier entities differ from what they were, be they still tracked or not.</summary>
+    public bool HasChangedEntities() => !new ObjectGraph(Earlier, excluded: []).IsSameAs(_entities);
+
     /// <summary>Returns whether the tracker and its entities are exactly as they were before the attempt.</summary>
     public bool TryUndo()
     {
@@ -54,7 +59,7 @@ internal sealed class AttemptChanges
             ResetProperties();
             Dictionary<object, EntityEntry> tracked = FindTracked(_tracker);
             return tracked.Count == Earlier.Length && Earlier.All(tracked.ContainsKey)
-                && Describe(Earlier.Select(entity => tracked[entity])).IsSameAs(_before);
+                && Describe(Earlier.Select(entity => tracked[entity])).IsSameAs(_entries) && !HasChangedEntities();
         }
         catch (Exception)
         {
@@ -71,10 +76,9 @@ internal sealed class AttemptChanges
 
     private static ObjectGraph Describe(IEnumerable<EntityEntry> entries) => new(entries.SelectMany(StateOf), excluded: []);
 
-    /// <summary>The entity, and what only the tracker knows about it.</summary>
+    /// <summary>What only the tracker knows about an entity.</summary>
     private static IEnumerable<object?> StateOf(EntityEntry entry)
     {
-        yield return entry.Entity;
         yield return entry.State;
         foreach (NavigationEntry navigation in entry.Navigations) yield return navigation.IsLoaded;
         foreach (PropertyEntry property in PropertiesOf(entry))

@@ -9,6 +9,9 @@ namespace Tenure.EntityFrameworkCore;
 /// <param name="Dropped">The entities that a retry of the tick must not use again.</param>
 internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> Dropped)
 {
+    /// <summary>Whether the delegate has changed and then detached them, so that nothing shows if they are loaded again.</summary>
+    public bool AreOutOfReach { get; set; }
+
     /// <summary>Call it before a save, which would also store the changes of the failed attempt.</summary>
     public static void Report(DbContext context, ContextState state)
     {

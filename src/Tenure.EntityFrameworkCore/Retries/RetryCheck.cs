@@ -52,7 +52,12 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
     /// <exception cref="UnsafeRetryException">The transaction must be rolled back.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> work)
     {
-        if (tick is not null && state.Leftovers?.AreTrackedBy(context) == true) _evidence = DirtyTracker;
+        if (tick is not null && state.Leftovers is { } left)
+        {
+            if (left.AreTrackedBy(context) || (left.AreOutOfReach && left.Tick == tick.Id)) _evidence = DirtyTracker;
+            else state.Leftovers = null;
+        }
+
         ThrowIfUnsafe();
         ChangeTracker tracker = context.ChangeTracker;
         _changes = new AttemptChanges(tracker);
@@ -94,6 +99,7 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
         _dropped.UnionWith(_newlyTracked.Concat(dirty));
         _newlyTracked.Clear();
         state.Leftovers = new Leftovers(tick?.Id, dirty, _dropped);
+        state.Leftovers.AreOutOfReach = !isClean && !state.Leftovers.AreTrackedBy(context) && changes.HasChangedEntities();
     }
 
     private static string Describe(DbContext other) =>

@@ -9,6 +9,9 @@ public sealed class GeneratedJobTests(ITestOutputHelper output)
     private const int UsualCount = 300;
     private const int MaxShrunkPerCheck = 3;
 
+    /// <summary>Seeds that have shown a bug. A change of the grammar gives them other programs.</summary>
+    private static readonly int[] Regressions = [5136, 100274, 103178, 105975];
+
     [SkippableTheory]
     [Trait("Category", "Liveness")]
     [InlineData(Engine.Postgres)]
@@ -16,7 +19,7 @@ public sealed class GeneratedJobTests(ITestOutputHelper output)
     [InlineData(Engine.Sqlite)]
     public async Task Generated_jobs_have_one_whole_effect(Engine engine)
     {
-        IEnumerable<int> all = Search.ChosenSeeds() ?? Enumerable.Range(1, TestRun.Choose(UsualCount, 4000));
+        IEnumerable<int> all = Search.ChosenSeeds() ?? Enumerable.Range(1, TestRun.Choose(UsualCount, 4000)).Union(Regressions);
         int[] seeds = [.. all.Where(seed => JobGenerator.EngineOf(seed) == engine)];
         ConcurrentQueue<(string Check, int Seed)> failed = [];
         ConcurrentQueue<string> shrunk = [], wrong = [];

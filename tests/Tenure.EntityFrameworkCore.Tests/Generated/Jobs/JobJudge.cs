@@ -112,9 +112,8 @@ internal sealed class JobJudge(JobTrial trial, Snapshot initial)
 
     private void CheckWarnings(string[] warnings, Attempt[] attempts)
     {
-        bool mayHideFailure = _job.Has(Habits.IgnoresFailedCall) && attempts.Any(attempt => attempt.IsDisturbed);
-        int ofHiddenFailure = mayHideFailure && warnings.Any(text => text.Contains("has not committed", StringComparison.Ordinal)) ? 1 : 0;
-        if (warnings.Length - ofHiddenFailure > ContextsOf(attempts.SelectMany(attempt => attempt.SideWrites)).Count())
+        int ofFaults = attempts.Any(attempt => attempt.IsDisturbed) ? warnings.Count(MayFollowFromFault) : 0;
+        if (warnings.Length - ofFaults > ContextsOf(attempts.SelectMany(attempt => attempt.SideWrites)).Count())
             trial.Report("warning", $"Too many: {string.Join('\n', warnings)}");
 
         // Only a run that has reached its transaction shows that a write was beside one.
@@ -125,6 +124,15 @@ internal sealed class JobJudge(JobTrial trial, Snapshot initial)
             if (!warnings.Any(warning => warning.Contains(context, StringComparison.Ordinal)))
                 trial.Report("warning", $"None names {context}.");
         }
+    }
+
+    /// <summary>Strict fencing logs why it fails a run that hides an error, or that writes on after losing its transaction.</summary>
+    private bool MayFollowFromFault(string warning)
+    {
+        if (warning.Contains("has not committed", StringComparison.Ordinal)) return _job.Has(Habits.IgnoresFailedCall);
+        return _job is { IsStrict: true, CommitsOnDriver: true }
+            && _job.Statements.Any(statement => statement.Text == JobFaults.Close.Text)
+            && warning.Contains("outside its tick's transaction", StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> ContextsOf(IEnumerable<SideWrite> writes) =>
