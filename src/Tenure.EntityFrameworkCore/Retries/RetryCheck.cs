@@ -55,7 +55,7 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
         if (tick is not null && state.Leftovers is { } left)
         {
             if (left.AreTrackedBy(context) || (left.AreOutOfReach && left.Tick == tick.Id)) _evidence = DirtyTracker;
-            else state.Leftovers = null;
+            else state.Leftovers = left with { Dirty = [] };
         }
 
         ThrowIfUnsafe();

@@ -10,7 +10,7 @@ public sealed class GeneratedJobTests(ITestOutputHelper output)
     private const int MaxShrunkPerCheck = 3;
 
     /// <summary>Seeds that have shown a bug. A change of the grammar gives them other programs.</summary>
-    private static readonly int[] Regressions = [5136, 100274, 103178, 105975];
+    private static readonly int[] Regressions = [5136, 100274, 103178, 105975, 201052];
 
     [SkippableTheory]
     [Trait("Category", "Liveness")]
