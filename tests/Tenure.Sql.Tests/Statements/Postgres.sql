@@ -593,9 +593,8 @@ MOVE 0 IN tenure_tick
 DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @last
 
 -- PostgresProvider (literal)
-SELECT CAST(proname AS text) FROM pg_catalog.pg_proc AS routine
-WHERE provolatile = 'v' AND pronamespace <> CAST('pg_catalog' AS regnamespace) AND NOT EXISTS (
-    SELECT FROM pg_catalog.pg_depend WHERE classid = routine.tableoid AND objid = routine.oid AND deptype = 'e')
+SELECT CAST(proname AS text) FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language ON pg_language.oid = prolang
+WHERE provolatile = 'v' AND pronamespace <> CAST('pg_catalog' AS regnamespace) AND lanname NOT IN ('c', 'internal')
 
 -- PostgresRecord (literal)
 SELECT to_regclass($1) IS NOT NULL
