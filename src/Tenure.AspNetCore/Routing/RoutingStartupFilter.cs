@@ -2,8 +2,10 @@ using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace Tenure.AspNetCore;
 
@@ -18,6 +20,8 @@ internal sealed class RoutingStartupFilter(IncomingLinks links) : IStartupFilter
         // it has given away its last partition.
         services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter, RoutingStartupFilter>());
         services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(all => all.GetRequiredService<IncomingLinks>()));
+        // The application's own settings come later, and win.
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<KestrelServerOptions>, ConnectionWindow>());
     }
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => application =>
