@@ -24,6 +24,7 @@ internal sealed class Replica(Trial trial, bool isSuccessor)
         builder.Logging.AddProvider(new TrialLog(LogLevel.Warning, (_, _, text) => trial.Note($"log: {text}")));
         builder.Services.AddSingleton(this).AddSingleton<TimeProvider>(new StoppedCalendar(trial.Number)).UseInMemoryElections();
         builder.Services.AddScoped<Tenant>().AddScoped(typeof(Scoped<>)).AddTransient(typeof(Transient<>));
+        if (trial.Application.HasServiceFactory) AddWithFactory(builder.Services, trial.Application.Route.Types[0]);
         if (_setup.HasAuditLog) builder.Services.AddSingleton<AuditLog>();
         AddContext(builder.Services);
         AddElection(builder.Services);
@@ -62,6 +63,13 @@ internal sealed class Replica(Trial trial, bool isSuccessor)
             await context.SaveAsync(write);
             write.IsAcknowledged = true;
         });
+    }
+
+    private static void AddWithFactory(IServiceCollection services, Type type)
+    {
+        if (!type.IsAssignableTo(typeof(IWrapper))) return;
+        ServiceLifetime lifetime = services.Single(each => each.ServiceType == type.GetGenericTypeDefinition()).Lifetime;
+        services.Add(new(type, provider => ActivatorUtilities.CreateInstance(provider, type), lifetime));
     }
 
     private void AddContext(IServiceCollection services) => _ = _setup.Registration switch

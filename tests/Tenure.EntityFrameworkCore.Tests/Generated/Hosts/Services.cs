@@ -37,7 +37,7 @@ internal sealed class Scoped<T>(T inner) : IWrapper
 /// <summary>It gets its dependency through a list, as a mediator gets its handlers.</summary>
 internal sealed class Transient<T>(IEnumerable<Scoped<T>> handlers) : IWrapper
 {
-    public object Inner => handlers.Single();
+    public object Inner => handlers.Last();
 }
 
 internal sealed class Tenant

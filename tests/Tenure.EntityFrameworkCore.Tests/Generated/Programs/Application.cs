@@ -9,8 +9,15 @@ namespace Tenure.EntityFrameworkCore.Tests.Generated;
 /// <param name="Work">The program.</param>
 internal sealed record Application(int Seed, Setup Setup, Route Route, IReadOnlyList<Place> Places, Read FirstRead, Step Work)
 {
-    public override string ToString() =>
-        string.Join('\n', [$"Seed {Seed}: {Setup}", $"The next run first reads {FirstRead.Text}, through {Route}.", .. Work.Lines]);
+    /// <summary>Whether the work's dependency, if it is the application's own service, is registered with a factory.</summary>
+    public required bool HasServiceFactory { get; init; }
+
+    public override string ToString() => string.Join('\n',
+    [
+        $"Seed {Seed}: {Setup}, HasServiceFactory = {HasServiceFactory}",
+        $"The next run first reads {FirstRead.Text}, through {Route}.",
+        .. Work.Lines,
+    ]);
 }
 
 /// <summary>A way to read the labels of the committed writes.</summary>

@@ -39,7 +39,7 @@ internal sealed class Generator : SeededChoices
             body.Insert(index, fault);
         }
 
-        return new(seed, _setup, NextRoute(), [.. _places], Pick(Grammar.Reads), work);
+        return new(seed, _setup, NextRoute(), [.. _places], Pick(Grammar.Reads), work) { HasServiceFactory = OneIn(2) };
     }
 
     private Setup NextSetup(Engine engine)

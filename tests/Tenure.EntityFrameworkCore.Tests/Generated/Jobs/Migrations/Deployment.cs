@@ -12,7 +12,8 @@ internal enum Mishap { None, DuplicateRows, SqlFails, SqlFailsOutsideTransaction
 /// <param name="To">The table after a success.</param>
 /// <param name="Mishap">What may make the migration fail.</param>
 /// <param name="Position">Chooses the operation or the round trip that fails.</param>
-internal sealed record Deployment(Shape From, Shape To, Mishap Mishap, int Position)
+/// <param name="SwapsTable">Whether raw SQL ends the migration by replacing the table with a copy, which has no guard.</param>
+internal sealed record Deployment(Shape From, Shape To, Mishap Mishap, int Position, bool SwapsTable)
 {
     /// <summary>About as many as EF Core needs to read its history.</summary>
     private const int FirstRoundTrips = 5;

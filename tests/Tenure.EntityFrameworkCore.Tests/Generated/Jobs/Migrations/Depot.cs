@@ -106,11 +106,16 @@ internal sealed class Depot(Action<DbContextOptionsBuilder> configure, Deploymen
         {
             List<MigrationOperation> operations = migrationBuilder.Operations;
             operations.AddRange(depot.Differences(depot.ModelOf(depot.Deployment.From), TargetModel));
-            if (depot.Deployment.Mishap is not (Mishap.SqlFails or Mishap.SqlFailsOutsideTransaction)) return;
-            operations.Insert(depot.Deployment.Position % (operations.Count + 1), new SqlOperation
+            (_, Shape to, Mishap mishap, int position, bool swapsTable) = depot.Deployment;
+            string swap = swapsTable
+                ? $"CREATE TABLE swapped AS SELECT * FROM {to.Table}; DROP TABLE {to.Table}; ALTER TABLE swapped RENAME TO {to.Table};"
+                : "";
+            string failure = mishap is Mishap.SqlFails or Mishap.SqlFailsOutsideTransaction ? "DELETE FROM missing;" : "";
+            if (swap + failure == "") return;
+            operations.Insert(swapsTable ? operations.Count : position % (operations.Count + 1), new SqlOperation
             {
-                Sql = "DELETE FROM missing;",
-                SuppressTransaction = depot.Deployment.Mishap == Mishap.SqlFailsOutsideTransaction,
+                Sql = swap + failure,
+                SuppressTransaction = mishap == Mishap.SqlFailsOutsideTransaction,
             });
         }
     }

@@ -57,7 +57,10 @@ internal sealed class JobGenerator : SeededChoices
         bool mayWriteLate = _theme is Theme.Takeover or Theme.Cancellation && !_job.IsStrict;
         if (_job.HasTick && (_theme == Theme.SideWrite || mayWriteLate || OneIn(12))) Repeat(1, 2, AddSideWrite);
         if (_job.Engine == Engine.Postgres && OneIn(10)) Insert(Statements.LeaveSchema, Phase.Inside, isLast: true);
-        return _job with { Statements = _statements, Deployment = OneIn(6) ? NextDeployment() : null };
+        Deployment? deployment = OneIn(6) ? NextDeployment() : null;
+        if (JobLimits.MayWriteFencedBeforeTick(_job) && OneIn(10))
+            Insert(SideWrite.By(Writer.Handler, SideWrite.Fenced, isUnfenced: false), Phase.Before);
+        return _job with { Statements = _statements, Deployment = deployment };
     }
 
     private void AddSoundProgram()
@@ -165,7 +168,8 @@ internal sealed class JobGenerator : SeededChoices
             IsRenamed = OneIn(4),
             HasIndex = OneIn(2),
         };
-        return new(from, to, Pick(Enum.GetValues<Mishap>()), Position: Random.Next(12));
+        Mishap mishap = Pick(Enum.GetValues<Mishap>());
+        return new(from, to, mishap, Position: Random.Next(12), SwapsTable: JobLimits.MaySwapTable(mishap) && OneIn(2));
     }
 
     private void Repeat(int min, int max, Action add)

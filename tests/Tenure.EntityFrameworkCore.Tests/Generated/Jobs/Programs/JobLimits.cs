@@ -17,6 +17,12 @@ internal static class JobLimits
     public static bool MayLeavePartitionsUnchecked(JobApplication job) => job.Engine == Engine.Postgres
         && job.Deployment is { From.Writers: GuardWriters.LeaderAndGroup, To.IsWidened: true };
 
+    /// <summary>A migration without a connection cannot restore a guard that its raw SQL has removed.</summary>
+    public static bool MaySwapTable(Mishap mishap) => mishap != Mishap.LostConnection;
+
+    /// <summary>Strict fencing cannot take back an ExecuteFencedAsync that is followed by a tick.</summary>
+    public static bool MayWriteFencedBeforeTick(JobApplication job) => job.HasTick && !job.IsStrict;
+
     /// <summary>Only strict fencing fails a run that returns although ExecuteOnceAsync has thrown.</summary>
     public static bool MayIgnoreFailedCall(JobApplication job) =>
         job is { IsStrict: true, Form: Form.ExecuteOnce or Form.FenceExecuteOnce };
