@@ -7,7 +7,7 @@ namespace Tenure.AspNetCore;
 /// <remarks>
 /// Nobody reads the body of a request that waits for a leader or an owner. With Kestrel's default, one or two such
 /// bodies fill the window of their connection, and no other request on it receives its body. If a handover waits for one
-/// of those, neither can continue. The windows of the requests still limit the memory, as HTTP/1.1's buffers do.
+/// of those, neither can continue. A request still buffers less than one of HTTP/1.1 does.
 /// </remarks>
 internal sealed class ConnectionWindow : IConfigureOptions<KestrelServerOptions>
 {
