@@ -112,6 +112,19 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
             + "UsePostgres<ShopContext>().");
     }
 
+    [Fact]
+    public async Task Two_contexts_of_one_database_are_not_called_several_databases()
+    {
+        await using TestHost host = new();
+        host.Builder.Services.AddDbContext<ShopContext>(options => options.UseNpgsql(Elsewhere));
+        host.Builder.Services.AddDbContext<DbContext>(options => options.UseNpgsql(Elsewhere));
+        host.Election.UsePostgres();
+
+        (await host.RefusalAsync()).ShouldBe(
+            "the host has several contexts, which may have different databases; choose one with "
+            + "UsePostgres<ShopContext>() or UsePostgres<DbContext>().");
+    }
+
     [Theory]
     [InlineData("missing", "the database of ShopContext cannot be found: it is not registered; call AddDbContext<ShopContext>.")]
     [InlineData("for a tenant", "the database of ShopContext cannot be found: No tenant.")]

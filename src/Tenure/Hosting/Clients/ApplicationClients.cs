@@ -85,7 +85,8 @@ internal sealed class ApplicationClients
             ([string key], []) => Keyed<TSource>(key),
             ([], [Type context]) => DatabaseOf(context),
             (object[] keys, Type[] contexts) => throw Several(
-                "databases", [.. Choices(keys, key => $"{method}(\"{key}\")"), .. contexts.Select(type => $"{method}<{type.Name}>()")]),
+                keys is [] ? "contexts, which may have different databases" : "databases",
+                [.. Choices(keys, key => $"{method}(\"{key}\")"), .. contexts.Select(type => $"{method}<{type.Name}>()")]),
         };
 
     /// <summary>All elections get the same instance, so that they share their connections.</summary>

@@ -36,7 +36,8 @@ internal static partial class WorkServiceLogMessages
 
     [LoggerMessage(296, LogLevel.Warning,
         "Election '{Election}': the work uses the singleton {Service}, which can write with {Context}. Its own loops and calls from "
-        + "callbacks are not fenced. If they write for the leader, add CreatePerLeadership for it to the election")]
+        + "callbacks are not fenced. If they write for the leader, call leadership.Enter() there. For a class of "
+        + "your own, you can instead add CreatePerLeadership to the election")]
     public static partial void SingletonNotFenced(this ILogger logger, string election, string service, string context);
 
     [LoggerMessage(297, LogLevel.Warning,
