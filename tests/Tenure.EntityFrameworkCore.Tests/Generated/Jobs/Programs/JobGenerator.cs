@@ -97,6 +97,10 @@ internal sealed class JobGenerator : SeededChoices
             JobLimits.BlocksOtherWriters(_job, phase) ? SideWrite.Ways : [.. SideWrite.Ways, SideWrite.InTransaction];
         SideWrite.Way way = mayBeFenced && OneIn(5) ? SideWrite.Fenced : Pick(ways);
         if (_job.Engine != Engine.Sqlite && OneIn(5)) way = Pick(SideWrite.Functions);
+
+        // The job's own SaveChanges would also save that change, which the oracle never makes.
+        bool hasUnsavedChange = _statements.Exists(statement => statement.Text == JobFaults.UnsavedChange.Text);
+        if (writer == Writer.Job && phase == Phase.Before && hasUnsavedChange) writer = Writer.Handler;
         Insert(SideWrite.By(writer, way, isUnfenced), phase, isLast: followsFault);
     }
 
