@@ -24,6 +24,7 @@ internal sealed class Replica(Trial trial, bool isSuccessor)
         builder.Logging.AddProvider(new TrialLog(LogLevel.Warning, (_, _, text) => trial.Note($"log: {text}")));
         builder.Services.AddSingleton(this).AddSingleton<TimeProvider>(new StoppedCalendar(trial.Number)).UseInMemoryElections();
         builder.Services.AddScoped<Tenant>().AddScoped(typeof(Scoped<>)).AddTransient(typeof(Transient<>));
+        builder.Services.AddScoped(typeof(ListEntry<>));
         if (trial.Application.HasServiceFactory) AddWithFactory(builder.Services, trial.Application.Route.Types[0]);
         if (_setup.HasAuditLog) builder.Services.AddSingleton<AuditLog>();
         AddContext(builder.Services);

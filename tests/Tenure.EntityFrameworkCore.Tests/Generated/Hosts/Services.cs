@@ -35,9 +35,14 @@ internal sealed class Scoped<T>(T inner) : IWrapper
 }
 
 /// <summary>It gets its dependency through a list, as a mediator gets its handlers.</summary>
-internal sealed class Transient<T>(IEnumerable<Scoped<T>> handlers) : IWrapper
+internal sealed class Transient<T>(IEnumerable<ListEntry<T>> handlers) : IWrapper
 {
-    public object Inner => handlers.Last();
+    public object Inner => handlers.Single();
+}
+
+internal sealed class ListEntry<T>(T inner) : IWrapper
+{
+    public object Inner => inner!;
 }
 
 internal sealed class Tenant
