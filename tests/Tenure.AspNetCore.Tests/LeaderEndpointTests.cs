@@ -282,13 +282,16 @@ public sealed class LeaderEndpointTests : IAsyncLifetime, IDisposable
         (await PostAsync(application, "flush")).Body.ShouldContain("call AddLeaderElection(\"work\").ServeLeaderEndpoints()");
     }
 
-    /// <summary>Responds as a version without links does.</summary>
+    /// <summary>Responds to the link and to the introduction as a version without them does.</summary>
     private static async Task RejectLinkAsync(TcpListener leader)
     {
-        using TcpClient link = await leader.AcceptTcpClientAsync().WaitAsync(Eventually.Deadline);
-        using StreamReader request = new(link.GetStream());
-        (await request.ReadLineAsync()).ShouldBe("OPTIONS / HTTP/1.1");
-        await link.GetStream().WriteAsync("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
+        for (int count = 0; count < 2; count++)
+        {
+            using TcpClient link = await leader.AcceptTcpClientAsync().WaitAsync(Eventually.Deadline);
+            using StreamReader request = new(link.GetStream());
+            (await request.ReadLineAsync()).ShouldBeOneOf("OPTIONS / HTTP/1.1", "GET / HTTP/1.1");
+            await link.GetStream().WriteAsync("HTTP/1.1 404 Not Found\r\nConnection: close\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
+        }
     }
 
     private async Task<(HttpStatusCode Status, string Body)> PostAsync(WebApplication replica, string path)

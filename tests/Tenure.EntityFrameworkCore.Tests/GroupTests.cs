@@ -114,7 +114,7 @@ public sealed class GroupTests(PostgresDatabase postgres, MySqlDatabase mysql, S
         {
             calls.Writer.TryWrite((leadership, services.GetRequiredService<Shop>()));
             if (request is not null) return Task.Delay(Timeout.Infinite, lost);
-            request = partition.Run!.TryEnter();
+            request = partition.Run!.TryEnter(Eventually.Deadline);
             throw new FormatException();
         }
     }

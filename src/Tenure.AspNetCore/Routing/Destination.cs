@@ -8,6 +8,9 @@ namespace Tenure.AspNetCore;
 /// <param name="Prefix">The value of <c>X-Forwarded-Prefix</c>.</param>
 internal sealed record Destination(Uri Address, PathString Path, PathString Prefix)
 {
+    /// <summary>Whether the receiver serves the same paths as the sender, so that it can get the one that has arrived.</summary>
+    public bool HasSamePaths { get; init; }
+
     /// <summary>The URL without a query.</summary>
     public string Url => Path.HasValue ? Address.AbsoluteUri.TrimEnd('/') + Encode(Path.Value) : Address.AbsoluteUri;
 

@@ -1,7 +1,7 @@
 namespace Tenure.AspNetCore;
 
 /// <summary>One attempt to forward a request. It has entered its link, and leaves it with the response.</summary>
-internal sealed class ForwardAttempt(Destination destination, Link link, WaitBudget budget) : IDisposable
+internal sealed class ForwardAttempt(Destination destination, Receiver receiver, Link link, WaitBudget budget) : IDisposable
 {
     public static readonly HttpRequestOptionsKey<ForwardAttempt> Key = new(nameof(ForwardAttempt));
 
@@ -12,7 +12,14 @@ internal sealed class ForwardAttempt(Destination destination, Link link, WaitBud
 
     public Destination Destination => destination;
 
+    public Receiver Receiver => receiver;
+
+    public Link Link => link;
+
     public WaitBudget Budget => budget;
+
+    /// <summary>The value of <see cref="ClientRequest.Header"/>, if the request has one.</summary>
+    public string? Client { get; set; }
 
     /// <summary>Cancelled if the request has not got a connection in time.</summary>
     public CancellationToken ConnectTimeout => _connectTimeout.Token;

@@ -5,7 +5,6 @@ using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Logging;
 using Microsoft.Net.Http.Headers;
 using Yarp.ReverseProxy.Forwarder;
 using Yarp.ReverseProxy.Transforms;
@@ -21,58 +20,64 @@ internal sealed class Forwarder : IDisposable
     /// <summary>The address of a machine that is gone may drop packets. By the next attempt, another replica may lead.</summary>
     public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
+    private readonly RoutingContext _routing;
     private readonly IHttpForwarder _forwarder;
     private readonly HttpMessageInvoker _client;
     private readonly OutgoingLinks _links;
     private readonly HttpTransformer _transformer;
-    private readonly TimeSpan _idleTimeout;
 
-    public Forwarder(
-        IHttpForwarder forwarder,
-        ITransformBuilder transforms,
-        ILogger<LeaderElection> logger,
-        LeaderEndpointOptions options)
+    public Forwarder(RoutingContext routing, IHttpForwarder forwarder, ITransformBuilder transforms, ReplicaKey key)
     {
+        _routing = routing;
         _forwarder = forwarder;
-        _client = new HttpMessageInvoker(CreateHandler(options));
-        _links = new OutgoingLinks(CreateHandler(options), logger);
-        _idleTimeout = options.Timeout + WaitBudget.Margin;
-        // The leader must see the host that the client requested: its host filter and its URLs depend on it.
+        _client = new HttpMessageInvoker(CreateHandler(routing.Options));
+        Introducer? introducer = routing.IsGateway ? null : new(routing.Election, key, routing.Failures);
+        _links = new OutgoingLinks(CreateHandler(routing.Options), introducer, routing.Failures);
+        // A receiver that restores no request must still see the client's host: its host filter and its URLs depend on it.
         _transformer = transforms.Create(context => context
             .AddOriginalHost(true)
             // AddXForwarded does the same, but its signature differs between the supported versions of YARP.
             .AddXForwardedFor().AddXForwardedHost().AddXForwardedProto().AddXForwardedPrefix().AddRequestHeaderRemove("Forwarded")
             .AddRequestTransform(ApplyAttempt)
             .AddRequestTransform(PreventResending)
-            .AddResponseTransform(LeaveLink));
+            .AddResponseTransform(OnResponse));
     }
 
-    /// <summary>Returns false if nothing was sent, so that the request can be retried.</summary>
-    public async Task<bool> TryForwardAsync(
+    public async Task<ForwardResult> ForwardAsync(
         HttpContext context, Destination destination, RouteMark mark, long number, WaitBudget budget)
     {
         Receiver receiver = new(destination.Address, VersionPolicyOf(context.Request));
         Link link = _links.Enter(receiver, context.Request.Headers.Host);
-        using ForwardAttempt attempt = new(destination, link, budget);
-        Task<bool> maySend = link.MaySend.Task.WaitAsync(attempt.ConnectTimeout);
-        await ((Task)maySend).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (maySend.IsCanceled || !await maySend) return false;
+        using ForwardAttempt attempt = new(destination, receiver, link, budget);
+        Task<Introduction?> ready = link.WaitAsync().WaitAsync(attempt.ConnectTimeout);
+        await ((Task)ready).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (ready.IsCanceled || await ready is not { } introduction) return ForwardResult.Unsent;
+        if (introduction is not Introduction.Accepted && !_routing.MayForwardUnsigned(Arrival.Of(context).Scheme))
+            return ForwardResult.Refused;
 
+        using ForwardedBody body = new(context.Request, _routing.IsGateway);
+        attempt.Client = introduction switch
+        {
+            Introduction.Accepted(var ticket) => ticket.Sign(ClientRequest.Of(context.Request, destination, mark, _routing.Ports.Current)),
+            Introduction.Unanswered => Introduction.Unknown,
+            _ => null,
+        };
         context.Features.Set(attempt);
         context.Request.Headers[mark.Header] = number.ToString(CultureInfo.InvariantCulture);
-        ForwarderRequestConfig config =
-            new() { ActivityTimeout = _idleTimeout, VersionPolicy = receiver.VersionPolicy };
+        // The request may wait in the receiver, which gives up first, and only then does the time of its endpoint begin.
+        TimeSpan silence = budget.Left + WaitBudget.Margin + _routing.Options.IdleTimeout;
+        ForwarderRequestConfig config = new() { ActivityTimeout = silence, VersionPolicy = receiver.VersionPolicy };
         await _forwarder.SendAsync(
             context, receiver.Address.AbsoluteUri, _client, config, _transformer, attempt.ConnectTimeout);
         context.Request.Headers.Remove(mark.Header);
-        if (context.Response.HasStarted || context.GetForwarderErrorFeature() is not { } error) return true;
+        if (context.Response.HasStarted || context.GetForwarderErrorFeature() is not { } error) return ForwardResult.Sent;
 
         // The next process at this address knows nothing of the link.
         if (IsConnectFailure(error.Exception)) _links.Remove(receiver, link);
-        else if (attempt.HasConnection) return true;
+        else if (attempt.HasConnection) return ForwardResult.Sent;
         context.Response.StatusCode = StatusCodes.Status200OK;
         context.Features.Set<IForwarderErrorFeature>(null);
-        return false;
+        return ForwardResult.Unsent;
     }
 
     public void Dispose()
@@ -122,15 +127,23 @@ internal sealed class Forwarder : IDisposable
         request.Options.Set(ForwardAttempt.Key, attempt);
         request.RequestUri = new Uri(destination.Url + context.HttpContext.Request.QueryString.ToUriComponent());
         request.Headers.Add(WaitBudget.Header, attempt.Budget.HeaderValue);
+        if (attempt.Client is not null) request.Headers.Add(ClientRequest.Header, attempt.Client);
         request.Headers.Remove(PrefixHeader);
         if (destination.Prefix.HasValue) request.Headers.Add(PrefixHeader, destination.Prefix.ToUriComponent());
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>A server that stops completes the responses that it has begun.</summary>
-    private static ValueTask LeaveLink(ResponseTransformContext context)
+    private ValueTask OnResponse(ResponseTransformContext context)
     {
-        context.HttpContext.Features.GetRequiredFeature<ForwardAttempt>().LeaveLink();
+        HttpContext http = context.HttpContext;
+        ForwardAttempt attempt = http.Features.GetRequiredFeature<ForwardAttempt>();
+        // A server that stops completes the responses that it has begun.
+        attempt.LeaveLink();
+        if (context.ProxyResponse is not { } response) return ValueTask.CompletedTask;
+
+        // The receiver could not verify the request, so the next one needs a new introduction.
+        if (http.Response.Headers.Remove(Introduction.Header)) _links.Remove(attempt.Receiver, attempt.Link);
+        else if (!_routing.IsGateway) Arrival.Of(http).OwnerHeaders.Prefer(response);
         return ValueTask.CompletedTask;
     }
 
@@ -157,4 +170,16 @@ internal sealed class Forwarder : IDisposable
         exception is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError }
             or SocketException { SocketErrorCode: SocketError.NotConnected }
             or OperationCanceledException { InnerException: TimeoutException };
+}
+
+internal enum ForwardResult
+{
+    /// <summary>The response is the receiver's, or has the status of a failure.</summary>
+    Sent,
+
+    /// <summary>Nothing was sent, so the request can be retried.</summary>
+    Unsent,
+
+    /// <summary>Nothing was sent, because the request could gain the rights of another port.</summary>
+    Refused,
 }

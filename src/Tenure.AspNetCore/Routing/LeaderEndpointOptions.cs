@@ -3,6 +3,9 @@ namespace Tenure;
 /// <summary>What a process does with a request that a leader, or the owner of a key, must serve.</summary>
 public sealed class LeaderEndpointOptions
 {
+    private TimeSpan? _idleTimeout;
+    private TimeSpan? _requestDrainTimeout;
+
     /// <summary>
     /// Whether the replica responds with <c>307 Temporary Redirect</c>; by default it forwards the request. Redirect only if
     /// clients can reach each replica's address. Most clients drop their <c>Authorization</c> header when they follow it.
@@ -11,10 +14,23 @@ public sealed class LeaderEndpointOptions
 
     /// <summary>
     /// How long a request waits for a leader or owner that can be reached, in all processes together; by default 15
-    /// seconds, which outlasts a failover with the default lease. A forwarded request may be idle for 2 seconds more.
-    /// A leader that resigns, or an owner that gives a partition away, gives its open requests this time to finish.
+    /// seconds, which outlasts a failover with the default lease.
     /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>
+    /// How long the endpoint of a forwarded request may send and receive nothing; by default as long as
+    /// <see cref="Timeout"/>. The sender cannot see when the endpoint begins, so it adds the time that the request may
+    /// still wait, and 2 seconds.
+    /// </summary>
+    public TimeSpan IdleTimeout { get => _idleTimeout ?? Timeout; set => _idleTimeout = value; }
+
+    /// <summary>
+    /// How long a leader that resigns, or an owner that gives a partition away, waits for an open request before it aborts
+    /// that request; by default as long as <see cref="Timeout"/>. The wait always ends within the election's
+    /// <see cref="LeaderElectionOptions.DrainTimeout"/>.
+    /// </summary>
+    public TimeSpan RequestDrainTimeout { get => _requestDrainTimeout ?? Timeout; set => _requestDrainTimeout = value; }
 
     /// <summary>
     /// Whether a forwarded or redirected URL keeps what middleware has moved to the path base. By default a replica

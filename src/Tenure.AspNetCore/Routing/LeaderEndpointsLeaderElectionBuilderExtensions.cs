@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Tenure;
 using Tenure.AspNetCore;
 
@@ -11,18 +10,21 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
     /// Campaigns, and serves the endpoints with <c>RequireLeader</c> while this replica leads. The other replicas
     /// send such requests to the leader's <see cref="LeaderElectionOptions.Address"/>, by default that of its web server.
     /// </summary>
-    /// <exception cref="ArgumentException">The timeout is not between a millisecond and an hour.</exception>
+    /// <exception cref="ArgumentException">A timeout is not between a millisecond and an hour.</exception>
     public static LeaderElectionBuilder ServeLeaderEndpoints(
         this LeaderElectionBuilder builder, Action<LeaderEndpointOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         string name = builder.Name;
-        LeaderGate gate = new(AddRouter(builder, nameof(ServeLeaderEndpoints), configure).Timeout);
+        LeaderGate gate = new(AddRouter(builder, nameof(ServeLeaderEndpoints), configure).RequestDrainTimeout);
         builder.Services.AddSingleton(provider => new LeaderRoute(
             name, provider.Election(name), provider.GetRequiredKeyedService<ILeaderStatus>(name), gate));
         return builder.Add(new LeaderWork(
-            (_, leadership, lost) => gate.RunAsync(leadership, lost),
-            hosted => AddressProblem(hosted.Services, name, nameof(ServeLeaderEndpoints))));
+            (services, leadership, lost) => gate.RunAsync(services.Election(name), leadership, lost),
+            hosted => AddressProblem(hosted.Services, name, nameof(ServeLeaderEndpoints)))
+        {
+            Drains = true,
+        });
     }
 
     /// <summary>
@@ -30,15 +32,15 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
     /// A member's <see cref="LeaderElectionOptions.Address"/> is by default that of its web server. A host with
     /// <c>ObserveGroup</c> only sends requests on.
     /// </summary>
-    /// <exception cref="ArgumentException">The timeout is not between a millisecond and an hour.</exception>
+    /// <exception cref="ArgumentException">A timeout is not between a millisecond and an hour.</exception>
     public static LeaderElectionBuilder ServeOwnerEndpoints(
         this LeaderElectionBuilder builder, Action<LeaderEndpointOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         string name = builder.Name;
-        AddRouter(builder, nameof(ServeOwnerEndpoints), configure);
+        LeaderEndpointOptions options = AddRouter(builder, nameof(ServeOwnerEndpoints), configure);
         builder.Services.AddSingleton(provider => new OwnerRoute(
-            provider.GetRequiredKeyedService<PartitionGroup>(name), isGateway: !builder.Registration.Workload!.Leads));
+            provider.GetRequiredKeyedService<PartitionGroup>(name), IsGateway(builder), options.RequestDrainTimeout));
         builder.Services.AddOptions<LeaderEndpointOptions>(name).ValidateOnStart().Configure<IServiceProvider>((_, provider) =>
         {
             if (GroupProblem(provider, builder.Registration) is { } problem)
@@ -52,20 +54,31 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
         string name = builder.Name;
         LeaderEndpointOptions options = new();
         configure?.Invoke(options);
-        if (options.Timeout < TimeSpan.FromMilliseconds(1) || options.Timeout > TimeSpan.FromHours(1))
-            throw new ArgumentException(
-                $"Election '{name}': {nameof(options.Timeout)}: {options.Timeout} must be between a millisecond and an hour.",
-                nameof(configure));
+        Check(nameof(options.Timeout), options.Timeout);
+        Check(nameof(options.IdleTimeout), options.IdleTimeout);
+        Check(nameof(options.RequestDrainTimeout), options.RequestDrainTimeout);
 
-        builder.Services.TryAddSingleton<ServerAddress>();
         builder.UseDefaultAddress(provider => FindAddress(provider, builder.Registration, method));
         builder.Services.AddHttpForwarder();
         RoutingStartupFilter.AddTo(builder.Services);
-        builder.Services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<Forwarder>(provider, options));
+        builder.Services.AddKeyedSingleton(name, (provider, _) => new RoutingContext(provider, name, options, IsGateway(builder)));
+        builder.Services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<Forwarder>(provider, Context(provider)));
         builder.Services.AddKeyedSingleton(name, (provider, _) => new Router(
-            provider.GetRequiredKeyedService<Forwarder>(name), options, provider.Election(name).Options.Address));
+            Context(provider), provider.GetRequiredKeyedService<Forwarder>(name), provider.GetRequiredService<HostStop>()));
+        builder.Services.AddSingleton(provider => new SenderList(Context(provider).Election, Context(provider).Failures));
         return options;
+
+        RoutingContext Context(IServiceProvider provider) => provider.GetRequiredKeyedService<RoutingContext>(name);
+
+        void Check(string option, TimeSpan value)
+        {
+            if (value >= TimeSpan.FromMilliseconds(1) && value <= TimeSpan.FromHours(1)) return;
+            throw new ArgumentException(
+                $"Election '{name}': {option}: {value} must be between a millisecond and an hour.", nameof(configure));
+        }
     }
+
+    private static bool IsGateway(LeaderElectionBuilder builder) => !builder.Registration.Workload!.Leads;
 
     private static Uri? FindAddress(IServiceProvider provider, Registration registration, string method)
     {

@@ -2,23 +2,30 @@ namespace Tenure.AspNetCore;
 
 /// <summary>
 /// Admits requests while this replica leads. It runs as a work of the election. So it opens after the fences are raised, and
-/// a leader that resigns finishes its requests before another replica begins.
+/// a leader that resigns finishes or aborts its requests before another replica begins.
 /// </summary>
 internal sealed class LeaderGate(TimeSpan drainTimeout)
 {
     private readonly Lock _gate = new();
     private OpenRequests? _requests;
 
-    public async Task RunAsync(Leadership leadership, CancellationToken lost)
+    public bool IsOpen => Volatile.Read(ref _requests) is not null;
+
+    public async Task RunAsync(LeaderElection election, Leadership leadership, CancellationToken lost)
     {
-        OpenRequests requests = new(leadership, leadership.Lost);
+        OpenRequests requests = new(election, leadership, drainTimeout, lease: leadership);
         lock (_gate) _requests = requests;
         await Task.Delay(Timeout.InfiniteTimeSpan, lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         lock (_gate) _requests = null;
-        using CancellationTokenSource drain = new(drainTimeout);
-        await requests.CloseAsync().WaitAsync(drain.Token).WaitAsync(leadership.Lost)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        requests.Close();
+        await requests.Drained.WaitAsync(requests.Aborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (requests.HasTimedOut)
+        {
+            await requests.Drained.WaitAsync(OpenRequests.AbortTime, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         lost.ThrowIfCancellationRequested();
     }
 

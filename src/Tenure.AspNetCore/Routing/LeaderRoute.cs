@@ -11,6 +11,8 @@ internal sealed class LeaderRoute(string name, LeaderElection election, ILeaderS
 
     public string Election => name;
 
+    public bool Admits => gate.IsOpen;
+
     public RouteMark Mark => RouteMark.Leader;
 
     public string Role => "leader";

@@ -5,7 +5,7 @@ using Tenure.Groups;
 namespace Tenure.AspNetCore;
 
 /// <summary>Finds the owners of keys in a group that serves endpoints.</summary>
-internal sealed class OwnerRoute(PartitionGroup group, bool isGateway)
+internal sealed class OwnerRoute(PartitionGroup group, bool isGateway, TimeSpan drainTimeout)
 {
     /// <summary>Clients choose the keys. However many unknown ones they send, they cause one read of the names in this time.</summary>
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(1);
@@ -14,9 +14,13 @@ internal sealed class OwnerRoute(PartitionGroup group, bool isGateway)
         new(async timeout => await group.GetAsync(timeout), snapshot => snapshot.Version);
 
     private readonly bool _isGateway = isGateway;
+    private readonly TimeSpan _drainTimeout = drainTimeout;
     private long _refreshedAt;
 
     public PartitionGroup Group => group;
+
+    /// <summary>Whether this member serves any key.</summary>
+    public bool Admits => group.Member?.Membership?.Runs.HasUncancelled == true;
 
     /// <summary>Returns the target of one request.</summary>
     public IRouteTarget For(string key) => new KeyOwner(this, key);
@@ -45,7 +49,7 @@ internal sealed class OwnerRoute(PartitionGroup group, bool isGateway)
 
         public Location? Locate()
         {
-            if (_group.FindRun(key)?.TryEnter() is { } requests) return new Location.Here(requests);
+            if (_group.FindRun(key)?.TryEnter(route._drainTimeout) is { } requests) return new Location.Here(requests);
             if (route._read.OrNewer(_group.Current) is not { } snapshot)
                 return Wait("this process has not read the group yet");
             if (snapshot is { PartitionCount: 0, Version: > 0 })

@@ -4,16 +4,26 @@ using Microsoft.AspNetCore.Http;
 namespace Tenure.AspNetCore;
 
 /// <summary>Serves a request here, or sends it to the process that must serve it. It waits while there is none.</summary>
-internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options, Uri? ownAddress)
+internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostStop stop)
 {
+    private const string AmbiguousPort = "it cannot be forwarded safely, because the replicas have several ports and no Address";
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>How long the router waits before it connects again to a process that refused, in case it was only starting.</summary>
     private static readonly TimeSpan ReconnectInterval = TimeSpan.FromSeconds(1);
 
+    private LeaderEndpointOptions Options => routing.Options;
+
     public async Task InvokeAsync(HttpContext context, RequestDelegate handle, IRouteTarget target)
     {
-        WaitBudget budget = WaitBudget.Take(context, target.Mark, options.Timeout);
+        if (context.Request.Headers.ContainsKey(target.Mark.Header) && !routing.MayReceive(context))
+        {
+            await UnavailableAsync(context, target, AmbiguousPort);
+            return;
+        }
+
+        WaitBudget budget = WaitBudget.Take(context, target.Mark, Options.Timeout);
         long sentBy = target.Mark.Take(context.Request);
         (long Number, long At) failed = default;
         do
@@ -39,11 +49,11 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options,
             target.Refresh();
             await Task.Delay(PollInterval, context.RequestAborted);
         }
-        while (budget.Left > TimeSpan.Zero);
+        while (budget.Left > TimeSpan.Zero && !stop.IsAlmostOver);
 
         string problem = failed.Number > 0 ? $"its {target.Role} cannot be reached" : target.ReasonToWait(wasSentHere: sentBy > 0);
         // Containers on different machines may find the same address for themselves, and then forward to themselves.
-        if (target.Locate() is Location.Elsewhere(Uri published, _) && published == ownAddress)
+        if (target.Locate() is Location.Elsewhere(Uri published, _) && published == routing.Address)
             problem += $". The {target.Role} has published this replica's address, but each replica needs an Address of its own";
         await UnavailableAsync(context, target, problem);
     }
@@ -58,11 +68,13 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options,
             return true;
         }
 
-        bool sendsPathBase = options.ForwardPathBase ?? target.NeedsPathBase(request.PathBase);
+        bool sendsPathBase = Options.ForwardPathBase ?? target.NeedsPathBase(request.PathBase);
         Destination destination = sendsPathBase
-            ? Destination.WithPathBase(request, address, ownAddress)
+            ? Destination.WithPathBase(request, address, routing.Address)
             : Destination.WithoutPathBase(request, address);
-        if (!options.Redirect) return await TryForwardAsync(context, target, destination, number, budget);
+        bool hasSamePaths = sendsPathBase && address.AbsolutePath == "/" && routing.Address?.AbsolutePath == "/";
+        if (!Options.Redirect)
+            return await TryForwardAsync(context, target, destination with { HasSamePaths = hasSamePaths }, number, budget);
         string location = destination.Url + target.Mark.AddTo(request.QueryString, number);
         context.Response.Redirect(location, permanent: false, preserveMethod: true);
         return true;
@@ -71,7 +83,9 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options,
     private async Task<bool> TryForwardAsync(
         HttpContext context, IRouteTarget target, Destination destination, long number, WaitBudget budget)
     {
-        if (!await forwarder.TryForwardAsync(context, destination, target.Mark, number, budget)) return false;
+        ForwardResult result = await forwarder.ForwardAsync(context, destination, target.Mark, number, budget);
+        if (result == ForwardResult.Unsent) return false;
+        if (result == ForwardResult.Refused) await UnavailableAsync(context, target, AmbiguousPort);
         if (context.GetForwarderErrorFeature() is not null && context.Response is { HasStarted: false, StatusCode: >= 500 and var failure })
         {
             context.Response.Clear();
@@ -88,13 +102,11 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options,
         Leadership leadership = requests.Leadership;
         IServiceProvider services = context.RequestServices;
         CancellationToken aborted = context.RequestAborted;
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(aborted, requests.Revoked);
-        // A partition's leadership also ends when a planned move begins. The move waits for the request, but not for ever.
-        using CancellationTokenRegistration lost = leadership.Lost.UnsafeRegister(
-            _ => either.CancelAfter(leadership.Left > TimeSpan.Zero ? options.Timeout : TimeSpan.Zero), null);
+        using RequestAbort abort = new(context, requests, routing);
         try
         {
-            context.RequestAborted = either.Token;
+            Arrival.Of(context).Body?.BeginEndpoint();
+            context.RequestAborted = abort.Token;
             context.RequestServices = LeaderRequestServices.Wrap(services, leadership);
             Leadership.Current = leadership;
             await handle(context);
@@ -102,7 +114,7 @@ internal sealed class Router(Forwarder forwarder, LeaderEndpointOptions options,
             // server would end the partial body like a complete one.
             HttpResponse response = context.Response;
             bool mayBePartial = response.ContentLength is null && (response.HasStarted || response.ContentType is not null);
-            if (mayBePartial && either.IsCancellationRequested && requests.IsLost) context.Abort();
+            if (mayBePartial && abort.Token.IsCancellationRequested && requests.IsLost) context.Abort();
         }
         catch (Exception exception) when (!context.Response.HasStarted && IsLoss(exception, requests))
         {

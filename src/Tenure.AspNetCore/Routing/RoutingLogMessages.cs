@@ -19,4 +19,25 @@ internal static partial class RoutingLogMessages
         "Election '{Election}': the server listens only at {Address}, so replicas on other machines cannot send requests to this one. "
         + "Listen on another interface, or set the election's Address")]
     public static partial void AddressIsLocal(this ILogger logger, string election, Uri address);
+
+    [LoggerMessage(439, LogLevel.Warning,
+        "Election '{Election}': a request for '{Endpoint}' was aborted, because it had not ended {Limit} after its handover began. "
+        + "To give requests more time, raise RequestDrainTimeout and the election's DrainTimeout")]
+    public static partial void RequestAborted(this ILogger logger, string election, string? endpoint, TimeSpan limit);
+
+    [LoggerMessage(441, LogLevel.Warning,
+        "Election '{Election}': forwarded requests lose their client's address, port and certificate, because the record '"
+        + SenderDocument.Key + "' cannot be used: {Reason}")]
+    public static partial void SenderRecordRefused(this ILogger logger, string election, string reason);
+
+    [LoggerMessage(442, LogLevel.Warning,
+        "Election '{Election}': endpoints see the connection of the process that has forwarded a request, and not the client's. "
+        + "That happens with a gateway, beside version 0.1.878, and after event 441. If you check the client's address, let "
+        + "UseForwardedHeaders trust that process")]
+    public static partial void ClientHidden(this ILogger logger, string election);
+
+    [LoggerMessage(443, LogLevel.Error,
+        "Election '{Election}': a forwarded request gets 503, because it could gain the rights of another port. That happens "
+        + "with a gateway, beside version 0.1.878, and after event 441. Set the election's Address to the port with the fewest rights")]
+    public static partial void PortIsAmbiguous(this ILogger logger, string election);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -9,17 +8,17 @@ using Microsoft.Extensions.Options;
 
 namespace Tenure.AspNetCore;
 
-/// <summary>Serves links, and notes how other requests have arrived, before the application's middleware.</summary>
-internal sealed class RoutingStartupFilter(IncomingLinks links) : IStartupFilter
+/// <summary>Serves links, restores forwarded requests, and notes how each has arrived, before the application's middleware.</summary>
+internal sealed class RoutingStartupFilter(IncomingLinks links, KnownSenders senders) : IStartupFilter
 {
     public static void AddTo(IServiceCollection services)
     {
         if (services.Any(service => service.ServiceType == typeof(IncomingLinks))) return;
-        services.AddSingleton<IncomingLinks>();
-        // The first filter is the outermost. The first hosted service stops last, so a member receives requests until
-        // it has given away its last partition.
+        services.AddSingleton<IncomingLinks>().AddSingleton<KnownSenders>().AddSingleton<ReplicaKey>();
+        services.AddSingleton<ServerAddress>().AddSingleton<ServerPorts>().AddSingleton<HostStop>();
+        // The first filter is the outermost. The first hosted service stops last, after all keys were given away.
         services.Insert(0, ServiceDescriptor.Singleton<IStartupFilter, RoutingStartupFilter>());
-        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(all => all.GetRequiredService<IncomingLinks>()));
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(all => all.GetRequiredService<HostStop>()));
         // The application's own settings come later, and win.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<KestrelServerOptions>, ConnectionWindow>());
     }
@@ -30,17 +29,21 @@ internal sealed class RoutingStartupFilter(IncomingLinks links) : IStartupFilter
         next(application);
     };
 
+    private static Task RefuseAsync(HttpContext context)
+    {
+        context.Response.Headers[Introduction.Header] = Introduction.Unknown;
+        context.Response.Headers.RetryAfter = "1";
+        return context.WriteProblemAsync(
+            StatusCodes.Status503ServiceUnavailable,
+            $"The request was not served, because its header {ClientRequest.Header} has no valid signature of another replica.");
+    }
+
     private Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         if (IncomingLinks.IsLink(context.Request)) return links.ServeAsync(context);
-        context.Features.Set(Arrival.Of(context));
+        bool isFromReplica = context.Request.Headers.ContainsKey(ClientRequest.Header);
+        if (isFromReplica && !senders.TryRestore(context)) return RefuseAsync(context);
+        Arrival.Capture(context, isRestored: isFromReplica);
         return next(context);
     }
-}
-
-/// <summary>The path of a request before middleware has changed it, and the timestamp of its arrival.</summary>
-internal sealed record Arrival(PathString Path, long Timestamp)
-{
-    public static Arrival Of(HttpContext context) =>
-        context.Features.Get<Arrival>() ?? new Arrival(context.Request.Path, Stopwatch.GetTimestamp());
 }

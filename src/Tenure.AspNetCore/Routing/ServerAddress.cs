@@ -22,6 +22,9 @@ internal sealed class ServerAddress(IServiceProvider services)
 
     private readonly Lazy<Uri?> _predicted = new(() => Reachable(Configured(services)).FirstOrDefault());
 
+    /// <summary>Whether this is the predicted address itself, and not one that the application has set.</summary>
+    public bool IsPredicted(Uri? address) => _predicted.IsValueCreated && ReferenceEquals(address, _predicted.Value);
+
     /// <summary>Returns null if the server lets the system choose its port, or listens on no TCP port.</summary>
     /// <param name="election">The election that uses the address.</param>
     /// <param name="mismatch">Creates the exception that stops a host whose server listens elsewhere.</param>

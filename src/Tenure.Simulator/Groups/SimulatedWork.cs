@@ -78,7 +78,7 @@ internal sealed class SimulatedWork(RecordWorld world, GroupWorld group, GroupPr
     private Defect DefectOf(WorkRun run) => group.Names.Defects.GetValueOrDefault(run.Partition.Name);
 
     private OpenRequests? TryEnter(Partition partition) =>
-        process.Runs?.Find(new(partition.Number, group.HasNames ? partition.Name : null))?.TryEnter();
+        process.Runs?.Find(new(partition.Number, group.HasNames ? partition.Name : null))?.TryEnter(TimeSpan.MaxValue);
 
     /// <summary>A request for the work's partition, which can outlast the work.</summary>
     private async Task ServeAsync(WorkRun run)

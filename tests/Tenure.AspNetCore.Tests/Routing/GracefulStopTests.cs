@@ -229,18 +229,4 @@ public sealed class GracefulStopTests : RoutedHosts
         if (request.RequestUri!.Query == "?held" && _arrived.TrySetResult()) Released.Task.Wait();
         return null;
     };
-
-    private static async Task<bool> RefusesLinksAsync(WebApplication host)
-    {
-        using HttpClient client = new(new SocketsHttpHandler { ResponseDrainTimeout = TimeSpan.Zero });
-        using HttpResponseMessage link = await OpenLinkAsync(client, host);
-        return link.Headers.GetValues(Link.Header).Single() == Link.Refused;
-    }
-
-    private static async Task<HttpResponseMessage> OpenLinkAsync(HttpClient client, WebApplication host)
-    {
-        using HttpRequestMessage request = new(HttpMethod.Options, host.Address());
-        request.Headers.Add(Link.Header, Link.Open);
-        return await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-    }
 }

@@ -10,7 +10,7 @@ public sealed class LinkLogTests
         using PortLease closedPort = PortLease.Take();
         Receiver receiver = new(new Uri($"http://127.0.0.1:{closedPort.Number}"), default);
         LevelLog log = new();
-        using OutgoingLinks links = new(new SocketsHttpHandler { UseProxy = false }, log);
+        using OutgoingLinks links = new(new SocketsHttpHandler { UseProxy = false }, introducer: null, new("work", log, TimeProvider.System));
 
         // The link can only fail, but on a busy machine its confirmation may time out first.
         await Eventually.IsTrueAsync("three links have failed", async _ =>

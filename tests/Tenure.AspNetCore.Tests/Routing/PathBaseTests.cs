@@ -73,8 +73,10 @@ public sealed class PathBaseTests : RoutedHosts
     public void The_path_of_an_address_is_not_repeated(
         string arrived, string pathBase, string own, string other, string expected)
     {
-        DefaultHttpContext context = new() { Request = { PathBase = pathBase, Path = "/x" } };
-        context.Features.Set(new Arrival(arrived, Timestamp: 0));
+        DefaultHttpContext context = new() { Request = { Path = arrived } };
+        Arrival.Capture(context, isRestored: false);
+        context.Request.PathBase = pathBase;
+        context.Request.Path = "/x";
 
         Destination
             .WithPathBase(context.Request, new Uri("http://localhost" + other), new Uri("http://localhost" + own))

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Tenure.InMemory;
 
@@ -19,6 +20,7 @@ public abstract class RoutedHosts : IAsyncLifetime
     private readonly ConcurrentDictionary<string, InMemoryRecord> _records = [];
     private readonly List<WebApplication> _hosts = [];
     private readonly List<PortLease> _ports = [];
+    private readonly EventLog _log = new();
     private int _served;
 
     protected HttpClient Client { get; } = new(Trust(new SocketsHttpHandler()));
@@ -32,6 +34,9 @@ public abstract class RoutedHosts : IAsyncLifetime
     /// <summary>How often the endpoint has run.</summary>
     protected int Served => Volatile.Read(ref _served);
 
+    /// <summary>The ids of the warnings and errors of all hosts.</summary>
+    protected IEnumerable<int> Events => _log.Events;
+
     /// <summary>Ends what a test has blocked.</summary>
     protected TaskCompletionSource Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -43,9 +48,24 @@ public abstract class RoutedHosts : IAsyncLifetime
         Client.Dispose();
         foreach (WebApplication host in _hosts) await host.DisposeAsync();
         _ports.ForEach(port => port.Dispose());
+        _log.Dispose();
     }
 
     protected static PartitionGroup Group(WebApplication host) => host.Services.GetRequiredService<PartitionGroup>();
+
+    protected static async Task<bool> RefusesLinksAsync(WebApplication host)
+    {
+        using HttpClient client = new(new SocketsHttpHandler { ResponseDrainTimeout = TimeSpan.Zero });
+        using HttpResponseMessage link = await OpenLinkAsync(client, host);
+        return link.Headers.GetValues(Link.Header).Single() == Link.Refused;
+    }
+
+    protected static async Task<HttpResponseMessage> OpenLinkAsync(HttpClient client, WebApplication host)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Options, host.Address());
+        request.Headers.Add(Link.Header, Link.Open);
+        return await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+    }
 
     protected async Task<(HttpStatusCode Status, string Body)> PostAsync(
         WebApplication host, string path = "acme", int bytes = 0)
@@ -73,7 +93,8 @@ public abstract class RoutedHosts : IAsyncLifetime
         _ports.Add(PortLease.Take());
         string url = $"{(HasTls ? "https" : "http")}://127.0.0.1:{_ports[^1].Number}";
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
-        builder.Logging.ClearProviders();
+        builder.Logging.ClearProviders().AddProvider(_log);
+        if (setup.ShutdownTimeout is { } shutdown) builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = shutdown);
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().UseUrls(url).ConfigureKestrel(kestrel =>
         {
             kestrel.ConfigureHttpsDefaults(https => https.ServerCertificate = Certificate.Value);
@@ -90,6 +111,7 @@ public abstract class RoutedHosts : IAsyncLifetime
             using MemoryStream body = new();
             await context.Request.Body.CopyToAsync(body, context.RequestAborted);
             if (context.Request.Query.ContainsKey("slow")) await Released.Task.WaitAsync(context.RequestAborted);
+            if (context.Request.Query.ContainsKey("deaf")) await Task.WhenAll(context.Response.Body.FlushAsync(), Released.Task);
             await context.Response.WriteAsync(setup.Respond?.Invoke(context.Request) ?? $"{setup.Name} {body.Length}");
         });
         if (HasLeader) endpoint.RequireLeader();
@@ -107,6 +129,8 @@ public abstract class RoutedHosts : IAsyncLifetime
             options.Address = address;
             options.LeaseDuration = TimeSpan.FromHours(1);
             options.RetryDelay = TimeSpan.FromMilliseconds(20);
+            options.DrainTimeout = setup.DrainTimeout ?? options.DrainTimeout;
+            options.Preference = setup.Preference;
         });
         election.UseRecords((_, name) => Open(name), records => records.PollInterval = TimeSpan.FromMinutes(5));
         if (HasLeader)
@@ -124,13 +148,16 @@ public abstract class RoutedHosts : IAsyncLifetime
 
         IVersionedObject Open(string name)
         {
+            if (setup.RefusedRecord is { } key && name.Contains(key, StringComparison.Ordinal)) return new RefusedRecord(name);
             InMemoryRecord record = _records.GetOrAdd(name, _ => new InMemoryRecord(name));
-            return setup.IsGateway ? new PolledRecord(record) : record;
+            return setup.IsGateway || setup.Name == "standby" ? new PolledRecord(record) : record;
         }
 
         void Configure(LeaderEndpointOptions options)
         {
             options.Timeout = setup.Timeout;
+            if (setup.IdleTimeout is { } idle) options.IdleTimeout = idle;
+            if (setup.RequestDrainTimeout is { } drain) options.RequestDrainTimeout = drain;
             options.Redirect = setup.Redirect;
             options.ForwardPathBase = setup.ForwardPathBase;
             options.ConfigureHandler = (handler => Trust(handler)) + setup.ConfigureHandler;
@@ -159,7 +186,7 @@ public abstract class RoutedHosts : IAsyncLifetime
 
     protected sealed record HostSetup(string Name)
     {
-        /// <summary>A gateway gets no notifications, and its next poll is after the test. So it never leads.</summary>
+        /// <summary>A gateway and a "standby" get no notifications, and their next poll is after the test. So they never lead.</summary>
         public bool IsGateway => Name == "gateway";
 
         /// <summary>The published address, relative to the real one.</summary>
@@ -173,6 +200,19 @@ public abstract class RoutedHosts : IAsyncLifetime
 
         public TimeSpan Timeout { get; init; } = Eventually.Deadline;
 
+        public TimeSpan? IdleTimeout { get; init; }
+
+        public TimeSpan? RequestDrainTimeout { get; init; }
+
+        public TimeSpan? DrainTimeout { get; init; }
+
+        public TimeSpan? ShutdownTimeout { get; init; }
+
+        public Preference Preference { get; init; }
+
+        /// <summary>The key of a record for which the host has no permission.</summary>
+        public string? RefusedRecord { get; init; }
+
         public bool Redirect { get; init; }
 
         public bool? ForwardPathBase { get; init; }
@@ -182,6 +222,18 @@ public abstract class RoutedHosts : IAsyncLifetime
         public Action<WebApplication>? Use { get; init; }
 
         public Func<HttpRequest, string>? Respond { get; init; }
+    }
+
+    private sealed class RefusedRecord(string name) : IVersionedObject
+    {
+        public string Name => name;
+
+        public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) => throw new UnauthorizedAccessException();
+
+        public Task<string?> TryWriteAsync(ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken) =>
+            throw new UnauthorizedAccessException();
+
+        public bool IsTransient(Exception exception) => false;
     }
 
     private sealed class PolledRecord(InMemoryRecord record) : IVersionedObject

@@ -37,7 +37,7 @@ public sealed class NameIsolationTests
         await using GroupHosts hosts = new() { Work = _ => failure.Task };
         GroupHost a = await StartAsync(hosts, () => ["acme"]);
         await hosts.RunsAsync((a, 1));
-        OpenRequests request = a.Group.FindRun("acme")!.TryEnter()!;
+        OpenRequests request = a.Group.FindRun("acme")!.TryEnter(Eventually.Deadline)!;
         FencingToken token = request.Leadership.Token;
 
         failure.SetException(new FormatException());

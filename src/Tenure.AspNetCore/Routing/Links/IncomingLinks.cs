@@ -1,13 +1,12 @@
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Tenure.AspNetCore;
 
 /// <summary>The receiver's side of each <see cref="Link"/>. The host stops its server after all are closed.</summary>
-internal sealed class IncomingLinks(ILogger<LeaderElection> logger) : IHostedLifecycleService
+internal sealed class IncomingLinks(KnownSenders senders, ILogger<LeaderElection> logger)
 {
     /// <summary>Further senders forward without a link.</summary>
     private const int MaxLinks = 4096;
@@ -28,6 +27,12 @@ internal sealed class IncomingLinks(ILogger<LeaderElection> logger) : IHostedLif
         context.Features.Get<IHttpMetricsTagsFeature>()?.MetricsDisabled = true;
         if (context.Features.Get<IHttpActivityFeature>()?.Activity is { } span) Untraced.Drop(span);
         context.Response.Headers.CacheControl = "no-store";
+        if (context.Request.Headers.ContainsKey(Introduction.Header))
+        {
+            await senders.AnswerAsync(context);
+            return;
+        }
+
         if (_links.Count >= MaxLinks) return;
         if (!_links.TryEnter())
         {
@@ -39,24 +44,21 @@ internal sealed class IncomingLinks(ILogger<LeaderElection> logger) : IHostedLif
         _links.Leave();
     }
 
-    public async Task StoppingAsync(CancellationToken cancellationToken)
+    /// <summary>Refuses new links, and asks the senders to close theirs. The task completes when all have done so.</summary>
+    public Task RefuseAsync()
     {
         Task closed = _links.CloseAsync();
         _stopping.TrySetResult();
+        return closed;
+    }
+
+    public async Task CloseAsync(CancellationToken cancellationToken)
+    {
+        Task closed = RefuseAsync();
         await closed.WaitAsync(CloseTimeout, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!closed.IsCompleted) logger.LinksLeftOpen(_links.Count);
         _stopped.TrySetResult();
     }
-
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     private async Task HoldAsync(HttpContext context)
     {

@@ -28,4 +28,13 @@ internal sealed class Link
 
     /// <summary>False if the receiver stops or cannot be reached.</summary>
     public TaskCompletionSource<bool> MaySend { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Null if the introduction has failed, so that nothing may be sent.</summary>
+    public TaskCompletionSource<Introduction?> Introduced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when further requests get a new link.</summary>
+    public TaskCompletionSource Removed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Returns null if nothing may be sent.</summary>
+    public async Task<Introduction?> WaitAsync() => await MaySend.Task ? await Introduced.Task : null;
 }

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using Microsoft.Extensions.Logging;
 using Microsoft.Net.Http.Headers;
 
 namespace Tenure.AspNetCore;
@@ -12,22 +11,25 @@ internal sealed class OutgoingLinks : IDisposable
     /// A proxy that buffers responses never confirms a link, so requests are sent anyway after this time. An attempt to
     /// connect fails earlier.
     /// </summary>
-    private static readonly TimeSpan ConfirmTimeout = Forwarder.ConnectTimeout + TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan ConfirmTimeout = Forwarder.ConnectTimeout + TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<Receiver, Link> _links = [];
     private readonly TaskCompletionSource _disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly HttpMessageInvoker _client;
+    private readonly Introducer? _introducer;
     private readonly FailureLog _failures;
 
     /// <param name="handler">Only for links, so that they do not count against a limit of connections.</param>
-    /// <param name="logger">Receives the reason why a link could not be opened.</param>
-    public OutgoingLinks(SocketsHttpHandler handler, ILogger logger)
+    /// <param name="introducer">Null in a gateway.</param>
+    /// <param name="failures">Receives the reason why a link could not be opened.</param>
+    public OutgoingLinks(SocketsHttpHandler handler, Introducer? introducer, FailureLog failures)
     {
         // Otherwise the handler keeps reading a response that was disposed of, and the receiver keeps waiting.
         handler.ResponseDrainTimeout = TimeSpan.Zero;
         _client = new HttpMessageInvoker(handler);
-        _failures = new FailureLog(nameof(OutgoingLinks), logger, TimeProvider.System);
+        _introducer = introducer;
+        _failures = failures;
     }
 
     /// <summary>The caller must leave <see cref="Link.Requests"/>.</summary>
@@ -58,6 +60,8 @@ internal sealed class OutgoingLinks : IDisposable
         {
             if (_links.GetValueOrDefault(receiver) == link) _links.Remove(receiver);
         }
+
+        link.Removed.TrySetResult();
     }
 
     public void Dispose()
@@ -73,6 +77,7 @@ internal sealed class OutgoingLinks : IDisposable
         using CancellationTokenSource lifetime = new(Link.Lifetime);
         using CancellationTokenSource unconfirmed = new(ConfirmTimeout);
         unconfirmed.Token.Register(() => link.MaySend.TrySetResult(true));
+        _ = IntroduceAsync(link, receiver, host);
         try
         {
             using HttpResponseMessage response = await OpenAsync(receiver, host, lifetime.Token);
@@ -80,14 +85,13 @@ internal sealed class OutgoingLinks : IDisposable
             if (state == Link.Refused) return;
             // A proxy cannot reach the receiver, so requests must wait for the next one.
             if (response.StatusCode is HttpStatusCode.BadGateway or HttpStatusCode.GatewayTimeout) response.EnsureSuccessStatusCode();
-            _failures.Recovered();
 
             // Any other response is from an earlier version. It gets its requests without protection.
             link.MaySend.TrySetResult(true);
             if (state != Link.Open) response.Dispose();
             using CancellationTokenSource closed = new();
             Task stops = state == Link.Open ? WaitForStopAsync(response, closed.Token) : _disposed.Task;
-            await Task.WhenAny(stops, _disposed.Task, Task.Delay(Timeout.InfiniteTimeSpan, lifetime.Token));
+            await Task.WhenAny(stops, link.Removed.Task, _disposed.Task, Task.Delay(Timeout.InfiniteTimeSpan, lifetime.Token));
 
             Remove(receiver, link);
             await link.Requests.CloseAsync();
@@ -95,10 +99,7 @@ internal sealed class OutgoingLinks : IDisposable
         }
         catch (Exception exception)
         {
-            string reason = exception.GetBaseException().Message;
-            if (exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError })
-                reason = $"{reason.TrimEnd('.')}. Trust the certificate in ConfigureHandler, or give the replicas another Address";
-            if (!_disposed.Task.IsCompleted) _failures.For(reason).LinkFailed(receiver.Address, reason);
+            Report(receiver, exception);
         }
         finally
         {
@@ -107,21 +108,49 @@ internal sealed class OutgoingLinks : IDisposable
         }
     }
 
+    /// <summary>It has a request of its own, because a proxy may buffer the link's response, or respond to OPTIONS itself.</summary>
+    private async Task IntroduceAsync(Link link, Receiver receiver, string? host)
+    {
+        try
+        {
+            link.Introduced.SetResult(_introducer is null
+                ? new Introduction.Anonymous()
+                : await _introducer.IntroduceAsync((sender, timeout) => SendAsync(HttpMethod.Get, receiver, host, sender, timeout)));
+            if (await link.MaySend.Task) _failures.Recovered(nameof(RoutingLogMessages.LinkFailed));
+        }
+        catch (Exception exception)
+        {
+            // A link that has failed too has reported the cause.
+            if (await link.MaySend.Task) Report(receiver, exception);
+            Remove(receiver, link);
+            link.Introduced.SetResult(null);
+        }
+    }
+
+    private void Report(Receiver receiver, Exception exception)
+    {
+        string reason = exception.GetBaseException().Message;
+        if (exception is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError })
+            reason = $"{reason.TrimEnd('.')}. Trust the certificate in ConfigureHandler, or give the replicas another Address";
+        if (!_disposed.Task.IsCompleted) _failures.For(reason).LinkFailed(receiver.Address, reason);
+    }
+
     /// <summary>An earlier version passes the request to the application, so it has a safe method.</summary>
     private async Task<HttpResponseMessage> OpenAsync(Receiver receiver, string? host, CancellationToken lifetime)
     {
         try
         {
-            return await SendAsync(HttpMethod.Options, receiver, host, lifetime);
+            return await SendAsync(HttpMethod.Options, receiver, host, sender: null, lifetime);
         }
         catch (HttpRequestException exception) when (!Forwarder.IsConnectFailure(exception))
         {
             // Some proxies close the connection for an unusual method. One whose replica is gone closes it again.
-            return await SendAsync(HttpMethod.Get, receiver, host, lifetime);
+            return await SendAsync(HttpMethod.Get, receiver, host, sender: null, lifetime);
         }
     }
 
-    private async Task<HttpResponseMessage> SendAsync(HttpMethod method, Receiver receiver, string? host, CancellationToken lifetime)
+    private async Task<HttpResponseMessage> SendAsync(
+        HttpMethod method, Receiver receiver, string? host, string? sender, CancellationToken lifetime)
     {
         using HttpRequestMessage request = new(method, receiver.Address)
         {
@@ -129,6 +158,7 @@ internal sealed class OutgoingLinks : IDisposable
             VersionPolicy = receiver.VersionPolicy,
         };
         request.Headers.Add(Link.Header, Link.Open);
+        if (sender is not null) request.Headers.Add(Introduction.Header, sender);
         if (!string.IsNullOrEmpty(host)) request.Headers.TryAddWithoutValidation(HeaderNames.Host, host);
         return await _client.SendAsync(request, lifetime);
     }

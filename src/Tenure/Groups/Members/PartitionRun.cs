@@ -79,9 +79,10 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
     }
 
     /// <summary>Admits a request, unless the leadership has ended. The run is not over until the request has left.</summary>
-    public OpenRequests? TryEnter()
+    public OpenRequests? TryEnter(TimeSpan drainTimeout)
     {
-        lock (_runs.Gate) return Leadership.LossReason is null ? (_requests ??= new(Leadership, _runs.Seat.Lost)).Enter() : null;
+        lock (_runs.Gate)
+            return Leadership.LossReason is null ? (_requests ??= new(Election, Leadership, drainTimeout, _runs.Seat)).Enter() : null;
     }
 
     /// <summary>Ends the run because a fence could not be raised, or because its work has thrown.</summary>
@@ -105,6 +106,7 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
             if (_hasStarted)
             {
                 _work.BeginDrain();
+                _requests?.Close();
                 if (result is WorkResult.Resigned or WorkResult.Failed) _runs.Progressed(Key, WorkProgress.Ending, error);
                 if (IsPaused) Election.Runtime.StartWork(FinishAsync);
                 return;
@@ -223,7 +225,7 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
 
     private async Task FinishAsync()
     {
-        if (_requests is not null) await _requests.CloseAsync();
+        if (_requests is not null) await _requests.Drained;
         await WaitForCallbacksAsync(Leadership);
         lock (_runs.Gate)
         {

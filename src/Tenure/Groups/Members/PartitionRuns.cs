@@ -42,6 +42,14 @@ internal sealed class PartitionRuns(GroupRunner runner, Leadership seat, NameCla
         }
     }
 
+    public bool HasUncancelled
+    {
+        get
+        {
+            lock (_gate) return _runs.Values.Any(run => run.Leadership.LossReason is null);
+        }
+    }
+
     /// <summary>Returns the run whose work has started and was not cancelled.</summary>
     public PartitionRun? Find(WorkKey key)
     {

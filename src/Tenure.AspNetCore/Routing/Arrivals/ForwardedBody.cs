@@ -1,0 +1,43 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>Gives a request the body that is forwarded, with the headers that describe it, until it is disposed of.</summary>
+internal sealed class ForwardedBody : IDisposable
+{
+    public static readonly string[] Headers = [HeaderNames.ContentLength, HeaderNames.ContentEncoding, HeaderNames.ContentType];
+
+    private readonly HttpRequest _request;
+    private readonly Stream _body;
+    private readonly StringValues[] _headers;
+
+    /// <param name="request">The request after this process's middleware.</param>
+    /// <param name="isGateway">The receiver has other middleware, so it needs the changes that this one's has made.</param>
+    public ForwardedBody(HttpRequest request, bool isGateway)
+    {
+        _request = request;
+        _body = request.Body;
+        _headers = Array.ConvertAll(Headers, name => request.Headers[name]);
+
+        Arrival arrival = Arrival.Of(request.HttpContext);
+        if (arrival.Body is { IsWhole: true } arrived && (!isGateway || _body == arrived))
+        {
+            request.Body = arrived.Replay();
+            if (isGateway) return;
+            foreach (string name in Headers) request.Headers[name] = arrival.Header(name);
+        }
+        else if (request.Headers.ContentEncoding != arrival.Header(HeaderNames.ContentEncoding))
+        {
+            // UseRequestDecompression leaves the length of the compressed body.
+            request.ContentLength = null;
+        }
+    }
+
+    public void Dispose()
+    {
+        _request.Body = _body;
+        for (int index = 0; index < Headers.Length; index++) _request.Headers[Headers[index]] = _headers[index];
+    }
+}

@@ -1,0 +1,51 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>
+/// Lets the headers of a forwarded response prevail over those of this replica's middleware, which has also run on the
+/// owner. Otherwise a header would appear twice, and a cookie that this replica renews would undo a sign-out.
+/// </summary>
+internal sealed class OwnerHeaders
+{
+    private HttpResponse? _response;
+    private KeyValuePair<string, StringValues>[] _hidden = [];
+
+    /// <summary>Call it before all middleware. The first callback of a response runs last.</summary>
+    public void Watch(HttpResponse response)
+    {
+        _response = response;
+        response.OnStarting(static self => ((OwnerHeaders)self).ShowAsync(), this);
+    }
+
+    /// <summary>Call it after the owner's headers were appended to the response.</summary>
+    public void Prefer(HttpResponseMessage owner)
+    {
+        if (_response is null) return;
+        List<string> names = [];
+        foreach ((string name, var values) in owner.Headers.NonValidated.Concat(owner.Content.Headers.NonValidated))
+        {
+            StringValues all = _response.Headers[name];
+            if (all.Count > values.Count) _response.Headers[name] = all.TakeLast(values.Count).ToArray();
+            if (!ForwardedBody.Headers.Contains(name, StringComparer.OrdinalIgnoreCase)) names.Add(name);
+        }
+
+        _response.OnStarting(() => HideAsync(names));
+    }
+
+    /// <summary>A callback of the middleware that uses <c>Headers.Add</c> throws if its header exists.</summary>
+    private Task HideAsync(List<string> names)
+    {
+        IHeaderDictionary headers = _response!.Headers;
+        _hidden = [.. names.Where(headers.ContainsKey).Select(name => KeyValuePair.Create(name, headers[name]))];
+        foreach (string name in names) headers.Remove(name);
+        return Task.CompletedTask;
+    }
+
+    private Task ShowAsync()
+    {
+        foreach ((string name, StringValues values) in _hidden) _response!.Headers[name] = values;
+        return Task.CompletedTask;
+    }
+}

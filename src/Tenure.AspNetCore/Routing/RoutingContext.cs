@@ -1,0 +1,72 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Tenure.AspNetCore;
+
+/// <summary>What the parts that route the requests of one election share, and its rules for requests without a signature.</summary>
+/// <remarks>
+/// Such a request keeps the connection between its sender and its receiver. That is accepted with a warning, unless Tenure
+/// has chosen the port of that connection among several, which may be the one for operators.
+/// </remarks>
+internal sealed class RoutingContext
+{
+    private readonly bool _isAddressPredicted;
+    private bool _hasWarned;
+
+    public RoutingContext(IServiceProvider services, string name, LeaderEndpointOptions options, bool isGateway)
+    {
+        Election = services.Election(name);
+        Options = options;
+        IsGateway = isGateway;
+        Ports = services.GetRequiredService<ServerPorts>();
+        Failures = new FailureLog(name, Election.Context.Log, TimeProvider.System);
+        _isAddressPredicted = services.GetRequiredService<ServerAddress>().IsPredicted(Address);
+    }
+
+    public LeaderElection Election { get; }
+
+    public LeaderEndpointOptions Options { get; }
+
+    /// <summary>Whether this host only observes the group, and has other middleware than its members.</summary>
+    public bool IsGateway { get; }
+
+    public ServerPorts Ports { get; }
+
+    public FailureLog Failures { get; }
+
+    /// <summary>The address that this replica publishes.</summary>
+    public Uri? Address => Election.Options.Address;
+
+    /// <summary>Decides about a request that another process has forwarded, after this one's middleware.</summary>
+    public bool MayReceive(HttpContext context)
+    {
+        Arrival arrival = Arrival.Of(context);
+        if (arrival.IsRestored) return true;
+        if (!IsPortCertain(arrival.Header("X-Forwarded-Proto"))) return false;
+        // UseForwardedHeaders replaces the port with the address.
+        bool hasSendersAddress = context.Connection.RemotePort == arrival.RemotePort;
+        if (hasSendersAddress) WarnOnce();
+        return true;
+    }
+
+    /// <summary>The receiver cannot decide, if it is of an earlier version. It probably has the same ports as this replica.</summary>
+    public bool MayForwardUnsigned(string scheme)
+    {
+        if (IsGateway) return true;
+        if (!IsPortCertain(scheme)) return false;
+        WarnOnce();
+        return true;
+    }
+
+    private bool IsPortCertain(string? scheme)
+    {
+        if (!_isAddressPredicted || Ports.IsOnlyPort(Address!, scheme)) return true;
+        Failures.For(Election.Name).PortIsAmbiguous(Election.Name);
+        return false;
+    }
+
+    private void WarnOnce()
+    {
+        if (!Interlocked.Exchange(ref _hasWarned, true)) Election.Context.Log.ClientHidden(Election.Name);
+    }
+}

@@ -1,0 +1,29 @@
+namespace Tenure.AspNetCore;
+
+/// <summary>How a receiver has responded to a replica that has introduced itself. It holds as long as their link.</summary>
+/// <remarks>
+/// An introduction is a request for a link with the header <c>Tenure-Sender: KEY ELECTION</c>. The receiver responds at
+/// once, with <c>Tenure-Sender: KEY TIMESTAMP</c> if the election's <see cref="SenderDocument"/> lists the sender's key.
+/// </remarks>
+internal abstract record Introduction
+{
+    public const string Header = "Tenure-Sender";
+
+    /// <summary>The header's value if the receiver has not found the key, or cannot verify a request.</summary>
+    public const string Unknown = "unknown";
+
+    /// <summary>The header's value if the receiver cannot use the record.</summary>
+    public const string Unusable = "unusable";
+
+    /// <summary>The sender signs each request.</summary>
+    public sealed record Accepted(Ticket Ticket) : Introduction;
+
+    /// <summary>
+    /// The receiver is of an earlier version, or is slow. Requests get an invalid signature, which the first ignores and
+    /// the second refuses.
+    /// </summary>
+    public sealed record Unanswered : Introduction;
+
+    /// <summary>The sender is a gateway, or one of the two cannot use the record. The sender is then an ordinary proxy.</summary>
+    public sealed record Anonymous : Introduction;
+}

@@ -1,0 +1,61 @@
+using System.Net;
+
+namespace Tenure.AspNetCore.Tests;
+
+/// <summary>Gateways and replicas of the previous release cannot pass a client's connection on.</summary>
+public sealed class UnsignedRequestTests
+{
+    private const int ClientHidden = 442;
+    private const int PortIsAmbiguous = 443;
+
+    private static readonly Lazy<Type> Previous = new(() => Released.Previous.Load(typeof(GuardedService)));
+
+    [SkippableTheory]
+    [InlineData("leader", "previous", "current", "Public")]
+    [InlineData("leader", "current", "previous", "Public")]
+    [InlineData("member", "previous", "current", "Secure Public")]
+    [InlineData("member", "current", "previous", "Secure Public")]
+    [InlineData("member", "current", "gateway", "Public")]
+    public async Task They_are_served_with_a_warning_if_the_port_is_certain(string role, string owner, string sender, string endpoints)
+    {
+        await using GuardedReplicas service = new() { Endpoints = endpoints.Split(' ') };
+        var (receiver, other) = await StartAsync(service, role, owner, sender);
+        using HttpClient client = GuardedReplicas.CreateClient(IPAddress.Loopback);
+
+        using HttpResponseMessage response =
+            await client.PostAsync(other.Url(service.Endpoints[0], "acme/request?a=b"), new StringContent("x"));
+
+        (await response.Content.ReadAsStringAsync()).ShouldStartWith("POST |/acme/request?a=b");
+        await Eventually.IsTrueAsync("it warns", () => (owner == "current" ? receiver : other).Events.Contains(ClientHidden));
+    }
+
+    [SkippableTheory]
+    [InlineData("previous", "current", null, 503)]
+    [InlineData("current", "previous", null, 503)]
+    [InlineData("current", "gateway", null, 503)]
+    [InlineData("previous", "current", "Public", 403)]
+    [InlineData("current", "previous", "Public", 403)]
+    [InlineData("current", "gateway", "Public", 403)]
+    public async Task They_do_not_reach_a_port_that_Tenure_has_chosen_among_several(
+        string owner, string sender, string? published, int status)
+    {
+        await using GuardedReplicas service = new() { Published = published };
+        var (receiver, other) = await StartAsync(service, "member", owner, sender);
+        using HttpClient client = GuardedReplicas.CreateClient(IPAddress.Loopback);
+
+        using HttpResponseMessage response = await client.GetAsync(other.Url("Public", "acme/admin"));
+
+        ((int)response.StatusCode).ShouldBe(status);
+        if (status != 503) return;
+        await Eventually.IsTrueAsync("it says why", () => (owner == "current" ? receiver : other).Events.Contains(PortIsAmbiguous));
+    }
+
+    private static async Task<(GuardedReplicas.Replica, GuardedReplicas.Replica)> StartAsync(
+        GuardedReplicas service, string role, string owner, string sender)
+    {
+        return (await service.StartAsync(role, VersionOf(owner)),
+            await service.StartAsync(sender == "gateway" ? sender : role, VersionOf(sender)));
+
+        static Type? VersionOf(string name) => name == "previous" ? Previous.Value : null;
+    }
+}
