@@ -26,9 +26,11 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
         WaitBudget budget = WaitBudget.Take(context, target.Mark, Options.Timeout);
         long sentBy = target.Mark.Take(context.Request);
         (long Number, long At) failed = default;
+        Location? location;
         do
         {
-            switch (target.Locate())
+            location = target.Locate();
+            switch (location)
             {
                 case Location.Here(var requests):
                     await ServeAsync(context, handle, target, requests);
@@ -53,7 +55,7 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
 
         string problem = failed.Number > 0 ? $"its {target.Role} cannot be reached" : target.ReasonToWait(wasSentHere: sentBy > 0);
         // Containers on different machines may find the same address for themselves, and then forward to themselves.
-        if (target.Locate() is Location.Elsewhere(Uri published, _) && published == routing.Address)
+        if (location is Location.Elsewhere(Uri published, _) && published == routing.Address)
             problem += $". The {target.Role} has published this replica's address, but each replica needs an Address of its own";
         await UnavailableAsync(context, target, problem);
     }

@@ -27,23 +27,26 @@ public sealed class SharedConnectionTests : RoutedHosts
         HasTls = true;
         Client.DefaultRequestVersion = HttpVersion.Version20;
         WebApplication old = await StartOwnerAsync(new("old") { Use = CountWaitingRequests });
-        WebApplication entry = isForwarded ? await StartAsync(new("gateway")) : old;
+        // Requests wait in an owner that is drained, but in their sender if the leader stops.
+        HostSetup gateway = new("gateway") { Use = hasLeader ? CountWaitingRequests : null };
+        WebApplication entry = isForwarded ? await StartAsync(gateway) : old;
         using HeldContent body = new(Released.Task);
         Task<HttpResponseMessage> upload = Client.PostAsync(new Uri(entry.Address(), "acme"), body);
         await Eventually.IsTrueAsync("the upload has begun", () => Served == 1);
         await StartAsync(new("next"));
-        Task stopped = old.StopAsync();
+        await Eventually.IsTrueAsync("both take part", () => hasLeader || Group(old).Current?.Members.Count == 2);
+        Task handedOver = hasLeader ? old.StopAsync() : Group(old).DrainAsync(Group(old).Self!);
         await Eventually.IsTrueAsync("the handover has begun", _ => MakesRequestsWaitAsync(old));
 
         var waiting = Task.WhenAll(
             Enumerable.Range(0, WaitingRequests).Select(_ => PostAsync(entry, "acme?waits", Bytes)));
-        await Eventually.IsTrueAsync("the requests wait", () => Volatile.Read(ref _waiting) == WaitingRequests);
+        await Eventually.IsTrueAsync("the requests wait", () => Volatile.Read(ref _waiting) >= WaitingRequests);
         Released.SetResult();
 
         using HttpResponseMessage response = await upload;
         (await response.Content.ReadAsStringAsync()).ShouldBe($"old {1 + Bytes}");
         (await waiting).ShouldAllBe(each => each.Body == $"next {Bytes}");
-        await stopped;
+        await handedOver;
     }
 
     [Fact]
