@@ -103,7 +103,7 @@ public sealed partial class Leadership : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, TimeSpan.FromDays(30));
-        return new Watchdog(timeout, _clock.Time, () => _owner.Stall(timeout), _lost.Token);
+        return new Watchdog(timeout, _clock.Time, () => Stall(timeout), _lost.Token);
     }
 
     /// <summary>
@@ -146,6 +146,9 @@ public sealed partial class Leadership : IAsyncDisposable
     /// Until then the lease is renewed, up to the drain timeout.
     /// </summary>
     internal void HandOver() => _owner.HandOver();
+
+    /// <summary>Ends the leadership like a watchdog with this timeout.</summary>
+    internal void Stall(TimeSpan timeout) => _owner.Stall(timeout);
 
     /// <summary>Ends the leadership and starts the callbacks in the background: see <see cref="DrainedAsync"/>.</summary>
     internal void End(LossReason reason)

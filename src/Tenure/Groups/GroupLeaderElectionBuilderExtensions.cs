@@ -100,15 +100,10 @@ public static class GroupLeaderElectionBuilderExtensions
     private static Task RunAsync<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         IServiceProvider services, Partition partition, Leadership leadership, CancellationToken lost)
         where TWork : class, IPartitionWork =>
-        WorkActivator.UseAsync<TWork>(services, work => work.RunAsync(partition, leadership, lost));
+        WorkActivator.Get<TWork>(services).RunAsync(partition, leadership, lost);
 
-    private static async Task<IEnumerable<string>> GetNamesAsync<[DynamicallyAccessedMembers(PublicConstructors)] TNames>(
+    private static Task<IEnumerable<string>> GetNamesAsync<[DynamicallyAccessedMembers(PublicConstructors)] TNames>(
         IServiceProvider services, CancellationToken cancellationToken)
-        where TNames : class, INameSource
-    {
-        string[] names = [];
-        await WorkActivator.UseAsync<TNames>(
-            services, async source => names = NameList.Collect(await source.GetNamesAsync(cancellationToken)));
-        return names;
-    }
+        where TNames : class, INameSource =>
+        WorkActivator.Get<TNames>(services).GetNamesAsync(cancellationToken);
 }

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using Tenure.Protocols.Groups;
 
 namespace Tenure.Groups;
@@ -46,12 +45,8 @@ internal sealed class MemberWorkload(
         Task<WorkOutcome> RunPartitionAsync(WorkRun run, Partition partition) =>
             run.ExecuteAsync(hosted.WorkServices, (scope, lost) => work(scope, partition, run.Leadership, lost));
 
-        // The result may be a query, which must run while its scope lasts.
-        async Task<IEnumerable<string>> GetNamesAsync(CancellationToken cancellationToken)
-        {
-            await using AsyncServiceScope scope = hosted.Services.CreateAsyncScope();
-            return NameList.Collect(await names!(scope.ServiceProvider, cancellationToken));
-        }
+        Task<IEnumerable<string>> GetNamesAsync(CancellationToken abandoned) =>
+            SourceScope.ReadAsync(hosted, async (scope, token) => NameList.Collect(await names!(scope, token)), abandoned);
     }
 
     protected override string? FindProblem(HostedElection hosted) => problem?.Invoke(hosted) ?? FindUnfitFence(hosted);

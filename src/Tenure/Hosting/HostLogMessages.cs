@@ -16,4 +16,9 @@ internal static partial class HostLogMessages
         + "DrainTimeout of {DrainTimeout}. "
         + "Set a longer HostOptions.ShutdownTimeout, or others may have to wait until the lease expires")]
     public static partial void DrainCutShort(this ILogger logger, string election, TimeSpan shutdownTimeout, TimeSpan drainTimeout);
+
+    [LoggerMessage(231, LogLevel.Warning,
+        "Election '{Election}': {Fence} has not responded within {Limit}, so the host starts without its check. "
+        + "Each leadership checks it again")]
+    public static partial void FenceUnchecked(this ILogger logger, string election, string fence, TimeSpan limit);
 }

@@ -88,7 +88,11 @@ internal abstract class ListPoller<T>(
         catch (Exception exception)
         {
             over.ThrowIfCancellationRequested();
-            OnFailed(exception);
+            SourceFailedException? failure = exception as SourceFailedException;
+            OnFailed(failure?.InnerException ?? exception);
+
+            // Disposals that hang must not pile up faster than reads that hang.
+            if (failure is not null) await failure.Disposal.WaitAsync(MinTimeout, runtime.Time, over).SuppressThrowing();
             return false;
         }
     }

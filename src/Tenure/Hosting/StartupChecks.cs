@@ -51,7 +51,7 @@ internal static class StartupChecks
                 + "AddLeaderElection and RunOnSchedule.");
         }
 
-        if (await TryGetStatusAsync(election, fence, cancellationToken) is not { } status) return;
+        if (await TryGetStatusAsync(hosted, fence, cancellationToken) is not { } status) return;
         if (status.Scope != election)
         {
             throw new UnfitFenceException(
@@ -68,13 +68,21 @@ internal static class StartupChecks
             backend.LiftTokens(token.Scope, token.Number);
     }
 
-    private static async Task<FenceStatus?> TryGetStatusAsync(string election, IFence fence, CancellationToken cancellationToken)
+    private static async Task<FenceStatus?> TryGetStatusAsync(HostedElection hosted, IFence fence, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(FenceTimeout);
+        string election = hosted.Name;
+
+        // The fence may block before its first await, or in a callback of its token.
+        CancellationTokenSource abandoned = new();
+        Task<FenceStatus> check = Task.Run(async () => await fence.GetStatusAsync(abandoned.Token), cancellationToken);
         try
         {
-            return await fence.GetStatusAsync(timeout.Token).WaitAsync(timeout.Token);
+            return await check.WaitAsync(FenceTimeout, cancellationToken);
+        }
+        catch (TimeoutException) when (!check.IsCompleted)
+        {
+            hosted.Logger.FenceUnchecked(election, fence.GetType().Name, FenceTimeout);
+            return null;
         }
         catch (FenceException exception)
             when (exception.Problem is FenceProblem.NotProvisioned or FenceProblem.Damaged or FenceProblem.WrongScope)
@@ -85,6 +93,10 @@ internal static class StartupChecks
             && !cancellationToken.IsCancellationRequested)
         {
             return null;
+        }
+        finally
+        {
+            if (!check.IsCompleted) _ = abandoned.CancelAsync();
         }
     }
 }

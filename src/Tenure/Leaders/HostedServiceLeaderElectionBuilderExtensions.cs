@@ -28,10 +28,14 @@ public static class HostedServiceLeaderElectionBuilderExtensions
         if (replaced?.ImplementationInstance is TService instance) builder.Services.AddSingleton(instance);
         Func<IServiceProvider, object>? create = replaced?.ImplementationFactory;
 
-        return builder.Add(new LeaderWork(
-            (services, _, lost) =>
-                WorkActivator.UseAsync<TService>(services, service => RunAsync(service, DrainTimeout(services), lost), create),
-            FindProblem));
+        return builder.Add(new LeaderWork(RunAsync, FindProblem));
+
+        Task RunAsync(WorkScope services, Leadership leadership, CancellationToken lost)
+        {
+            HostedServiceRun run = new(WorkActivator.Get<TService>(services, create), DrainTimeout(services));
+            services.Own(run);
+            return run.RunAsync(lost);
+        }
 
         string? FindProblem(HostedElection election)
         {
@@ -56,53 +60,4 @@ public static class HostedServiceLeaderElectionBuilderExtensions
         && (service.ImplementationType ?? service.ImplementationInstance?.GetType()
             ?? service.ImplementationFactory?.GetType().GenericTypeArguments[1])
         == typeof(TService);
-
-    /// <summary>
-    /// Calls the service as a host does. A service that has finished does not end the leadership, as it would not end a
-    /// host.
-    /// </summary>
-    private static async Task RunAsync(IHostedService service, TimeSpan drainTimeout, CancellationToken lost)
-    {
-        IHostedLifecycleService? lifecycle = service as IHostedLifecycleService;
-        Task running = Task.CompletedTask;
-        try
-        {
-            if (lifecycle is not null) await lifecycle.StartingAsync(lost);
-            await service.StartAsync(lost);
-            running = (service as BackgroundService)?.ExecuteTask ?? running;
-            if (lifecycle is not null) await lifecycle.StartedAsync(lost);
-            await running.WaitAsync(lost);
-            await Task.Delay(Timeout.InfiniteTimeSpan, lost);
-        }
-        finally
-        {
-            using CancellationTokenSource timeout = new(drainTimeout);
-            try
-            {
-                await StopAsync(service, timeout.Token);
-            }
-            finally
-            {
-                // StopAsync also returns when its token is cancelled. The next leadership must not start the service a second time.
-                await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-
-            await running;
-        }
-    }
-
-    /// <summary>A service that is not stopped would keep running beside the next leader's.</summary>
-    private static async Task StopAsync(IHostedService service, CancellationToken cancellationToken)
-    {
-        IHostedLifecycleService? lifecycle = service as IHostedLifecycleService;
-        try
-        {
-            if (lifecycle is not null) await lifecycle.StoppingAsync(cancellationToken);
-        }
-        finally
-        {
-            await service.StopAsync(cancellationToken);
-            if (lifecycle is not null) await lifecycle.StoppedAsync(cancellationToken);
-        }
-    }
 }

@@ -9,6 +9,9 @@ public interface ILeaderWork
     /// throws, or all works of the election have returned, the candidate resigns, pauses, and then campaigns again.
     /// </summary>
     /// <param name="leadership">The leadership. Send its token with every write.</param>
-    /// <param name="lost">Cancelled when the leadership is lost, when the host stops, and when another work of the election throws.</param>
+    /// <param name="lost">
+    /// Cancelled when the leadership is lost, when the host stops, and when another work of the election throws. It is also
+    /// cancelled when this method has ended, before the work and its services are disposed of.
+    /// </param>
     Task RunAsync(Leadership leadership, CancellationToken lost);
 }

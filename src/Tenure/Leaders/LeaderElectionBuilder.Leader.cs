@@ -18,7 +18,7 @@ public sealed partial class LeaderElectionBuilder
     public LeaderElectionBuilder RunWhileLeader<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TWork>()
         where TWork : class, ILeaderWork =>
         Add(new LeaderWork(
-            (services, leadership, lost) => WorkActivator.UseAsync<TWork>(services, work => work.RunAsync(leadership, lost)),
+            (services, leadership, lost) => WorkActivator.Get<TWork>(services).RunAsync(leadership, lost),
             WorkActivator.Check<TWork>));
 
     /// <inheritdoc cref="RunWhileLeader{TWork}" path="/*[not(self::typeparam)]"/>

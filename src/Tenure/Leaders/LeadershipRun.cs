@@ -11,11 +11,12 @@ internal sealed class LeadershipRun(
     : IDrainPolicy
 {
     /// <summary>Work that passes on its cancellation token has ended by then.</summary>
-    private static readonly TimeSpan CancellationGrace = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan CancellationGrace = TimeSpan.FromSeconds(5);
 
     private readonly LeaderElection _election = election;
     private readonly long _began = election.Runtime.Time.GetTimestamp();
     private TimeSpan _grace;
+    private int _running = works.Count;
 
     /// <summary>Limits the lines about a failure that many short leaderships share. Without it, each one is logged.</summary>
     public FailureLog? SharedFailures { get; init; }
@@ -33,8 +34,7 @@ internal sealed class LeadershipRun(
         Leadership.Current = leadership;
         using WorkRun run = new(_election, leadership, policy: this, finishTime: null, stopping);
         WorkOutcome[] outcomes = [];
-        WorkOutcome whole = await run.RaiseAndExecuteAsync(
-            hosted, async (root, _) => outcomes = await Task.WhenAll(works.Select(work => RunOneAsync(run, root, work))));
+        WorkOutcome whole = await run.RaiseAndExecuteAsync(hosted, async (root, _) => outcomes = await RunAllAsync(run, root));
         Report(whole);
 
         // Tasks that a work has left running must be cancelled before the lease is released.
@@ -62,12 +62,10 @@ internal sealed class LeadershipRun(
 
     void IDrainPolicy.OnOverdue() => _election.Context.Log.WorkStillRuns(_election.Name, TokenNumber, _grace);
 
-    private async Task<WorkOutcome> RunOneAsync(WorkRun run, WorkScope root, LeaderWork work)
+    private Task<WorkOutcome[]> RunAllAsync(WorkRun whole, WorkScope root)
     {
-        WorkOutcome outcome = await run.ExecuteAsync(root, (scope, lost) => work.RunAsync(scope, leadership, lost));
-        Report(outcome);
-        if (outcome is WorkOutcome.Refused or WorkOutcome.Failed) await run.CancelAsync();
-        return outcome;
+        WorkRun[] parts = whole.Split(works.Count, new ReturnedWork(_election.Context, TokenNumber));
+        return Task.WhenAll(works.Select((work, index) => new Part(this, whole, parts[index]).RunAsync(root, work)));
     }
 
     private void Report(WorkOutcome outcome)
@@ -115,5 +113,45 @@ internal sealed class LeadershipRun(
         {
             // A log that fails must not keep the leader from cancelling its other works and resigning.
         }
+    }
+
+    /// <summary>One work with a token of its own, so that its return cancels no other work.</summary>
+    private sealed class Part(LeadershipRun owner, WorkRun whole, WorkRun run) : IEndPolicy
+    {
+        private WorkOutcome? _reported;
+
+        public async Task<WorkOutcome> RunAsync(WorkScope root, LeaderWork work)
+        {
+            using (run)
+            {
+                run.EndPolicy = this;
+                WorkOutcome outcome = await run.ExecuteAsync(root, (scope, lost) => work.RunAsync(scope, run.Leadership, lost));
+                if (!ReferenceEquals(outcome, _reported)) await OnEndedAsync(outcome);
+                return outcome;
+            }
+        }
+
+        public Task OnEndedAsync(WorkOutcome outcome)
+        {
+            bool isLast = _reported is null && Interlocked.Decrement(ref owner._running) == 0;
+            _reported = outcome;
+            owner.Report(outcome);
+            if (isLast || outcome is WorkOutcome.Refused or WorkOutcome.Failed) return whole.CancelAsync();
+            if (!whole.IsCancelled) run.BeginDrain();
+            return Task.CompletedTask;
+        }
+    }
+
+    /// <summary>
+    /// Only reports a work that has returned while others run. To end the leadership would stop these on one replica after
+    /// the other, and nothing waits for the disposal until they end.
+    /// </summary>
+    private sealed class ReturnedWork(ElectionContext context, long token) : IDrainPolicy
+    {
+        public string OverdueMessage => $"a work of token {token} has returned, but its disposal is still running";
+
+        public TimeSpan BeginDrain() => CancellationGrace;
+
+        public void OnOverdue() => context.Log.DisposalHangs(context.Name, $"a work of token {token}", CancellationGrace);
     }
 }

@@ -11,7 +11,7 @@ namespace Tenure.Groups;
 /// If the group serves requests, each call of the work has a child leadership with the same token. A failure ends only that
 /// child, and the run is paused until the member resumes or ends it.
 /// </remarks>
-internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
+internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy, IEndPolicy
 {
     private readonly PartitionRuns _runs;
     private readonly Partition _partition;
@@ -19,6 +19,9 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
 
     /// <summary>The present call of the work, if it has a leadership of its own.</summary>
     private volatile WorkRun? _call;
+
+    /// <summary>How the present call has ended, while its disposal and its callbacks still run.</summary>
+    private volatile WorkOutcome? _outcome;
 
     private ITimer? _deadlineTimer;
     private OpenRequests? _requests;
@@ -157,8 +160,9 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
         lock (_runs.Gate)
         {
             if (_isFinished || _deadlineTimer is not null) return;
-            // A callback of a call that has ended may be what hangs.
-            End(LossReason.Resigned);
+            // The disposal or a callback of a call that has ended may be what hangs.
+            if (_outcome is WorkOutcome.Failed) End(LossReason.Resigned, WorkResult.Failed, _outcome.Thrown!.GetType().Name);
+            else End(LossReason.Resigned);
             Journal.Overdue(Leadership.Token);
             TimeSpan left = Leadership.Freeze();
             TimeSpan untilFree = left > TimeSpan.Zero ? left + Election.Options.Terms.Margin : TimeSpan.Zero;
@@ -166,33 +170,49 @@ internal sealed class PartitionRun : ILeadershipOwner, IDrainPolicy
         }
     }
 
+    /// <summary>The callbacks of an earlier cancellation may wait for the work's end, so only those of this one are awaited.</summary>
+    async Task IEndPolicy.OnEndedAsync(WorkOutcome outcome)
+    {
+        Leadership own = (_call ?? _work).Leadership;
+        bool wasCancelled = own.LossReason is not null;
+        Conclude(outcome);
+        if (!wasCancelled) await own.DrainedAsync().SuppressThrowing();
+    }
+
     private async Task RunAsync()
     {
         WorkRun? call = _call;
-        WorkOutcome outcome = await _runs.Runner.Work.RunAsync(call ?? _work, _partition);
+        WorkRun run = call ?? _work;
+        run.EndPolicy = this;
+        WorkOutcome outcome = await _runs.Runner.Work.RunAsync(run, _partition);
+        if (!ReferenceEquals(outcome, _outcome)) Conclude(outcome);
+        if (call is not null) await EndCallAsync(call);
+        _outcome = null;
+        if (!TryPause(outcome)) await FinishAsync();
+    }
+
+    /// <summary>Reports the outcome, and cancels the work's token, because it may have left tasks running that watch it.</summary>
+    private void Conclude(WorkOutcome outcome)
+    {
+        _outcome = outcome;
+        WorkRun? call = _call;
         bool stillOwns = Leadership.LossReason is null && Leadership.Left > TimeSpan.Zero;
         if (outcome is WorkOutcome.Returned && stillOwns) Journal.Returned(Leadership.Token);
         bool keepsServing = call is not null && stillOwns && outcome is WorkOutcome.Returned or WorkOutcome.Failed;
         if (keepsServing && outcome is WorkOutcome.Failed) Journal.Failed(Leadership, outcome);
         else if (outcome is WorkOutcome.Refused or WorkOutcome.Failed) Fail(outcome);
 
-        // The work may have left tasks running that watch its token.
         if (!keepsServing) End(LossReason.Resigned);
-        if (call is not null) await EndCallAsync(call);
-        if (!TryPause(outcome)) await FinishAsync();
+        lock (_runs.Gate)
+        {
+            if (call is not { Leadership.LossReason: null }) return;
+            call.Leadership.End(LossReason.Resigned);
+            call.BeginDrain();
+        }
     }
 
     private async Task EndCallAsync(WorkRun call)
     {
-        lock (_runs.Gate)
-        {
-            if (call.Leadership.LossReason is null)
-            {
-                call.Leadership.End(LossReason.Resigned);
-                call.BeginDrain();
-            }
-        }
-
         await WaitForCallbacksAsync(call.Leadership);
         call.Leadership.Forfeit();
         call.Dispose();

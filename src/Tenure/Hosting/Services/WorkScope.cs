@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure;
@@ -13,7 +14,7 @@ namespace Tenure;
 /// <param name="leadership">The work's leadership.</param>
 /// <param name="parent">The scope that has created this one; null for the first of a leadership.</param>
 internal sealed class WorkScope(WorkServices services, AsyncServiceScope container, Leadership leadership, WorkScope? parent)
-    : IKeyedServiceProvider, IServiceScope, IServiceScopeFactory, IWorkScopeFactory, IAsyncDisposable
+    : IKeyedServiceProvider, IServiceScope, IServiceScopeFactory, IWorkScopeFactory, IOwningScope, IAsyncDisposable
 {
     private static readonly AsyncLocal<object?> AmbientCall = new();
 
@@ -24,6 +25,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     // A member of a group has thousands of scopes, and many of them create nothing.
     private Dictionary<ServiceNode, object?>? _scoped;
     private Stack<object>? _disposables;
+    private Stack<object>? _owned;
     private volatile bool _isDisposed;
 
     /// <summary>What <see cref="BeginCall"/> has given to the calling flow, or to the scope that it has entered.</summary>
@@ -39,6 +41,11 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
 
     /// <summary>The first scope of the leadership.</summary>
     public WorkScope Root => _root ?? this;
+
+    /// <summary>The run whose work uses this scope; null in a scope that the work has created, and after the work's end.</summary>
+    public WorkRun? Run { get; set; }
+
+    public void Own(object disposable) => (_owned ??= []).Push(disposable);
 
     /// <summary>Makes this scope and its nested ones carry the state of one call of the work, like the leadership.</summary>
     public void BeginCall(object state) => AmbientCall.Value = _call = state;
@@ -56,7 +63,9 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     {
         ThrowIfDisposed();
         using IDisposable? entry = EnterIfElsewhere();
-        return Resolve(services.Graph.Find(serviceType, serviceKey));
+        ServiceNode node = services.Graph.Find(serviceType, serviceKey);
+        using ITimer? limit = node.Instance is null ? Run?.LimitCreation(serviceType) : null;
+        return Resolve(node);
     }
 
     public object GetRequiredKeyedService(Type serviceType, object? serviceKey) =>
@@ -74,12 +83,17 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
 
     public async ValueTask DisposeAsync()
     {
-        await using var last = container.ConfigureAwait(false);
-        foreach (object service in TakeDisposables())
-        {
-            if (service is IAsyncDisposable asynchronous) await asynchronous.DisposeAsync().ConfigureAwait(false);
-            else ((IDisposable)service).Dispose();
-        }
+        Exception? first = null;
+        await DisposeAsync(exception => first ??= exception).ConfigureAwait(false);
+        if (first is not null) ExceptionDispatchInfo.Throw(first);
+    }
+
+    /// <summary>Disposes of everything, and passes each exception to the callback when it is thrown.</summary>
+    public async ValueTask DisposeAsync(Action<Exception> failed)
+    {
+        await Disposal.RunAsync(Interlocked.Exchange(ref _owned, null), failed).ConfigureAwait(false);
+        await Disposal.RunAsync(TakeDisposables(), failed).ConfigureAwait(false);
+        await Disposal.RunAsync(container, failed).ConfigureAwait(false);
     }
 
     private IDisposable? EnterIfElsewhere() =>

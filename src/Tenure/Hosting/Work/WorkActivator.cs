@@ -14,19 +14,24 @@ internal static class WorkActivator
         return MissingService<T>(hosted.Services);
     }
 
-    /// <summary>Uses the container's object of the type. If the container has none, creates one, and disposes of it afterwards.</summary>
-    /// <param name="services">The services of the work's scope.</param>
-    /// <param name="use">Runs the work.</param>
+    /// <summary>Returns the container's object of the type. If the container has none, creates one, which the scope then owns.</summary>
+    /// <param name="services">The <see cref="IOwningScope"/> of a work or a source.</param>
     /// <param name="create">Creates the object; by default its constructor does.</param>
-    public static Task UseAsync<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
-        IServiceProvider services, Func<T, Task> use, Func<IServiceProvider, object>? create = null)
+    public static T Get<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
+        IServiceProvider services, Func<IServiceProvider, object>? create = null)
         where T : class
     {
-        T? registered = services.GetService<T>();
-        if (registered is not null) return use(registered);
-        T own = (T?)create?.Invoke(services) ?? ActivatorUtilities.CreateInstance<T>(services);
-        // A member of a group has thousands of works, and most need no state machine for their disposal.
-        return own is IAsyncDisposable or IDisposable ? UseAndDisposeAsync(own, use) : use(own);
+        WorkRun? run = (services as WorkScope)?.Run;
+        T? work = services.GetService<T>();
+        if (work is null)
+        {
+            using ITimer? limit = run?.LimitCreation(typeof(T));
+            work = (T?)create?.Invoke(services) ?? ActivatorUtilities.CreateInstance<T>(services);
+            if (work is IAsyncDisposable or IDisposable) ((IOwningScope)services).Own(work);
+        }
+
+        run?.ThrowIfGivenUp();
+        return work;
     }
 
     /// <summary>
@@ -50,18 +55,5 @@ internal static class WorkActivator
             !parameter.HasDefaultValue && (parameter.GetCustomAttribute<FromKeyedServicesAttribute>() is { Key: { } key }
                 ? known is IServiceProviderIsKeyedService keyed && !keyed.IsKeyedService(parameter.ParameterType, key)
                 : !known.IsService(parameter.ParameterType));
-    }
-
-    private static async Task UseAndDisposeAsync<T>(T own, Func<T, Task> use)
-    {
-        try
-        {
-            await use(own);
-        }
-        finally
-        {
-            if (own is IAsyncDisposable asynchronous) await asynchronous.DisposeAsync();
-            else (own as IDisposable)?.Dispose();
-        }
     }
 }

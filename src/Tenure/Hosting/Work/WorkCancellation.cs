@@ -11,9 +11,16 @@ internal sealed class WorkCancellation : IDisposable
     private readonly ElectionContext _context;
     private readonly Leadership _leadership;
     private readonly TimeSpan? _finishTime;
-    private readonly Action _cancelling;
+    private readonly Action? _cancelling;
     private readonly CancellationTokenRegistration _lost;
     private readonly CancellationTokenRegistration _stopped;
+
+    /// <summary>Creates a token that only its owner cancels.</summary>
+    public WorkCancellation(ElectionContext context, Leadership leadership)
+    {
+        _context = context;
+        _leadership = leadership;
+    }
 
     /// <param name="cancelling">Called before the work's own callbacks, which may block.</param>
     public WorkCancellation(
@@ -22,9 +29,8 @@ internal sealed class WorkCancellation : IDisposable
         TimeSpan? finishTime,
         Action cancelling,
         CancellationToken stopping)
+        : this(context, leadership)
     {
-        _context = context;
-        _leadership = leadership;
         _finishTime = finishTime;
         _cancelling = cancelling;
         _lost = leadership.Lost.Register(OnLost);
@@ -42,8 +48,29 @@ internal sealed class WorkCancellation : IDisposable
 
     public async Task CancelAsync()
     {
-        _cancelling();
-        await Runtime.CancelAsync(_source).SuppressThrowing();
+        _cancelling?.Invoke();
+        try
+        {
+            await Runtime.CancelAsync(_source);
+        }
+        catch (Exception exception)
+        {
+            ReportCallback(exception);
+        }
+    }
+
+    /// <summary>The release of the lease waits for the callbacks of the loss, and so also for those of the work's token.</summary>
+    public void CancelInCallback()
+    {
+        _cancelling?.Invoke();
+        try
+        {
+            _source.Cancel();
+        }
+        catch (AggregateException exception)
+        {
+            ReportCallback(exception);
+        }
     }
 
     public void Dispose()
@@ -65,12 +92,7 @@ internal sealed class WorkCancellation : IDisposable
         else CancelInCallback();
     }
 
-    /// <summary>The release of the lease waits for the callbacks of the loss, and so also for those of the work's token.</summary>
-    private void CancelInCallback()
-    {
-        _cancelling();
-        _source.Cancel();
-    }
+    private void ReportCallback(Exception exception) => _context.Log.LostCallbackThrew(_context.Name, _leadership.Token.Number, exception);
 
     /// <summary>After a handover, no signal announces the end of the lease, so the remaining time is checked.</summary>
     private async Task LetFinishAsync()

@@ -7,18 +7,23 @@ namespace Tenure;
 /// <item>The code starts only while the leadership has time left: on the thread pool, with
 /// <see cref="Leadership.Current"/>, and in a scope that carries the leadership.</item>
 /// <item>A loss or a stop cancels it. If it then does not end in time, the health check reports it as overdue.</item>
+/// <item>Each constructor in its scope has a time limit. After that, the work is given up.</item>
+/// <item>When it has ended, its outcome is reported and its token is cancelled. Only then is its scope disposed of.</item>
 /// <item>However it ends, the caller gets a <see cref="WorkOutcome"/> and no exception.</item>
 /// </list>
 /// </summary>
-/// <remarks>A process can have many thousands of runs. So a run has no timer until it is cancelled, and locks itself.</remarks>
+/// <remarks>A process can have many thousands of runs. So a run keeps no timer while its work runs, and locks itself.</remarks>
 internal sealed class WorkRun : IDisposable
 {
+    private static readonly TimeSpan CreationLimit = TimeSpan.FromMinutes(1);
+
     private readonly LeaderElection _election;
     private readonly IDrainPolicy? _policy;
     private readonly WorkCancellation? _cancellation;
     private ITimer? _drainTimer;
     private bool _isOverdue;
     private bool _isDisposed;
+    private bool _isGivenUp;
 
     /// <summary>Creates a run that only the end of its leadership cancels. Its owner then calls <see cref="BeginDrain"/>.</summary>
     /// <param name="election">The candidate whose health check reports the work.</param>
@@ -47,7 +52,13 @@ internal sealed class WorkRun : IDisposable
         : this(election, leadership, policy) =>
         _cancellation = new WorkCancellation(election.Context, leadership, finishTime, BeginDrain, stopping);
 
+    private WorkRun(WorkRun whole, IDrainPolicy policy)
+        : this(whole._election, whole.Leadership, policy) => _cancellation = new WorkCancellation(_election.Context, Leadership);
+
     public Leadership Leadership { get; }
+
+    /// <summary>Learns how work with a scope has ended. A run that only its leadership cancels needs one for such work.</summary>
+    public IEndPolicy? EndPolicy { get; set; }
 
     /// <summary>Whether the work has to end.</summary>
     public bool IsCancelled => _cancellation?.IsCancelled ?? Leadership.Lost.IsCancellationRequested;
@@ -61,7 +72,7 @@ internal sealed class WorkRun : IDisposable
         return raise is WorkOutcome.Returned ? await ExecuteAsync(hosted.WorkServices, work) : raise;
     }
 
-    /// <summary>Runs work whose fences have been raised, in a scope of its own. Calls may overlap.</summary>
+    /// <summary>Runs work whose fences have been raised, in a scope of its own. Its end cancels the run.</summary>
     public Task<WorkOutcome> ExecuteAsync(IWorkScopeFactory scopes, Func<WorkScope, CancellationToken, Task> work) =>
         ExecuteCoreAsync(scopes, work);
 
@@ -71,6 +82,25 @@ internal sealed class WorkRun : IDisposable
     /// <summary>Cancels the work of a run that was created with a stop, and waits for the callbacks of its token.</summary>
     public Task CancelAsync() =>
         _cancellation?.CancelAsync() ?? throw new InvalidOperationException("Only the end of its leadership cancels this run.");
+
+    /// <summary>Creates runs that are cancelled with this one, and that can also end one by one.</summary>
+    /// <param name="count">At least one.</param>
+    /// <param name="policy">Applies to a part only after a call of its <see cref="BeginDrain"/>.</param>
+    public WorkRun[] Split(int count, IDrainPolicy policy)
+    {
+        WorkRun[] parts = [.. Enumerable.Range(0, count).Select(_ => new WorkRun(this, policy))];
+        Token.Register(() => CancelParts(parts));
+        return parts;
+    }
+
+    /// <summary>Gives up the work unless the result is disposed of in time. Otherwise it would keep its lease, and never start.</summary>
+    public ITimer LimitCreation(Type service) => _election.Runtime.StartTimer(CreationLimit, () => GiveUp(service));
+
+    /// <summary>Another replica may have taken over while a constructor blocked.</summary>
+    public void ThrowIfGivenUp()
+    {
+        if (Volatile.Read(ref _isGivenUp)) throw new OperationCanceledException("The work was created too late.", Token);
+    }
 
     /// <summary>Starts the time within which the cancelled work must end. Only the first call counts.</summary>
     public void BeginDrain()
@@ -104,21 +134,84 @@ internal sealed class WorkRun : IDisposable
         // The process may have been paused since the caller's last check.
         if (Leadership.Remaining == TimeSpan.Zero) return new WorkOutcome.Cancelled(Thrown: null);
         Leadership.Current = Leadership;
+        WorkScope? scope = null;
+        WorkOutcome outcome;
         try
         {
-            await using WorkScope? scope = scopes?.CreateScope(Leadership);
+            scope = scopes?.CreateScope(Leadership);
+            scope?.Run = this;
             await work(scope!, Token);
+            outcome = new WorkOutcome.Returned();
         }
-        catch (OperationCanceledException exception) when (IsCancelled)
+        catch (OperationCanceledException exception) when (IsCancelled || _isGivenUp)
         {
-            return new WorkOutcome.Cancelled(exception);
+            outcome = new WorkOutcome.Cancelled(exception);
         }
         catch (Exception exception)
         {
-            return WorkOutcome.Of(exception);
+            outcome = WorkOutcome.Of(exception);
         }
 
-        return new WorkOutcome.Returned();
+        return scope is null ? outcome : await EndAsync(scope, outcome);
+    }
+
+    /// <summary>A disposal often waits for a task that ends with the token, and it may hang for any other reason.</summary>
+    private async Task<WorkOutcome> EndAsync(WorkScope scope, WorkOutcome outcome)
+    {
+        scope.Run = null;
+        bool hasFinished = outcome is WorkOutcome.Returned && !IsCancelled;
+        if (EndPolicy is not null) await EndPolicy.OnEndedAsync(outcome);
+        if (_cancellation is not null) await _cancellation.CancelAsync();
+
+        // The work may have ended within a callback of its token. A disposal that blocks there would hold up the other callbacks.
+        await _election.Runtime.SwitchToThreadPool();
+        using (scope.Enter()) await scope.DisposeAsync(OnDisposalThrew);
+        return outcome;
+
+        void OnDisposalThrew(Exception exception)
+        {
+            FailureLog failures = _election.Context.Failures;
+
+            // HttpClient reports its timeout as a cancellation.
+            if (exception is OperationCanceledException { InnerException: not TimeoutException })
+            {
+                if (hasFinished) failures.For(exception).DisposalCancelled(Leadership.Token.Scope, exception);
+                return;
+            }
+
+            failures.For(exception).DisposalThrew(Leadership.Token.Scope, exception);
+            // The disposal may have been the work's last write.
+            if (outcome is WorkOutcome.Returned or WorkOutcome.Cancelled) outcome = WorkOutcome.Of(exception);
+        }
+    }
+
+    /// <summary>Each part has its own thread, so that a callback that blocks cannot hide a loss from the other parts.</summary>
+    private void CancelParts(WorkRun[] parts)
+    {
+        TaskCompletionSource[] others = [.. parts.Skip(1).Select(CancelInBackground)];
+        parts[0]._cancellation!.CancelInCallback();
+        foreach (TaskCompletionSource other in others) other.Task.Wait();
+
+        // The task of RunBlocking would need the thread pool to complete.
+        TaskCompletionSource CancelInBackground(WorkRun part)
+        {
+            TaskCompletionSource cancelled = new();
+            _ = _election.Runtime.RunBlocking(() =>
+            {
+                part._cancellation!.CancelInCallback();
+                cancelled.SetResult();
+            });
+            return cancelled;
+        }
+    }
+
+    private void GiveUp(Type service)
+    {
+        // The creations of a service and of its dependencies expire together.
+        if (Interlocked.Exchange(ref _isGivenUp, true)) return;
+        ElectionContext context = _election.Context;
+        context.Failures.For(service.Name).CreationHangs(Leadership.Token.Scope, service.Name, CreationLimit, Leadership.Token.Number);
+        if (EndPolicy?.TryGiveUp($"a timeout of the creation of {service.Name}") != true) Leadership.Stall(CreationLimit);
     }
 
     private void ReportOverdue()

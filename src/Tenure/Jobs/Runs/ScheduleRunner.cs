@@ -100,13 +100,13 @@ internal sealed class ScheduleRunner
             {
                 case ScheduleStep.Run:
                     leadership.IdleSince = null;
-                    (TickResult result, seen) = await RunTickAsync(scheduler, seen!, leadership, work, stop.Token);
-                    if (result.Hung is null) MarkIdle(leadership);
+                    (TickResult result, bool isHung, seen) = await RunTickAsync(scheduler, seen!, leadership, work, stop.Token);
+                    if (!isHung) MarkIdle(leadership);
                     // The host explains a refused token, and resigns. The result is stored first.
                     if (result.Outcome is WorkOutcome.Refused) refusal = result.Outcome.Thrown;
                     // Only under a new token do the fences refuse the writes of work that still runs.
-                    if (result.Hung is not null) leadership.HandOver();
-                    if (refusal is not null || result.Hung is not null) await _election.Runtime.CancelAsync(stop);
+                    if (isHung) leadership.HandOver();
+                    if (refusal is not null || isHung) await _election.Runtime.CancelAsync(stop);
                     break;
                 case ScheduleStep.Wait(var until):
                     if (await WaitForChangeAsync(seen!, until, stop.Token)) seen = null;
@@ -197,7 +197,7 @@ internal sealed class ScheduleRunner
     }
 
     /// <summary>Runs the record's last run. It also returns the record as it was last read.</summary>
-    private async Task<(TickResult Result, Versioned<ScheduleState?> Seen)> RunTickAsync(
+    private async Task<(TickResult Result, bool IsHung, Versioned<ScheduleState?> Seen)> RunTickAsync(
         JobScheduler scheduler, Versioned<ScheduleState?> seen, Leadership leadership, TickWork work,
         CancellationToken stop)
     {
@@ -218,8 +218,9 @@ internal sealed class ScheduleRunner
         Exception? thrown = result.Outcome.Thrown;
         _journal.Ended(scope, LastEnded, thrown, isRepeated: scheduler.RetryAt(seen.State, LastEnded) is not null);
         _history?.Add(LastEnded, thrown);
-        if (result.Hung is { } hung) _ = _journal.ReportHungAsync(run, hung, Health);
-        return (result, seen);
+        Task? hung = await tickRun.FindHungAsync();
+        if (hung is not null) _ = _journal.ReportHungAsync(run, hung, Health);
+        return (result, IsHung: hung is not null, seen);
 
         void OnStop()
         {

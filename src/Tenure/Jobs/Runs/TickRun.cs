@@ -5,18 +5,31 @@ namespace Tenure.Jobs;
 /// <summary>
 /// Runs the work of one attempt, cancels it after a timeout or on request, and decides how it has ended.
 /// </summary>
-internal sealed class TickRun : IDisposable
+internal sealed class TickRun : IEndPolicy, IDisposable
 {
     /// <summary>Even with a shorter drain timeout, cancelled work gets this time before it is given up.</summary>
     private static readonly TimeSpan MinDrainTime = TimeSpan.FromSeconds(1);
 
     private static readonly AsyncLocal<TickRun?> Current = new();
 
-    private readonly TaskCompletionSource _aborted = new();
+    /// <summary>Completes when the work is aborted or has ended. What remains of the run has a time limit from then on.</summary>
+    private readonly TaskCompletionSource _ending = new();
+
+    /// <summary>Completes when a disposal can no longer change the result.</summary>
+    private readonly TaskCompletionSource _decided = new();
+
     private readonly LeaderElection _election;
     private readonly Leadership _leadership;
     private readonly WorkRun _run;
+    private Task _working = Task.CompletedTask;
+    private Task _drained = Task.CompletedTask;
     private string? _abortReason;
+
+    /// <summary>The result before the disposal of the work's scope.</summary>
+    private volatile TickResult? _result;
+
+    private volatile bool _isOver;
+    private volatile bool _isGivenUp;
     private volatile bool _watchesLoss;
 
     public TickRun(LeaderElection election, Leadership leadership, CancellationToken stop)
@@ -24,44 +37,53 @@ internal sealed class TickRun : IDisposable
         _election = election;
         _leadership = leadership;
         // A run may finish before a resignation, because by default nobody would repeat it.
-        _run = new WorkRun(election, leadership, policy: null, finishTime: election.Options.DrainTimeout, stop);
+        _run = new WorkRun(election, leadership, policy: null, finishTime: election.Options.DrainTimeout, stop) { EndPolicy = this };
     }
 
     /// <summary>The run whose work calls.</summary>
     public static TickRun? OfCaller => Current.Value;
 
     /// <summary>Whether the run can no longer succeed. It is true before the work sees its cancellation.</summary>
-    public bool IsCancelled => IsInterrupted || Volatile.Read(ref _abortReason) is not null;
+    /// <remarks>After a success, the token is cancelled only for the disposal, which may still commit.</remarks>
+    public bool IsCancelled =>
+        _result is { } result ? result.Status != RunStatus.Succeeded || _isOver : IsInterrupted || AbortReason is not null;
 
     /// <inheritdoc cref="ScheduleRunner.RunsCommands"/>
     public bool IsCommand { get; init; }
+
+    private string? AbortReason => Volatile.Read(ref _abortReason);
+
+    private bool IsInterrupted => _run.IsCancelled || IsLost;
 
     /// <summary>
     /// Whether the work may have ended early. A handover cancels <see cref="Leadership.Lost"/> at once but lets the run
     /// finish, so it only cuts short work that uses that token.
     /// </summary>
-    private bool IsInterrupted => _run.IsCancelled || _leadership.Remaining == TimeSpan.Zero
+    private bool IsLost => _leadership.Remaining == TimeSpan.Zero
         || (_leadership.LossReason is { } reason && (reason != LossReason.HandedOver || _watchesLoss));
 
+    /// <summary>Returns a failure before the disposal of the work's scope, so call <see cref="FindHungAsync"/> afterwards.</summary>
     public async Task<TickResult> ExecuteAsync(TickWork work, Tick tick, long? timeout)
     {
-        ElectionRuntime runtime = _election.Runtime;
         await using ITimer? timer = timeout is null ? null : StartTimeout(TimeSpan.FromMilliseconds(timeout.Value));
         Task<TickResult> working = WorkAsync(work, tick);
-        if (IsCommand || await Task.WhenAny(working, _aborted.Task) == working) return await working;
+        if (IsCommand || await Task.WhenAny(working, _ending.Task) == working) return await working;
 
-        try
-        {
-            return await working.WaitAsync(_election.Options.DrainTimeout.AtLeast(MinDrainTime), runtime.Time);
-        }
-        catch (TimeoutException)
-        {
-            RunFailedException failure = new($"{_abortReason ?? "a cancellation"}, which the work ignored");
-            return new TickResult(RunStatus.Failed, failure.Message, new WorkOutcome.Failed(failure))
-            {
-                Hung = working,
-            };
-        }
+        TimeSpan limit = _isGivenUp ? MinDrainTime : _election.Options.DrainTimeout.AtLeast(MinDrainTime);
+        _working = working;
+        _drained = working.WaitAsync(limit, _election.Runtime.Time);
+        await Task.WhenAny(_drained, _decided.Task);
+        if (working.IsCompleted) return await working;
+        if (_result is { } result) return result;
+        RunFailedException failure = new($"{AbortReason ?? "a cancellation"}, which the work ignored");
+        return new TickResult(RunStatus.Failed, failure.Message, new WorkOutcome.Failed(failure));
+    }
+
+    /// <summary>Waits for the end of the work and of its disposal. Returns their task if they have outlasted their time.</summary>
+    public async Task<Task?> FindHungAsync()
+    {
+        await _drained.SuppressThrowing();
+        return _working.IsCompleted ? null : _working;
     }
 
     /// <summary>Cancels the work. The run then fails with this error, unless it was interrupted before.</summary>
@@ -69,11 +91,27 @@ internal sealed class TickRun : IDisposable
     {
         if (!IsInterrupted) Interlocked.CompareExchange(ref _abortReason, error, null);
         _ = _run.CancelAsync();
-        _aborted.TrySetResult();
+        _ending.TrySetResult();
+    }
+
+    Task IEndPolicy.OnEndedAsync(WorkOutcome outcome)
+    {
+        _result = Decide(outcome, IsInterrupted, AbortReason);
+        if (_result.Status != RunStatus.Succeeded) _decided.SetResult();
+        _ending.TrySetResult();
+        return Task.CompletedTask;
+    }
+
+    bool IEndPolicy.TryGiveUp(string error)
+    {
+        _isGivenUp = true;
+        Abort(error);
+        return true;
     }
 
     public void Dispose()
     {
+        _isOver = true;
         _leadership.LostRead = null;
         _run.Dispose();
     }
@@ -87,10 +125,17 @@ internal sealed class TickRun : IDisposable
         Current.Value = this;
         if (!IsCommand) _leadership.LostRead = OnLostRead;
         WorkOutcome outcome = await work(_run, tick);
+        if (_result is not { } result) return Decide(outcome, IsInterrupted, AbortReason);
+        bool hasDisposalFailed = result.Status == RunStatus.Succeeded && outcome is not WorkOutcome.Returned;
+        return hasDisposalFailed ? Decide(outcome, IsLost, abortReason: null) : result;
+    }
+
+    private TickResult Decide(WorkOutcome outcome, bool isInterrupted, string? abortReason)
+    {
+        if (abortReason is not null) return new(RunStatus.Failed, abortReason, outcome);
 
         // After a loss, errors are to be expected: the next leader ends this one's database connections.
-        bool isInterrupted = IsInterrupted || outcome.Thrown is RunFailedException { IsInterruption: true };
-        if (Volatile.Read(ref _abortReason) is { } error) return new(RunStatus.Failed, error, outcome);
+        isInterrupted |= outcome.Thrown is RunFailedException { IsInterruption: true };
         return outcome switch
         {
             WorkOutcome.Returned when IsCommand || !isInterrupted => new(RunStatus.Succeeded, Error: null, outcome),
@@ -108,8 +153,4 @@ internal sealed class TickRun : IDisposable
 }
 
 /// <summary>How an attempt has ended.</summary>
-internal sealed record TickResult(RunStatus Status, string? Error, WorkOutcome Outcome)
-{
-    /// <summary>The work, if it has ignored its cancellation and still runs.</summary>
-    public Task? Hung { get; init; }
-}
+internal sealed record TickResult(RunStatus Status, string? Error, WorkOutcome Outcome);

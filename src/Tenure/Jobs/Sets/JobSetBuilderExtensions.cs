@@ -169,14 +169,8 @@ public static class JobSetBuilderExtensions
         return builder;
     }
 
-    private static async Task<IEnumerable<NamedSchedule>> ReadAsync<[DynamicallyAccessedMembers(PublicConstructors)] TSource>(
+    private static Task<IEnumerable<NamedSchedule>> ReadAsync<[DynamicallyAccessedMembers(PublicConstructors)] TSource>(
         IServiceProvider services, CancellationToken cancellationToken)
-        where TSource : class, IScheduleSource
-    {
-        NamedSchedule[] schedules = [];
-        await WorkActivator.UseAsync<TSource>(
-            services,
-            async source => schedules = ScheduleList.Collect(await source.GetSchedulesAsync(cancellationToken), JobSetOptions.MaxJobs));
-        return schedules;
-    }
+        where TSource : class, IScheduleSource =>
+        WorkActivator.Get<TSource>(services).GetSchedulesAsync(cancellationToken);
 }

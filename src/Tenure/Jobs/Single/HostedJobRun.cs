@@ -34,10 +34,23 @@ internal sealed class HostedJobRun(
         // Otherwise a run that hangs would keep the other replicas from campaigning for the lost lease.
         await using CancellationTokenRegistration lost = leadership.Lost.Register(GiveUpOuter);
         using WorkRun run = new(first, leadership, policy: null, finishTime: null, stopping);
-        WorkOutcome outcome = await run.RaiseAndExecuteAsync(
-            hosted, (services, stop) => RunTicksAsync(services, leadership, stop));
+        WorkOutcome outcome = await run.RaiseAndExecuteAsync(hosted, RunAndLimitDisposalAsync);
         if (outcome is WorkOutcome.Refused or WorkOutcome.Failed) ExceptionDispatchInfo.Throw(outcome.Thrown!);
         if (!_job.HasFoundAlias) GiveUpOuter();
+
+        async Task RunAndLimitDisposalAsync(WorkScope services, CancellationToken stop)
+        {
+            try
+            {
+                await RunTicksAsync(services, leadership, stop);
+            }
+            finally
+            {
+                // The services of this leadership are disposed of next. If that hangs, the loss makes the outer run report it.
+                if (!stopping.IsCancellationRequested)
+                    leadership.StartWatchdog(first.Options.DrainTimeout.AtLeast(LeadershipRun.CancellationGrace));
+            }
+        }
 
         void GiveUpOuter()
         {

@@ -89,5 +89,5 @@ public static class ScheduleLeaderElectionBuilderExtensions
     internal static Task RunAsync<[DynamicallyAccessedMembers(PublicConstructors)] TWork>(
         IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
         where TWork : class, IScheduledWork =>
-        WorkActivator.UseAsync<TWork>(services, work => work.RunAsync(tick, leadership, lost));
+        WorkActivator.Get<TWork>(services).RunAsync(tick, leadership, lost);
 }

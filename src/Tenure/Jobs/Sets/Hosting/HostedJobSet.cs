@@ -121,9 +121,6 @@ internal sealed class HostedJobSet
             await new LeadershipRun(_hosted, election, leadership, [ticks], stopping) { SharedFailures = Context.Failures }.RunAsync();
         });
 
-    private async Task<IEnumerable<NamedSchedule>> ReadAsync(JobRegistration job, CancellationToken cancellationToken)
-    {
-        await using AsyncServiceScope scope = _hosted.Services.CreateAsyncScope();
-        return ScheduleList.Collect(await job.Source!(scope.ServiceProvider, cancellationToken), JobSetOptions.MaxJobs);
-    }
+    private Task<IEnumerable<NamedSchedule>> ReadAsync(JobRegistration job, CancellationToken abandoned) => SourceScope.ReadAsync(
+        _hosted, async (scope, token) => ScheduleList.Collect(await job.Source!(scope, token), JobSetOptions.MaxJobs), abandoned);
 }

@@ -1,0 +1,24 @@
+using Microsoft.Extensions.Logging;
+
+namespace Tenure;
+
+/// <summary>The log events that all kinds of work and sources share. Their ids, names and fields never change.</summary>
+internal static partial class WorkLogMessages
+{
+    [LoggerMessage(227, LogLevel.Error, "Election '{Election}': the disposal of a work, a source or one of their services threw")]
+    public static partial void DisposalThrew(this ILogger logger, string election, Exception exception);
+
+    [LoggerMessage(228, LogLevel.Warning,
+        "Election '{Election}': a disposal was cancelled after its work had returned. 'lost' is cancelled before each disposal, "
+        + "so do not pass it to a write there. If the disposal only waits for a task, catch the exception")]
+    public static partial void DisposalCancelled(this ILogger logger, string election, Exception exception);
+
+    [LoggerMessage(229, LogLevel.Warning,
+        "Election '{Election}': {Subject} has ended, but its disposal or a callback of its token still runs after {Limit}")]
+    public static partial void DisposalHangs(this ILogger logger, string election, string subject, TimeSpan limit);
+
+    [LoggerMessage(230, LogLevel.Error,
+        "Election '{Election}': {Service} was not created within {Limit}, so the work of token {Token} is given up. "
+        + "A constructor or a factory blocks: move what it waits for into the work")]
+    public static partial void CreationHangs(this ILogger logger, string election, string service, TimeSpan limit, long token);
+}

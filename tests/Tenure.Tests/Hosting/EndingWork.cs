@@ -1,0 +1,218 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Tenure.Tests.Hosting;
+
+public enum WorkKind
+{
+    Leader,
+    LeaderBesideOther,
+    LeaderDelegate,
+    PerLeadership,
+    HostedService,
+    Tick,
+    TickOfSet,
+    Partition,
+    Replica,
+    Place,
+    Name,
+    NameSource,
+    ScheduleSource,
+}
+
+/// <summary>A host with one kind of work on a fake clock. The first call of the work follows a script, and later ones idle.</summary>
+internal sealed class EndingWork : IAsyncDisposable
+{
+    private const string EachSecond = "* * * * * *";
+
+    private readonly TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConcurrentQueue<string> _steps = [];
+    private readonly LineLog _log = new();
+    private IHost? _host;
+    private int _scopes;
+    private int _calls;
+
+    private static TimeSpan Patience => TimeSpan.FromSeconds(int.Parse(Environment.GetEnvironmentVariable("PATIENCE") ?? "60"));
+
+    public static TimeSpan DrainTimeout => TimeSpan.FromSeconds(20);
+
+    public FakeTimeProvider Clock { get; } = new();
+
+    public Action Construct { get; set; } = () => { };
+
+    public Func<CancellationToken, Task> Run { get; set; } = _ => Task.CompletedTask;
+
+    /// <summary>Gets "work" or "service". The scope's last service, "rest", only notes its disposal.</summary>
+    public Func<string, Task> Dispose { get; set; } = _ => Task.CompletedTask;
+
+    public CancellationToken Lost { get; private set; }
+
+    public CancellationToken LostOfOther { get; private set; }
+
+    public Leadership? Leadership { get; private set; }
+
+    /// <summary>Ends only with the test.</summary>
+    public Task Forever => _over.Task;
+
+    public IEnumerable<string> Steps => _steps;
+
+    public int Calls => Volatile.Read(ref _calls);
+
+    public IHost Host => _host!;
+
+    public async Task StartAsync(WorkKind kind, bool isFenced = false)
+    {
+        HostApplicationBuilder builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
+        IServiceCollection services = builder.Services;
+        services.AddSingleton(this).AddSingleton<TimeProvider>(Clock).AddSingleton<ILoggerProvider>(_log);
+        ServiceLifetime lifetime = kind == WorkKind.PerLeadership ? ServiceLifetime.Singleton : ServiceLifetime.Scoped;
+        services.Add(new(typeof(Rest), typeof(Rest), lifetime));
+        services.Add(new(typeof(Service), typeof(Service), lifetime));
+        services.AddHealthChecks().AddLeaderElection("work");
+        services.Configure<GroupOptions>("work", options => options.SettleTime = TimeSpan.Zero);
+
+        bool isSet = kind is WorkKind.TickOfSet or WorkKind.ScheduleSource;
+        LeaderElectionBuilder election = (isSet ? services.AddJobs("work") : services.AddLeaderElection("work")).UseInMemory();
+        election.Configure(options =>
+        {
+            options.LeaseDuration = TimeSpan.FromHours(1);
+            options.DrainTimeout = DrainTimeout;
+            options.RetryDelay = TimeSpan.FromMilliseconds(20);
+        });
+        if (isFenced) election.WithFence(_ => new MemoryFence("work"));
+        Register(election, kind);
+        _host = builder.Build();
+        await _host.StartAsync();
+    }
+
+    /// <summary>Moves the clock so slowly that no limit expires before the test does.</summary>
+    public Task UntilAsync(string what, Func<bool> condition) => Eventually.IsTrueAsync(what, () =>
+    {
+        if (condition()) return true;
+        if (Clock.GetUtcNow() - Clock.Start < DrainTimeout / 2) Clock.Advance(TimeSpan.FromMilliseconds(50));
+        return false;
+    }).WaitAsync(Patience);
+
+    public Task AfterLimitAsync(string what, Func<bool> condition) => Eventually.IsTrueAsync(what, () =>
+    {
+        Tick();
+        return condition();
+    }).WaitAsync(Patience);
+
+    public Task DegradesAsync(string words) => Host.BecomesAsync(HealthStatus.Degraded, words, Tick).WaitAsync(Patience);
+
+    public bool HasLogged(string words) =>
+        _log.Lines.Any(line => $"{line.Text} {line.Trace}".Contains(words, StringComparison.Ordinal));
+
+    public async ValueTask DisposeAsync()
+    {
+        _over.SetResult();
+        Task stopped = Host.StopAsync();
+        await AfterLimitAsync("the stop", () => stopped.IsCompleted);
+        Host.Dispose();
+    }
+
+    private void Tick() => Clock.Advance(TimeSpan.FromSeconds(1));
+
+    private void Register(LeaderElectionBuilder election, WorkKind kind) => _ = kind switch
+    {
+        WorkKind.Leader => election.RunWhileLeader<Work>(),
+        WorkKind.LeaderBesideOther => election
+            .RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, LostOfOther = lost)).RunWhileLeader<Work>(),
+        WorkKind.LeaderDelegate => election.RunWhileLeader((services, _, lost) => services.GetRequiredService<Service>().RunAsync(lost)),
+        WorkKind.PerLeadership => election.CreatePerLeadership<Rest>().CreatePerLeadership<Service>().RunWhileLeader<Work>(),
+        WorkKind.HostedService => election.RunWhileLeader<Hosted>(),
+        WorkKind.Tick => election.RunOnSchedule<Work>(EachSecond),
+        WorkKind.TickOfSet => election.Add<Work>("job", EachSecond),
+        WorkKind.Partition => election.RunForEachPartition<Work>(1),
+        WorkKind.Replica => election.RunForEachPartition<Work>(1, options => options.HasReplicas = true),
+        WorkKind.Place => election.RunOnAtMost<Work>(1),
+        WorkKind.Name => election.RunForEachName<Work, Plain>(),
+        WorkKind.NameSource => election.RunForEachName<Plain, Work>(),
+        _ => election.AddForEach<Plain, Work>("job"),
+    };
+
+    private async Task DisposeAsync(Rest scope, string part)
+    {
+        if (!scope.IsFirst) return;
+        _steps.Enqueue(Lost.IsCancellationRequested || !Lost.CanBeCanceled ? part : $"{part} before the cancellation");
+        if (part != "rest") await Dispose(part);
+    }
+
+    private sealed class Rest(EndingWork test) : IAsyncDisposable
+    {
+        public bool IsFirst { get; } = Interlocked.Increment(ref test._scopes) == 1;
+
+        public async ValueTask DisposeAsync() => await test.DisposeAsync(this, "rest");
+    }
+
+    /// <summary>Its disposal blocks a thread.</summary>
+    private sealed class Service : IDisposable
+    {
+        private readonly EndingWork _test;
+        private readonly Rest _rest;
+
+        /// <param name="services">Makes the scope of a fenced work create this service itself.</param>
+        public Service(EndingWork test, Rest rest, IServiceProvider services)
+        {
+            (_test, _rest, _) = (test, rest, services);
+            if (!rest.IsFirst) return;
+            test.Leadership = Leadership.Current;
+            test.Construct();
+        }
+
+        public Task RunAsync(CancellationToken lost)
+        {
+            if (_rest.IsFirst) _test.Lost = lost;
+            Interlocked.Increment(ref _test._calls);
+            return _rest.IsFirst ? _test.Run(lost) : Task.WhenAny(_test.Forever, Task.Delay(Timeout.Infinite, lost));
+        }
+
+        public Task DisposeWorkAsync() => _test.DisposeAsync(_rest, "work");
+
+        public void Dispose() => _test.DisposeAsync(_rest, "service").GetAwaiter().GetResult();
+    }
+
+    private sealed class Work(Service service) : ILeaderWork, IScheduledWork, IPartitionWork, INameSource, IScheduleSource, IAsyncDisposable
+    {
+        public Task RunAsync(Leadership leadership, CancellationToken lost) => service.RunAsync(lost);
+
+        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) => service.RunAsync(lost);
+
+        public Task RunAsync(Partition partition, Leadership leadership, CancellationToken lost) => service.RunAsync(lost);
+
+        public async Task<IEnumerable<string>> GetNamesAsync(CancellationToken cancellationToken)
+        {
+            await service.RunAsync(cancellationToken);
+            return [];
+        }
+
+        public async Task<IEnumerable<NamedSchedule>> GetSchedulesAsync(CancellationToken cancellationToken)
+        {
+            await service.RunAsync(cancellationToken);
+            return [];
+        }
+
+        public async ValueTask DisposeAsync() => await service.DisposeWorkAsync();
+    }
+
+    private sealed class Hosted(Service service) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => service.RunAsync(cancellationToken);
+
+        public Task StopAsync(CancellationToken cancellationToken) => service.DisposeWorkAsync();
+    }
+
+    private sealed class Plain : IScheduledWork, IPartitionWork, INameSource
+    {
+        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) => Task.CompletedTask;
+
+        public Task RunAsync(Partition partition, Leadership leadership, CancellationToken lost) => TestHost.IdleAsync(leadership, lost);
+
+        public Task<IEnumerable<string>> GetNamesAsync(CancellationToken cancellationToken) => Task.FromResult<IEnumerable<string>>(["a"]);
+    }
+}
