@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Tenure.Jobs;
 
 namespace Tenure.Tests.Hosting;
@@ -93,6 +94,19 @@ public sealed class EndOfWorkTests
     }
 
     [Theory]
+    [MemberData(nameof(Works))]
+    public async Task A_disposal_that_waits_for_the_end_of_the_leadership_only_delays_the_restart(WorkKind kind)
+    {
+        await using EndingWork work = new() { Run = _ => throw new IOException(Failure) };
+        work.Dispose = _ => Task.Delay(Timeout.Infinite, work.Leadership!.Lost);
+
+        await work.StartAsync(kind);
+
+        await work.UntilAsync("the start", () => work.Calls > 0);
+        await work.AfterLimitAsync("the next call", () => work.Calls > 1 && work.Steps.Contains("rest"));
+    }
+
+    [Theory]
     [MemberData(nameof(SourceKinds))]
     public async Task A_source_whose_disposal_never_ends_reports_its_failure_and_is_read_again(WorkKind kind)
     {
@@ -177,6 +191,18 @@ public sealed class EndOfWorkTests
     }
 
     [Fact]
+    public async Task A_blocked_constructor_stalls_the_leadership()
+    {
+        await using EndingWork work = new();
+        work.Construct = work.Forever.Wait;
+        await work.StartAsync(WorkKind.Partition);
+
+        await work.AfterLimitAsync("the error", () => work.HasLogged("was not created"));
+
+        await work.UntilAsync("the end of the leadership", () => work.Leadership!.LossReason == LossReason.Stalled);
+    }
+
+    [Fact]
     public async Task Work_that_is_created_too_late_does_not_start()
     {
         await using EndingWork work = new();
@@ -252,6 +278,42 @@ public sealed class EndOfWorkTests
     }
 
     [Fact]
+    public async Task The_token_is_cancelled_before_the_first_disposal_and_no_other_work_is()
+    {
+        await using EndingWork work = new();
+
+        await work.StartAsync(WorkKind.LeaderBesideOther);
+
+        await work.UntilAsync("all disposals", () => work.Steps.Count() == 3 && work.LostOfOther.CanBeCanceled);
+        work.Steps.ShouldBe(["work", "service", "rest"]);
+        work.LostOfOther.IsCancellationRequested.ShouldBeFalse();
+    }
+
+    [Fact]
+    public async Task A_failure_is_reported_before_the_disposal()
+    {
+        await using EndingWork work = new() { Run = _ => throw new IOException(Failure) };
+        work.Dispose = _ => work.Forever;
+
+        await work.StartAsync(WorkKind.Leader);
+
+        await work.UntilAsync("the disposal", () => work.Steps.Any());
+        Describe(work).ShouldContain("failed with IOException");
+    }
+
+    [Fact]
+    public async Task A_disposal_that_throws_is_not_the_outcome_of_work_that_has_failed()
+    {
+        await using EndingWork work = new() { Run = _ => throw new IOException(Failure), Dispose = _ => throw new FormatException() };
+
+        await work.StartAsync(WorkKind.Leader);
+
+        await work.UntilAsync("the next call", () => work.Calls > 1);
+        Describe(work).ShouldContain("failed with IOException");
+        work.Steps.ShouldBe(["work", "service", "rest"]);
+    }
+
+    [Fact]
     public async Task A_work_that_returns_cancels_no_other_even_if_its_disposal_hangs()
     {
         await using EndingWork work = new();
@@ -311,6 +373,21 @@ public sealed class EndOfWorkTests
         await host.StopAsync();
     }
 
+    [Fact]
+    public async Task A_raise_whose_callback_blocks_still_ends_after_a_minute()
+    {
+        using ManualResetEventSlim unblocked = new();
+        FakeTimeProvider clock = new();
+        BlockingFence fence = new(unblocked);
+        Task raise = FenceRaise.RaiseAsync([fence], FencingToken.Create("work", 1, "a"), ElectionRuntime.Of(clock), default);
+        await fence.Raising.Task.WaitAsync(Eventually.Deadline);
+
+        _ = Task.Run(() => clock.Advance(TimeSpan.FromMinutes(1)));
+
+        await Should.ThrowAsync<FenceException>(raise.WaitAsync(Eventually.Deadline));
+        unblocked.Set();
+    }
+
     private static IEnumerable<object[]> Rows(IEnumerable<WorkKind> kinds, string ending) =>
         kinds.Select(kind => new object[] { kind, ending });
 
@@ -329,8 +406,15 @@ public sealed class EndOfWorkTests
     {
         private readonly MemoryFence _fence = new("work");
 
-        public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) =>
-            _fence.RaiseAsync(token, cancellationToken);
+        public TaskCompletionSource Raising { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default)
+        {
+            Task raise = Task.Delay(Timeout.Infinite, cancellationToken);
+            cancellationToken.Register(() => unblocked.Wait(CancellationToken.None));
+            Raising.TrySetResult();
+            return raise;
+        }
 
         public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default)
         {

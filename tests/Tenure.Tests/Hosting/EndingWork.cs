@@ -36,8 +36,6 @@ internal sealed class EndingWork : IAsyncDisposable
     private int _scopes;
     private int _calls;
 
-    private static TimeSpan Patience => TimeSpan.FromSeconds(int.Parse(Environment.GetEnvironmentVariable("PATIENCE") ?? "60"));
-
     public static TimeSpan DrainTimeout => TimeSpan.FromSeconds(20);
 
     public FakeTimeProvider Clock { get; } = new();
@@ -95,15 +93,15 @@ internal sealed class EndingWork : IAsyncDisposable
         if (condition()) return true;
         if (Clock.GetUtcNow() - Clock.Start < DrainTimeout / 2) Clock.Advance(TimeSpan.FromMilliseconds(50));
         return false;
-    }).WaitAsync(Patience);
+    }).WaitAsync(Eventually.Deadline);
 
     public Task AfterLimitAsync(string what, Func<bool> condition) => Eventually.IsTrueAsync(what, () =>
     {
         Tick();
         return condition();
-    }).WaitAsync(Patience);
+    }).WaitAsync(Eventually.Deadline);
 
-    public Task DegradesAsync(string words) => Host.BecomesAsync(HealthStatus.Degraded, words, Tick).WaitAsync(Patience);
+    public Task DegradesAsync(string words) => Host.BecomesAsync(HealthStatus.Degraded, words, Tick).WaitAsync(Eventually.Deadline);
 
     public bool HasLogged(string words) =>
         _log.Lines.Any(line => $"{line.Text} {line.Trace}".Contains(words, StringComparison.Ordinal));

@@ -68,9 +68,13 @@ internal static class FenceRaise
         string scope, Func<CancellationToken, Task> raise, ElectionRuntime runtime, CancellationToken cancellationToken)
     {
         using TimeoutScope timeout = runtime.StartTimeout(Limit, cancellationToken);
+
+        // The fence has its own token, because a callback that blocks would keep the timeout from ending the wait.
+        CancellationTokenSource abandoned = new();
+        Task raising = StartAsync();
         try
         {
-            await StartAsync().WaitAsync(timeout.Token);
+            await raising.WaitAsync(timeout.Token);
         }
         catch (OperationCanceledException exception) when (timeout.IsExpired)
         {
@@ -79,12 +83,16 @@ internal static class FenceRaise
                 $"A fence of '{scope}' was not raised within a minute, so the work did not start. Check that its resource responds.",
                 exception);
         }
+        finally
+        {
+            if (!raising.IsCompleted) _ = runtime.CancelWorkAsync(abandoned);
+        }
 
         async Task StartAsync()
         {
             // The fence may block before its first await.
             await runtime.SwitchToThreadPool();
-            await raise(timeout.Token);
+            await raise(abandoned.Token);
         }
     }
 }
