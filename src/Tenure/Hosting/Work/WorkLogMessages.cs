@@ -14,8 +14,8 @@ internal static partial class WorkLogMessages
     public static partial void DisposalCancelled(this ILogger logger, string election, Exception exception);
 
     [LoggerMessage(229, LogLevel.Warning,
-        "Election '{Election}': {Subject} has ended, but its disposal or a callback of its token still runs after {Limit}")]
-    public static partial void DisposalHangs(this ILogger logger, string election, string subject, TimeSpan limit);
+        "Election '{Election}': {Name} has ended, but its disposal or a callback of its token still runs after {Limit}")]
+    public static partial void DisposalHangs(this ILogger logger, string election, string name, TimeSpan limit);
 
     [LoggerMessage(230, LogLevel.Error,
         "Election '{Election}': {Service} was not created within {Limit}, so the work of token {Token} is given up. "
