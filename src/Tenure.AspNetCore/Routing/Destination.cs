@@ -14,6 +14,8 @@ internal sealed record Destination(Uri Address, PathString Path, PathString Pref
     /// <summary>The URL without a query.</summary>
     public string Url => Path.HasValue ? Address.AbsoluteUri.TrimEnd('/') + Encode(Path.Value) : Address.AbsoluteUri;
 
+    public Uri UriWith(QueryString query) => new(Url + query.ToUriComponent());
+
     public static Destination WithoutPathBase(HttpRequest request, Uri address) =>
         new(address, request.Path, request.PathBase);
 

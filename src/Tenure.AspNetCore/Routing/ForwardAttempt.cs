@@ -18,6 +18,9 @@ internal sealed class ForwardAttempt(Destination destination, Receiver receiver,
 
     public WaitBudget Budget => budget;
 
+    /// <inheritdoc cref="RouteMark"/>
+    public required (string Header, long Number) Mark { get; init; }
+
     /// <summary>The value of <see cref="ClientRequest.Header"/>, if the request has one.</summary>
     public string? Client { get; set; }
 

@@ -48,7 +48,7 @@ internal sealed class Forwarder : IDisposable
     {
         Receiver receiver = new(destination.Address, VersionPolicyOf(context.Request));
         Link link = _links.Enter(receiver, context.Request.Headers.Host);
-        using ForwardAttempt attempt = new(destination, receiver, link, budget);
+        using ForwardAttempt attempt = new(destination, receiver, link, budget) { Mark = (mark.Header, number) };
         Task<Introduction?> ready = link.WaitAsync().WaitAsync(attempt.ConnectTimeout);
         await ((Task)ready).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (ready.IsCanceled || await ready is not { } introduction) return ForwardResult.Unsent;
@@ -63,18 +63,21 @@ internal sealed class Forwarder : IDisposable
             _ => null,
         };
         context.Features.Set(attempt);
-        context.Request.Headers[mark.Header] = number.ToString(CultureInfo.InvariantCulture);
         // The request may wait in the receiver, which gives up first, and only then does the time of its endpoint begin.
         TimeSpan silence = budget.Left + WaitBudget.Margin + _routing.Options.IdleTimeout;
-        ForwarderRequestConfig config = new() { ActivityTimeout = silence, VersionPolicy = receiver.VersionPolicy };
+        // With HTTP/2, the GET request of a WebSocket would become a CONNECT request, which MapGet refuses.
+        Version? version = context.Features.Get<IHttpUpgradeFeature>()?.IsUpgradableRequest == true ? HttpVersion.Version11 : null;
+        ForwarderRequestConfig config = new() { ActivityTimeout = silence, Version = version, VersionPolicy = receiver.VersionPolicy };
         await _forwarder.SendAsync(
             context, receiver.Address.AbsoluteUri, _client, config, _transformer, attempt.ConnectTimeout);
-        context.Request.Headers.Remove(mark.Header);
         if (context.Response.HasStarted || context.GetForwarderErrorFeature() is not { } error) return ForwardResult.Sent;
 
         // The next process at this address knows nothing of the link.
-        if (IsConnectFailure(error.Exception)) _links.Remove(receiver, link);
-        else if (attempt.HasConnection) return ForwardResult.Sent;
+        bool isConnectFailure = IsConnectFailure(error.Exception);
+        if (isConnectFailure) _links.Remove(receiver, link);
+        // The handler connects again only if that is safe, but it may have used up a part of the body.
+        bool mayRepeat = isConnectFailure && Arrival.Of(context).Body is null or { IsWhole: true };
+        if (attempt.HasConnection && !mayRepeat) return ForwardResult.Sent;
         context.Response.StatusCode = StatusCodes.Status200OK;
         context.Features.Set<IForwarderErrorFeature>(null);
         return ForwardResult.Unsent;
@@ -125,7 +128,8 @@ internal sealed class Forwarder : IDisposable
         Destination destination = attempt.Destination;
         HttpRequestMessage request = context.ProxyRequest;
         request.Options.Set(ForwardAttempt.Key, attempt);
-        request.RequestUri = new Uri(destination.Url + context.HttpContext.Request.QueryString.ToUriComponent());
+        request.RequestUri = destination.UriWith(context.HttpContext.Request.QueryString);
+        request.Headers.Add(attempt.Mark.Header, attempt.Mark.Number.ToString(CultureInfo.InvariantCulture));
         request.Headers.Add(WaitBudget.Header, attempt.Budget.HeaderValue);
         if (attempt.Client is not null) request.Headers.Add(ClientRequest.Header, attempt.Client);
         request.Headers.Remove(PrefixHeader);

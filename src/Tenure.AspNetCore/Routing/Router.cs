@@ -35,6 +35,9 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
                 case Location.Here(var requests):
                     await ServeAsync(context, handle, target, requests);
                     return;
+                // An error page that requires the leader keeps the status of its error, which another replica would not know.
+                case var _ when context.Response.StatusCode != StatusCodes.Status200OK:
+                    return;
                 case Location.Unknown(var detail):
                     await context.WriteProblemAsync(StatusCodes.Status404NotFound, detail);
                     return;
@@ -107,7 +110,7 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
         using RequestAbort abort = new(context, requests, routing);
         try
         {
-            Arrival.Of(context).Body?.BeginEndpoint();
+            Arrival.Of(context).Body?.StopKeeping();
             context.RequestAborted = abort.Token;
             context.RequestServices = LeaderRequestServices.Wrap(services, leadership);
             Leadership.Current = leadership;

@@ -90,6 +90,7 @@ public sealed class GuardedReplicas : IAsyncDisposable
     /// <summary>A host, the URLs of its endpoints, and the ids of Tenure's warnings and errors.</summary>
     public sealed record Replica(WebApplication App, IReadOnlyDictionary<string, string> Urls, ConcurrentQueue<int> Events)
     {
-        public Uri Url(string endpoint, string path) => new($"{Urls[endpoint]}/{path}");
+        public Uri Url(string endpoint, string path) =>
+            new($"{Urls[endpoint]}/{path}", new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });
     }
 }

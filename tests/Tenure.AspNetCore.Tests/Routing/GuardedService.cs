@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.HttpOverrides;
 using Microsoft.AspNetCore.Rewrite;
 using Microsoft.AspNetCore.Routing;
@@ -51,6 +52,12 @@ public static class GuardedService
         _ = settings["role"] == "leader" ? tenant.RequireLeader() : tenant.RequireOwner("tenant");
         MapChecks(tenant, settings);
         MapBodies(tenant);
+        app.MapPost("/plain/hash", HashAsync);
+        app.MapPost("/plain/conflict", () =>
+        {
+            settings["conflicted"] = "yes";
+            return Results.StatusCode(409);
+        });
         return app;
     }
 
@@ -104,8 +111,11 @@ public static class GuardedService
                 return Task.CompletedTask;
             });
             if (context.Request.Query.ContainsKey("peek")) context.Items["first"] = await ReadByteAsync(context.Request.Body);
+            if (context.Request.Query.ContainsKey("examine"))
+                context.Request.BodyReader.AdvanceTo((await context.Request.BodyReader.ReadAsync()).Buffer.Start);
             await next(context);
         });
+        app.Use(ShowErrorPageAsync);
         app.UseRouting().UseCors().UseAuthentication().UseAuthorization().UseAntiforgery();
     }
 
@@ -124,6 +134,7 @@ public static class GuardedService
         Check("/admin", context => context.Connection.LocalPort == PortOf("Admin"));
         Check("/private", context => context.Connection.LocalPort != PortOf("Public"));
         Check("/local", context => IPAddress.Loopback.Equals(context.Connection.RemoteIpAddress));
+        Check("/internal", context => !context.Request.Headers["Zone"].Contains("external"));
         Check("/secure", context => context.Request.IsHttps);
         Check("/certified", context => context.Connection.ClientCertificate is not null);
         tenant.Map("/host", () => "allowed").RequireHost("admin.example");
@@ -134,6 +145,12 @@ public static class GuardedService
         tenant.Map("/request", (HttpRequest request) =>
             $"{request.Method} {request.PathBase}|{request.Path}{request.QueryString} {request.Headers["Trail"]} "
             + request.Headers.Keys.Count(name => name.StartsWith("Tenure", StringComparison.OrdinalIgnoreCase)));
+        tenant.Map("/raw", (HttpContext context) =>
+        {
+            context.Response.Headers.Remove("Before");
+            return $"{context.Features.Get<IHttpRequestFeature>()!.RawTarget} {context.Request.QueryString}";
+        });
+        tenant.Map("/error", (HttpResponse response) => response.StatusCode == 200 ? "sorry" : "");
         tenant.MapGet("/{**rest}", (string tenant, string rest) => $"{tenant}: {rest}");
 
         void Check(string path, Func<HttpContext, bool> isAllowed) => tenant.Map(path, () => "allowed")
@@ -151,8 +168,7 @@ public static class GuardedService
             context.Response.StatusCode = isValid ? 200 : 400;
             if (isValid) await context.Response.WriteAsync($"{context.Request.Form["text"]} {context.Request.Form.Files.Sum(file => file.Length)}");
         }).WithMetadata(new RequireAntiforgeryTokenAttribute());
-        tenant.MapPost("/hash", async context => await context.Response.WriteAsync(
-            $"{context.Items["first"]} {Convert.ToHexString(await SHA256.HashDataAsync(context.Request.Body))[..8]}"));
+        tenant.MapPost("/hash", HashAsync);
         tenant.MapPost("/small", context => context.Request.Body.CopyToAsync(Stream.Null))
             .WithMetadata(new Microsoft.AspNetCore.Mvc.RequestSizeLimitAttribute(10));
         tenant.MapGet("/events", async context =>
@@ -161,13 +177,31 @@ public static class GuardedService
             await context.Response.Body.FlushAsync();
             await Task.Delay(Timeout.Infinite, context.RequestAborted);
         });
-        tenant.Map("/socket", async context =>
+        tenant.Map("/socket", GreetAsync);
+        tenant.MapGet("/upgrade", GreetAsync);
+
+        static async Task GreetAsync(HttpContext context)
         {
             using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync();
             byte[] client = Encoding.ASCII.GetBytes($"{context.Connection.RemoteIpAddress}");
             await socket.SendAsync(client, WebSocketMessageType.Text, endOfMessage: true, context.RequestAborted);
             await Task.Delay(Timeout.Infinite, context.RequestAborted);
-        });
+        }
+    }
+
+    private static async Task HashAsync(HttpContext context) => await context.Response.WriteAsync(
+        $"{context.Items["first"]} {Convert.ToHexString(await SHA256.HashDataAsync(context.Request.Body))[..8]}");
+
+    /// <summary>Shows a page of the owner after an error, with the error's status or with 200.</summary>
+    private static async Task ShowErrorPageAsync(HttpContext context, RequestDelegate next)
+    {
+        await next(context);
+        if (context.Response.StatusCode != 409) return;
+        if (context.Request.Query.ContainsKey("reset")) context.Response.StatusCode = 200;
+        context.SetEndpoint(null);
+        context.Request.Path = "/acme/error";
+        context.Request.QueryString = QueryString.Empty;
+        await next(context);
     }
 
     private static async Task<int> ReadByteAsync(Stream body)

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Net;
+using System.Net.Sockets;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
 using System.Text;
@@ -57,6 +58,7 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
         },
         ["a path is rewritten once"] = new("acme/v1/v1/x", "200 acme: v1/x"),
         ["a header is changed once"] = new("acme/request", "200 GET |/acme/request client,middleware 0") { Headers = ["Trail: client"] },
+        ["the encoding of a URL, and a removed header"] = new("acme/r%61w?a=%7E%2d", "200 /acme/r%61w?a=%7E%2d ?a=%7E%2d"),
         ["a method is overridden"] = new("acme/request", "200 DELETE |/acme/request middleware 0")
         {
             Headers = ["X-HTTP-Method-Override: DELETE"],
@@ -72,6 +74,11 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
             Headers = ["Transfer-Encoding: chunked"],
             Body = _ => new ByteArrayContent(Large),
         },
+        ["middleware examines it"] = new("acme/hash?examine", $"200  {HashOf(Large)}") { Body = _ => new ByteArrayContent(Large) },
+        ["the same on an endpoint that is not routed"] = new("plain/hash?examine", $"200  {HashOf(Large)}")
+        {
+            Body = _ => new ByteArrayContent(Large),
+        },
         ["a body above the endpoint's limit"] = new("acme/small", "413") { Body = _ => new ByteArrayContent(new byte[11]) },
         ["a form with its token"] = new("acme/form", "200 x 0") { Body = token => Form(token) },
         ["a form without its token"] = new("acme/form", "400") { Body = _ => Form("forged") },
@@ -79,6 +86,7 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
         ["a form over HTTP/2"] = new("acme/form", $"200 x {Large.Length}") { Port = "Secure", Body = Upload },
         ["a response that is streamed"] = new("acme/events", "200 first"),
         ["a WebSocket"] = new("acme/socket", "127.0.0.2") { IsWebSocket = true },
+        ["a WebSocket of MapGet"] = new("acme/upgrade", "127.0.0.2") { IsWebSocket = true },
         ["a WebSocket over HTTP/2"] = new("acme/socket", "127.0.0.2") { Port = "Secure", IsWebSocket = true },
     };
 
@@ -99,6 +107,33 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
             if (direct.Summary != "413") forwarded.Headers.ShouldBe(direct.Headers);
             other.Events.Concat(owner.Events).ShouldNotContain(442);
         }
+    }
+
+    /// <summary>HttpClient cannot send a header on two lines.</summary>
+    [Fact]
+    public async Task A_repeated_header_keeps_its_values()
+    {
+        foreach (GuardedReplicas.Replica replica in services.Pairs.SelectMany(pair => new[] { pair.Owner, pair.Other }))
+        {
+            using TcpClient client = new();
+            await client.ConnectAsync(IPAddress.Loopback, replica.Url("Public", "").Port);
+            await client.GetStream().WriteAsync(
+                "GET /acme/internal HTTP/1.1\r\nHost: shop.example\r\nZone: a\r\nZone: external\r\n\r\n"u8.ToArray());
+            using StreamReader response = new(client.GetStream());
+
+            (await response.ReadLineAsync().WaitAsync(Eventually.Deadline)).ShouldBe("HTTP/1.1 403 Forbidden");
+        }
+    }
+
+    [Fact]
+    public async Task The_endpoint_before_an_error_page_does_not_run_again()
+    {
+        GuardedReplicas.Replica other = services.Pairs[0].Other;
+        Row conflict = new("plain/conflict", "") { Body = _ => new StringContent("x") };
+
+        (await SendAsync(conflict, other)).Summary.ShouldBe("409");
+        (await SendAsync(conflict with { Path = "plain/conflict?reset" }, other)).Summary.ShouldBe("200 sorry");
+        services.Pairs[0].Owner.App.Configuration["conflicted"].ShouldBeNull();
     }
 
     private static async Task<Outcome> SendAsync(Row row, GuardedReplicas.Replica replica)
@@ -131,7 +166,7 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
     {
         using ClientWebSocket socket = new();
         if (url.Scheme == Uri.UriSchemeHttps) socket.Options.HttpVersion = HttpVersion.Version20;
-        await socket.ConnectAsync(new Uri("ws" + url.AbsoluteUri["http".Length..]), client, CancellationToken.None);
+        await socket.ConnectAsync(new Uri("ws" + url.OriginalString["http".Length..]), client, CancellationToken.None);
         byte[] message = new byte[64];
         WebSocketReceiveResult received = await socket.ReceiveAsync(message, CancellationToken.None).WaitAsync(Eventually.Deadline);
         return Encoding.ASCII.GetString(message, 0, received.Count);

@@ -11,7 +11,7 @@ namespace Tenure.AspNetCore.Tests;
 /// <summary>Only a replica that can write to the election decides what the owner takes for the client's connection.</summary>
 public sealed class SignatureTests : RoutedHosts
 {
-    private static readonly ClientRequest Claim = new("http", "192.0.2.7", 1, null, 0, [], null, null, null, null, []);
+    private static readonly ClientRequest Claim = new("http", "192.0.2.7", 1, null, 0, [], null, null, null, null, null, []);
 
     public SignatureTests() => HasLeader = true;
 

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Primitives;
 namespace Tenure.AspNetCore;
 
 /// <summary>A request as it was before the application's middleware changed it.</summary>
-internal sealed class Arrival
+internal sealed class Arrival : IEndpointFeature
 {
     private readonly KeyValuePair<string, StringValues>[] _headers;
 
@@ -18,6 +18,7 @@ internal sealed class Arrival
         Method = request.Method;
         Path = request.Path;
         Query = request.QueryString;
+        RawTarget = context.Features.Get<IHttpRequestFeature>()?.RawTarget;
         _headers = [.. request.Headers];
 
         ConnectionInfo connection = context.Connection;
@@ -37,6 +38,21 @@ internal sealed class Arrival
     public PathString Path { get; }
 
     public QueryString Query { get; }
+
+    public string? RawTarget { get; }
+
+    /// <summary>Whether another endpoint was selected before the present one. It may have run, as before an error page.</summary>
+    public bool WasRerouted { get; private set; }
+
+    Endpoint? IEndpointFeature.Endpoint
+    {
+        get;
+        set
+        {
+            WasRerouted |= field is not null && field != value;
+            field = value;
+        }
+    }
 
     public IEnumerable<string> HeaderNames => _headers.Select(header => header.Key);
 
@@ -65,6 +81,7 @@ internal sealed class Arrival
         Arrival arrival = new(context) { Body = ArrivedBody.Wrap(context), IsRestored = isRestored };
         arrival.OwnerHeaders.Watch(context.Response);
         context.Features.Set(arrival);
+        context.Features.Set<IEndpointFeature>(arrival);
     }
 
     public static Arrival Of(HttpContext context) => context.Features.Get<Arrival>() ?? new Arrival(context);

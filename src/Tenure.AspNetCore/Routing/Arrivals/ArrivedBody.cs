@@ -21,8 +21,8 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
     private readonly Stream _server;
     private readonly IRequestBodyPipeFeature? _serverPipe;
     private FileBufferingReadStream? _kept;
-    private bool _hasEndpointBegun;
-    private bool _hasPipe;
+    private PipeReader? _pipe;
+    private bool _hasStoppedKeeping;
 
     private ArrivedBody(HttpContext context)
     {
@@ -39,15 +39,15 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
     {
         get
         {
-            _hasPipe |= Keeps || _context.Request.Body != this;
-            if (_hasPipe) return _serverPipe!.Reader;
+            if (_context.Request.Body != this) return _serverPipe!.Reader;
+            if (_pipe is not null || Keeps) return _pipe ??= CreatePipe();
             _context.Request.Body = _server;
             IsWhole = false;
             return _serverPipe!.Reader;
         }
     }
 
-    private bool Keeps => IsWhole && !_hasEndpointBegun && (_context.GetEndpoint() is { } endpoint
+    private bool Keeps => IsWhole && !_hasStoppedKeeping && (_context.GetEndpoint() is { } endpoint
         ? endpoint.Metadata.GetMetadata<RoutedEndpoint>() is not null
         : (_kept?.Length ?? 0) <= MaxBytesBeforeRouting);
 
@@ -61,18 +61,21 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
         return body;
     }
 
-    /// <summary>The request is served here, so nothing more is kept.</summary>
-    public void BeginEndpoint() => _hasEndpointBegun = true;
+    /// <summary>The request has passed the middleware.</summary>
+    public void StopKeeping() => _hasStoppedKeeping = true;
 
     /// <summary>Returns the body from its first byte. Until that stream is read, this one stays as it is.</summary>
-    public Stream Replay() => new Replayed(this);
+    public Stream Replay() => new View(() =>
+    {
+        if (IsWhole) _kept?.Position = 0;
+        IsWhole = false;
+        return _kept is not null && _kept.Position < _kept.Length ? _kept : _server;
+    });
 
-    public override int Read(Span<byte> buffer) => Source().Read(buffer);
+    /// <summary>As with the server's own body, what was only examined in the pipe is still there for a reader of the stream.</summary>
+    protected override Stream Source() => _pipe?.AsStream(leaveOpen: true) ?? Unread();
 
-    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-        Source().ReadAsync(buffer, cancellationToken);
-
-    private Stream Source()
+    private Stream Unread()
     {
         IsWhole = Keeps;
         if (!IsWhole) return _server;
@@ -80,18 +83,15 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
         return _kept;
     }
 
-    private sealed class Replayed(ArrivedBody body) : ReadOnlyStream
+    private PipeReader CreatePipe()
     {
-        public override int Read(Span<byte> buffer) => Source().Read(buffer);
+        PipeReader pipe = PipeReader.Create(new View(Unread));
+        _context.Response.OnCompleted(() => pipe.CompleteAsync().AsTask());
+        return pipe;
+    }
 
-        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-            Source().ReadAsync(buffer, cancellationToken);
-
-        private Stream Source()
-        {
-            if (body.IsWhole) body._kept?.Position = 0;
-            body.IsWhole = false;
-            return body._kept is { } kept && kept.Position < kept.Length ? kept : body._server;
-        }
+    private sealed class View(Func<Stream> source) : ReadOnlyStream
+    {
+        protected override Stream Source() => source();
     }
 }

@@ -19,9 +19,10 @@ namespace Tenure.AspNetCore;
 /// <param name="LocalPort">The sender's port on that connection.</param>
 /// <param name="Ports">All ports of the sender's server.</param>
 /// <param name="Certificate">The client's certificate, which the sender's server has accepted.</param>
-/// <param name="Method">Null if it is unchanged, like the path and the query.</param>
+/// <param name="Method">Null if it is unchanged, like the path, the query and the target.</param>
 /// <param name="Path">The path before the sender's middleware.</param>
 /// <param name="Query">The query before the sender's middleware.</param>
+/// <param name="RawTarget">The path and the query as the client has encoded them.</param>
 /// <param name="Headers">The client's values of each header that has changed; none if it has not sent that header.</param>
 internal sealed record ClientRequest(
     string Scheme,
@@ -34,6 +35,7 @@ internal sealed record ClientRequest(
     string? Method,
     string? Path,
     string? Query,
+    string? RawTarget,
     Dictionary<string, string?[]> Headers)
 {
     /// <summary>Has the request with its signature: see <see cref="Ticket"/>.</summary>
@@ -43,6 +45,12 @@ internal sealed record ClientRequest(
     private static readonly string[] ProxyHeaders =
         ["Host", "Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Prefix", "X-Forwarded-Proto"];
 
+    /// <summary>YARP does not forward these.</summary>
+    private static readonly string[] DroppedHeaders = ["Proxy-Authorization", "Upgrade-Insecure-Requests"];
+
+    /// <summary>These describe the connection between the replicas, or the wait for an owner.</summary>
+    private static readonly string[] HopHeaders = ["Connection", "TE", "Transfer-Encoding", "Upgrade", WaitBudget.Header];
+
     /// <param name="request">The request as it is forwarded.</param>
     /// <param name="destination">Where it goes.</param>
     /// <param name="mark">The mark of its route.</param>
@@ -51,10 +59,14 @@ internal sealed record ClientRequest(
     {
         Arrival arrival = Arrival.Of(request.HttpContext);
         Dictionary<string, string?[]> headers = arrival.HeaderNames.Concat(request.Headers.Keys)
-            .Where(name => request.Headers[name] != arrival.Header(name))
+            .Where(IsChanged)
             .Concat(ProxyHeaders)
-            .Except([.. ForwardedBody.Headers, mark.Header, WaitBudget.Header], StringComparer.OrdinalIgnoreCase)
+            .Except([.. ForwardedBody.Headers, .. HopHeaders, mark.Header], StringComparer.OrdinalIgnoreCase)
             .ToDictionary(name => name, name => arrival.Header(name).ToArray());
+
+        // The first endpoint of a rerouted request must not run again.
+        bool restoresPath = destination.HasSamePaths && !arrival.WasRerouted;
+        Uri sent = destination.UriWith(request.QueryString);
         return new ClientRequest(
             arrival.Scheme,
             arrival.RemoteAddress?.ToString(),
@@ -63,10 +75,15 @@ internal sealed record ClientRequest(
             arrival.LocalPort,
             ports,
             arrival.Tls?.ClientCertificate?.RawData,
-            IfChanged(arrival.Method, request.Method),
-            destination.HasSamePaths ? IfChanged(arrival.Path.Value, destination.Path.Value) : null,
-            IfChanged(arrival.Query.Value, request.QueryString.Value),
+            arrival.WasRerouted ? null : IfChanged(arrival.Method, request.Method),
+            restoresPath ? IfChanged(arrival.Path.Value, destination.Path.Value) : null,
+            IfChanged((arrival.WasRerouted ? request.QueryString : arrival.Query).Value, sent.Query),
+            restoresPath ? IfChanged(arrival.RawTarget, sent.PathAndQuery) : null,
             headers);
+
+        // HttpClient joins the lines of a repeated header.
+        bool IsChanged(string name) => arrival.Header(name) is var arrived
+            && (arrived.Count > 1 || arrived != request.Headers[name] || DroppedHeaders.Contains(name, StringComparer.OrdinalIgnoreCase));
 
         static string? IfChanged(string? arrived, string? sent) => (arrived ?? "") == (sent ?? "") ? null : arrived ?? "";
     }
@@ -85,6 +102,7 @@ internal sealed record ClientRequest(
         if (Method is not null) request.Method = Method;
         if (Path is not null) request.Path = new PathString(Path);
         if (Query is not null) request.QueryString = new QueryString(Query);
+        if (RawTarget is not null) context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = RawTarget;
         foreach ((string name, string?[] values) in Headers) request.Headers[name] = new StringValues(values);
 
         ConnectionInfo connection = context.Connection;

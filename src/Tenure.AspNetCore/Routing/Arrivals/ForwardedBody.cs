@@ -22,6 +22,7 @@ internal sealed class ForwardedBody : IDisposable
         _headers = Array.ConvertAll(Headers, name => request.Headers[name]);
 
         Arrival arrival = Arrival.Of(request.HttpContext);
+        arrival.Body?.StopKeeping();
         if (arrival.Body is { IsWhole: true } arrived && (!isGateway || _body == arrived))
         {
             request.Body = arrived.Replay();

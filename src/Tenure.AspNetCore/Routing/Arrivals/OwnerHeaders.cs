@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
 
 namespace Tenure.AspNetCore;
 
@@ -23,19 +24,23 @@ internal sealed class OwnerHeaders
     public void Prefer(HttpResponseMessage owner)
     {
         if (_response is null) return;
-        List<string> names = [];
+        HashSet<string> names = new(StringComparer.OrdinalIgnoreCase);
         foreach ((string name, var values) in owner.Headers.NonValidated.Concat(owner.Content.Headers.NonValidated))
         {
             StringValues all = _response.Headers[name];
             if (all.Count > values.Count) _response.Headers[name] = all.TakeLast(values.Count).ToArray();
-            if (!ForwardedBody.Headers.Contains(name, StringComparer.OrdinalIgnoreCase)) names.Add(name);
+            names.Add(name);
         }
 
+        // The endpoint may have removed a header. Only the server knows its alternative services.
+        foreach (string name in _response.Headers.Keys.Where(name => !names.Contains(name) && name != HeaderNames.AltSvc).ToArray())
+            _response.Headers.Remove(name);
+        names.ExceptWith(ForwardedBody.Headers);
         _response.OnStarting(() => HideAsync(names));
     }
 
     /// <summary>A callback of the middleware that uses <c>Headers.Add</c> throws if its header exists.</summary>
-    private Task HideAsync(List<string> names)
+    private Task HideAsync(HashSet<string> names)
     {
         IHeaderDictionary headers = _response!.Headers;
         _hidden = [.. names.Where(headers.ContainsKey).Select(name => KeyValuePair.Create(name, headers[name]))];

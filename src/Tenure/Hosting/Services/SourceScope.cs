@@ -62,7 +62,7 @@ internal sealed class SourceScope(AsyncServiceScope container, ElectionContext c
         }
 
         await Disposal.RunAsync(_owned, Report);
-        await Disposal.RunAsync(container, Report);
+        await Disposal.RunAsync([container], Report);
     }
 
     /// <summary>A source only reads, so its list is complete although its disposal fails.</summary>

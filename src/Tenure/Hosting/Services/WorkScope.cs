@@ -93,7 +93,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     {
         await Disposal.RunAsync(Interlocked.Exchange(ref _owned, null), failed).ConfigureAwait(false);
         await Disposal.RunAsync(TakeDisposables(), failed).ConfigureAwait(false);
-        await Disposal.RunAsync(container, failed).ConfigureAwait(false);
+        await Disposal.RunAsync([container], failed).ConfigureAwait(false);
     }
 
     private IDisposable? EnterIfElsewhere() =>
