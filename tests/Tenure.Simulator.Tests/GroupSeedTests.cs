@@ -16,9 +16,10 @@ public sealed class GroupSeedTests() : SeedSuite("simulator groups", firstSeeds:
     /// <summary>Only a tenth of the seeds have names, so the first seeds would take long to reach all this.</summary>
     [Theory]
     [InlineData(15, "second record lost", "second record refused", "second record unreachable", "stuck name")]
-    [InlineData(50, "name always kills", "name set aside", "idle name reported")]
-    [InlineData(54, "stuck for good")]
+    [InlineData(50, "name always kills", "name set aside", "idle name reported", "purge")]
+    [InlineData(54, "stuck for good", "flood of new names", "new name waits for its turn", "restart waits for its turn")]
     [InlineData(59, "lists differ for good")]
+    [InlineData(212, "list fills up again")]
     [InlineData(1342, "name always throws", "name commands")]
     public void Names_run_or_are_reported(ulong seed, params string[] situations)
     {

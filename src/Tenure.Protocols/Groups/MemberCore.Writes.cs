@@ -101,6 +101,7 @@ internal sealed partial class MemberCore
     private void PassOn(GroupDraft draft, HashSet<int> busy, MonotonicTime now)
     {
         Placement? placement = null;
+        List<Work> withoutTaker = [];
         bool isDue = now >= _nextPassAt;
         foreach (Work work in _works.All.Where(work => work.PassesOn))
         {
@@ -117,7 +118,14 @@ internal sealed partial class MemberCore
                 draft.Log(GroupEventKind.GivenBack, self.Name, 1);
                 _nextPassAt = now + MinVersionInterval;
             }
+            else
+            {
+                withoutTaker.Add(work);
+            }
         }
+
+        // They restart here. Otherwise each batch of other partitions would postpone them until the next one.
+        if (now < _nextPassAt) withoutTaker.ForEach(work => work.PassesOn = false);
     }
 
     private void Give(GroupDraft draft, int[] ready, MonotonicTime now)

@@ -124,10 +124,10 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
                 work.StoppedAt = now;
                 effects.Add(new StopPartition(work.Key, reason.Value));
             }
-            else if ((!work.IsActive || work.IsPaused) && reason is null && !IsLeaving && IsReady(work, now))
-            {
-                ready.Add(work);
-            }
+
+            bool isDue = (!work.IsActive || work.IsPaused) && reason is null && !IsLeaving && IsDue(work, now);
+            work.WaitingSince = isDue ? MonotonicTime.Earlier(work.WaitingSince, now) : MonotonicTime.Never;
+            if (isDue && HasVersion(work)) ready.Add(work);
         }
 
         _names?.HandedOver.Clear();
@@ -143,10 +143,14 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
             _names?.Crashes.Postpone(queued.Key, _names.Pacer.NextBatchAt);
     }
 
-    private bool IsReady(Work work, MonotonicTime now)
+    private bool IsDue(Work work, MonotonicTime now)
     {
         WakeAt(work.NotBefore, now);
-        if (now < work.NotBefore || !MayStart(work.Key)) return false;
+        return now >= work.NotBefore && MayStart(work.Key);
+    }
+
+    private bool HasVersion(Work work)
+    {
         // Rule 3: a write that is in doubt may have given the partition away. Rule 5: each start needs a new version.
         if (IsInDoubt || State!.Version <= work.Token)
         {

@@ -132,6 +132,14 @@ internal sealed class Work(WorkKey key)
 
     public MonotonicTime NotBefore { get; set; }
 
+    /// <summary>Since when it has waited for its turn to start; never if it does not wait for that.</summary>
+    public MonotonicTime WaitingSince { get; set; } = MonotonicTime.Never;
+
+    public bool IsWaiting => WaitingSince != MonotonicTime.Never;
+
+    /// <summary>Whether a first start has gone before it since it has been the next restart.</summary>
+    public bool HasGivenWay { get; set; }
+
     public int Restarts { get; set; }
 
     /// <summary>The failures in a row since it should last have moved.</summary>
@@ -159,6 +167,8 @@ internal sealed class Work(WorkKey key)
         StartedAt = now;
         IsRenewed = false;
         IsHandedOver = false;
+        WaitingSince = MonotonicTime.Never;
+        HasGivenWay = false;
     }
 }
 

@@ -49,6 +49,7 @@ internal sealed class GroupSimulation
         RunUntilRest(MaxRecovery);
         if (trials is null || _group.Names.Scenario.Trial == Trial.MembersChange) ChangeMembers();
         else trials.Run();
+        if (_group.HasNames) new TurnTrial(_world, _group, _fleet).RunSometimes();
         return _world.Result();
     }
 

@@ -20,6 +20,8 @@ internal sealed class SimulatedWork(RecordWorld world, GroupWorld group, GroupPr
         group.Owners.Began(run);
         try
         {
+            if (DefectOf(run) == Defect.Returns) return;
+            if (DefectOf(run) == Defect.ThrowsOnce) await ThrowOnceAsync(run);
             await ShowDefectAsync(run);
             bool hangs = Random.Chance(group.Scenario.HangPermille);
             while (!world.IsCalm && (leadership.LossReason is null || hangs))
@@ -49,8 +51,9 @@ internal sealed class SimulatedWork(RecordWorld world, GroupWorld group, GroupPr
         cancellationToken.ThrowIfCancellationRequested();
         if (Fails()) throw new IOException("The list cannot be read.");
         process.LastListRead = world.Scheduler.Now;
-        string[] names =
-            [.. NameScenario.AllNames.Where(name => process.Lists(name) != (!world.IsCalm && Random.Chance(60)))];
+        string[] names = world.IsCalm
+            ? [.. group.Names.List.Where(process.Lists)]
+            : [.. NameScenario.AllNames.Where(name => process.Lists(name) != Random.Chance(60))];
         return Task.FromResult<IEnumerable<string>>(names);
     }
 
@@ -89,6 +92,14 @@ internal sealed class SimulatedWork(RecordWorld world, GroupWorld group, GroupPr
         await Task.Delay(Draw(seconds: Fails() ? 8 : 1), time);
         group.Owners.Left(request);
         open.Leave();
+    }
+
+    private async Task ThrowOnceAsync(WorkRun run)
+    {
+        await Task.Delay(Draw(seconds: 10), time, run.Leadership.Lost).ConfigureAwait(UntilCancelled);
+        if (run.Leadership.LossReason is not null) return;
+        group.Names.Defects.Remove(run.Partition.Name);
+        throw new InvalidOperationException("The work fails once.");
     }
 
     private async Task ShowDefectAsync(WorkRun run)

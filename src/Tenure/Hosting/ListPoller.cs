@@ -1,3 +1,5 @@
+using Tenure.Protocols;
+
 namespace Tenure;
 
 /// <summary>Polls a list that the application supplies, such as its tenants. After a failure, the last list stays in use.</summary>
@@ -19,13 +21,15 @@ internal abstract class ListPoller<T>(
     /// <summary>How many reads have begun.</summary>
     public long BegunReads => Volatile.Read(ref _begunReads);
 
-    /// <summary>The number of the last read that has succeeded, and was applied.</summary>
+    /// <summary>The number of the last read that has succeeded, and left no removal in doubt.</summary>
     public long CurrentRead => Volatile.Read(ref _currentRead);
 
-    /// <summary>If it is not null, the next read follows after this time, and no refresh hastens it.</summary>
-    protected virtual TimeSpan? FixedPause => null;
+    /// <summary>Decides which names of a read apply.</summary>
+    protected abstract ShrinkGuard Guard { get; }
 
     protected TimeSpan Interval => interval;
+
+    protected MonotonicTime Now => runtime.Clock.Now;
 
     /// <summary>Enumerates a source's result, but not further than is needed to refuse it.</summary>
     public static T[] Collect(IEnumerable<T>? items, int maxCount) =>
@@ -44,7 +48,7 @@ internal abstract class ListPoller<T>(
     {
     }
 
-    /// <summary>Returns false if the list is held back. An exception counts as a failure of the read.</summary>
+    /// <summary>Returns false if a removal is in doubt. An exception counts as a failure of the read.</summary>
     protected abstract bool OnRead(T[] items);
 
     /// <summary>The read has lasted for <see cref="SlowRead"/>, and goes on.</summary>
@@ -62,9 +66,8 @@ internal abstract class ListPoller<T>(
             while (true)
             {
                 bool hasFailed = !await TryReadAsync(over);
-                TimeSpan pause = hasFailed ? backoff.NextPause().AtLeast(minPause) : interval;
-                if (FixedPause is { } fixedPause) await runtime.DelayAsync(fixedPause, over);
-                else await _refreshes.ReceiveAsync(pause, runtime.Time, over);
+                TimeSpan pause = hasFailed ? backoff.NextPause().AtLeast(minPause) : Guard.UntilNextRead(Now) ?? interval;
+                await _refreshes.ReceiveAsync(pause, runtime.Time, over);
                 if (hasFailed) backoff.Begin();
             }
         }

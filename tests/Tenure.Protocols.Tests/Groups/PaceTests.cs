@@ -43,6 +43,108 @@ public sealed class PaceTests
     }
 
     [Theory]
+    [InlineData(80, 20, 10, false)]
+    [InlineData(80, 20, 10, true)]
+    [InlineData(1600, 400, null, false)]
+    public void Names_that_keep_ending_do_not_starve_those_that_failed_once(int broken, int sound, int? rate, bool returns)
+    {
+        WorkResult result = returns ? WorkResult.Returned : WorkResult.Failed;
+        SteppedGroup group = Paced(rate, [.. Many(broken, "broken"), .. Many(sound, "sound")]);
+        EndAll(group, "broken", result);
+        group.Advance(0.1);
+        EndAll(group, "sound", WorkResult.Failed);
+        for (int step = 0; step < 105; step++)
+        {
+            group.Advance(0.1);
+            EndAll(group, "broken", result);
+        }
+
+        group.Loads.ShouldBe([sound]);
+    }
+
+    [Fact]
+    public void Paused_works_resume_in_the_order_of_their_waits()
+    {
+        SteppedGroup group = Paced(rate: 10, Many(20));
+
+        // A restart needs a newer version of the record than the last start.
+        group.Change(_ => { });
+        MemberCore core = group.Members[0].Core;
+        WorkKey[] keys = [.. group.Names.Select(SteppedGroup.KeyOf)];
+        List<WorkEffect> effects = [];
+        for (int step = 0; step < 300; step++)
+        {
+            MonotonicTime now = group.Now + TimeSpan.FromMilliseconds(10 * step);
+            if (step < keys.Length) core.Paused(keys[step], WorkResult.Failed, now, "IOException");
+            core.Step(now, effects);
+        }
+
+        effects.ShouldBe(keys.Select(key => new ResumePartition(key)));
+    }
+
+    [Fact]
+    public void New_names_and_restarts_share_the_turns()
+    {
+        SteppedGroup group = Paced(rate: 10, Many(10, "old"));
+        EndAll(group, "old", WorkResult.Failed);
+        group.Advance(0.3);
+        group.SetNames([.. group.Names, .. Many(100, "new")]);
+        group.Advance(2);
+        group.Members[0].Running.Keys.Count(key => key.Name!.StartsWith('o')).ShouldBe(10);
+        group.Loads[0].ShouldBeGreaterThanOrEqualTo(19);
+    }
+
+    [Fact]
+    public void A_restart_does_not_wait_for_the_slow_raises_of_new_names()
+    {
+        SteppedGroup group = Paced(rate: null, ["old"]);
+        group.HasSlowFences = true;
+        group.SetNames(["old", .. Many(300)]);
+        group.Advance(1);
+        EndAll(group, "old", WorkResult.Failed);
+        group.Advance(0.6);
+        group.RunnerOf("old").ShouldNotBeNull();
+    }
+
+    [Fact]
+    public void A_restart_that_waits_long_for_its_turn_is_reported()
+    {
+        SteppedGroup group = Paced(rate: 1, Many(20));
+        EndAll(group, "tenant", WorkResult.Failed);
+        group.Advance(10);
+        group.Missing().Count.ShouldBe(0);
+        group.Advance(2);
+        group.Missing().Count.ShouldBe(8);
+    }
+
+    [Fact]
+    public void A_write_does_not_shrink_the_batches_of_a_long_queue()
+    {
+        StartPacer pacer = new(startsPerSecond: null);
+        List<Work> works = [.. Many(9000).Select(name => new Work(new(0, name)) { WaitingSince = MonotonicTime.Zero })];
+        pacer.Admit(works, works, MonotonicTime.Zero).Count.ShouldBe(30);
+        pacer.Admit([], works, MonotonicTime.Zero);
+        pacer.Admit(works[..100], works, pacer.NextBatchAt).Count.ShouldBe(30);
+    }
+
+    [Fact]
+    public void A_name_that_no_other_member_lists_restarts_while_others_keep_moving()
+    {
+        SteppedGroup group = Of(2, Many(40));
+        SteppedMember owner = group.Members[0];
+        group.List(owner, [.. group.Names, "own"]);
+        group.Advance(60);
+        group.End(owner, SteppedGroup.KeyOf("own"), WorkResult.Resigned);
+        for (int step = 0; step < 10; step++)
+        {
+            group.End(owner, owner.Running.Keys.First(key => key.Name != "own"), WorkResult.Resigned);
+            group.Advance(0.2);
+        }
+
+        group.RunnerOf("own").ShouldBe(owner);
+    }
+
+    [Theory]
     [InlineData(400, 25)]
     [InlineData(3000, 105)]
     public void A_member_that_leaves_gives_its_names_in_batches_and_none_waits(int count, int maxBatch)
@@ -59,5 +161,25 @@ public sealed class PaceTests
         }
 
         group.Members.ShouldBe([next]);
+    }
+
+    private static SteppedGroup Paced(int? rate, string[] names)
+    {
+        SteppedGroup group = new(GroupLayout.Names) { Names = names, StartsPerSecond = rate };
+        group.Join();
+        group.Advance(30);
+        return group;
+    }
+
+    private static void EndAll(SteppedGroup group, string prefix, WorkResult result)
+    {
+        SteppedMember member = group.Members[0];
+        foreach (WorkKey key in member.Running.Keys.Where(key => key.Name!.StartsWith(prefix, StringComparison.Ordinal)).ToArray())
+        {
+            member.Running.Remove(key);
+            member.Core.Ended(key, result, group.Now, result == WorkResult.Failed ? "IOException" : null);
+        }
+
+        group.Run();
     }
 }

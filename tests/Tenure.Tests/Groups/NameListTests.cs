@@ -68,21 +68,19 @@ public sealed class NameListTests : IDisposable
     public async Task A_list_that_shrinks_applies_after_three_reads_that_no_refresh_hastens()
     {
         await StartAsync();
-        _source = _ =>
-        {
-            if (_list.BegunReads <= 3) _list.Refresh();
-            return Task.FromResult<IEnumerable<string>>(["acme"]);
-        };
-
-        await StepAsync(_list.Refresh, timers: 2);
+        await ReadAsync(["acme"]);
         _clock.LastDueTime.ShouldBe(TimeSpan.FromSeconds(10));
-        await AdvanceAsync(seconds: 10, timers: 2);
+        _clock.Advance(TimeSpan.FromSeconds(4));
+        await ReadAsync(["acme"]);
+        await ReadAsync(["acme", "new"]);
+        _clock.LastDueTime.ShouldBe(TimeSpan.FromSeconds(6));
+        await AdvanceAsync(seconds: 6, timers: 2);
 
-        _list.Current.ShouldBe(Tenants);
-        (_list.IsStale, _list.BegunReads, _list.CurrentRead).ShouldBe((true, 3, 1));
+        _list.Current.ShouldBe([.. Tenants, "new"]);
+        (_list.IsStale, _list.BegunReads, _list.CurrentRead).ShouldBe((true, 5, 1));
         Problems.ShouldContain("has lost over half of its names");
         await AdvanceAsync(seconds: 10, timers: 2);
-        _list.Current.ShouldBe(["acme"]);
+        _list.Current.ShouldBe(["acme", "new"]);
         _list.IsStale.ShouldBeFalse();
         await WarnsOnceAsync("has lost over half of its 3 names");
     }

@@ -75,18 +75,47 @@ public sealed class JobSetStoreTests
         await host.StopAsync();
     }
 
+    [Fact]
+    [Trait("Category", "Liveness")]
+    public async Task Jobs_whose_campaigns_keep_failing_do_not_keep_the_slot_from_a_later_one()
+    {
+        string[] broken = ["a", "b", "c", "d"];
+        ConcurrentBag<string?> started = [];
+        int campaigns = 0;
+        using IHost host = await StartAsync([.. broken, "sound"], tick => started.Add(tick.ScheduleName), slots: 1);
+        foreach (string name in broken)
+        {
+            _records.GetOrAdd($"statement:{name}", _ => NewRecord()).BeforeRead = FailSlowlyAsync;
+            await host.Get<JobSet>().GetJob("statement", name).RunNowAsync();
+        }
+
+        await PassUntilAsync("the campaigns are repeated", () => Volatile.Read(ref campaigns) > 2 * broken.Length);
+        await host.Get<JobSet>().GetJob("statement", "sound").RunNowAsync();
+
+        await PassUntilAsync("the sound job runs", () => started.Contains("sound"));
+        Task stop = host.StopAsync();
+        await PassUntilAsync("the host stops", () => stop.IsCompleted);
+
+        async Task FailSlowlyAsync()
+        {
+            Interlocked.Increment(ref campaigns);
+            await Task.Delay(TimeSpan.FromSeconds(3), _clock);
+            throw new IOException("The lease's row is locked.");
+        }
+    }
+
     private Task PassUntilAsync(string expectation, Func<bool> condition) => Eventually.IsTrueAsync(expectation, () =>
     {
         _clock.Advance(TimeSpan.FromMilliseconds(500));
         return condition();
     });
 
-    private async Task<IHost> StartAsync(string[] tenants, Action<Tick> run)
+    private async Task<IHost> StartAsync(string[] tenants, Action<Tick> run, int slots = 10)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(_log);
         builder.Services.AddSingleton(ElectionRuntime.Of(_clock)).AddHealthChecks().AddJobs("shop");
-        builder.Services.AddJobs("shop")
+        builder.Services.AddJobs("shop", options => options.MaxConcurrentRuns = slots)
             .UseRecords((_, name) => _records.GetOrAdd(name, _ => NewRecord()))
             .AddForEach(
                 "statement",

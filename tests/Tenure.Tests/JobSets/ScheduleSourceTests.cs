@@ -94,7 +94,7 @@ public sealed class ScheduleSourceTests
     }
 
     [Fact]
-    public async Task A_list_that_loses_most_names_applies_after_three_equal_reads()
+    public async Task A_list_that_loses_most_names_applies_after_three_reads_in_which_none_returns()
     {
         await using SetReplicas replicas = new();
         _schedules = [new("a", "@hourly"), new("b", "@hourly"), new("c", "@hourly")];
@@ -110,6 +110,24 @@ public sealed class ScheduleSourceTests
         await replicas.AdvanceAsync(Hour);
 
         replicas.Started.CountBy(run => run.Tick.Time.Hour).Select(hour => hour.Value).ShouldBe([3, 3, 3, 1]);
+    }
+
+    [Fact]
+    public async Task Added_names_and_changed_schedules_apply_while_a_removal_is_in_doubt()
+    {
+        await using SetReplicas replicas = new();
+        _schedules = [new("a", "@hourly"), new("b", "@hourly"), new("c", "@hourly")];
+        await StartAsync(replicas);
+
+        _schedules = [new("a", "@daily")];
+        foreach (string added in new[] { "x", "y", "z" })
+        {
+            _schedules = [.. _schedules, new(added, "@hourly")];
+            await replicas.Jobs.RefreshAsync();
+        }
+
+        await replicas.AdvanceAsync(Hour);
+        replicas.Ticks.ShouldBe(["bill:b 01:00", "bill:c 01:00", "bill:x 01:00", "bill:y 01:00", "bill:z 01:00"]);
     }
 
     private async Task<IHost> StartAsync(SetReplicas replicas)

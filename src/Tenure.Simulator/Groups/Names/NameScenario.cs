@@ -13,6 +13,12 @@ internal enum Defect
 
     Throws,
     KillsProcess,
+
+    /// <summary>It returns at once, and so is called again and again.</summary>
+    Returns,
+
+    /// <summary>It throws after some seconds, and is sound from then on.</summary>
+    ThrowsOnce,
 }
 
 /// <summary>What happens to a group of names after the faults.</summary>
@@ -47,7 +53,7 @@ internal sealed record NameScenario(
     public static IReadOnlyList<string> Sharing { get; } =
         [.. InOnePartition("a", count: 2), .. InOnePartition("b", count: 2), .. InOnePartition("c", count: 5)];
 
-    /// <summary>All names that a list can have.</summary>
+    /// <summary>All names that a list can have before a <see cref="TurnTrial"/>.</summary>
     public static IReadOnlyList<string> AllNames { get; } = [.. Sharing, "d", "e", "f"];
 
     public static NameScenario Draw(RandomStream random)

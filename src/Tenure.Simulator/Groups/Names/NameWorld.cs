@@ -22,7 +22,8 @@ internal sealed class NameWorld
 
     public RandomStream Random { get; }
 
-    public NameScenario Scenario { get; }
+    /// <summary>A process keeps the options that it has started with.</summary>
+    public NameScenario Scenario { get; set; }
 
     public SimulatedObject Record { get; }
 

@@ -236,9 +236,8 @@ internal sealed class GroupJournal
 
     public void NamesHeldBack(int present, bool isNew)
     {
-        if (isNew) _log.NamesHeldBack(Name, present, ShrinkGuard.EqualReads);
-        string outlook = $"that applies after {ShrinkGuard.EqualReads} equal reads";
-        _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, $"the list has lost over half of its names; {outlook}"));
+        if (isNew) _log.NamesHeldBack(Name, present, ShrinkGuard.QuietReads);
+        _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, $"the list has lost over half of its names; {ShrinkGuard.Outlook}"));
     }
 
     public void NamesSlow(TimeSpan duration)

@@ -70,7 +70,7 @@ internal static partial class GroupLogMessages
 
     [LoggerMessage(425, LogLevel.Warning,
         "Group '{Election}': the list has lost over half of its {Names} names; "
-        + "they keep running until {Count} reads in a row are equal")]
+        + "they keep running until none has returned in {Count} reads, and added names start")]
     public static partial void NamesHeldBack(this ILogger logger, string election, int names, int count);
 
     [LoggerMessage(426, LogLevel.Warning,

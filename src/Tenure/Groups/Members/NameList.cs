@@ -12,7 +12,6 @@ internal sealed class NameList(
 
     private static readonly TimeSpan MaxPauseWhileHolding = TimeSpan.FromSeconds(10);
 
-    private readonly ShrinkGuard _guard = new();
     private readonly TaskCompletionSource _first = new();
     private volatile string[]? _current;
     private volatile bool _isStale;
@@ -21,11 +20,10 @@ internal sealed class NameList(
     /// <summary>The valid names, sorted. It is a new array only after a change, and null before the first list.</summary>
     public string[]? Current => _current;
 
-    /// <summary>Whether the last read has failed or is held back, or the present one takes too long.</summary>
+    /// <summary>Whether the last read has failed or left a removal in doubt, or the present one takes too long.</summary>
     public bool IsStale => _isStale;
 
-    /// <summary>Requests for unknown names must not make the equal reads follow each other at once.</summary>
-    protected override TimeSpan? FixedPause => _guard.IsHolding ? Interval.AtMost(MaxPauseWhileHolding) : null;
+    protected override ShrinkGuard Guard => field ??= new(Interval.AtMost(MaxPauseWhileHolding));
 
     public bool Contains(string name) => Array.BinarySearch(_current ?? [], name, StringComparer.Ordinal) >= 0;
 
@@ -44,22 +42,25 @@ internal sealed class NameList(
     protected override bool OnRead(string[] items)
     {
         string[] valid = [.. items.Where(IsValid).Order(StringComparer.Ordinal)];
-        string[] names = [.. valid.Distinct()];
-        bool wasHolding = _guard.IsHolding;
-        if (!_guard.Accepts(_current ?? [], names))
+        string[] present = _current ?? [];
+        bool wasHolding = Guard.IsHolding;
+        string[] names = [.. Guard.Apply(present, [.. valid.Distinct()], MaxNames, Now).Order(StringComparer.Ordinal)];
+        if (Guard.IsHolding)
         {
-            journal.NamesHeldBack(_current!.Length, isNew: !wasHolding);
-            Publish(_current, isStale: true);
-            return false;
+            journal.NamesHeldBack(present.Length, isNew: !wasHolding);
+        }
+        else
+        {
+            journal.NamesRead(invalid: [.. items.Where(name => !IsValid(name))]);
+            journal.NamesRepeated(valid.Where((name, index) => index > 0 && name == valid[index - 1]).FirstOrDefault());
         }
 
-        journal.NamesRead(invalid: [.. items.Where(name => !IsValid(name))]);
-        journal.NamesRepeated(valid.Where((name, index) => index > 0 && name == valid[index - 1]).FirstOrDefault());
+        // A list with names in doubt is stale: it would attract the partitions of members that have already removed them.
         bool isNew = _current is null || !names.SequenceEqual(_current);
-        Publish(isNew ? names : _current, isStale: false);
+        Publish(isNew ? names : _current, isStale: Guard.IsHolding);
         _first.TrySetResult();
         if (isNew) journal.NamesAlike(FindAlike(names));
-        return true;
+        return !Guard.IsHolding;
     }
 
     protected override void OnSlow()

@@ -5,8 +5,8 @@ public interface IScheduleSource
 {
     /// <summary>
     /// Returns all schedules. Each replica calls it at its start and once in each <see cref="JobSetOptions.SourceInterval"/>.
-    /// If it throws or hangs, the replica keeps the last list. A list that has lost over half of its names applies after
-    /// three equal reads.
+    /// If it throws or hangs, the replica keeps the last list. If a list has lost over half of its names, their jobs stay
+    /// until further reads confirm that. Added names and changed schedules apply meanwhile.
     /// </summary>
     Task<IEnumerable<NamedSchedule>> GetSchedulesAsync(CancellationToken cancellationToken);
 }

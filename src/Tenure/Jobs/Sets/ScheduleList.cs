@@ -16,10 +16,13 @@ internal sealed class ScheduleList(
     /// <summary>How many invalid schedules of one read are logged. The health check counts all of them.</summary>
     private const int MaxLogged = 20;
 
-    private readonly ShrinkGuard _guard = new();
+    private readonly Lock _gate = new();
     private readonly Dictionary<string, JobDefinition> _jobs = [];
     private TaskCompletionSource<Exception?> _nextRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource<Exception?>? _read;
+    private bool _isNextReadRequested;
+    private bool _isReadRequested;
+    private int _countBeforeDoubt;
     private volatile bool _isSlow;
     private volatile string? _problem;
 
@@ -32,6 +35,8 @@ internal sealed class ScheduleList(
         }
     }
 
+    protected override ShrinkGuard Guard => field ??= new(Interval);
+
     private ElectionContext Context => dispatcher.Set.Context;
 
     /// <summary>Each source has its own, so that a read of another one does not count as its recovery.</summary>
@@ -40,19 +45,27 @@ internal sealed class ScheduleList(
     /// <summary>Returns after a read that begins after the call, with its failure or null.</summary>
     public Task<Exception?> ReadNowAsync()
     {
-        Task<Exception?> read = Volatile.Read(ref _nextRead).Task;
+        Task<Exception?> read;
+        lock (_gate)
+        {
+            read = _nextRead.Task;
+            _isNextReadRequested = true;
+        }
+
         Refresh();
         return read;
     }
 
-    /// <summary>Hints must not make the equal reads of a suspect list follow each other at once.</summary>
-    public void RefreshOnHint()
+    protected override void OnReading()
     {
-        if (!_guard.IsHolding) Refresh();
+        lock (_gate)
+        {
+            _read = _nextRead;
+            _isReadRequested = _isNextReadRequested;
+            _nextRead = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _isNextReadRequested = false;
+        }
     }
-
-    protected override void OnReading() =>
-        _read = Interlocked.Exchange(ref _nextRead, new(TaskCreationOptions.RunContinuationsAsynchronously));
 
     protected override void OnSlow() => _isSlow = true;
 
@@ -76,14 +89,19 @@ internal sealed class ScheduleList(
         string? problem = ignored == 0
             ? null
             : $"has {ignored} names that are ignored; a name needs 1 to {MaxNameLength} characters, without control characters";
-        if (_guard.Accepts(_jobs.Keys, listed.Keys)) Apply(listed);
-        else problem = $"has lost over half of its {_jobs.Count} names; that applies after {ShrinkGuard.EqualReads} equal reads";
+
+        // The application confirms a removal with its own refreshes, but not with those that follow its sign-ups.
+        if (_isReadRequested && listed.Keys.All(_jobs.ContainsKey)) Guard.CountNextRead();
+        if (!Guard.IsHolding) _countBeforeDoubt = _jobs.Count;
+        int room = JobSetOptions.MaxJobs - dispatcher.GetJobs().Length;
+        Apply(listed, Guard.Apply(_jobs.Keys, listed.Keys, maxCount: _jobs.Count + room, Now));
+        if (Guard.IsHolding) problem = $"has lost over half of its {_countBeforeDoubt} names; {ShrinkGuard.Outlook}";
 
         if (problem is not null && problem != _problem) Context.Log.SourceSuspect(Context.Name, template.Name, problem);
         _problem = problem;
         _isSlow = false;
         _read!.SetResult(null);
-        return !_guard.IsHolding;
+        return !Guard.IsHolding;
     }
 
     protected override void OnFailed(Exception exception)
@@ -99,17 +117,18 @@ internal sealed class ScheduleList(
             && JobDefinition.NameOf(template.Name, name).Length <= JobDefinition.MaxNameLength));
 
     /// <param name="listed">The schedule of each name; null if the source has several.</param>
-    private void Apply(Dictionary<string, ScheduleKey?> listed)
+    /// <param name="names">The names that have a job from now on. One that is not listed keeps its schedule.</param>
+    private void Apply(Dictionary<string, ScheduleKey?> listed, HashSet<string> names)
     {
         Dictionary<ScheduleKey, JobDefinition> shared = [];
         List<JobDefinition> changed = [];
-        foreach ((string name, ScheduleKey? schedule) in listed)
+        foreach ((string name, ScheduleKey? schedule) in listed.Where(each => names.Contains(each.Key)))
         {
             if (_jobs.TryGetValue(name, out JobDefinition? known) && ScheduleOf(known) == schedule) continue;
             changed.Add(DefinitionOf(schedule) with { Name = JobDefinition.NameOf(template.Name, name), ScheduleName = name });
         }
 
-        string[] dropped = [.. _jobs.Keys.Where(name => !listed.ContainsKey(name))];
+        string[] dropped = [.. _jobs.Keys.Where(name => !names.Contains(name))];
         if (changed.Count + dropped.Length == 0) return;
         dispatcher.Update(changed, [.. dropped.Select(name => _jobs[name].Name)]);
         foreach (string name in dropped) _jobs.Remove(name);

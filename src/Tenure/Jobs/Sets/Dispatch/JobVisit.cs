@@ -63,6 +63,9 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
         catch (Exception exception)
         {
             job.Failure = failure = dispatcher.Journal.VisitFailed(job.Name, exception, hasCampaigned: Candidate is not null);
+
+            // It has had its turn. With their old places, jobs whose campaigns keep failing would get every free slot.
+            if (_mayLead) job.WakeAt = null;
         }
 
         Candidate = null;

@@ -19,7 +19,7 @@ internal sealed class HostedJobSet
         _options = hosted.Services.OptionsOf<JobSetOptions>(hosted.Name);
         Dispatcher = new JobDispatcher(hosted.Election, _options, JobWork.ClockOf(hosted.Services, hosted.Name))
         {
-            SourcesChanged = () => _sources.ForEach(source => source.RefreshOnHint()),
+            SourcesChanged = () => _sources.ForEach(source => source.Refresh()),
         };
 
         Dictionary<string, string> names = NamesOfOtherWork();
