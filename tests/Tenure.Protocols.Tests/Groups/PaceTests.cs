@@ -77,6 +77,7 @@ public sealed class PaceTests
             MonotonicTime now = group.Now + TimeSpan.FromMilliseconds(10 * step);
             if (step < keys.Length) core.Paused(keys[step], WorkResult.Failed, now, "IOException");
             core.Step(now, effects);
+            if (effects is [.., var last]) core.Progressed(last.Key, WorkProgress.Started);
         }
 
         effects.ShouldBe(keys.Select(key => new ResumePartition(key)));

@@ -78,7 +78,7 @@ internal sealed class TurnTrial
         RunFor(seconds: 10);
         _world.CountFault("flood of new names", "the list");
         Queue<string> recent = [];
-        RunFor(seconds: 70, _ =>
+        RunFor(seconds: 50, _ =>
         {
             for (int left = _startsPerSecond + 1; left > 0; left--) recent.Enqueue(Add(Defect.None));
             while (recent.Count > 6 * (_startsPerSecond + 1)) Names.List.Remove(recent.Dequeue());

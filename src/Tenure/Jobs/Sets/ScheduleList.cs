@@ -22,6 +22,7 @@ internal sealed class ScheduleList(
     private TaskCompletionSource<Exception?>? _read;
     private bool _isNextReadRequested;
     private bool _isReadRequested;
+    private bool _hasGrownSinceRequest;
     private int _countBeforeDoubt;
     private volatile bool _isSlow;
     private volatile string? _problem;
@@ -90,8 +91,7 @@ internal sealed class ScheduleList(
             ? null
             : $"has {ignored} names that are ignored; a name needs 1 to {MaxNameLength} characters, without control characters";
 
-        // The application confirms a removal with its own refreshes, but not with those that follow its sign-ups.
-        if (_isReadRequested && listed.Keys.All(_jobs.ContainsKey)) Guard.CountNextRead();
+        CountIfRequested(hasAddedNames: !listed.Keys.All(_jobs.ContainsKey));
         if (!Guard.IsHolding) _countBeforeDoubt = _jobs.Count;
         int room = JobSetOptions.MaxJobs - dispatcher.GetJobs().Length;
         Apply(listed, Guard.Apply(_jobs.Keys, listed.Keys, maxCount: _jobs.Count + room, Now));
@@ -110,6 +110,18 @@ internal sealed class ScheduleList(
         _problem = Describe(exception);
         _isSlow = false;
         _read!.SetResult(exception);
+    }
+
+    /// <summary>
+    /// The application confirms a removal with its own refreshes, but not with those that follow its sign-ups. Another read may
+    /// find the new name just before the refresh does.
+    /// </summary>
+    private void CountIfRequested(bool hasAddedNames)
+    {
+        _hasGrownSinceRequest |= hasAddedNames;
+        if (!_isReadRequested) return;
+        if (!_hasGrownSinceRequest) Guard.CountNextRead();
+        _hasGrownSinceRequest = false;
     }
 
     private bool IsValid(string? name) => name is not null && (_jobs.ContainsKey(name)
