@@ -138,7 +138,7 @@ internal sealed class Work(WorkKey key)
     public bool IsWaiting => WaitingSince != MonotonicTime.Never;
 
     /// <summary>Whether a first start has gone before it since it has been the next restart.</summary>
-    public bool HasGivenWay { get; set; }
+    public bool WasOvertaken { get; set; }
 
     public int Restarts { get; set; }
 
@@ -168,7 +168,7 @@ internal sealed class Work(WorkKey key)
         IsRenewed = false;
         IsHandedOver = false;
         WaitingSince = MonotonicTime.Never;
-        HasGivenWay = false;
+        WasOvertaken = false;
     }
 }
 

@@ -71,8 +71,8 @@ internal sealed class StartPacer(int? startsPerSecond)
         {
             if (firstStarts.TryPeek(out Work? first) && restarts.TryPeek(out Work? restart))
             {
-                bool restartGoes = restart.HasGivenWay && restart.WaitingSince <= first.WaitingSince;
-                restart.HasGivenWay = true;
+                bool restartGoes = restart.WasOvertaken && restart.WaitingSince <= first.WaitingSince;
+                restart.WasOvertaken = true;
                 taken.Add((restartGoes ? restarts : firstStarts).Dequeue());
             }
             else
