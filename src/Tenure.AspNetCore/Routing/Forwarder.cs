@@ -59,12 +59,12 @@ internal sealed class Forwarder : IDisposable
         attempt.Client = introduction switch
         {
             Introduction.Accepted(var ticket) => ticket.Sign(ClientRequest.Of(context.Request, destination, mark, _routing.Ports.Current)),
-            Introduction.Unanswered => Introduction.Unknown,
+            Introduction.Unconfirmed => Introduction.Unknown,
             _ => null,
         };
         context.Features.Set(attempt);
         // The request may wait in the receiver, which gives up first, and only then does the time of its endpoint begin.
-        TimeSpan silence = budget.Left + WaitBudget.Margin + _routing.Options.IdleTimeout;
+        TimeSpan silence = budget.Left + WaitBudget.Margin + _routing.Options.IdleLimit;
         // With HTTP/2, the GET request of a WebSocket would become a CONNECT request, which MapGet refuses.
         Version? version = context.Features.Get<IHttpUpgradeFeature>()?.IsUpgradableRequest == true ? HttpVersion.Version11 : null;
         ForwarderRequestConfig config = new() { ActivityTimeout = silence, Version = version, VersionPolicy = receiver.VersionPolicy };

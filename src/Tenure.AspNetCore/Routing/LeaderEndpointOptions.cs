@@ -3,9 +3,6 @@ namespace Tenure;
 /// <summary>What a process does with a request that a leader, or the owner of a key, must serve.</summary>
 public sealed class LeaderEndpointOptions
 {
-    private TimeSpan? _idleTimeout;
-    private TimeSpan? _requestDrainTimeout;
-
     /// <summary>
     /// Whether the replica responds with <c>307 Temporary Redirect</c>; by default it forwards the request. Redirect only if
     /// clients can reach each replica's address. Most clients drop their <c>Authorization</c> header when they follow it.
@@ -23,14 +20,14 @@ public sealed class LeaderEndpointOptions
     /// <see cref="Timeout"/>. The sender cannot see when the endpoint begins, so it adds the time that the request may
     /// still wait, and 2 seconds.
     /// </summary>
-    public TimeSpan IdleTimeout { get => _idleTimeout ?? Timeout; set => _idleTimeout = value; }
+    public TimeSpan? IdleTimeout { get; set; }
 
     /// <summary>
     /// How long a leader that resigns, or an owner that gives a partition away, waits for an open request before it aborts
     /// that request; by default as long as <see cref="Timeout"/>. The wait always ends within the election's
     /// <see cref="LeaderElectionOptions.DrainTimeout"/>.
     /// </summary>
-    public TimeSpan RequestDrainTimeout { get => _requestDrainTimeout ?? Timeout; set => _requestDrainTimeout = value; }
+    public TimeSpan? RequestDrainTimeout { get; set; }
 
     /// <summary>
     /// Whether a forwarded or redirected URL keeps what middleware has moved to the path base. By default a replica
@@ -40,4 +37,8 @@ public sealed class LeaderEndpointOptions
 
     /// <summary>Changes each handler that forwards requests, for example to trust the replicas' certificates.</summary>
     public Action<SocketsHttpHandler>? ConfigureHandler { get; set; }
+
+    internal TimeSpan IdleLimit => IdleTimeout ?? Timeout;
+
+    internal TimeSpan DrainLimit => RequestDrainTimeout ?? Timeout;
 }

@@ -16,7 +16,7 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         string name = builder.Name;
-        LeaderGate gate = new(AddRouter(builder, nameof(ServeLeaderEndpoints), configure).RequestDrainTimeout);
+        LeaderGate gate = new(AddRouter(builder, nameof(ServeLeaderEndpoints), configure).DrainLimit);
         builder.Services.AddSingleton(provider => new LeaderRoute(
             name, provider.Election(name), provider.GetRequiredKeyedService<ILeaderStatus>(name), gate));
         return builder.Add(new LeaderWork(
@@ -40,7 +40,7 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
         string name = builder.Name;
         LeaderEndpointOptions options = AddRouter(builder, nameof(ServeOwnerEndpoints), configure);
         builder.Services.AddSingleton(provider => new OwnerRoute(
-            provider.GetRequiredKeyedService<PartitionGroup>(name), IsGateway(builder), options.RequestDrainTimeout));
+            provider.GetRequiredKeyedService<PartitionGroup>(name), IsGateway(builder), options.DrainLimit));
         builder.Services.AddOptions<LeaderEndpointOptions>(name).ValidateOnStart().Configure<IServiceProvider>((_, provider) =>
         {
             if (GroupProblem(provider, builder.Registration) is { } problem)
@@ -55,14 +55,15 @@ public static class LeaderEndpointsLeaderElectionBuilderExtensions
         LeaderEndpointOptions options = new();
         configure?.Invoke(options);
         Check(nameof(options.Timeout), options.Timeout);
-        Check(nameof(options.IdleTimeout), options.IdleTimeout);
-        Check(nameof(options.RequestDrainTimeout), options.RequestDrainTimeout);
+        Check(nameof(options.IdleTimeout), options.IdleLimit);
+        Check(nameof(options.RequestDrainTimeout), options.DrainLimit);
 
         builder.UseDefaultAddress(provider => FindAddress(provider, builder.Registration, method));
         builder.Services.AddHttpForwarder();
         RoutingStartupFilter.AddTo(builder.Services);
         builder.Services.AddKeyedSingleton(name, (provider, _) => new RoutingContext(provider, name, options, IsGateway(builder)));
-        builder.Services.AddKeyedSingleton(name, (provider, _) => ActivatorUtilities.CreateInstance<Forwarder>(provider, Context(provider)));
+        builder.Services.AddKeyedSingleton(
+            name, (provider, _) => ActivatorUtilities.CreateInstance<Forwarder>(provider, Context(provider)));
         builder.Services.AddKeyedSingleton(name, (provider, _) => new Router(
             Context(provider), provider.GetRequiredKeyedService<Forwarder>(name), provider.GetRequiredService<HostStop>()));
         builder.Services.AddSingleton(provider => new SenderList(Context(provider).Election, Context(provider).Failures));

@@ -166,7 +166,9 @@ public static class GuardedService
         {
             bool isValid = context.Features.Get<IAntiforgeryValidationFeature>()!.IsValid;
             context.Response.StatusCode = isValid ? 200 : 400;
-            if (isValid) await context.Response.WriteAsync($"{context.Request.Form["text"]} {context.Request.Form.Files.Sum(file => file.Length)}");
+            if (!isValid) return;
+            IFormCollection form = context.Request.Form;
+            await context.Response.WriteAsync($"{form["text"]} {form.Files.Sum(file => file.Length)}");
         }).WithMetadata(new RequireAntiforgeryTokenAttribute());
         tenant.MapPost("/hash", HashAsync);
         tenant.MapPost("/small", context => context.Request.Body.CopyToAsync(Stream.Null))

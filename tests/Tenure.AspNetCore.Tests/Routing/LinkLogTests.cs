@@ -10,7 +10,8 @@ public sealed class LinkLogTests
         using PortLease closedPort = PortLease.Take();
         Receiver receiver = new(new Uri($"http://127.0.0.1:{closedPort.Number}"), default);
         LevelLog log = new();
-        using OutgoingLinks links = new(new SocketsHttpHandler { UseProxy = false }, introducer: null, new("work", log, TimeProvider.System));
+        FailureLog failures = new("work", log, TimeProvider.System);
+        using OutgoingLinks links = new(new SocketsHttpHandler { UseProxy = false }, introducer: null, failures);
 
         // The link can only fail, but on a busy machine its confirmation may time out first.
         await Eventually.IsTrueAsync("three links have failed", async _ =>

@@ -156,8 +156,8 @@ public abstract class RoutedHosts : IAsyncLifetime
         void Configure(LeaderEndpointOptions options)
         {
             options.Timeout = setup.Timeout;
-            if (setup.IdleTimeout is { } idle) options.IdleTimeout = idle;
-            if (setup.RequestDrainTimeout is { } drain) options.RequestDrainTimeout = drain;
+            options.IdleTimeout = setup.IdleTimeout;
+            options.RequestDrainTimeout = setup.RequestDrainTimeout;
             options.Redirect = setup.Redirect;
             options.ForwardPathBase = setup.ForwardPathBase;
             options.ConfigureHandler = (handler => Trust(handler)) + setup.ConfigureHandler;

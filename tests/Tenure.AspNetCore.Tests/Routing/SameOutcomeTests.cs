@@ -142,7 +142,8 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
         Uri url = replica.Url(row.Port, row.Path);
         if (row.IsWebSocket) return new(await ReceiveAsync(client, url), Headers: "");
 
-        using HttpRequestMessage request = new(row.Body is null ? HttpMethod.Get : HttpMethod.Post, url) { Version = HttpVersion.Version20 };
+        HttpMethod method = row.Body is null ? HttpMethod.Get : HttpMethod.Post;
+        using HttpRequestMessage request = new(method, url) { Version = HttpVersion.Version20 };
         foreach (string[] header in row.Headers.Select(line => line.Split(": "))) request.Headers.Add(header[0], header[1]);
         if (row.Body is not null)
         {

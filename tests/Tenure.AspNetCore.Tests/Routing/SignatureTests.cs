@@ -27,8 +27,8 @@ public sealed class SignatureTests : RoutedHosts
         WebApplication owner = await StartOwnerAsync(new("owner") { Respond = ClientAddress });
         using ReplicaKey key = new();
         await DocumentOf(owner).AddAsync(ReplicaKey.IdOf(key.Public), CancellationToken.None);
-        string[] answer = (await IntroduceAsync(owner, key)).Split(' ');
-        Ticket ticket = new(ReplicaKey.IdOf(key.Public), long.Parse(answer[1], CultureInfo.InvariantCulture), key.SecretWith(answer[0]));
+        string[] response = (await IntroduceAsync(owner, key)).Split(' ');
+        Ticket ticket = new(ReplicaKey.IdOf(key.Public), long.Parse(response[1], CultureInfo.InvariantCulture), key.SecretWith(response[0]));
         Client.DefaultRequestHeaders.Add(ClientRequest.Header, kind switch
         {
             "another secret" => (ticket with { Secret = new byte[32] }).Sign(Claim),

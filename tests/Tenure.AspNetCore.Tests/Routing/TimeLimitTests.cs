@@ -136,6 +136,6 @@ public sealed class TimeLimitTests : RoutedHosts
     {
         LeaderEndpointOptions options = new() { IdleTimeout = Hour, Timeout = Short };
 
-        (options.IdleTimeout, options.RequestDrainTimeout).ShouldBe((Hour, Short));
+        (options.IdleLimit, options.DrainLimit).ShouldBe((Hour, Short));
     }
 }

@@ -29,7 +29,7 @@ internal sealed class IncomingLinks(KnownSenders senders, ILogger<LeaderElection
         context.Response.Headers.CacheControl = "no-store";
         if (context.Request.Headers.ContainsKey(Introduction.Header))
         {
-            await senders.AnswerAsync(context);
+            await senders.RespondAsync(context);
             return;
         }
 

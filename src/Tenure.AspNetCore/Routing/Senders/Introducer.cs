@@ -17,10 +17,10 @@ internal sealed class Introducer(LeaderElection election, ReplicaKey key, Failur
         string id = ReplicaKey.IdOf(key.Public);
         if (!await TryListAsync(id)) return new Introduction.Anonymous();
 
-        string? answer = await AskAsync(send);
-        if (answer is null) return new Introduction.Unanswered();
-        if (answer == Introduction.Unusable) return new Introduction.Anonymous();
-        if (answer.Split(' ') is [string receiver, string issued, ..])
+        string? response = await RequestTicketAsync(send);
+        if (response is null) return new Introduction.Unconfirmed();
+        if (response == Introduction.Unusable) return new Introduction.Anonymous();
+        if (response.Split(' ') is [string receiver, string issued, ..])
             return new Introduction.Accepted(new(id, long.Parse(issued, CultureInfo.InvariantCulture), key.SecretWith(receiver)));
 
         _isListed = false;
@@ -48,7 +48,7 @@ internal sealed class Introducer(LeaderElection election, ReplicaKey key, Failur
         }
     }
 
-    private async Task<string?> AskAsync(Func<string, CancellationToken, Task<HttpResponseMessage>> send)
+    private async Task<string?> RequestTicketAsync(Func<string, CancellationToken, Task<HttpResponseMessage>> send)
     {
         using CancellationTokenSource timeout = new(OutgoingLinks.ConfirmTimeout);
         try

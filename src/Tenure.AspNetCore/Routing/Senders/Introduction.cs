@@ -22,7 +22,7 @@ internal abstract record Introduction
     /// The receiver is of an earlier version, or is slow. Requests get an invalid signature, which the first ignores and
     /// the second refuses.
     /// </summary>
-    public sealed record Unanswered : Introduction;
+    public sealed record Unconfirmed : Introduction;
 
     /// <summary>The sender is a gateway, or one of the two cannot use the record. The sender is then an ordinary proxy.</summary>
     public sealed record Anonymous : Introduction;

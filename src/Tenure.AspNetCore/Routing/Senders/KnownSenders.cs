@@ -14,7 +14,7 @@ internal sealed class KnownSenders(IServiceProvider services, ReplicaKey key, Se
     /// <summary>The container would remember each name that a client asks it for.</summary>
     private SenderList[] Lists => field ??= [.. services.GetServices<SenderList>()];
 
-    public async Task AnswerAsync(HttpContext context)
+    public async Task RespondAsync(HttpContext context)
     {
         context.Response.Headers[Introduction.Header] =
             context.Request.Headers[Introduction.Header].ToString().Split(' ', 3) is [string publicKey, string election, ..]
