@@ -46,7 +46,10 @@ internal sealed class Forwarder : IDisposable
     public async Task<ForwardResult> ForwardAsync(
         HttpContext context, Destination destination, RouteMark mark, long number, WaitBudget budget)
     {
-        Receiver receiver = new(destination.Address, VersionPolicyOf(context.Request));
+        HttpVersionPolicy policy = VersionPolicyOf(context.Request);
+        if (policy == HttpVersionPolicy.RequestVersionExact)
+            destination = destination with { Address = await FindGrpcAddressAsync(context, destination.Address, budget) };
+        Receiver receiver = new(destination.Address, policy);
         Link link = _links.Enter(receiver, context.Request.Headers.Host);
         using ForwardAttempt attempt = new(destination, receiver, link, budget) { Mark = (mark.Header, number) };
         Task<Introduction?> ready = link.WaitAsync().WaitAsync(attempt.ConnectTimeout);
@@ -58,7 +61,8 @@ internal sealed class Forwarder : IDisposable
         using ForwardedBody body = new(context.Request, _routing.IsGateway);
         attempt.Client = introduction switch
         {
-            Introduction.Accepted(var ticket) => ticket.Sign(ClientRequest.Of(context.Request, destination, mark, _routing.Ports.Current)),
+            Introduction.Accepted accepted =>
+                accepted.Ticket.Sign(ClientRequest.Of(context.Request, destination, mark, _routing.Ports.Current)),
             Introduction.Unconfirmed => Introduction.Unknown,
             _ => null,
         };
@@ -120,6 +124,28 @@ internal sealed class Forwarder : IDisposable
         bool isGrpc = request.Protocol == HttpProtocol.Http2
             && request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
         return isGrpc ? HttpVersionPolicy.RequestVersionExact : HttpVersionPolicy.RequestVersionOrLower;
+    }
+
+    /// <summary>
+    /// Without TLS, a port serves either gRPC or HTTP/1, and a replica publishes the second kind. So gRPC goes to the receiver's
+    /// port that corresponds to the client's, unless a proxy or a translation hides the receiver's ports.
+    /// </summary>
+    private async Task<Uri> FindGrpcAddressAsync(HttpContext context, Uri published, WaitBudget budget)
+    {
+        Arrival arrival = Arrival.Of(context);
+        ServerPort[] own = _routing.Ports.Current;
+        bool isOnOtherPort = own.Length > 1 && _routing.Address is { } address && arrival.LocalPort != address.Port;
+        if (!isOnOtherPort || published.Scheme != Uri.UriSchemeHttp || arrival.Scheme != Uri.UriSchemeHttp) return published;
+
+        Link link = _links.Enter(new Receiver(published, HttpVersionPolicy.RequestVersionOrLower), context.Request.Headers.Host);
+        link.Requests.Leave();
+        Task<Introduction?> ready = link.WaitAsync().WaitAsync(budget.Left + (WaitBudget.Margin / 2));
+        await ((Task)ready).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!ready.IsCompletedSuccessfully || await ready is not Introduction.Accepted(_, var ports)) return published;
+
+        int port = ServerPorts.Translate(arrival.LocalPort, own, ports);
+        bool isDirect = ports.Any(each => each.Number == published.Port) && ports.Any(each => each.Number == port);
+        return isDirect ? new UriBuilder(published) { Port = port }.Uri : published;
     }
 
     private static ValueTask ApplyAttempt(RequestTransformContext context)

@@ -6,7 +6,10 @@ namespace Tenure.AspNetCore;
 internal sealed class RequestAbort : IDisposable
 {
     private readonly Lock _gate = new();
-    private readonly CancellationTokenSource _source;
+
+    // Never disposed of: that would drop the callbacks which have not run yet.
+    private readonly CancellationTokenSource _source = new();
+    private readonly CancellationTokenRegistration _left;
     private readonly CancellationTokenRegistration _aborted;
     private readonly HttpContext _context;
     private bool _isOver;
@@ -14,12 +17,13 @@ internal sealed class RequestAbort : IDisposable
     public RequestAbort(HttpContext context, OpenRequests requests, RoutingContext routing)
     {
         _context = context;
-        _source = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, requests.Aborted);
+        _left = context.RequestAborted.UnsafeRegister(_ => _source.Cancel(), state: null);
         string? endpoint = context.GetEndpoint()?.DisplayName;
-        // The last callback runs first, so this one does not depend on those of the endpoint.
         _aborted = requests.Aborted.UnsafeRegister(
             state =>
             {
+                // An endpoint may block in its callbacks, and must not delay the abort of the other requests.
+                _ = _source.CancelAsync();
                 _ = CloseLaterAsync();
                 if (requests.HasTimedOut)
                     routing.Failures.For(endpoint ?? "").RequestAborted(routing.Election.Name, endpoint, requests.DrainTime);
@@ -34,7 +38,7 @@ internal sealed class RequestAbort : IDisposable
         // The server reuses the context for the connection's next request.
         lock (_gate) _isOver = true;
         _aborted.Unregister();
-        _source.Dispose();
+        _left.Unregister();
     }
 
     /// <summary>A stream or a WebSocket that ignores the token would go on beside the next owner.</summary>

@@ -60,6 +60,9 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
         // Containers on different machines may find the same address for themselves, and then forward to themselves.
         if (location is Location.Elsewhere(Uri published, _) && published == routing.Address)
             problem += $". The {target.Role} has published this replica's address, but each replica needs an Address of its own";
+        // A request that was sent here may have had little time left.
+        if (location is Location.Elsewhere(var unreached, _) && failed.Number > 0 && sentBy == 0)
+            routing.Monitor.Failed(unreached, problem);
         await UnavailableAsync(context, target, problem);
     }
 
@@ -90,7 +93,14 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
     {
         ForwardResult result = await forwarder.ForwardAsync(context, destination, target.Mark, number, budget);
         if (result == ForwardResult.Unsent) return false;
-        if (result == ForwardResult.Refused) await UnavailableAsync(context, target, AmbiguousPort);
+        if (result == ForwardResult.Refused)
+        {
+            routing.Monitor.Failed(destination.Address, AmbiguousPort);
+            await UnavailableAsync(context, target, AmbiguousPort);
+            return true;
+        }
+
+        routing.Monitor.Succeeded();
         if (context.GetForwarderErrorFeature() is not null && context.Response is { HasStarted: false, StatusCode: >= 500 and var failure })
         {
             context.Response.Clear();

@@ -20,6 +20,8 @@ internal sealed class RoutingContext
         IsGateway = isGateway;
         Ports = services.GetRequiredService<ServerPorts>();
         Failures = new FailureLog(name, Election.Context.Log, TimeProvider.System);
+        Monitor = new ForwardingMonitor(Election.Health);
+        Election.Health.SetMonitor(Monitor);
         _isAddressPredicted = services.GetRequiredService<ServerAddress>().IsPredicted(Address);
     }
 
@@ -33,6 +35,8 @@ internal sealed class RoutingContext
     public ServerPorts Ports { get; }
 
     public FailureLog Failures { get; }
+
+    public ForwardingMonitor Monitor { get; }
 
     /// <summary>The address that this replica publishes.</summary>
     public Uri? Address => Election.Options.Address;

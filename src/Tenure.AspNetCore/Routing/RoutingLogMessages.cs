@@ -22,7 +22,8 @@ internal static partial class RoutingLogMessages
 
     [LoggerMessage(439, LogLevel.Warning,
         "Election '{Election}': a request for '{Endpoint}' was aborted, because it had not ended {Limit} after its handover began. "
-        + "To give requests more time, raise RequestDrainTimeout and the election's DrainTimeout")]
+        + "New requests have waited meanwhile. Let a WebSocket or a stream end earlier, or give a slow request more time "
+        + "with RequestDrainTimeout and the election's DrainTimeout")]
     public static partial void RequestAborted(this ILogger logger, string election, string? endpoint, TimeSpan limit);
 
     [LoggerMessage(441, LogLevel.Warning,

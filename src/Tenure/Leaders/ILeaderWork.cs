@@ -11,7 +11,7 @@ public interface ILeaderWork
     /// <param name="leadership">The leadership. Send its token with every write.</param>
     /// <param name="lost">
     /// Cancelled when the leadership is lost, when the host stops, and when another work of the election throws. It is also
-    /// cancelled when this method has ended, before the work and its services are disposed of.
+    /// cancelled before the work and its services are disposed of, when this method has ended.
     /// </param>
     Task RunAsync(Leadership leadership, CancellationToken lost);
 }

@@ -43,7 +43,11 @@ public sealed partial class LibraryDiagnosticsReferenceTests
     {
         Type monitor = TypeOf("IWorkloadMonitor");
         IEnumerable<string> ofElections =
-            [.. (IEnumerable<string>)ValueOf("ElectionProblem.Kinds"), (string)ValueOf("ElectionProblem.GuardMissing")];
+        [
+            .. (IEnumerable<string>)ValueOf("ElectionProblem.Kinds"),
+            (string)ValueOf("ElectionProblem.GuardMissing"),
+            (string)ValueOf("ElectionProblem.ForwardingFailing"),
+        ];
         // A monitor's kinds are constants, so it needs no election.
         IEnumerable<string> ofWorkloads =
             from type in Types

@@ -17,7 +17,7 @@ public sealed class GuardedReplicas : IAsyncDisposable
     private readonly List<PortLease> _ports = [];
     private readonly List<Replica> _replicas = [];
 
-    /// <summary>The names of Kestrel's endpoints. "Secure" has TLS.</summary>
+    /// <summary>The names of Kestrel's endpoints. "Secure" has TLS, and "Grpc" has only HTTP/2.</summary>
     public string[] Endpoints { get; init; } = ["Admin", "Public"];
 
     /// <summary>The endpoint that the replicas set as their address; null lets Tenure choose.</summary>
@@ -50,6 +50,7 @@ public sealed class GuardedReplicas : IAsyncDisposable
         builder.Logging.ClearProviders().AddProvider(log).AddFilter(null, LogLevel.None).AddFilter("Tenure", LogLevel.Warning);
         Dictionary<string, string> urls = Endpoints.ToDictionary(name => name, NewUrl);
         foreach ((string name, string url) in urls) builder.Configuration[$"Kestrel:Endpoints:{name}:Url"] = url;
+        if (urls.ContainsKey("Grpc")) builder.Configuration["Kestrel:Endpoints:Grpc:Protocols"] = "Http2";
         builder.Configuration["name"] = $"replica-{_replicas.Count}";
         builder.Configuration["folder"] = _folder["shop"];
         builder.Configuration["role"] = role;

@@ -107,6 +107,7 @@ public abstract class RoutedHosts : IAsyncLifetime
         app.UseRouting();
         IEndpointConventionBuilder endpoint = app.MapPost("/{key}", async context =>
         {
+            setup.Begin?.Invoke(context);
             Interlocked.Increment(ref _served);
             using MemoryStream body = new();
             await context.Request.Body.CopyToAsync(body, context.RequestAborted);
@@ -220,6 +221,9 @@ public abstract class RoutedHosts : IAsyncLifetime
         public Action<SocketsHttpHandler>? ConfigureHandler { get; init; }
 
         public Action<WebApplication>? Use { get; init; }
+
+        /// <summary>Runs first in the endpoint.</summary>
+        public Action<HttpContext>? Begin { get; init; }
 
         public Func<HttpRequest, string>? Respond { get; init; }
     }

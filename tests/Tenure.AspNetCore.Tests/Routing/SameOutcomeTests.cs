@@ -84,6 +84,11 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
         ["a form without its token"] = new("acme/form", "400") { Body = _ => Form("forged") },
         ["a large file with a token"] = new("acme/form", $"200 x {Large.Length}") { Body = Upload },
         ["a form over HTTP/2"] = new("acme/form", $"200 x {Large.Length}") { Port = "Secure", Body = Upload },
+        ["gRPC on its own port without TLS"] = new("acme/private", "200 allowed")
+        {
+            Port = "Grpc",
+            Body = _ => new StringContent("x", encoding: null, "application/grpc"),
+        },
         ["a response that is streamed"] = new("acme/events", "200 first"),
         ["a WebSocket"] = new("acme/socket", "127.0.0.2") { IsWebSocket = true },
         ["a WebSocket of MapGet"] = new("acme/upgrade", "127.0.0.2") { IsWebSocket = true },
@@ -144,10 +149,11 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
 
         HttpMethod method = row.Body is null ? HttpMethod.Get : HttpMethod.Post;
         using HttpRequestMessage request = new(method, url) { Version = HttpVersion.Version20 };
+        if (row.Port == "Grpc") request.VersionPolicy = HttpVersionPolicy.RequestVersionExact;
         foreach (string[] header in row.Headers.Select(line => line.Split(": "))) request.Headers.Add(header[0], header[1]);
         if (row.Body is not null)
         {
-            using HttpResponseMessage token = await client.GetAsync(replica.Url(row.Port, "acme/token"));
+            using HttpResponseMessage token = await client.GetAsync(replica.Url("Public", "acme/token"));
             request.Headers.Add("Cookie", token.Headers.GetValues("Set-Cookie").Single().Split(';')[0]);
             request.Content = row.Body(await token.Content.ReadAsStringAsync());
         }
@@ -194,7 +200,7 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
     /// <summary>Members that forward to the port with TLS, which Tenure chooses, and candidates that forward to the admin port.</summary>
     public sealed class Services : IAsyncLifetime
     {
-        private static readonly string[] Endpoints = ["Admin", "Public", "Secure"];
+        private static readonly string[] Endpoints = ["Admin", "Grpc", "Public", "Secure"];
 
         private readonly List<GuardedReplicas> _services = [];
 

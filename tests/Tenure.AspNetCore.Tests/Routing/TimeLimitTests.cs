@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.AspNetCore.Tests;
@@ -70,6 +72,27 @@ public sealed class TimeLimitTests : RoutedHosts
         _ = old.StopAsync();
 
         await Should.ThrowAsync<HttpRequestException>(response.Content.ReadAsStringAsync().WaitAsync(Eventually.Deadline));
+    }
+
+    [Fact]
+    public async Task A_request_that_blocks_in_its_abort_delays_no_other()
+    {
+        ConcurrentQueue<CancellationToken> tokens = [];
+        WebApplication old = await StartOwnerAsync(new("old") { RequestDrainTimeout = Short, Begin = Block });
+        Task[] open = [PostAsync(old, "acme?slow"), PostAsync(old, "acme?slow")];
+        await Eventually.IsTrueAsync("both run", () => Served == open.Length);
+
+        _ = old.StopAsync();
+
+        await Eventually.IsTrueAsync("both are aborted", () => tokens.All(token => token.IsCancellationRequested));
+        Released.SetResult();
+        await Task.WhenAll(open);
+
+        void Block(HttpContext context)
+        {
+            tokens.Enqueue(context.RequestAborted);
+            context.RequestAborted.Register(Released.Task.Wait);
+        }
     }
 
     [Fact]

@@ -86,6 +86,7 @@ public sealed class UnservedRequestTests : RoutedHosts
                 Interlocked.Increment(ref connections) <= trustedConnections);
 
         (await PostAsync(gateway)).Body.ShouldContain("its owner cannot be reached");
+        gateway.Services.Election("work").Health.GetStatus().Problems.ShouldContain(problem => problem.Kind == "forwarding_failing");
     }
 
     [Fact]

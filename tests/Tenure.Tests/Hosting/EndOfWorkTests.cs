@@ -12,7 +12,7 @@ public sealed class EndOfWorkTests
 {
     private const string Failure = "the broker has closed the connection";
 
-    private static readonly WorkKind[] All = Enum.GetValues<WorkKind>();
+    private static readonly WorkKind[] All = [.. Enum.GetValues<WorkKind>().Except([WorkKind.BareBesideOther])];
     private static readonly WorkKind[] Sources = [WorkKind.NameSource, WorkKind.ScheduleSource];
 
     public static TheoryData<WorkKind> Kinds => [.. All];
@@ -60,8 +60,8 @@ public sealed class EndOfWorkTests
             _ = work.Leadership!.ResignAsync();
         }
 
-        // The container itself stops at its first exception.
-        work.Steps.Where(step => step != "rest").ShouldBe(AllSteps(kind).SkipLast(1));
+        await work.UntilAsync("all disposals", () => work.Steps.Contains("rest"));
+        work.Steps.ShouldBe(AllSteps(kind));
         if (ending == "throws") await work.UntilAsync("the failure's line", () => work.HasLogged(Failure));
         if (ending == "throws") await work.AfterLimitAsync("the next call", () => work.Calls > 1);
     }
@@ -133,8 +133,8 @@ public sealed class EndOfWorkTests
         await work.StartAsync(kind, isFenced: kind is WorkKind.Leader or WorkKind.Tick);
 
         await work.UntilAsync("both lines", () => work.HasLogged(Failure) && work.HasLogged("the service cannot close"));
-        await work.UntilAsync("all disposals", () => work.Steps.Contains("rest"));
-        work.Steps.ShouldBe(AllSteps(kind));
+        // The container itself stops at its first exception.
+        work.Steps.Where(step => step != "rest").ShouldBe(AllSteps(kind).SkipLast(1));
     }
 
     [Theory]
@@ -233,10 +233,10 @@ public sealed class EndOfWorkTests
 
     [Theory]
     [InlineData("waits", RunResult.Succeeded)]
-    [InlineData("is cancelled", RunResult.Succeeded)]
-    [InlineData("hangs", RunResult.Succeeded)]
+    [InlineData("is cancelled", RunResult.Failed)]
+    [InlineData("hangs", RunResult.Failed)]
     [InlineData("throws", RunResult.Failed)]
-    public async Task A_tick_that_has_returned_fails_only_by_an_error_of_its_disposal(string disposal, RunResult expected)
+    public async Task A_tick_that_has_returned_fails_only_if_its_disposal_does_not_complete(string disposal, RunResult expected)
     {
         await using EndingWork work = new();
         work.Dispose = _ => disposal switch
@@ -328,6 +328,20 @@ public sealed class EndOfWorkTests
         await work.Host.BecomesAsync(HealthStatus.Healthy, "");
         work.LostOfOther.IsCancellationRequested.ShouldBeFalse();
         work.Leadership!.LossReason.ShouldBeNull();
+    }
+
+    [Fact]
+    public async Task A_work_without_anything_to_dispose_of_keeps_its_tasks_while_other_works_run()
+    {
+        await using EndingWork work = new();
+
+        await work.StartAsync(WorkKind.BareBesideOther);
+        await work.UntilAsync("the work has returned", () => work.Calls > 0 && work.LostOfOther.CanBeCanceled);
+        await work.AfterLimitAsync("some time has passed", () => work.Clock.GetUtcNow() - work.Clock.Start > EndingWork.DrainTimeout);
+
+        work.Lost.IsCancellationRequested.ShouldBeFalse();
+        _ = work.Leadership!.ResignAsync();
+        await work.UntilAsync("its token follows the leadership", () => work.Calls > 1 && work.Lost.IsCancellationRequested);
     }
 
     [Fact]

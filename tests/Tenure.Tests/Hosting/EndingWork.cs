@@ -11,6 +11,7 @@ public enum WorkKind
 {
     Leader,
     LeaderBesideOther,
+    BareBesideOther,
     LeaderDelegate,
     PerLeadership,
     HostedService,
@@ -121,6 +122,8 @@ internal sealed class EndingWork : IAsyncDisposable
         WorkKind.Leader => election.RunWhileLeader<Work>(),
         WorkKind.LeaderBesideOther => election
             .RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, LostOfOther = lost)).RunWhileLeader<Work>(),
+        WorkKind.BareBesideOther => election
+            .RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, LostOfOther = lost)).RunWhileLeader(RunBareAsync),
         WorkKind.LeaderDelegate => election.RunWhileLeader((services, _, lost) => services.GetRequiredService<Service>().RunAsync(lost)),
         WorkKind.PerLeadership => election.CreatePerLeadership<Rest>().CreatePerLeadership<Service>().RunWhileLeader<Work>(),
         WorkKind.HostedService => election.RunWhileLeader<Hosted>(),
@@ -133,6 +136,14 @@ internal sealed class EndingWork : IAsyncDisposable
         WorkKind.NameSource => election.RunForEachName<Plain, Work>(),
         _ => election.AddForEach<Plain, Work>("job"),
     };
+
+    /// <summary>Uses no services.</summary>
+    private Task RunBareAsync(Leadership leadership, CancellationToken lost)
+    {
+        if (Calls == 0) (Leadership, Lost) = (leadership, lost);
+        Interlocked.Increment(ref _calls);
+        return Task.CompletedTask;
+    }
 
     private async Task DisposeAsync(Rest scope, string part)
     {

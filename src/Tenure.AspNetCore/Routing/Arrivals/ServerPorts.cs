@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Text.Json;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
@@ -48,6 +50,12 @@ internal sealed class ServerPorts(IServiceProvider services)
         static bool HasAllNumbers(ServerPort[] all, ServerPort[] some) =>
             some.All(port => all.Any(other => other.Number == port.Number));
     }
+
+    public static string Encode(ServerPort[] ports) =>
+        Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(ports, ClientRequestJson.Default.ServerPortArray));
+
+    public static ServerPort[] Decode(string text) =>
+        JsonSerializer.Deserialize(Base64Url.DecodeFromChars(text), ClientRequestJson.Default.ServerPortArray)!;
 
     /// <summary>Whether a client with this scheme can only have used the port of this address.</summary>
     public bool IsOnlyPort(Uri address, string? scheme)

@@ -20,8 +20,11 @@ internal sealed class Introducer(LeaderElection election, ReplicaKey key, Failur
         string? response = await RequestTicketAsync(send);
         if (response is null) return new Introduction.Unconfirmed();
         if (response == Introduction.Unusable) return new Introduction.Anonymous();
-        if (response.Split(' ') is [string receiver, string issued, ..])
-            return new Introduction.Accepted(new(id, long.Parse(issued, CultureInfo.InvariantCulture), key.SecretWith(receiver)));
+        if (response.Split(' ') is [string receiver, string issued, string ports, ..])
+        {
+            Ticket ticket = new(id, long.Parse(issued, CultureInfo.InvariantCulture), key.SecretWith(receiver));
+            return new Introduction.Accepted(ticket, ServerPorts.Decode(ports));
+        }
 
         _isListed = false;
         throw new HttpRequestException($"It has not found this replica in the record '{SenderDocument.Key}'.");

@@ -3,7 +3,7 @@ namespace Tenure.AspNetCore;
 /// <summary>How a receiver has responded to a replica that has introduced itself. It holds as long as their link.</summary>
 /// <remarks>
 /// An introduction is a request for a link with the header <c>Tenure-Sender: KEY ELECTION</c>. The receiver responds at
-/// once, with <c>Tenure-Sender: KEY TIMESTAMP</c> if the election's <see cref="SenderDocument"/> lists the sender's key.
+/// once, with <c>Tenure-Sender: KEY TIMESTAMP PORTS</c> if the election's <see cref="SenderDocument"/> lists the sender's key.
 /// </remarks>
 internal abstract record Introduction
 {
@@ -15,8 +15,8 @@ internal abstract record Introduction
     /// <summary>The header's value if the receiver cannot use the record.</summary>
     public const string Unusable = "unusable";
 
-    /// <summary>The sender signs each request.</summary>
-    public sealed record Accepted(Ticket Ticket) : Introduction;
+    /// <summary>The sender signs each request, and knows the ports of the receiver's server.</summary>
+    public sealed record Accepted(Ticket Ticket, ServerPort[] Ports) : Introduction;
 
     /// <summary>
     /// The receiver is of an earlier version, or is slow. Requests get an invalid signature, which the first ignores and

@@ -46,6 +46,6 @@ internal sealed class KnownSenders(IServiceProvider services, ReplicaKey key, Se
         }
 
         Ticket ticket = _tickets[id] = new(id, Stopwatch.GetTimestamp(), known?.Secret ?? key.SecretWith(publicKey));
-        return FormattableString.Invariant($"{key.Public} {ticket.Issued}");
+        return FormattableString.Invariant($"{key.Public} {ticket.Issued} {ServerPorts.Encode(ports.Current)}");
     }
 }

@@ -17,6 +17,9 @@ internal sealed record ElectionProblem(string Kind, string Message, bool IsFatal
     /// <summary>A database lacks a guard that a fenced model declares.</summary>
     public const string GuardMissing = "guard_missing";
 
+    /// <summary>A request could not be forwarded to its leader or owner.</summary>
+    public const string ForwardingFailing = "forwarding_failing";
+
     /// <summary>The kinds that every election can have. An <see cref="IWorkloadMonitor"/> can add more.</summary>
     public static readonly string[] Kinds = [ServiceUnreachable, NoLeader, WorkFailing, TokenRefused, OtherKind];
 }

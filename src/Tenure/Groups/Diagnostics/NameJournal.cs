@@ -49,7 +49,7 @@ internal sealed class NameJournal(LeaderElection election) : IWorkloadMonitor
     {
         NamePhase.UnknownToOwner => "its owner's list lacks it",
         NamePhase.Unowned => "no member takes it",
-        NamePhase.Held or NamePhase.Stopping => "its last work was cancelled, and has not ended",
+        NamePhase.Held or NamePhase.Stopping => "its last work was cancelled, and has not ended, or a request is still open",
         _ => $"it waits for its turn, which crashes delay, for its fence, or for the record '{NamesFormat.Key}'",
     };
 }

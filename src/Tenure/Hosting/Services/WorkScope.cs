@@ -26,6 +26,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     private Dictionary<ServiceNode, object?>? _scoped;
     private Stack<object>? _disposables;
     private Stack<object>? _owned;
+    private volatile bool _hasOwnServices;
     private volatile bool _isDisposed;
 
     /// <summary>What <see cref="BeginCall"/> has given to the calling flow, or to the scope that it has entered.</summary>
@@ -44,6 +45,9 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
 
     /// <summary>The run whose work uses this scope; null in a scope that the work has created, and after the work's end.</summary>
     public WorkRun? Run { get; set; }
+
+    /// <summary>Whether the work is not disposable, and has resolved only the host's singletons.</summary>
+    public bool HasNothingToDispose => _owned is null && _disposables is null && !_hasOwnServices;
 
     public void Own(object disposable) => (_owned ??= []).Push(disposable);
 
@@ -65,7 +69,9 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
         using IDisposable? entry = EnterIfElsewhere();
         ServiceNode node = services.Graph.Find(serviceType, serviceKey);
         using ITimer? limit = node.Instance is null ? Run?.LimitCreation(serviceType) : null;
-        return Resolve(node);
+        object? service = Resolve(node);
+        if (service is not null && !node.IsSingleton && !node.IsProvider) _hasOwnServices = true;
+        return service;
     }
 
     public object GetRequiredKeyedService(Type serviceType, object? serviceKey) =>

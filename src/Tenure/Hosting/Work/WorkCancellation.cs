@@ -92,7 +92,13 @@ internal sealed class WorkCancellation : IDisposable
         else CancelInCallback();
     }
 
-    private void ReportCallback(Exception exception) => _context.Log.LostCallbackThrew(_context.Name, _leadership.Token.Number, exception);
+    /// <summary>Work that has ended often leaves a callback for something that it has disposed of.</summary>
+    private void ReportCallback(Exception exception)
+    {
+        IEnumerable<Exception> thrown = (exception as AggregateException)?.Flatten().InnerExceptions ?? [exception];
+        if (thrown.All(each => each is ObjectDisposedException)) return;
+        _context.Log.LostCallbackThrew(_context.Name, _leadership.Token.Number, exception);
+    }
 
     /// <summary>After a handover, no signal announces the end of the lease, so the remaining time is checked.</summary>
     private async Task LetFinishAsync()

@@ -9,8 +9,8 @@ internal static partial class WorkLogMessages
     public static partial void DisposalThrew(this ILogger logger, string election, Exception exception);
 
     [LoggerMessage(228, LogLevel.Warning,
-        "Election '{Election}': a disposal was cancelled after its work had returned. 'lost' is cancelled before each disposal, "
-        + "so do not pass it to a write there. If the disposal only waits for a task, catch the exception")]
+        "Election '{Election}': a disposal was cancelled after its work had returned, so the work has failed. 'lost' is "
+        + "cancelled before each disposal, so do not pass it to a write there. If the disposal only waits for a task, catch the exception")]
     public static partial void DisposalCancelled(this ILogger logger, string election, Exception exception);
 
     [LoggerMessage(229, LogLevel.Warning,

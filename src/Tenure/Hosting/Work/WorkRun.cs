@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Tenure;
 
 /// <summary>
@@ -20,10 +22,12 @@ internal sealed class WorkRun : IDisposable
     private readonly LeaderElection _election;
     private readonly IDrainPolicy? _policy;
     private readonly WorkCancellation? _cancellation;
+    private readonly bool _isPart;
     private ITimer? _drainTimer;
     private bool _isOverdue;
     private bool _isDisposed;
     private bool _isGivenUp;
+    private bool _outlastsReturn;
 
     /// <summary>Creates a run that only the end of its leadership cancels. Its owner then calls <see cref="BeginDrain"/>.</summary>
     /// <param name="election">The candidate whose health check reports the work.</param>
@@ -53,7 +57,11 @@ internal sealed class WorkRun : IDisposable
         _cancellation = new WorkCancellation(election.Context, leadership, finishTime, BeginDrain, stopping);
 
     private WorkRun(WorkRun whole, IDrainPolicy policy)
-        : this(whole._election, whole.Leadership, policy) => _cancellation = new WorkCancellation(_election.Context, Leadership);
+        : this(whole._election, whole.Leadership, policy)
+    {
+        _cancellation = new WorkCancellation(_election.Context, Leadership);
+        _isPart = true;
+    }
 
     public Leadership Leadership { get; }
 
@@ -123,7 +131,7 @@ internal sealed class WorkRun : IDisposable
             if (_isOverdue) _election.Health.HungWorkEnded();
         }
 
-        _cancellation?.Dispose();
+        if (!_outlastsReturn) _cancellation?.Dispose();
     }
 
     private async Task<WorkOutcome> ExecuteCoreAsync(IWorkScopeFactory? scopes, Func<WorkScope, CancellationToken, Task> work)
@@ -161,7 +169,9 @@ internal sealed class WorkRun : IDisposable
         scope.Run = null;
         bool hasFinished = outcome is WorkOutcome.Returned && !IsCancelled;
         if (EndPolicy is not null) await EndPolicy.OnEndedAsync(outcome);
-        if (_cancellation is not null) await _cancellation.CancelAsync();
+        // Tasks that such a part has left running may go on with the other parts, because nothing is taken from them.
+        _outlastsReturn = _isPart && hasFinished && scope.HasNothingToDispose;
+        if (_cancellation is not null && !_outlastsReturn) await _cancellation.CancelAsync();
 
         // The work may have ended within a callback of its token. A disposal that blocks there would hold up the other callbacks.
         await _election.Runtime.SwitchToThreadPool();
@@ -170,18 +180,15 @@ internal sealed class WorkRun : IDisposable
 
         void OnDisposalThrew(Exception exception)
         {
-            FailureLog failures = _election.Context.Failures;
-
             // HttpClient reports its timeout as a cancellation.
-            if (exception is OperationCanceledException { InnerException: not TimeoutException })
-            {
-                if (hasFinished) failures.For(exception).DisposalCancelled(Leadership.Token.Scope, exception);
-                return;
-            }
+            bool isCancellation = exception is OperationCanceledException { InnerException: not TimeoutException };
+            if (isCancellation && !hasFinished) return;
+            ILogger log = _election.Context.Failures.For(exception);
+            if (isCancellation) log.DisposalCancelled(Leadership.Token.Scope, exception);
 
-            failures.For(exception).DisposalThrew(Leadership.Token.Scope, exception);
-            // The disposal may have been the work's last write.
+            // The disposal may have been the work's last write. The caller reports the outcome.
             if (outcome is WorkOutcome.Returned or WorkOutcome.Cancelled) outcome = WorkOutcome.Of(exception);
+            else if (!isCancellation) log.DisposalThrew(Leadership.Token.Scope, exception);
         }
     }
 

@@ -74,8 +74,11 @@ internal sealed class TickRun : IEndPolicy, IDisposable
         _drained = working.WaitAsync(limit, _election.Runtime.Time);
         await Task.WhenAny(_drained, _decided.Task);
         if (working.IsCompleted) return await working;
-        if (_result is { } result) return result;
-        RunFailedException failure = new($"{AbortReason ?? "a cancellation"}, which the work ignored");
+        if (_result is { Status: not RunStatus.Succeeded } result) return result;
+
+        // A disposal that has not ended may still owe the work's last write.
+        RunFailedException failure =
+            new(_result is null ? $"{AbortReason ?? "a cancellation"}, which the work ignored" : "a disposal that did not end in time");
         return new TickResult(RunStatus.Failed, failure.Message, new WorkOutcome.Failed(failure));
     }
 
