@@ -52,7 +52,7 @@ public sealed class GuardedReplicas : IAsyncDisposable
         foreach ((string name, string url) in urls) builder.Configuration[$"Kestrel:Endpoints:{name}:Url"] = url;
         if (urls.ContainsKey("Grpc")) builder.Configuration["Kestrel:Endpoints:Grpc:Protocols"] = "Http2";
         builder.Configuration["name"] = $"replica-{_replicas.Count}";
-        builder.Configuration["folder"] = _folder["shop"];
+        builder.Configuration["folder"] = _folder.FullName;
         builder.Configuration["role"] = role;
         builder.Configuration["address"] = Published is null || role == "gateway" ? null : urls[Published];
 

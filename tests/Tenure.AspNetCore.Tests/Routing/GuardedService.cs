@@ -69,7 +69,7 @@ public static class GuardedService
             options.Address = settings["address"] is { } address ? new Uri(address) : null;
             options.LeaseDuration = TimeSpan.FromHours(1);
         });
-        election.UseLocal(Path.Combine(settings["folder"]!, "elections"));
+        election.UseLocal(settings["folder"]);
         if (settings["role"] == "leader") election.ServeLeaderEndpoints(Configure);
         else if (settings["role"] == "gateway") election.ObserveGroup().ServeOwnerEndpoints(Configure);
         else election.RunForEachName(ListAsync, IdleAsync, group => group.SettleTime = TimeSpan.Zero).ServeOwnerEndpoints(Configure);

@@ -28,7 +28,8 @@ public sealed class SignatureTests : RoutedHosts
         using ReplicaKey key = new();
         await DocumentOf(owner).AddAsync(ReplicaKey.IdOf(key.Public), CancellationToken.None);
         string[] response = (await IntroduceAsync(owner, key)).Split(' ');
-        Ticket ticket = new(ReplicaKey.IdOf(key.Public), long.Parse(response[1], CultureInfo.InvariantCulture), key.SecretWith(response[0]));
+        long issued = long.Parse(response[1], CultureInfo.InvariantCulture);
+        Ticket ticket = new(ReplicaKey.IdOf(key.Public), issued, key.SecretWith(response[0]));
         Client.DefaultRequestHeaders.Add(ClientRequest.Header, kind switch
         {
             "another secret" => (ticket with { Secret = new byte[32] }).Sign(Claim),

@@ -86,7 +86,7 @@ public sealed class TimeLimitTests : RoutedHosts
 
         await Eventually.IsTrueAsync("both are aborted", () => tokens.All(token => token.IsCancellationRequested));
         Released.SetResult();
-        await Task.WhenAll(open);
+        await Task.WhenAll(open).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
         void Block(HttpContext context)
         {

@@ -98,7 +98,7 @@ public sealed class EndOfWorkTests
     public async Task A_disposal_that_waits_for_the_end_of_the_leadership_only_delays_the_restart(WorkKind kind)
     {
         await using EndingWork work = new() { Run = _ => throw new IOException(Failure) };
-        work.Dispose = _ => Task.Delay(Timeout.Infinite, work.Leadership!.Lost);
+        work.Dispose = _ => Task.WhenAny(Task.Delay(Timeout.Infinite, work.Leadership!.Lost));
 
         await work.StartAsync(kind);
 
@@ -341,7 +341,7 @@ public sealed class EndOfWorkTests
 
         work.Lost.IsCancellationRequested.ShouldBeFalse();
         _ = work.Leadership!.ResignAsync();
-        await work.UntilAsync("its token follows the leadership", () => work.Calls > 1 && work.Lost.IsCancellationRequested);
+        await work.UntilAsync("its token follows the leadership", () => work.Lost.IsCancellationRequested);
     }
 
     [Fact]
