@@ -78,7 +78,7 @@ public sealed class TimeLimitTests : RoutedHosts
     public async Task A_request_that_blocks_in_its_abort_delays_no_other()
     {
         ConcurrentQueue<CancellationToken> tokens = [];
-        WebApplication old = await StartOwnerAsync(new("old") { RequestDrainTimeout = Short, Begin = Block });
+        WebApplication old = await StartOwnerAsync(new("old") { RequestDrainTimeout = Short, ShutdownTimeout = Hour, Begin = Block });
         Task[] open = [PostAsync(old, "acme?slow"), PostAsync(old, "acme?slow")];
         await Eventually.IsTrueAsync("both run", () => Served == open.Length);
 

@@ -20,7 +20,7 @@ public sealed class UnservedRequestTests : RoutedHosts
         WebApplication gateway = await StartGatewayAsync();
         await Eventually.IsTrueAsync("both are warm", async _ => (await PostAsync(gateway)).Body == "owner 0");
         int served = Served;
-        _ = owner.StopAsync();
+        _ = Group(owner).FindLeadership("acme")!.ResignAsync();
         await Eventually.IsTrueAsync("the work is cancelled", () => Group(owner).FindLeadership("acme") is null);
 
         (HttpStatusCode status, string body) = await PostAsync(gateway, bytes: bytes);
