@@ -111,6 +111,13 @@ public static class GuardedService
                 return Task.CompletedTask;
             });
             if (context.Request.Query.ContainsKey("peek")) context.Items["first"] = await ReadByteAsync(context.Request.Body);
+            if (context.Request.Query.ContainsKey("buffer"))
+            {
+                context.Request.EnableBuffering();
+                await context.Request.Body.CopyToAsync(Stream.Null);
+                context.Request.Body.Position = 0;
+            }
+
             if (context.Request.Query.ContainsKey("examine"))
                 context.Request.BodyReader.AdvanceTo((await context.Request.BodyReader.ReadAsync()).Buffer.Start);
             await next(context);

@@ -74,6 +74,10 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
             Headers = ["Transfer-Encoding: chunked"],
             Body = _ => new ByteArrayContent(Large),
         },
+        ["middleware buffers it before routing"] = new("acme/hash?buffer", $"200  {HashOf(Large)}")
+        {
+            Body = _ => new ByteArrayContent(Large),
+        },
         ["middleware examines it"] = new("acme/hash?examine", $"200  {HashOf(Large)}") { Body = _ => new ByteArrayContent(Large) },
         ["the same on an endpoint that is not routed"] = new("plain/hash?examine", $"200  {HashOf(Large)}")
         {
@@ -112,6 +116,16 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
             if (direct.Summary != "413") forwarded.Headers.ShouldBe(direct.Headers);
             other.Events.Concat(owner.Events).ShouldNotContain(442);
         }
+    }
+
+    [Fact]
+    public async Task A_gateway_forwards_the_body_that_it_has_decompressed()
+    {
+        await using GuardedReplicas service = new() { Endpoints = ["Public"] };
+        await service.StartAsync("member");
+        Row row = Table["a compressed body"];
+
+        (await SendAsync(row, await service.StartAsync("gateway"))).Summary.ShouldBe(row.Expected);
     }
 
     /// <summary>HttpClient cannot send a header on two lines.</summary>

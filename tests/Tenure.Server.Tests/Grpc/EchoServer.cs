@@ -83,7 +83,8 @@ internal sealed class EchoServer : IAsyncDisposable
     private async ValueTask<GrpcReply<LockResponse>> WaitAsync(CancellationToken cancellationToken)
     {
         Waiting.TrySetResult();
-        using CancellationTokenRegistration registration = cancellationToken.Register(() => Cancelled.TrySetResult());
+        // The delay's callback runs first. If this method then removed this one, it would never run.
+        _ = cancellationToken.Register(() => Cancelled.TrySetResult());
         await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
         return new LockResponse();
     }

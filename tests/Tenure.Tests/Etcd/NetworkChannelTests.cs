@@ -17,6 +17,23 @@ namespace Tenure.Tests.Etcd;
 /// <summary>How calls end, as the other end sees it and as this one does.</summary>
 public sealed class NetworkChannelTests : Contract.ElectionTestBase
 {
+    [Fact]
+    public async Task A_watch_on_a_connection_that_was_dropped_fails_like_any_other_call()
+    {
+        using PortLease port = PortLease.Take();
+        NetworkChannel channel = new(new Uri($"http://127.0.0.1:{port.Number}"), Eventually.Deadline);
+        channel.Dispose();
+        await Eventually.IsTrueAsync("it is closed in the background", async token =>
+        {
+            Task status = channel.CallAsync(EtcdMethods.Status, new StatusRequest(), StatusResponse.Parser, Eventually.Deadline, token);
+            return (await Should.ThrowAsync<EtcdException>(status)).InnerException is ObjectDisposedException;
+        });
+
+        await using IEtcdWatch watch = channel.Watch(new WatchCreateRequest());
+
+        (await Should.ThrowAsync<EtcdException>(watch.ReadAsync(CancellationToken.None))).IsTransient.ShouldBeTrue();
+    }
+
     /// <summary>
     /// etcd counts every call by how it ended, and raises an alarm where many fail. A watch cannot end well: only its
     /// client ever ends it.

@@ -107,8 +107,8 @@ internal sealed class Connection : IDisposable
     public async IAsyncEnumerable<IMessage> ReadAllAsync(
         Method<IMessage, IMessage> method, IMessage request, string? token, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using AsyncServerStreamingCall<IMessage> call =
-            _invoker.AsyncServerStreamingCall(method, null, new CallOptions(Headers(token), deadline: null, cancellationToken), request);
+        CallOptions options = new(Headers(token), deadline: null, cancellationToken);
+        using AsyncServerStreamingCall<IMessage> call = Start(() => _invoker.AsyncServerStreamingCall(method, null, options, request));
         while (await MoveNextAsync())
         {
             _isUnproved = false;
@@ -137,7 +137,8 @@ internal sealed class Connection : IDisposable
     {
         Metadata headers = Headers(token);
         headers.Add(EtcdMetadata.NeedsLeader, EtcdMetadata.True);
-        return _invoker.AsyncDuplexStreamingCall(EtcdMethod.Of(EtcdMethods.Watch, WatchResponse.Parser), null, new CallOptions(headers));
+        Method<IMessage, IMessage> method = EtcdMethod.Of(EtcdMethods.Watch, WatchResponse.Parser);
+        return Start(() => _invoker.AsyncDuplexStreamingCall(method, null, new CallOptions(headers)));
     }
 
     /// <summary>Whether the exception describes how a call ended.</summary>
@@ -159,6 +160,19 @@ internal sealed class Connection : IDisposable
     {
         _isDropped = true;
         ThreadPool.UnsafeQueueUserWorkItem(static channel => channel.Dispose(), _channel, preferLocal: false);
+    }
+
+    /// <summary>Another thread may have dropped the connection since the caller got it.</summary>
+    private T Start<T>(Func<T> start)
+    {
+        try
+        {
+            return start();
+        }
+        catch (ObjectDisposedException exception)
+        {
+            throw Failure(exception);
+        }
     }
 
     /// <summary>
