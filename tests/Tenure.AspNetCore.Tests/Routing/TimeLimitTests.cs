@@ -84,7 +84,9 @@ public sealed class TimeLimitTests : RoutedHosts
 
         _ = old.StopAsync();
 
-        await Eventually.IsTrueAsync("both are aborted", () => tokens.All(token => token.IsCancellationRequested));
+        // The client would abort its requests by itself after 100 s.
+        await Eventually.IsTrueAsync("both are aborted", () => tokens.All(token => token.IsCancellationRequested))
+            .WaitAsync(Eventually.Deadline);
         Released.SetResult();
         await Task.WhenAll(open).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 
