@@ -105,7 +105,13 @@ internal sealed partial class MemberCore
         _names.Crashes.Observe(before, state);
         HashSet<byte> givers = [.. before.Members.Except(CrashRules.Expired(before, state)).Select(member => member.Seat)];
         givers.Remove(self.Seat);
-        _names.HandedOver.UnionWith(OwnedPartitions().Where(each => each < before.Owners.Length && givers.Contains(before.Owners[each])));
+        foreach (int partition in OwnedPartitions().Where(each => each < before.Owners.Length && givers.Contains(before.Owners[each])))
+        {
+            _names.HandedOver.Add(partition);
+            // A member that polls can miss the plan, but still sees that the giver drains or has left.
+            bool giverStays = state.MemberAt(before.Owners[partition]) is { IsDraining: false };
+            if (giverStays && before.Successors[partition] != self.Seat) _names.PassedOn.Add(partition);
+        }
     }
 
     /// <summary>Rule 6: a name starts only after a read that follows the gain of its partition, and not while it is held.</summary>
@@ -179,5 +185,8 @@ internal sealed partial class MemberCore
 
         /// <summary>The partitions that a living member has given to this one since the last step.</summary>
         public HashSet<int> HandedOver { get; } = [];
+
+        /// <summary>Those of them that came without a plan, as after failures of their work.</summary>
+        public HashSet<int> PassedOn { get; } = [];
     }
 }

@@ -118,6 +118,7 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
         {
             StopReason? reason = ReasonToStop(work, now);
             work.IsHandedOver |= _names?.HandedOver.Contains(work.Key.Partition) == true;
+            work.IsPassedOn |= _names?.PassedOn.Contains(work.Key.Partition) == true;
             if (work.Phase == WorkPhase.Running && reason is not null)
             {
                 work.Phase = WorkPhase.Stopping;
@@ -131,6 +132,7 @@ internal sealed partial class MemberCore(MemberSettings settings, MemberState se
         }
 
         _names?.HandedOver.Clear();
+        _names?.PassedOn.Clear();
         List<Work> admitted = _names?.Pacer.Admit(ready, _works.All, now) ?? ready;
         if (admitted.Count < ready.Count) WakeAt(_names!.Pacer.NextBatchAt, now);
         foreach (Work work in admitted)

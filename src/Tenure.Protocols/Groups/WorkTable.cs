@@ -117,6 +117,12 @@ internal sealed class Work(WorkKey key)
     /// <summary>Whether a living member has given it to this one, and it has not started since.</summary>
     public bool IsHandedOver { get; set; }
 
+    /// <summary>Whether it was handed over because its partition's work had failed or resigned there.</summary>
+    public bool IsPassedOn { get; set; }
+
+    /// <summary>Whether its next start follows an end that was not planned, here or on the member that passed it on.</summary>
+    public bool IsRestart => Restarts > 0 || IsPassedOn;
+
     /// <summary>Whether the member owns the partition, and lists the name.</summary>
     public bool IsWanted { get; set; }
 
@@ -167,6 +173,7 @@ internal sealed class Work(WorkKey key)
         StartedAt = now;
         IsRenewed = false;
         IsHandedOver = false;
+        IsPassedOn = false;
         WaitingSince = MonotonicTime.Never;
         WasOvertaken = false;
     }

@@ -42,6 +42,36 @@ public sealed class PaceTests
         group.Loads[0].ShouldBeLessThan(100);
     }
 
+    [Fact]
+    public void A_new_name_does_not_wait_for_failing_ones_that_other_members_pass_on()
+    {
+        SteppedGroup group = Paced(rate: 10, Many(90, "broken"), members: 3);
+        foreach (string name in Many(30, "new"))
+        {
+            group.SetNames([.. group.Names, name]);
+            KeepFailing(group, "broken", steps: 5);
+            group.RunnerOf(name).ShouldNotBeNull(name);
+        }
+
+        group.State.Events.ShouldContain(logged => logged.Kind == GroupEventKind.GivenBack);
+    }
+
+    [Fact]
+    public void The_names_of_a_member_that_leaves_do_not_wait_for_all_failing_ones()
+    {
+        SteppedGroup group = Paced(rate: 10, [.. Many(200, "broken"), .. Many(6, "sound")], members: 2);
+        SteppedMember leaving = group.Members[1];
+        string[] moving = [.. Many(6, "sound").Where(name => group.RunnerOf(name) == leaving)];
+        group.SetNames([.. group.Names.Where(name => group.RunnerOf(name) != leaving), .. moving]);
+        KeepFailing(group, "broken", steps: 10);
+
+        leaving.Core.Leave(group.Now);
+        KeepFailing(group, "broken", steps: 40);
+
+        moving.ShouldNotBeEmpty();
+        moving.ShouldAllBe(name => group.RunnerOf(name) == group.Members[0]);
+    }
+
     [Theory]
     [InlineData(80, 20, 10, false)]
     [InlineData(80, 20, 10, true)]
@@ -164,21 +194,32 @@ public sealed class PaceTests
         group.Members.ShouldBe([next]);
     }
 
-    private static SteppedGroup Paced(int? rate, string[] names)
+    private static SteppedGroup Paced(int? rate, string[] names, int members = 1)
     {
         SteppedGroup group = new(GroupLayout.Names) { Names = names, StartsPerSecond = rate };
-        group.Join();
+        while (group.Members.Count < members) group.Join();
         group.Advance(30);
         return group;
     }
 
+    private static void KeepFailing(SteppedGroup group, string prefix, int steps)
+    {
+        for (int step = 0; step < steps; step++)
+        {
+            EndAll(group, prefix, WorkResult.Failed);
+            group.Advance(0.1);
+        }
+    }
+
     private static void EndAll(SteppedGroup group, string prefix, WorkResult result)
     {
-        SteppedMember member = group.Members[0];
-        foreach (WorkKey key in member.Running.Keys.Where(key => key.Name!.StartsWith(prefix, StringComparison.Ordinal)).ToArray())
+        foreach (SteppedMember member in group.Members)
         {
-            member.Running.Remove(key);
-            member.Core.Ended(key, result, group.Now, result == WorkResult.Failed ? "IOException" : null);
+            foreach (WorkKey key in member.Running.Keys.Where(key => key.Name!.StartsWith(prefix, StringComparison.Ordinal)).ToArray())
+            {
+                member.Running.Remove(key);
+                member.Core.Ended(key, result, group.Now, result == WorkResult.Failed ? "IOException" : null);
+            }
         }
 
         group.Run();

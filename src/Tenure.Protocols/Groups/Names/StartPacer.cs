@@ -64,8 +64,8 @@ internal sealed class StartPacer(int? startsPerSecond)
     private List<Work> TakeTurns(IEnumerable<Work> waiting, int size)
     {
         Work[] ordered = [.. waiting.OrderBy(work => work.WaitingSince)];
-        Queue<Work> firstStarts = new(ordered.Where(work => work.Restarts == 0));
-        Queue<Work> restarts = new(ordered.Where(work => work.Restarts > 0));
+        Queue<Work> firstStarts = new(ordered.Where(work => !work.IsRestart));
+        Queue<Work> restarts = new(ordered.Where(work => work.IsRestart));
         List<Work> taken = [];
         for (; _started < size && taken.Count < ordered.Length; _started++)
         {

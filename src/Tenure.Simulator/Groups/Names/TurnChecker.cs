@@ -76,7 +76,7 @@ internal sealed class TurnChecker(RecordWorld world, GroupWorld group, int start
     private int CountRivals(Tenant tenant)
     {
         TimeSpan since = tenant.IdleSince;
-        // After a move, a failing name is new to its member.
+        // After a rebalance, a failing name is new to its member.
         bool passesRestarts = members == 1 && tenant.FirstStart > Now;
         return _tenants.Values.Count(other => other.FirstListed <= since + MaxLead
             && (other.LastListed + MaxRemoval >= since || _lastReturn + MaxRemoval >= since)
