@@ -34,7 +34,7 @@ public sealed class SignatureTests : RoutedHosts
         {
             "another secret" => (ticket with { Secret = new byte[32] }).Sign(Claim),
             "another sender" => (ticket with { Sender = "stranger" }).Sign(Claim),
-            "expired" => (ticket with { Issued = Math.Max(0, ticket.Issued - (301 * Stopwatch.Frequency)) }).Sign(Claim),
+            "expired" => (ticket with { Issued = ticket.Issued - (301 * Stopwatch.Frequency) }).Sign(Claim),
             "changed" => ticket.Sign(Claim with { RemoteAddress = "192.0.2.8" })
                 .Replace(Json(Claim with { RemoteAddress = "192.0.2.8" }), Json(Claim), StringComparison.Ordinal),
             "malformed" => "a.1.b",

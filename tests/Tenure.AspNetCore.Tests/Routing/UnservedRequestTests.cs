@@ -17,7 +17,7 @@ public sealed class UnservedRequestTests : RoutedHosts
     {
         TimeSpan timeout = TimeSpan.FromMilliseconds(ownerMilliseconds);
         WebApplication owner = await StartOwnerAsync(new("owner") { Timeout = timeout, Work = _ => Released.Task });
-        WebApplication gateway = await StartGatewayAsync();
+        WebApplication gateway = await StartAsync(new("gateway") { Timeout = Short, IdleTimeout = Eventually.Deadline / 2 });
         await Eventually.IsTrueAsync("both are warm", async _ => (await PostAsync(gateway)).Body == "owner 0");
         int served = Served;
         _ = Group(owner).FindLeadership("acme")!.ResignAsync();

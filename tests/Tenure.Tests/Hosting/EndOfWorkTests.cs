@@ -196,6 +196,7 @@ public sealed class EndOfWorkTests
         await using EndingWork work = new();
         work.Construct = work.Forever.Wait;
         await work.StartAsync(WorkKind.Partition);
+        await work.UntilAsync("the constructor", () => work.Leadership is not null);
 
         await work.AfterLimitAsync("the error", () => work.HasLogged("was not created"));
 
@@ -209,6 +210,7 @@ public sealed class EndOfWorkTests
         TaskCompletionSource unblocked = new();
         work.Construct = unblocked.Task.Wait;
         await work.StartAsync(WorkKind.Leader);
+        await work.UntilAsync("the constructor", () => work.Leadership is not null);
         await work.AfterLimitAsync("the end of the leadership", () => work.Leadership?.LossReason is not null);
 
         unblocked.SetResult();
@@ -320,6 +322,7 @@ public sealed class EndOfWorkTests
         TaskCompletionSource closed = new();
         work.Dispose = _ => closed.Task;
         await work.StartAsync(WorkKind.LeaderBesideOther);
+        await work.UntilAsync("the disposal", () => work.Steps.Any() && work.LostOfOther.CanBeCanceled);
 
         await work.DegradesAsync("has returned, but its disposal is still running");
         work.Clock.Advance(EndingWork.DrainTimeout * 2);

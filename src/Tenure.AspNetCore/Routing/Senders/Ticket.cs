@@ -18,7 +18,7 @@ internal sealed record Ticket(string Sender, long Issued, byte[] Secret)
     public static ClientRequest? Verify(string header, Func<string, long, Ticket?> find)
     {
         if (header.Split('.', 5) is not [string sender, string issued, string json, string signature]) return null;
-        if (!long.TryParse(issued, NumberStyles.None, CultureInfo.InvariantCulture, out long timestamp)) return null;
+        if (!long.TryParse(issued, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long timestamp)) return null;
         if (find(sender, timestamp) is not { } ticket) return null;
         bool isSigned = CryptographicOperations.FixedTimeEquals(
             Encoding.UTF8.GetBytes(signature), Encoding.UTF8.GetBytes(ticket.SignatureOf($"{sender}.{issued}.{json}")));
