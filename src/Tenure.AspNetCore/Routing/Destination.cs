@@ -8,13 +8,22 @@ namespace Tenure.AspNetCore;
 /// <param name="Prefix">The value of <c>X-Forwarded-Prefix</c>.</param>
 internal sealed record Destination(Uri Address, PathString Path, PathString Prefix)
 {
-    /// <summary>Whether the receiver serves the same paths as the sender, so that it can get the one that has arrived.</summary>
-    public bool HasSamePaths { get; init; }
+    /// <summary>Whether the receiver gets the path that has arrived, instead of what the sender's middleware has made of it.</summary>
+    public bool RestoresPath { get; init; }
 
     /// <summary>The URL without a query.</summary>
     public string Url => Path.HasValue ? Address.AbsoluteUri.TrimEnd('/') + Encode(Path.Value) : Address.AbsoluteUri;
 
-    public Uri UriWith(QueryString query) => new(Url + query.ToUriComponent());
+    /// <summary>Keeps the query's encoding. Uri would escape some characters, which can exceed the receiver's limit.</summary>
+    public Uri UriWith(QueryString query)
+    {
+        string text = query.ToUriComponent();
+        Uri canonical = new(Url + text);
+        bool needsEscaping = text.AsSpan().ContainsAnyExceptInRange('!', '~');
+        if (needsEscaping || canonical.Query == text) return canonical;
+        UriCreationOptions asItIs = new() { DangerousDisablePathAndQueryCanonicalization = true };
+        return new Uri(canonical.GetLeftPart(UriPartial.Path) + text, asItIs);
+    }
 
     public static Destination WithoutPathBase(HttpRequest request, Uri address) =>
         new(address, request.Path, request.PathBase);

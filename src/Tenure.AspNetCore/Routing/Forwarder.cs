@@ -72,6 +72,9 @@ internal sealed class Forwarder : IDisposable
         // With HTTP/2, the GET request of a WebSocket would become a CONNECT request, which MapGet refuses.
         Version? version = context.Features.Get<IHttpUpgradeFeature>()?.IsUpgradableRequest == true ? HttpVersion.Version11 : null;
         ForwarderRequestConfig config = new() { ActivityTimeout = silence, Version = version, VersionPolicy = receiver.VersionPolicy };
+        // YARP takes any other status for a response. The receiver's middleware sets it again.
+        int status = context.Response.StatusCode;
+        context.Response.StatusCode = StatusCodes.Status200OK;
         await _forwarder.SendAsync(
             context, receiver.Address.AbsoluteUri, _client, config, _transformer, attempt.ConnectTimeout);
         if (context.Response.HasStarted || context.GetForwarderErrorFeature() is not { } error) return ForwardResult.Sent;
@@ -82,7 +85,7 @@ internal sealed class Forwarder : IDisposable
         // The handler connects again only if that is safe, but it may have used up a part of the body.
         bool mayRepeat = isConnectFailure && Arrival.Of(context).Body is null or { IsWhole: true };
         if (attempt.HasConnection && !mayRepeat) return ForwardResult.Sent;
-        context.Response.StatusCode = StatusCodes.Status200OK;
+        context.Response.StatusCode = status;
         context.Features.Set<IForwarderErrorFeature>(null);
         return ForwardResult.Unsent;
     }
@@ -119,10 +122,11 @@ internal sealed class Forwarder : IDisposable
     }
 
     /// <summary>gRPC needs HTTP/2, which cannot be negotiated without TLS.</summary>
-    private static HttpVersionPolicy VersionPolicyOf(HttpRequest request)
+    private HttpVersionPolicy VersionPolicyOf(HttpRequest request)
     {
         bool isGrpc = request.Protocol == HttpProtocol.Http2
-            && request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
+            && request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true
+            && (_routing.IsGateway || !Arrival.Of(request.HttpContext).IsGrpcWeb);
         return isGrpc ? HttpVersionPolicy.RequestVersionExact : HttpVersionPolicy.RequestVersionOrLower;
     }
 
@@ -137,11 +141,15 @@ internal sealed class Forwarder : IDisposable
         bool isOnOtherPort = own.Length > 1 && _routing.Address is { } address && arrival.LocalPort != address.Port;
         if (!isOnOtherPort || published.Scheme != Uri.UriSchemeHttp || arrival.Scheme != Uri.UriSchemeHttp) return published;
 
-        Link link = _links.Enter(new Receiver(published, HttpVersionPolicy.RequestVersionOrLower), context.Request.Headers.Host);
+        Receiver receiver = new(published, HttpVersionPolicy.RequestVersionOrLower);
+        Link link = _links.Enter(receiver, context.Request.Headers.Host);
         link.Requests.Leave();
         Task<Introduction?> ready = link.WaitAsync().WaitAsync(budget.Left + (WaitBudget.Margin / 2));
         await ((Task)ready).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!ready.IsCompletedSuccessfully || await ready is not Introduction.Accepted(_, var ports)) return published;
+        Introduction? introduction = ready.IsCompletedSuccessfully ? await ready : null;
+        // This link carries no request whose refusal would replace it.
+        if (introduction is Introduction.Unconfirmed) _links.Remove(receiver, link);
+        if (introduction is not Introduction.Accepted(_, var ports)) return published;
 
         int port = ServerPorts.Translate(arrival.LocalPort, own, ports);
         bool isDirect = ports.Any(each => each.Number == published.Port) && ports.Any(each => each.Number == port);

@@ -36,7 +36,7 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
                     await ServeAsync(context, handle, target, requests);
                     return;
                 // An error page that requires the leader keeps the status of its error, which another replica would not know.
-                case var _ when context.Response.StatusCode != StatusCodes.Status200OK:
+                case var _ when context.Response.StatusCode >= StatusCodes.Status400BadRequest:
                     return;
                 case Location.Unknown(var detail):
                     await context.WriteProblemAsync(StatusCodes.Status404NotFound, detail);
@@ -81,8 +81,10 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
             ? Destination.WithPathBase(request, address, routing.Address)
             : Destination.WithoutPathBase(request, address);
         bool hasSamePaths = sendsPathBase && address.AbsolutePath == "/" && routing.Address?.AbsolutePath == "/";
+        // An endpoint that has run here must not run again.
+        bool restoresPath = hasSamePaths && !Arrival.Of(context).Endpoint.FollowsAnother;
         if (!Options.Redirect)
-            return await TryForwardAsync(context, target, destination with { HasSamePaths = hasSamePaths }, number, budget);
+            return await TryForwardAsync(context, target, destination with { RestoresPath = restoresPath }, number, budget);
         string location = destination.Url + target.Mark.AddTo(request.QueryString, number);
         context.Response.Redirect(location, permanent: false, preserveMethod: true);
         return true;
@@ -91,6 +93,13 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
     private async Task<bool> TryForwardAsync(
         HttpContext context, IRouteTarget target, Destination destination, long number, WaitBudget budget)
     {
+        if (!routing.HasBodyToForward(context))
+        {
+            await UnavailableAsync(context, target, "it cannot be forwarded, because middleware has read its body without EnableBuffering");
+            return true;
+        }
+
+        if (!destination.RestoresPath) routing.WarnIfRewritten(context);
         ForwardResult result = await forwarder.ForwardAsync(context, destination, target.Mark, number, budget);
         if (result == ForwardResult.Unsent) return false;
         if (result == ForwardResult.Refused)

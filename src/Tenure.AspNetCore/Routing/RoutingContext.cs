@@ -3,9 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Tenure.AspNetCore;
 
-/// <summary>What the parts that route the requests of one election share, and its rules for requests without a signature.</summary>
+/// <summary>What the parts that route the requests of one election share, and its rules for what forwarding would lose.</summary>
 /// <remarks>
-/// Such a request keeps the connection between its sender and its receiver. That is accepted with a warning, unless Tenure
+/// An unsigned request keeps the connection between its sender and its receiver. That is accepted with a warning, unless Tenure
 /// has chosen the port of that connection among several, which may be the one for operators.
 /// </remarks>
 internal sealed class RoutingContext
@@ -60,6 +60,22 @@ internal sealed class RoutingContext
         if (!IsPortCertain(scheme)) return false;
         WarnOnce();
         return true;
+    }
+
+    /// <summary>Without a Content-Length, the receiver would take the rest of a body for all of it.</summary>
+    public bool HasBodyToForward(HttpContext context)
+    {
+        if (Arrival.Of(context).Body is not { IsUsedUp: true }) return true;
+        Failures.For(Election.Name).BodyUsedUp(Election.Name, context.GetEndpoint()?.DisplayName);
+        return false;
+    }
+
+    /// <summary>Call it for a request whose receiver gets the present path. A gateway's changes are meant for the receiver.</summary>
+    public void WarnIfRewritten(HttpContext context)
+    {
+        string path = context.Request.PathBase.Value + context.Request.Path.Value;
+        if (IsGateway || path.EndsWith(Arrival.Of(context).Path.Value ?? "", StringComparison.Ordinal)) return;
+        Failures.For(Election.Name).PathNotRestored(Election.Name, context.GetEndpoint()?.DisplayName);
     }
 
     private bool IsPortCertain(string? scheme)

@@ -41,4 +41,14 @@ internal static partial class RoutingLogMessages
         "Election '{Election}': a forwarded request gets 503, because it could gain the rights of another port. That happens "
         + "with a gateway, beside version 0.1.878, and after event 441. Set the election's Address to the port with the fewest rights")]
     public static partial void PortIsAmbiguous(this ILogger logger, string election);
+
+    [LoggerMessage(444, LogLevel.Warning,
+        "Election '{Election}': a request for '{Endpoint}' is forwarded with the path that middleware has given it, so its receiver "
+        + "cannot check the client's path. That happens for an error page, with a path in the Address, and if ForwardPathBase is false")]
+    public static partial void PathNotRestored(this ILogger logger, string election, string? endpoint);
+
+    [LoggerMessage(446, LogLevel.Error,
+        "Election '{Election}': a request for '{Endpoint}' gets 503, because middleware has read its body before it was routed. "
+        + "Move that middleware after UseRouting, or let it call EnableBuffering and rewind the body")]
+    public static partial void BodyUsedUp(this ILogger logger, string election, string? endpoint);
 }

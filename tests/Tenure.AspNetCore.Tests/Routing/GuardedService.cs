@@ -52,6 +52,7 @@ public static class GuardedService
         _ = settings["role"] == "leader" ? tenant.RequireLeader() : tenant.RequireOwner("tenant");
         MapChecks(tenant, settings);
         MapBodies(tenant);
+        app.MapGet("/plain/token", (HttpContext context, IAntiforgery antiforgery) => antiforgery.GetAndStoreTokens(context).RequestToken);
         app.MapPost("/plain/hash", HashAsync);
         app.MapPost("/plain/conflict", () =>
         {
@@ -87,7 +88,20 @@ public static class GuardedService
             {
                 handler.SslOptions.RemoteCertificateValidationCallback = (_, presented, _, _) => certificate.Equals(presented);
                 handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate;
+                handler.PlaintextStreamFilter = StallOnceAsync;
             };
+        }
+
+        // The setting names a header. The next connection that is opened for a request with it never carries one.
+        async ValueTask<Stream> StallOnceAsync(SocketsHttpPlaintextStreamFilterContext opened, CancellationToken cancellationToken)
+        {
+            if (settings["stall"] is { } header && opened.InitialRequestMessage.Headers.Contains(header))
+            {
+                settings["stall"] = null;
+                await Task.Delay(Timeout.Infinite, CancellationToken.None);
+            }
+
+            return opened.PlaintextStream;
         }
     }
 
@@ -168,7 +182,6 @@ public static class GuardedService
 
     private static void MapBodies(RouteGroupBuilder tenant)
     {
-        tenant.MapGet("/token", (HttpContext context, IAntiforgery antiforgery) => antiforgery.GetAndStoreTokens(context).RequestToken);
         tenant.MapPost("/form", async context =>
         {
             bool isValid = context.Features.Get<IAntiforgeryValidationFeature>()!.IsValid;

@@ -100,7 +100,7 @@ public abstract class RoutedHosts : IAsyncLifetime
             kestrel.ConfigureHttpsDefaults(https => https.ServerCertificate = Certificate.Value);
             kestrel.ConfigureEndpointDefaults(port => port.Protocols = setup.Protocols);
         });
-        AddElection(builder.Services.AddRouting(), setup, new Uri(new Uri(url), setup.Address));
+        AddElection(builder.Services.AddRouting().AddRequestDecompression(), setup, new Uri(new Uri(url), setup.Address));
 
         WebApplication app = builder.Build();
         setup.Use?.Invoke(app);

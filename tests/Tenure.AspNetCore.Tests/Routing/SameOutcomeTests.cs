@@ -59,6 +59,9 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
         ["a path is rewritten once"] = new("acme/v1/v1/x", "200 acme: v1/x"),
         ["a header is changed once"] = new("acme/request", "200 GET |/acme/request client,middleware 0") { Headers = ["Trail: client"] },
         ["the encoding of a URL, and a removed header"] = new("acme/r%61w?a=%7E%2d", "200 /acme/r%61w?a=%7E%2d ?a=%7E%2d"),
+        ["a long query that Uri would shorten"] = new($"acme/v1/who?a=%7E{Repeat("&b=1", 1900)}", "200 replica-0"),
+        ["a long query that Uri would escape"] = new($"acme/who?a={Repeat("1|", 3800)}", "200 replica-0"),
+        ["a long query that JSON would escape"] = new($"acme/v1/who?a={Repeat("1+", 3800)}", "200 replica-0"),
         ["a method is overridden"] = new("acme/request", "200 DELETE |/acme/request middleware 0")
         {
             Headers = ["X-HTTP-Method-Override: DELETE"],
@@ -128,6 +131,20 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
         (await SendAsync(row, await service.StartAsync("gateway"))).Summary.ShouldBe(row.Expected);
     }
 
+    [Fact]
+    [Trait("Category", "Liveness")]
+    public async Task After_an_introduction_without_a_response_gRPC_still_finds_its_port()
+    {
+        await using GuardedReplicas service = new() { Endpoints = ["Grpc", "Public"], Published = "Public" };
+        await service.StartAsync("leader");
+        GuardedReplicas.Replica other = await service.StartAsync("leader");
+        other.App.Configuration["stall"] = Introduction.Header;
+        Row call = Table["gRPC on its own port without TLS"];
+
+        (await SendAsync(call, other).WaitAsync(Link.Lifetime * 0.9)).Summary.ShouldBe(call.Expected);
+        other.App.Configuration["stall"].ShouldBeNull();
+    }
+
     /// <summary>HttpClient cannot send a header on two lines.</summary>
     [Fact]
     public async Task A_repeated_header_keeps_its_values()
@@ -167,7 +184,7 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
         foreach (string[] header in row.Headers.Select(line => line.Split(": "))) request.Headers.Add(header[0], header[1]);
         if (row.Body is not null)
         {
-            using HttpResponseMessage token = await client.GetAsync(replica.Url("Public", "acme/token"));
+            using HttpResponseMessage token = await client.GetAsync(replica.Url("Public", "plain/token"));
             request.Headers.Add("Cookie", token.Headers.GetValues("Set-Cookie").Single().Split(';')[0]);
             request.Content = row.Body(await token.Content.ReadAsStringAsync());
         }
@@ -192,6 +209,8 @@ public sealed class SameOutcomeTests(SameOutcomeTests.Services services) : IClas
         WebSocketReceiveResult received = await socket.ReceiveAsync(message, CancellationToken.None).WaitAsync(Eventually.Deadline);
         return Encoding.ASCII.GetString(message, 0, received.Count);
     }
+
+    private static string Repeat(string text, int count) => string.Concat(Enumerable.Repeat(text, count));
 
     private static string HashOf(byte[] bytes) => Convert.ToHexString(SHA256.HashData(bytes))[..8];
 

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Primitives;
 namespace Tenure.AspNetCore;
 
 /// <summary>A request as it was before the application's middleware changed it.</summary>
-internal sealed class Arrival : IEndpointFeature
+internal sealed class Arrival
 {
     private readonly KeyValuePair<string, StringValues>[] _headers;
 
@@ -20,6 +20,8 @@ internal sealed class Arrival : IEndpointFeature
         Query = request.QueryString;
         RawTarget = context.Features.Get<IHttpRequestFeature>()?.RawTarget;
         _headers = [.. request.Headers];
+        Endpoint = new SelectedEndpoint(context);
+        ResponseBody = context.Features.Get<IHttpResponseBodyFeature>();
 
         ConnectionInfo connection = context.Connection;
         RemoteAddress = connection.RemoteIpAddress;
@@ -41,18 +43,7 @@ internal sealed class Arrival : IEndpointFeature
 
     public string? RawTarget { get; }
 
-    /// <summary>Whether another endpoint was selected before the present one. It may have run, as before an error page.</summary>
-    public bool WasRerouted { get; private set; }
-
-    Endpoint? IEndpointFeature.Endpoint
-    {
-        get;
-        set
-        {
-            WasRerouted |= field is not null && field != value;
-            field = value;
-        }
-    }
+    public SelectedEndpoint Endpoint { get; }
 
     public IEnumerable<string> HeaderNames => _headers.Select(header => header.Key);
 
@@ -70,6 +61,11 @@ internal sealed class Arrival : IEndpointFeature
     /// <summary>Null if the request has none.</summary>
     public ArrivedBody? Body { get; private init; }
 
+    public IHttpResponseBodyFeature? ResponseBody { get; }
+
+    /// <summary>Its middleware presents such a request as gRPC, and encodes the response.</summary>
+    public bool IsGrpcWeb => Header("Content-Type").ToString().StartsWith("application/grpc-web", StringComparison.OrdinalIgnoreCase);
+
     public OwnerHeaders OwnerHeaders { get; } = new();
 
     /// <summary>Whether another replica has forwarded the request, and it has the client's connection again.</summary>
@@ -81,7 +77,7 @@ internal sealed class Arrival : IEndpointFeature
         Arrival arrival = new(context) { Body = ArrivedBody.Wrap(context), IsRestored = isRestored };
         arrival.OwnerHeaders.Watch(context.Response);
         context.Features.Set(arrival);
-        context.Features.Set<IEndpointFeature>(arrival);
+        context.Features.Set<IEndpointFeature>(arrival.Endpoint);
     }
 
     public static Arrival Of(HttpContext context) => context.Features.Get<Arrival>() ?? new Arrival(context);

@@ -24,6 +24,12 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
     private PipeReader? _pipe;
     private bool _hasStoppedKeeping;
 
+    /// <summary>The request's body at the last read that was not kept. It is this stream, or a wrapper of it.</summary>
+    private Stream? _consumed;
+
+    /// <summary>Where the middleware continues after a replay.</summary>
+    private long? _resumeAt;
+
     private ArrivedBody(HttpContext context)
     {
         _context = context;
@@ -33,6 +39,10 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
 
     /// <summary>False if something was read and not kept.</summary>
     public bool IsWhole { get; private set; } = true;
+
+    /// <summary>Whether a part is gone, because the middleware that has read it has not kept it either.</summary>
+    public bool IsUsedUp => !IsWhole && _context.Request.Body is { CanSeek: false } body
+        && (body == _consumed || _context.Features.Get<IFormFeature>()?.Form is not null);
 
     /// <summary>Other endpoints get the server's own reader, which does not copy.</summary>
     PipeReader IRequestBodyPipeFeature.Reader
@@ -49,7 +59,14 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
 
     private bool Keeps => IsWhole && !_hasStoppedKeeping && (_context.GetEndpoint() is { } endpoint
         ? endpoint.Metadata.GetMetadata<RoutedEndpoint>() is not null
-        : (_kept?.Length ?? 0) <= MaxBytesBeforeRouting);
+        : (_kept?.Length ?? 0) <= MaxBytesBeforeRouting || (IsBuffered && IsCompressed));
+
+    /// <summary>Whether middleware has called EnableBuffering. Its buffer can be forwarded, unless a decompression hides it.</summary>
+    private bool IsBuffered => _context.Request.Body is FileBufferingReadStream;
+
+    private bool IsCompressed => _context.Request.Headers.ContentEncoding.Count > 0;
+
+    private Stream Rest => _kept is not null && _kept.Position < _kept.Length ? _kept : _server;
 
     /// <summary>Returns null if the request has no body.</summary>
     public static ArrivedBody? Wrap(HttpContext context)
@@ -65,20 +82,40 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
     public void StopKeeping() => _hasStoppedKeeping = true;
 
     /// <summary>Returns the body from its first byte. Until that stream is read, this one stays as it is.</summary>
-    public Stream Replay() => new View(() =>
+    public Stream Replay()
     {
-        if (IsWhole) _kept?.Position = 0;
-        IsWhole = false;
-        return _kept is not null && _kept.Position < _kept.Length ? _kept : _server;
-    });
+        // Middleware that buffers may read the body after the endpoint.
+        bool keepsAll = IsBuffered;
+        return new View(() =>
+        {
+            if (IsWhole)
+            {
+                _resumeAt = _kept?.Position ?? 0;
+                _kept?.Position = 0;
+                IsWhole = false;
+            }
+
+            return keepsAll ? Keep() : Rest;
+        });
+    }
 
     /// <summary>As with the server's own body, what was only examined in the pipe is still there for a reader of the stream.</summary>
-    protected override Stream Source() => _pipe?.AsStream(leaveOpen: true) ?? Unread();
+    protected override Stream Source()
+    {
+        if (!Keeps) _consumed = _context.Request.Body;
+        return _pipe?.AsStream(leaveOpen: true) ?? Unread();
+    }
 
     private Stream Unread()
     {
+        if (_resumeAt is { } position) _kept?.Position = position;
+        _resumeAt = null;
         IsWhole = Keeps;
-        if (!IsWhole) return _server;
+        return IsWhole ? Keep() : Rest;
+    }
+
+    private FileBufferingReadStream Keep()
+    {
         if (_kept is null) _context.Response.RegisterForDisposeAsync(_kept = new(_server, MaxBytesInMemory));
         return _kept;
     }

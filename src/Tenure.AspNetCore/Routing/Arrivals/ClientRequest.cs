@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
@@ -51,6 +52,13 @@ internal sealed record ClientRequest(
     /// <summary>These describe the connection between the replicas, or the wait for an owner.</summary>
     private static readonly string[] HopHeaders = ["Connection", "TE", "Transfer-Encoding", "Upgrade", WaitBudget.Header];
 
+    /// <summary>The default encoder writes six bytes for each ampersand of a query. This JSON is never part of a page.</summary>
+    private static readonly ClientRequestJson Compact = new(new JsonSerializerOptions
+    {
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    });
+
     /// <param name="request">The request as it is forwarded.</param>
     /// <param name="destination">Where it goes.</param>
     /// <param name="mark">The mark of its route.</param>
@@ -64,8 +72,7 @@ internal sealed record ClientRequest(
             .Except([.. ForwardedBody.Headers, .. HopHeaders, mark.Header], StringComparer.OrdinalIgnoreCase)
             .ToDictionary(name => name, name => arrival.Header(name).ToArray());
 
-        // The first endpoint of a rerouted request must not run again.
-        bool restoresPath = destination.HasSamePaths && !arrival.WasRerouted;
+        bool isRerouted = arrival.Endpoint.FollowsAnother;
         Uri sent = destination.UriWith(request.QueryString);
         return new ClientRequest(
             arrival.Scheme,
@@ -75,10 +82,10 @@ internal sealed record ClientRequest(
             arrival.LocalPort,
             ports,
             arrival.Tls?.ClientCertificate?.RawData,
-            arrival.WasRerouted ? null : IfChanged(arrival.Method, request.Method),
-            restoresPath ? IfChanged(arrival.Path.Value, destination.Path.Value) : null,
-            IfChanged((arrival.WasRerouted ? request.QueryString : arrival.Query).Value, sent.Query),
-            restoresPath ? IfChanged(arrival.RawTarget, sent.PathAndQuery) : null,
+            isRerouted ? null : IfChanged(arrival.Method, request.Method),
+            destination.RestoresPath ? IfChanged(arrival.Path.Value, destination.Path.Value) : null,
+            IfChanged((isRerouted ? request.QueryString : arrival.Query).Value, sent.Query),
+            destination.RestoresPath ? IfChanged(arrival.RawTarget, sent.PathAndQuery) : null,
             headers);
 
         // HttpClient joins the lines of a repeated header.
@@ -89,9 +96,9 @@ internal sealed record ClientRequest(
     }
 
     public static ClientRequest Parse(ReadOnlySpan<byte> json) =>
-        JsonSerializer.Deserialize(json, ClientRequestJson.Default.ClientRequest)!;
+        JsonSerializer.Deserialize(json, Compact.ClientRequest)!;
 
-    public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, ClientRequestJson.Default.ClientRequest);
+    public byte[] ToJson() => JsonSerializer.SerializeToUtf8Bytes(this, Compact.ClientRequest);
 
     /// <param name="context">The forwarded request, before any middleware.</param>
     /// <param name="ownPorts">The ports of this server.</param>
@@ -117,6 +124,5 @@ internal sealed record ClientRequest(
     }
 }
 
-[JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(ClientRequest))]
 internal sealed partial class ClientRequestJson : JsonSerializerContext;

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 
@@ -12,6 +13,7 @@ internal sealed class ForwardedBody : IDisposable
     private readonly HttpRequest _request;
     private readonly Stream _body;
     private readonly StringValues[] _headers;
+    private readonly IHttpResponseBodyFeature? _responseBody;
 
     /// <param name="request">The request after this process's middleware.</param>
     /// <param name="isGateway">The receiver has other middleware, so it needs the changes that this one's has made.</param>
@@ -20,6 +22,7 @@ internal sealed class ForwardedBody : IDisposable
         _request = request;
         _body = request.Body;
         _headers = Array.ConvertAll(Headers, name => request.Headers[name]);
+        _responseBody = request.HttpContext.Features.Get<IHttpResponseBodyFeature>();
 
         Arrival arrival = Arrival.Of(request.HttpContext);
         arrival.Body?.StopKeeping();
@@ -28,6 +31,8 @@ internal sealed class ForwardedBody : IDisposable
             request.Body = arrived.Replay();
             if (isGateway) return;
             foreach (string name in Headers) request.Headers[name] = arrival.Header(name);
+            // The receiver encodes the response, so this replica's middleware must not.
+            if (arrival.IsGrpcWeb) request.HttpContext.Features.Set(arrival.ResponseBody);
         }
         else if (request.Headers.ContentEncoding != arrival.Header(HeaderNames.ContentEncoding))
         {
@@ -39,6 +44,7 @@ internal sealed class ForwardedBody : IDisposable
     public void Dispose()
     {
         _request.Body = _body;
+        _request.HttpContext.Features.Set(_responseBody);
         for (int index = 0; index < Headers.Length; index++) _request.Headers[Headers[index]] = _headers[index];
     }
 }
