@@ -125,8 +125,10 @@ internal sealed class Forwarder : IDisposable
     private HttpVersionPolicy VersionPolicyOf(HttpRequest request)
     {
         bool isGrpc = request.Protocol == HttpProtocol.Http2
-            && request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true
-            && (_routing.IsGateway || !Arrival.Of(request.HttpContext).IsGrpcWeb);
+            && request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true;
+        // A replica forwards gRPC-Web as it has arrived. That needs HTTP/2 only on a port that cannot negotiate another version.
+        if (!_routing.IsGateway && Arrival.Of(request.HttpContext) is { IsGrpcWeb: true } web)
+            isGrpc &= web.Protocol == HttpProtocol.Http2 && web.Scheme == Uri.UriSchemeHttp;
         return isGrpc ? HttpVersionPolicy.RequestVersionExact : HttpVersionPolicy.RequestVersionOrLower;
     }
 

@@ -23,6 +23,7 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
             return;
         }
 
+        Arrival.Of(context).Endpoint.Invoked();
         WaitBudget budget = WaitBudget.Take(context, target.Mark, Options.Timeout);
         long sentBy = target.Mark.Take(context.Request);
         (long Number, long At) failed = default;
@@ -82,7 +83,7 @@ internal sealed class Router(RoutingContext routing, Forwarder forwarder, HostSt
             : Destination.WithoutPathBase(request, address);
         bool hasSamePaths = sendsPathBase && address.AbsolutePath == "/" && routing.Address?.AbsolutePath == "/";
         // An endpoint that has run here must not run again.
-        bool restoresPath = hasSamePaths && !Arrival.Of(context).Endpoint.FollowsAnother;
+        bool restoresPath = hasSamePaths && !Arrival.Of(context).Endpoint.FollowsEffect;
         if (!Options.Redirect)
             return await TryForwardAsync(context, target, destination with { RestoresPath = restoresPath }, number, budget);
         string location = destination.Url + target.Mark.AddTo(request.QueryString, number);

@@ -73,8 +73,11 @@ internal sealed class RoutingContext
     /// <summary>Call it for a request whose receiver gets the present path. A gateway's changes are meant for the receiver.</summary>
     public void WarnIfRewritten(HttpContext context)
     {
-        string path = context.Request.PathBase.Value + context.Request.Path.Value;
-        if (IsGateway || path.EndsWith(Arrival.Of(context).Path.Value ?? "", StringComparison.Ordinal)) return;
+        string arrived = Arrival.Of(context).Path.Value ?? "";
+        string path = context.Request.Path.Value ?? "";
+        bool differsOnlyInBase = arrived.Length >= path.Length
+            && (context.Request.PathBase.Value + path).EndsWith(arrived, StringComparison.Ordinal);
+        if (IsGateway || differsOnlyInBase) return;
         Failures.For(Election.Name).PathNotRestored(Election.Name, context.GetEndpoint()?.DisplayName);
     }
 

@@ -44,7 +44,8 @@ internal static partial class RoutingLogMessages
 
     [LoggerMessage(444, LogLevel.Warning,
         "Election '{Election}': a request for '{Endpoint}' is forwarded with the path that middleware has given it, so its receiver "
-        + "cannot check the client's path. That happens for an error page, with a path in the Address, and if ForwardPathBase is false")]
+        + "cannot check the client's path. Rewrite paths before UseRouting, route no error page, and use neither a path in the "
+        + "Address nor ForwardPathBase = false")]
     public static partial void PathNotRestored(this ILogger logger, string election, string? endpoint);
 
     [LoggerMessage(446, LogLevel.Error,

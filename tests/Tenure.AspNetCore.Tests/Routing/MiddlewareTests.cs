@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
 using System.IO.Compression;
+using System.IO.Pipelines;
+using System.Net;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Rewrite;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Tenure.AspNetCore.Tests;
 
@@ -20,33 +23,65 @@ public sealed class MiddlewareTests : RoutedHosts
     [InlineData("old", "200 /old2 from /old")]
     public async Task A_path_is_restored_if_it_was_rewritten_after_routing(string path, string expected)
     {
-        WebApplication[] replicas = await StartTwoAsync(Rewriting(""));
+        WebApplication[] replicas = await StartTwoAsync(Rewriting());
 
         foreach (WebApplication replica in replicas) (await SendAsync(replica, path)).ShouldBe(expected);
         Events.ShouldNotContain(444);
     }
 
-    [Fact]
-    public async Task A_rewritten_path_that_cannot_be_restored_gets_a_warning()
+    [Theory]
+    [InlineData("public/mapped", null, "200 /mapped from /mapped")]
+    [InlineData("old", false, "200 /old22 from /old2")]
+    [InlineData("short", false, "200 internal")]
+    public async Task A_rewritten_path_that_cannot_be_restored_gets_a_warning(string path, bool? forwardsPathBase, string expected)
     {
-        WebApplication[] replicas = await StartTwoAsync(Rewriting("public"));
+        WebApplication[] replicas = await StartTwoAsync(Rewriting() with { ForwardPathBase = forwardsPathBase });
 
-        (await SendAsync(replicas[1], "old")).ShouldBe("200 /old2 from /public/old2");
+        (await SendAsync(replicas[1], path)).ShouldBe(expected);
 
         await Eventually.IsTrueAsync("the warning", () => Events.Contains(444));
     }
 
     [Fact]
-    public async Task An_endpoint_that_has_thrown_does_not_run_again_for_an_error_page_with_status_200()
+    public async Task A_body_is_converted_once_before_a_rewriter()
+    {
+        WebApplication[] replicas = await StartTwoAsync(app =>
+        {
+            app.UseRouting().Use(async (context, next) =>
+            {
+                using MemoryStream converted = new();
+                await context.Request.Body.CopyToAsync(converted);
+                converted.WriteByte(0);
+                converted.Position = 0;
+                context.Request.Body = converted;
+                context.Request.ContentLength = converted.Length;
+                await next(context);
+            });
+            app.UseRewriter(new RewriteOptions().AddRewrite("^v1/(.*)", "$1", true));
+            app.MapFallbackToFile("index.html");
+        });
+
+        foreach (WebApplication replica in replicas) (await SendAsync(replica, "v1/acme", new StringContent("a"))).ShouldBe("200 owner 2");
+    }
+
+    [Fact]
+    public async Task An_endpoint_does_not_run_again_for_a_page_that_looks_like_a_rewrite()
     {
         int calls = 0;
         WebApplication[] replicas = await StartTwoAsync(app =>
         {
-            app.UseExceptionHandler("/error").Use(SetStatus(200));
-            app.MapPost("/plain/fails", _ => throw new IOException($"call {++calls}"));
+            app.Use(async (context, next) =>
+            {
+                await next(context);
+                if (context.Response.HasStarted) return;
+                context.Request.Path = "/page";
+                context.SetEndpoint(null);
+                await next(context);
+            });
+            app.MapPost("/plain/pay", () => { calls++; });
         });
 
-        (await SendAsync(replicas[1], "plain/fails")).ShouldBe("200 owner 0");
+        (await SendAsync(replicas[1], "plain/pay")).ShouldBe("200 owner 0");
         calls.ShouldBe(1);
     }
 
@@ -89,6 +124,38 @@ public sealed class MiddlewareTests : RoutedHosts
         }));
 
         (await SendAsync(replicas[1], content: new ByteArrayContent(new byte[Large]))).ShouldBe($"200 owner {Large}");
+    }
+
+    [Fact]
+    public async Task A_large_body_that_only_the_endpoint_rewinds_is_forwarded()
+    {
+        WebApplication[] replicas = await StartTwoAsync(new HostSetup("")
+        {
+            Begin = context => context.Request.Body.Position = 0,
+            Use = app => app.Use(async (context, next) =>
+            {
+                context.Request.EnableBuffering();
+                await context.Request.Body.CopyToAsync(Stream.Null);
+                await next(context);
+            }),
+        });
+
+        (await SendAsync(replicas[1], content: new ByteArrayContent(new byte[Large]))).ShouldBe($"200 owner {Large}");
+    }
+
+    [Fact]
+    public async Task A_large_form_that_middleware_has_buffered_and_wrapped_is_forwarded()
+    {
+        WebApplication[] replicas = await StartTwoAsync(app => app.Use(async (context, next) =>
+        {
+            context.Request.EnableBuffering();
+            await context.Request.ReadFormAsync();
+            context.Request.Body = PipeReader.Create(context.Request.Body).AsStream();
+            await next(context);
+        }));
+        using FormUrlEncodedContent form = new([new("a", new string('x', Large - 2))]);
+
+        (await SendAsync(replicas[1], content: form)).ShouldBe($"200 owner {Large}");
     }
 
     [Fact]
@@ -135,11 +202,20 @@ public sealed class MiddlewareTests : RoutedHosts
     }
 
     [Theory]
-    [InlineData("application/grpc-web", "abc")]
-    [InlineData("application/grpc-web-text", "YWJj")]
-    public async Task A_response_of_gRPC_Web_is_encoded_once(string type, string message)
+    [InlineData("application/grpc-web", "abc", HttpProtocols.Http1)]
+    [InlineData("application/grpc-web", "abc", HttpProtocols.Http2)]
+    [InlineData("application/grpc-web-text", "YWJj", HttpProtocols.Http1)]
+    public async Task A_response_of_gRPC_Web_is_encoded_once(string type, string message, HttpProtocols protocol)
     {
-        WebApplication[] replicas = await StartTwoAsync(app =>
+        WebApplication[] replicas = await StartTwoAsync(new HostSetup("") { Protocols = protocol, Use = MapEcho });
+        Client.DefaultRequestHeaders.Accept.ParseAdd(type);
+        Client.DefaultRequestVersion = protocol == HttpProtocols.Http2 ? HttpVersion.Version20 : HttpVersion.Version11;
+        Client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+
+        foreach (WebApplication replica in replicas)
+            (await SendAsync(replica, "grpc/echo", new StringContent(message, encoding: null, type))).ShouldBe($"200 {message}");
+
+        static void MapEcho(WebApplication app)
         {
             app.UseRouting().UseGrpcWeb(new() { DefaultEnabled = true });
             app.MapPost("/grpc/echo", async context =>
@@ -149,16 +225,11 @@ public sealed class MiddlewareTests : RoutedHosts
                 context.Response.BodyWriter.Advance(3);
                 await context.Response.BodyWriter.FlushAsync();
             }).RequireLeader();
-        });
-        Client.DefaultRequestHeaders.Accept.ParseAdd(type);
-
-        foreach (WebApplication replica in replicas)
-            (await SendAsync(replica, "grpc/echo", new StringContent(message, encoding: null, type))).ShouldBe($"200 {message}");
+        }
     }
 
-    private static HostSetup Rewriting(string address) => new("")
+    private static HostSetup Rewriting() => new("")
     {
-        Address = address,
         Respond = request => $"{request.Path} from {request.HttpContext.Items["path"]}",
         Use = app =>
         {
@@ -167,7 +238,12 @@ public sealed class MiddlewareTests : RoutedHosts
                 context.Items["path"] = context.Request.Path;
                 return next(context);
             });
-            app.UseRewriter(new RewriteOptions().AddRewrite("^public/(.*)", "$1", true).AddRewrite("^old(.*)", "old2$1", true));
+            app.UseRewriter(new RewriteOptions()
+                .AddRewrite("^public/(.*)", "$1", true)
+                .AddRewrite("^old(.*)", "old2$1", true)
+                .AddRewrite("^short", "internal/short", true));
+            app.MapPost("/internal/short", () => "internal").RequireLeader();
+            app.MapPost("/public/mapped", () => "shadowed");
             app.MapFallback(() => "page");
         },
     };

@@ -15,12 +15,13 @@ internal sealed class Arrival
     {
         HttpRequest request = context.Request;
         Scheme = request.Scheme;
+        Protocol = request.Protocol;
         Method = request.Method;
         Path = request.Path;
         Query = request.QueryString;
         RawTarget = context.Features.Get<IHttpRequestFeature>()?.RawTarget;
         _headers = [.. request.Headers];
-        Endpoint = new SelectedEndpoint(context);
+        Endpoint = new SelectedEndpoint(request);
         ResponseBody = context.Features.Get<IHttpResponseBodyFeature>();
 
         ConnectionInfo connection = context.Connection;
@@ -34,6 +35,8 @@ internal sealed class Arrival
     public long Timestamp { get; } = Stopwatch.GetTimestamp();
 
     public string Scheme { get; }
+
+    public string Protocol { get; }
 
     public string Method { get; }
 
@@ -63,7 +66,7 @@ internal sealed class Arrival
 
     public IHttpResponseBodyFeature? ResponseBody { get; }
 
-    /// <summary>Its middleware presents such a request as gRPC, and encodes the response.</summary>
+    /// <summary>Its middleware presents such a request as gRPC over HTTP/2.</summary>
     public bool IsGrpcWeb => Header("Content-Type").ToString().StartsWith("application/grpc-web", StringComparison.OrdinalIgnoreCase);
 
     public OwnerHeaders OwnerHeaders { get; } = new();

@@ -41,7 +41,7 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
     public bool IsWhole { get; private set; } = true;
 
     /// <summary>Whether a part is gone, because the middleware that has read it has not kept it either.</summary>
-    public bool IsUsedUp => !IsWhole && _context.Request.Body is { CanSeek: false } body
+    public bool IsUsedUp => !IsWhole && _context.Request.Body is { CanSeek: false } body && _consumed is not { CanSeek: true }
         && (body == _consumed || _context.Features.Get<IFormFeature>()?.Form is not null);
 
     /// <summary>Other endpoints get the server's own reader, which does not copy.</summary>
@@ -57,12 +57,14 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
         }
     }
 
-    private bool Keeps => IsWhole && !_hasStoppedKeeping && (_context.GetEndpoint() is { } endpoint
-        ? endpoint.Metadata.GetMetadata<RoutedEndpoint>() is not null
-        : (_kept?.Length ?? 0) <= MaxBytesBeforeRouting || (IsBuffered && IsCompressed));
+    private bool Keeps => IsWhole && !_hasStoppedKeeping && (SelectedEndpoint.IsRouted(_context.GetEndpoint()) || KeepsBeforeRouting);
 
-    /// <summary>Whether middleware has called EnableBuffering. Its buffer can be forwarded, unless a decompression hides it.</summary>
-    private bool IsBuffered => _context.Request.Body is FileBufferingReadStream;
+    /// <summary>The application's own buffer can be forwarded instead, unless a decompression hides it.</summary>
+    private bool KeepsBeforeRouting => SelectedEndpoint.IsUnmatched(_context.GetEndpoint())
+        && ((_kept?.Length ?? 0) <= MaxBytesBeforeRouting || (ApplicationBuffer is not null && IsCompressed));
+
+    /// <summary>Null unless middleware has called EnableBuffering.</summary>
+    private FileBufferingReadStream? ApplicationBuffer => _context.Request.Body as FileBufferingReadStream;
 
     private bool IsCompressed => _context.Request.Headers.ContentEncoding.Count > 0;
 
@@ -85,7 +87,7 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
     public Stream Replay()
     {
         // Middleware that buffers may read the body after the endpoint.
-        bool keepsAll = IsBuffered;
+        Stream? keepsAll = ApplicationBuffer is null ? null : Keep();
         return new View(() =>
         {
             if (IsWhole)
@@ -95,7 +97,7 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
                 IsWhole = false;
             }
 
-            return keepsAll ? Keep() : Rest;
+            return keepsAll ?? Rest;
         });
     }
 
@@ -116,7 +118,9 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
 
     private FileBufferingReadStream Keep()
     {
-        if (_kept is null) _context.Response.RegisterForDisposeAsync(_kept = new(_server, MaxBytesInMemory));
+        // An application without a temporary directory buffers everything in memory.
+        int threshold = Math.Max(MaxBytesInMemory, ApplicationBuffer?.MemoryThreshold ?? 0);
+        if (_kept is null) _context.Response.RegisterForDisposeAsync(_kept = new(_server, threshold));
         return _kept;
     }
 

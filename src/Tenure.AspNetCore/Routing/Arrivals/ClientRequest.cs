@@ -72,7 +72,7 @@ internal sealed record ClientRequest(
             .Except([.. ForwardedBody.Headers, .. HopHeaders, mark.Header], StringComparer.OrdinalIgnoreCase)
             .ToDictionary(name => name, name => arrival.Header(name).ToArray());
 
-        bool isRerouted = arrival.Endpoint.FollowsAnother;
+        bool isRerouted = arrival.Endpoint.FollowsEffect;
         Uri sent = destination.UriWith(request.QueryString);
         return new ClientRequest(
             arrival.Scheme,

@@ -31,14 +31,16 @@ internal sealed class ForwardedBody : IDisposable
             request.Body = arrived.Replay();
             if (isGateway) return;
             foreach (string name in Headers) request.Headers[name] = arrival.Header(name);
-            // The receiver encodes the response, so this replica's middleware must not.
-            if (arrival.IsGrpcWeb) request.HttpContext.Features.Set(arrival.ResponseBody);
         }
-        else if (request.Headers.ContentEncoding != arrival.Header(HeaderNames.ContentEncoding))
+        else
         {
+            // The receiver's middleware reads what this replica's has read.
+            if (!isGateway && _body.CanSeek) _body.Position = 0;
             // UseRequestDecompression leaves the length of the compressed body.
-            request.ContentLength = null;
+            if (request.Headers.ContentEncoding != arrival.Header(HeaderNames.ContentEncoding)) request.ContentLength = null;
         }
+
+        if (!isGateway && arrival.IsGrpcWeb) UndoGrpcWeb(arrival);
     }
 
     public void Dispose()
@@ -46,5 +48,13 @@ internal sealed class ForwardedBody : IDisposable
         _request.Body = _body;
         _request.HttpContext.Features.Set(_responseBody);
         for (int index = 0; index < Headers.Length; index++) _request.Headers[Headers[index]] = _headers[index];
+    }
+
+    /// <summary>The receiver's middleware translates the call, so this replica's must not encode the response again.</summary>
+    private void UndoGrpcWeb(Arrival arrival)
+    {
+        _request.Headers.ContentType = arrival.Header(HeaderNames.ContentType);
+        bool acceptsText = _request.Headers.Accept.ToString().StartsWith("application/grpc-web-text", StringComparison.OrdinalIgnoreCase);
+        if (acceptsText) _request.HttpContext.Features.Set(arrival.ResponseBody);
     }
 }

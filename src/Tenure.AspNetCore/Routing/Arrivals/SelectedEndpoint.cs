@@ -1,30 +1,43 @@
-using Microsoft.AspNetCore.Diagnostics;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Routing;
 
 namespace Tenure.AspNetCore;
 
-/// <summary>Holds a request's endpoint, and notices when middleware replaces it.</summary>
-internal sealed class SelectedEndpoint(HttpContext context) : IEndpointFeature
+/// <summary>
+/// Holds a request's endpoint. A rewriter replaces it before it has run, and an error page afterwards. ASP.NET Core does not
+/// say which has happened, so that is known only for a routed endpoint.
+/// </summary>
+internal sealed class SelectedEndpoint(HttpRequest request) : IEndpointFeature
 {
-    private PathString _selectedFor;
-    private bool _wasReplaced;
+    private bool _mayHaveEffect;
 
-    /// <summary>Whether another endpoint may have run before the present one, as before an error page.</summary>
-    /// <remarks>ASP.NET Core does not say whether it has. The exception handler resets the status, and so looks like a rewriter.</remarks>
-    public bool FollowsAnother => _wasReplaced || context.Features.Get<IExceptionHandlerFeature>() is not null;
+    /// <summary>Whether an earlier endpoint may have had an effect, which the client's path would repeat on the receiver.</summary>
+    public bool FollowsEffect { get; private set; }
 
     public Endpoint? Endpoint
     {
         get;
         set
         {
-            // UseRewriter changes the path, and then drops the endpoint of the former one, which has not run.
-            bool isRewrite = context.Request.Path.Value != _selectedFor.Value
-                && context.Response.StatusCode < StatusCodes.Status400BadRequest;
-            _wasReplaced |= field is not null && field != value && !isRewrite;
-            _selectedFor = context.Request.Path;
+            if (field == value) return;
+            FollowsEffect |= _mayHaveEffect;
+            _mayHaveEffect = !IsUnmatched(value) && !IsRouted(value) && !IsSafe;
             field = value;
         }
     }
+
+    private bool IsSafe => request.Method is "GET" or "HEAD" or "OPTIONS" or "TRACE";
+
+    /// <summary>A path without a route has no endpoint, a fallback, or one that responds with 405.</summary>
+    /// <remarks>With the generator of request delegates, as for native AOT, a fallback lacks its order.</remarks>
+    public static bool IsUnmatched(Endpoint? endpoint) => endpoint is not RouteEndpoint route
+        || route.Order == int.MaxValue
+        || route.RoutePattern.RawText == FallbackEndpointRouteBuilderExtensions.DefaultPattern;
+
+    public static bool IsRouted(Endpoint? endpoint) => endpoint?.Metadata.GetMetadata<RoutedEndpoint>() is not null;
+
+    /// <summary>Call it when a routed endpoint is invoked.</summary>
+    public void Invoked() => _mayHaveEffect = true;
 }
