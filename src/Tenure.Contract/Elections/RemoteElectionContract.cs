@@ -194,31 +194,16 @@ public abstract partial class RemoteElectionContract : PreferenceContract
     public async Task Of_fifty_who_wait_few_ask_when_the_leader_goes()
     {
         Skip.IfNot(HearsOfChanges, "candidates of this backend have to poll");
-        const int MaxCrowds = 4;
-        double limit = QuestionsPerWaiting * Crowd;
-        List<double> requests = [];
-
-        // While the machine stalls, more candidates ask before they learn of the winner. That only adds requests, so the
-        // lowest count is the backend's own.
-        do requests.Add(await CountRequestsPerHandoverAsync());
-        while (requests[^1] > limit && requests.Count < MaxCrowds);
-
-        requests.Min().ShouldBeInRange(1, limit, $"the requests for a handover, in each crowd: {string.Join("; ", requests)}");
-    }
-
-    private async Task<double> CountRequestsPerHandoverAsync()
-    {
         const int Handovers = 10;
         IRemoteCoordinator coordinator = await SharedAsync();
         using Relay way = new(coordinator.Port);
-        using CancellationTokenSource counted = new();
         Leadership leadership = await CampaignAsync(Candidate(coordinator, "leader", way, EndlessLease));
 
         // Candidates spread their attempts over a multiple of the latency that they have seen. On one machine, that would be
         // less than the time that it takes to notify them all.
         way.Delay = TimeSpan.FromMilliseconds(100);
-        LeaderElection[] crowd = [.. Enumerable.Range(0, Crowd).Select(i => Candidate(coordinator, $"{i}", way, EndlessLease))];
-        List<Task<Leadership>> waiting = [.. crowd.Select(candidate => candidate.CampaignAsync(counted.Token).AsTask())];
+        List<Task<Leadership>> waiting =
+            [.. Enumerable.Range(0, Crowd).Select(i => Candidate(coordinator, $"{i}", way, EndlessLease).CampaignAsync().AsTask())];
         int before = await QuietAsync(way);
         way.Delay = TimeSpan.Zero;
 
@@ -230,12 +215,9 @@ public abstract partial class RemoteElectionContract : PreferenceContract
             leadership = await next;
         }
 
-        int after = await QuietAsync(way);
-        await counted.CancelAsync();
-        await Task.WhenAll(waiting.Select(IsWonAsync));
+        double each = (double)(await QuietAsync(way) - before) / Handovers;
+        each.ShouldBeInRange(1, QuestionsPerWaiting * Crowd);
         await leadership.DisposeAsync();
-        foreach (LeaderElection candidate in crowd) candidate.Dispose();
-        return (double)(after - before) / Handovers;
     }
 
     /// <summary>Returns whether a cancelled campaign had already won. If so, it resigns.</summary>

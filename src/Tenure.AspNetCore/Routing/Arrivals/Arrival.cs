@@ -66,7 +66,7 @@ internal sealed class Arrival
 
     public IHttpResponseBodyFeature? ResponseBody { get; }
 
-    /// <summary>Its middleware presents such a request as gRPC over HTTP/2.</summary>
+    /// <summary>Whether the client has sent gRPC-Web, which UseGrpcWeb presents as gRPC over HTTP/2.</summary>
     public bool IsGrpcWeb => Header("Content-Type").ToString().StartsWith("application/grpc-web", StringComparison.OrdinalIgnoreCase);
 
     public OwnerHeaders OwnerHeaders { get; } = new();

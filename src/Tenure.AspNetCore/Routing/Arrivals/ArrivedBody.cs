@@ -87,7 +87,7 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
     public Stream Replay()
     {
         // Middleware that buffers may read the body after the endpoint.
-        Stream? keepsAll = ApplicationBuffer is null ? null : Keep();
+        Stream? buffered = ApplicationBuffer is null ? null : Keep();
         return new View(() =>
         {
             if (IsWhole)
@@ -97,7 +97,7 @@ internal sealed class ArrivedBody : ReadOnlyStream, IRequestBodyPipeFeature
                 IsWhole = false;
             }
 
-            return keepsAll ?? Rest;
+            return buffered ?? Rest;
         });
     }
 
