@@ -37,10 +37,10 @@ public sealed class StartupGateTests
     {
         public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Task.CompletedTask;
 
-        public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default)
+        public async Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default)
         {
             lifetime.StopApplication();
-            return Task.FromCanceled<FenceStatus>(cancellationToken);
+            return await new TaskCompletionSource<FenceStatus>().Task.WaitAsync(cancellationToken);
         }
     }
 }
