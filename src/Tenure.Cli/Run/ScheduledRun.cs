@@ -46,9 +46,8 @@ internal sealed class ScheduledRun(LeaderElection election, ScheduleOptions sche
 
         async Task LeadAsync(Leadership leadership)
         {
-            await new DepositionNotice(election).WaitForFormerAsync(leadership, stop.Token);
-            await job.Runner.RunAsync(
-                leadership, (run, tick) => run.ExecuteAsync(end => command.RunAsync(tick, leadership, end, stopping)), stop.Token);
+            JobTurn turn = new(election, job.Runner, (_, tick, _, end) => command.RunAsync(tick, leadership, end, stopping));
+            await turn.RunTicksAsync(services: null, leadership, stop.Token);
             if (stop.IsCancellationRequested) return;
             if (job.HasFoundAlias)
                 throw new CommandFailedException($"'{election.Name}' has become another name of a job; start this command again");

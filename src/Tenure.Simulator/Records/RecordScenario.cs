@@ -1,3 +1,4 @@
+using Tenure.Protocols.Groups;
 using Tenure.Simulator.World;
 
 namespace Tenure.Simulator.Records;
@@ -25,6 +26,9 @@ internal sealed record RecordScenario(
 
     /// <summary>The share of the processes that have the option <see cref="LeaderElectionOptions.FastTakeover"/>.</summary>
     public int FastTakeoverPermille { get; init; }
+
+    /// <summary>The key of <see cref="SimulatedRecordStore.Data"/>.</summary>
+    public string DataKey { get; init; } = GroupFormat.Key;
 
     public static RecordScenario Draw(RandomStream random)
     {

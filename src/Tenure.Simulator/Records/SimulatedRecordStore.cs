@@ -1,8 +1,5 @@
-using Tenure.Protocols.Groups;
-using Tenure.Protocols.Schedules;
 using Tenure.Records;
 using Tenure.Simulator.World;
-using Tenure.Takeover;
 
 namespace Tenure.Simulator.Records;
 
@@ -43,11 +40,7 @@ internal sealed class SimulatedRecordStore
     public SimulatedObject Open(string name)
     {
         if (name == RecordScenario.Election) return Lease;
-        bool isBeacon = name.EndsWith(BeaconRecord.Key, StringComparison.Ordinal);
-        bool isHistory = name.Contains(HistoryFormat.HeadKey, StringComparison.Ordinal);
-        bool isOfElection = name.StartsWith(StoreRecord.NameOf(RecordScenario.Election, ""), StringComparison.Ordinal);
-        bool isOfNames = name.Contains($"{GroupFormat.Key}-", StringComparison.Ordinal);
-        if (isOfElection && !isBeacon && !isHistory && !isOfNames) return Data;
+        if (name == StoreRecord.NameOf(RecordScenario.Election, _world.Scenario.DataKey)) return Data;
         return _others.TryGetValue(name, out SimulatedObject? other) ? other : _others[name] = new();
     }
 

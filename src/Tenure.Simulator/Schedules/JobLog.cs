@@ -12,6 +12,8 @@ internal sealed class JobLog(RecordWorld world, SkipChecker skips) : ILogger
     private const int TicksOmitted = 320;
     private const int TicksDropped = 321;
     private const int JobUnavailable = 341;
+    private const int LateWriteRefused = 14;
+    private const int WorkThrew = 9;
 
     public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
 
@@ -22,8 +24,9 @@ internal sealed class JobLog(RecordWorld world, SkipChecker skips) : ILogger
         LogLevel logLevel, EventId eventId, TState state, Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        // The dispatcher catches every exception, and logs those that are not the store's.
-        if (eventId.Id == JobUnavailable && exception is not null) world.Report("invariant", exception.ToString());
+        // The library catches every exception of a visit or a turn, and logs those that are not the store's.
+        if (eventId.Id is JobUnavailable or WorkThrew && exception is not null) world.Report("invariant", exception.ToString());
+        if (eventId.Id == LateWriteRefused) world.Reach("fence refuses a token");
         if (!IsEnabled(logLevel) || eventId.Id is not (TicksSkipped or TicksOmitted or TicksDropped)) return;
 
         Dictionary<string, object> fields = new((IEnumerable<KeyValuePair<string, object>>)state!);

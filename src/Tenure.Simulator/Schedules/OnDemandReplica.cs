@@ -24,7 +24,10 @@ internal sealed class OnDemandReplica : ScheduleCandidate
     public OnDemandReplica(
         RecordWorld world, ScheduleScenario job, ScheduleChecker checker, string name, ProcessClock clock)
         : base(world, job, checker, name, clock, election: "set") =>
-        _dispatcher = new JobDispatcher(Election, new JobSetOptions { MaxConcurrentRuns = job.Slots }, Time);
+        _dispatcher = new JobDispatcher(Election, site: this, new JobSetOptions { MaxConcurrentRuns = job.Slots }, Time)
+        {
+            TurnBegan = (leadership, turn) => _ = UseSlotAsync(leadership, turn),
+        };
 
     protected override ScheduleState? Known => _dispatcher.Find(RecordScenario.Election)?.State;
 
@@ -54,7 +57,7 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         return _dispatcher.RunAsync(stopping);
 
         JobDefinition Define(string name, ScheduleOptions options) =>
-            new(name, options, options.ToPlan(Election.Options), UseSlotAsync);
+            new(name, options, options.ToPlan(Election.Options), name == RecordScenario.Election ? WorkAsync : RunOtherAsync);
     }
 
     /// <summary>Replicas that took turns with their schedules would run the ticks of both.</summary>
@@ -70,27 +73,22 @@ internal sealed class OnDemandReplica : ScheduleCandidate
             World.Report("schedule-conflict", $"{Name} brings its schedule back, but the other may have a replica");
     }
 
-    private async Task UseSlotAsync(
-        LeaderElection election, Leadership leadership, ScheduleRunner runner, CancellationToken stopping)
+    private async Task UseSlotAsync(Leadership leadership, Task turn)
     {
         if (++_usedSlots > Job.Slots) World.Report("run-limit", $"{Name} leads {_usedSlots} jobs at a time");
         if (_dispatcher.Waiting is not null) World.Reach("job waits for a slot");
-        if (election.Name == RecordScenario.Election)
+        if (leadership.Token.Scope == RecordScenario.Election)
         {
             World.Reach("lease on demand");
             WatchLease(leadership, began: World.Scheduler.Now, needed: World.Scheduler.Now);
-            await LeadAsync(leadership, runner, stopping);
-        }
-        else
-        {
-            await runner.RunAsync(
-                leadership, (run, tick) => run.ExecuteAsync(token => RunOtherAsync(tick, token)), stopping);
+            _ = CheckTurnAsync(leadership, turn);
         }
 
+        await turn.SuppressThrowing();
         _usedSlots--;
     }
 
-    private Task RunOtherAsync(Tick tick, CancellationToken cancelled)
+    private Task RunOtherAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken cancelled)
     {
         Checker.Others.Began(tick, Name);
         return Task.Delay(Random.Between(TimeSpan.Zero, OtherJobs.MaxDuration), Time, cancelled);

@@ -1,12 +1,12 @@
-using Tenure.Jobs;
+using Microsoft.Extensions.Logging;
 using Tenure.Protocols.Schedules;
 using Tenure.Simulator.Clocks;
 using Tenure.Simulator.Records;
 
 namespace Tenure.Simulator.Schedules;
 
-/// <summary>A replica of the job. Like a host, it raises the fence and calls the library's runner.</summary>
-internal abstract class ScheduleCandidate : ScheduleProcess
+/// <summary>A replica of the job. The library leads the job, and this class is its fence and its work.</summary>
+internal abstract class ScheduleCandidate : ScheduleProcess, IWorkSite, IFence
 {
     /// <summary>Timers count whole milliseconds.</summary>
     private static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(2);
@@ -39,6 +39,12 @@ internal abstract class ScheduleCandidate : ScheduleProcess
 
     public Cadence Cadence { get; }
 
+    public IReadOnlyList<IFence> Fences => [this];
+
+    public IWorkScopeFactory? Scopes => null;
+
+    public ILogger Logger => Election.Logger;
+
     protected ScheduleScenario Job { get; }
 
     protected bool IsWorking => _run is not null;
@@ -59,6 +65,15 @@ internal abstract class ScheduleCandidate : ScheduleProcess
         leadership.HandOver();
     });
 
+    /// <summary>The other jobs of a set write nothing.</summary>
+    public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken)
+    {
+        if (token.Scope == RecordScenario.Election) Checker.Runs.Database.Raise(token);
+        return Task.CompletedTask;
+    }
+
+    public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
+
     public override void Observe()
     {
         base.Observe();
@@ -74,7 +89,7 @@ internal abstract class ScheduleCandidate : ScheduleProcess
         if (_mustNotStart) World.Report("graceful-stop", $"{Name} starts {RunId.Of(run)} while it stops");
     }
 
-    /// <summary>Calls <see cref="LeadAsync"/> in each leadership of the job, until the stop.</summary>
+    /// <summary>Calls <see cref="CheckTurnAsync"/> in each leadership of the job, until the stop.</summary>
     protected abstract Task TakePartAsync(CancellationToken stopping);
 
     protected override async Task RunAsync()
@@ -92,22 +107,14 @@ internal abstract class ScheduleCandidate : ScheduleProcess
         Kill();
     }
 
-    protected async Task LeadAsync(Leadership leadership, ScheduleRunner runner, CancellationToken stopping)
+    /// <summary>Checks a turn that has just begun, and returns after it.</summary>
+    protected async Task CheckTurnAsync(Leadership leadership, Task turn)
     {
         Publish(leadership);
         _leadership = leadership;
         _startSent = null;
         leadership.Lost.Register(() => Tasks.Start(() => _mustNotStart |= _leadership == leadership));
-        try
-        {
-            Checker.Runs.Database.Raise(leadership.Token);
-            await runner.RunAsync(
-                leadership, (run, tick) => run.ExecuteAsync(token => WorkAsync(tick, leadership, token)), stopping);
-        }
-        catch (FenceRefusedException)
-        {
-            World.Reach("fence refuses a token");
-        }
+        await turn.SuppressThrowing();
 
         World.Narrate($"{Name} ends its leadership: {leadership.LossReason ?? LossReason.Resigned}");
         bool couldRun = _startSent is { } sent && IsUndisturbedSince(sent) && leadership.Left > TimeSpan.Zero;
@@ -132,7 +139,7 @@ internal abstract class ScheduleCandidate : ScheduleProcess
         Checker.Runs.ExpectCancellation(_run, Election.Options.DrainTimeout, "graceful-stop");
     }
 
-    private async Task WorkAsync(Tick tick, Leadership leadership, CancellationToken cancelled)
+    protected async Task WorkAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken cancelled)
     {
         JobRun run = _run = new(Checker.Runs.Identify(tick, leadership.Token.Number), this, leadership, cancelled);
         _runBegan = Time.GetTimestamp();

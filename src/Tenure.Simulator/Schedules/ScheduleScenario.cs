@@ -1,3 +1,4 @@
+using Tenure.Protocols.Schedules;
 using Tenure.Simulator.Clocks;
 using Tenure.Simulator.Records;
 using Tenure.Simulator.World;
@@ -82,7 +83,10 @@ internal sealed record ScheduleScenario(
         MaxLatency: TimeSpan.FromMilliseconds(random.Pick([1, 20, 200])),
         DataLoss.None,
         Lease: null,
-        Unrest: TimeSpan.FromSeconds(random.Pick([40, 40, 110])));
+        Unrest: TimeSpan.FromSeconds(random.Pick([40, 40, 110])))
+    {
+        DataKey = ScheduleFormat.Key,
+    };
 
     /// <summary>How the store loses writes of the job's record. Any seven consecutive seeds have both kinds.</summary>
     public static DataLoss LossOf(ulong seed) => (seed % 7) switch

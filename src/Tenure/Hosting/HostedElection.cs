@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Tenure;
 
 /// <summary>A <see cref="Tenure.Registration"/> in one container: its candidate, its fences, and the services of its works.</summary>
-internal sealed class HostedElection(Registration registration, IServiceProvider services)
+internal sealed class HostedElection(Registration registration, IServiceProvider services) : IWorkSite
 {
     private readonly Lock _gate = new();
     private readonly List<IFence> _fences = [];
@@ -39,6 +39,8 @@ internal sealed class HostedElection(Registration registration, IServiceProvider
 
     /// <summary>The fences to raise before a work starts: also each <see cref="HostFence"/> that names this election.</summary>
     public IReadOnlyList<IFence> Fences => field ??= [.. RegisteredFences.Union(FindHostFences())];
+
+    IWorkScopeFactory IWorkSite.Scopes => WorkServices;
 
     /// <summary>Returns null if the host has no such election.</summary>
     public static HostedElection? Find(IServiceProvider services, string name) => services.GetKeyedService<HostedElection>(name);

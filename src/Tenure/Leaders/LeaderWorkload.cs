@@ -16,5 +16,5 @@ internal sealed class LeaderWorkload(IReadOnlyList<LeaderWork> works) : IWorkloa
             : CampaignAsync(hosted, stopping);
 
     private Task CampaignAsync(HostedElection hosted, CancellationToken stopping) => CampaignLoop.RunAsync(
-        hosted, leadership => new LeadershipRun(hosted, hosted.Election, leadership, Works, stopping).RunAsync(), stopping);
+        hosted, leadership => new LeadershipRun(hosted, leadership, Works, stopping).RunAsync(), stopping);
 }

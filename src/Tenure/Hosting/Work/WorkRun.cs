@@ -74,10 +74,10 @@ internal sealed class WorkRun : IDisposable
     private CancellationToken Token => _cancellation?.Token ?? Leadership.Lost;
 
     /// <summary>Raises the fences, so that the work's first read sees all writes of former leaders, and then runs the work.</summary>
-    public async Task<WorkOutcome> RaiseAndExecuteAsync(HostedElection hosted, Func<WorkScope, CancellationToken, Task> work)
+    public async Task<WorkOutcome> RaiseAndExecuteAsync(IWorkSite site, Func<WorkScope, CancellationToken, Task> work)
     {
-        WorkOutcome raise = await ExecuteAsync(token => FenceRaise.RaiseAsync(hosted.Fences, Leadership.Token, _election.Runtime, token));
-        return raise is WorkOutcome.Returned ? await ExecuteAsync(hosted.WorkServices, work) : raise;
+        WorkOutcome raise = await ExecuteAsync(token => FenceRaise.RaiseAsync(site.Fences, Leadership.Token, _election.Runtime, token));
+        return raise is WorkOutcome.Returned ? await ExecuteCoreAsync(site.Scopes, work) : raise;
     }
 
     /// <summary>Runs work whose fences have been raised, in a scope of its own. Its end cancels the run.</summary>

@@ -2,15 +2,13 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
-/// <summary>Raises the fences, and runs the runner with the job's code. The caller resigns afterwards.</summary>
-internal delegate Task LeadJob(LeaderElection election, Leadership leadership, ScheduleRunner runner, CancellationToken stopping);
-
 /// <summary>One job of a set, as this replica has it.</summary>
 /// <param name="Name">The name of its election, unless the job was renamed.</param>
 /// <param name="Options">Jobs with the same schedule may share them.</param>
 /// <param name="Plan">The plan of the options; null if this replica does not run the job.</param>
-/// <param name="Lead">Is called in each leadership.</param>
-internal sealed record JobDefinition(string Name, ScheduleOptions Options, SchedulePlan? Plan, LeadJob Lead)
+/// <param name="Work">Runs one tick.</param>
+internal sealed record JobDefinition(
+    string Name, ScheduleOptions Options, SchedulePlan? Plan, Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> Work)
 {
     public const int MaxNameLength = 200;
 

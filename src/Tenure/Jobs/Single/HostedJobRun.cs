@@ -13,13 +13,13 @@ internal sealed class HostedJobRun(
         do
         {
             await _job.FollowRenameAsync(stopping);
-            if (_job.Candidate == hosted.Election) await RunTicksAsync(services, leadership, stopping);
-            else await LeadFirstElectionAsync(leadership, stopping);
+            if (_job.Candidate != hosted.Election) await LeadFirstElectionAsync(leadership, stopping);
+            else await new JobTurn(_job.Candidate, _job.Runner, work).RunTicksAsync(services, leadership, stopping);
         }
         while (_job.HasFoundAlias);
 
-        // The runner can notice a loss before the host does. The host should not report that the work has returned.
-        await Task.Delay(TimeSpan.FromSeconds(1), stopping);
+        // The runner can notice the end of the leadership first. A job ends by that cancellation, and never by itself.
+        await hosted.Election.Runtime.DelayAsync(Timeout.InfiniteTimeSpan, stopping);
     }
 
     /// <summary>Replicas with a renamed job's first name campaign only there, so only that lease excludes them.</summary>
@@ -33,24 +33,9 @@ internal sealed class HostedJobRun(
 
         // Otherwise a run that hangs would keep the other replicas from campaigning for the lost lease.
         await using CancellationTokenRegistration lost = leadership.Lost.Register(GiveUpOuter);
-        using WorkRun run = new(first, leadership, policy: null, finishTime: null, stopping);
-        WorkOutcome outcome = await run.RaiseAndExecuteAsync(hosted, RunAndLimitDisposalAsync);
+        WorkOutcome outcome = await new JobTurn(first, _job.Runner, work) { IsNested = true }.RunAsync(hosted, leadership, stopping);
         if (outcome is WorkOutcome.Refused or WorkOutcome.Failed) ExceptionDispatchInfo.Throw(outcome.Thrown!);
         if (!_job.HasFoundAlias) GiveUpOuter();
-
-        async Task RunAndLimitDisposalAsync(WorkScope services, CancellationToken stop)
-        {
-            try
-            {
-                await RunTicksAsync(services, leadership, stop);
-            }
-            finally
-            {
-                // The services of this leadership are disposed of next. If that hangs, the loss makes the outer run report it.
-                if (!stopping.IsCancellationRequested)
-                    leadership.StartWatchdog(first.Options.DrainTimeout.AtLeast(LeadershipRun.CancellationGrace));
-            }
-        }
 
         void GiveUpOuter()
         {
@@ -59,7 +44,4 @@ internal sealed class HostedJobRun(
             outer.HandOver();
         }
     }
-
-    private Task RunTicksAsync(WorkScope services, Leadership leadership, CancellationToken stopping) =>
-        HostedTicks.RunAsync(_job.Candidate, _job.Runner, services, leadership, work, stopping);
 }

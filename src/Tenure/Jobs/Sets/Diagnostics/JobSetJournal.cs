@@ -3,10 +3,18 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
-/// <summary>Reports the failed requests of a job set to the log and the health check.</summary>
+/// <summary>Reports the start and the failed requests of a job set to the log and the health check.</summary>
 internal sealed class JobSetJournal(LeaderElection set)
 {
     private FailureLog Failures => set.Context.Failures;
+
+    public void Started(IEnumerable<JobDefinition> declared, int sources, IEnumerable<string> disabledSources, int slots)
+    {
+        JobDefinition[] jobs = [.. declared];
+        set.Context.Log.JobSetStarted(set.Name, set.Options.CandidateId, jobs.Length, sources, slots);
+        foreach (string job in jobs.Where(job => !job.Options.Enabled).Select(job => job.Name).Concat(disabledSources))
+            set.Context.Log.SetJobDisabled(set.Name, job);
+    }
 
     public void StoreResponded() => set.Health.PollSucceeded(leader: null);
 

@@ -12,7 +12,7 @@ internal sealed record JobOverview(
     string Name, ScheduleState? State, bool IsRegistered, bool IsEnabled, IReadOnlyList<ElectionProblem> Problems);
 
 /// <summary>Sums up all jobs of a set for its health check and the gauges. It sends no request.</summary>
-internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<ScheduleList> sources) : IWorkloadMonitor
+internal sealed class JobSetMonitor(JobDispatcher dispatcher) : IWorkloadMonitor
 {
     public const string Unreadable = JobReport.Unreadable;
     public const string Invalid = "job_invalid";
@@ -47,7 +47,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
             where !isUnreachable || problem.Kind is not (ElectionProblem.ServiceUnreachable or Unreadable)
             group (job.Name, problem.Message) by problem.Kind into alike
             select new ElectionProblem(alike.Key, Summarize([.. alike]));
-        IEnumerable<ElectionProblem> ofSources = sources.Select(source => source.Problem).OfType<ElectionProblem>();
+        IEnumerable<ElectionProblem> ofSources = dispatcher.Sources.Select(source => source.Problem).OfType<ElectionProblem>();
 
         int running = jobs.Count(RunsHere);
         int unread = jobs.Count(job => job is { State: null, Definition.Plan: not null });

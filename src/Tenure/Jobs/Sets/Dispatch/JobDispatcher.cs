@@ -32,16 +32,23 @@ internal sealed class JobDispatcher
     private readonly Queue<SetJob> _unswept = [];
     private readonly OrderedDictionary<string, SetJob> _failed = [];
     private readonly Agenda<SetJob> _agenda;
+    private readonly JobSetOptions _options;
+    private readonly List<ScheduleList> _sources = [];
+    private readonly List<string> _disabledSources = [];
+    private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _reads;
     private long? _stoppedSince;
 
     /// <param name="set">The candidate with the set's name. It never campaigns.</param>
+    /// <param name="site">Has the fences and the scopes of the runs.</param>
     /// <param name="options">Valid options.</param>
     /// <param name="clock">The clock of the ticks. Leases and timeouts follow the election's clock.</param>
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
-    public JobDispatcher(LeaderElection set, JobSetOptions options, TimeProvider clock)
+    public JobDispatcher(LeaderElection set, IWorkSite site, JobSetOptions options, TimeProvider clock)
     {
         Set = set;
+        Site = site;
+        _options = options;
         Clock = clock;
         _stoppedSince = Now;
         Journal = new JobSetJournal(set);
@@ -51,14 +58,21 @@ internal sealed class JobDispatcher
 
     public LeaderElection Set { get; }
 
+    public IWorkSite Site { get; }
+
     public TimeProvider Clock { get; }
 
     public JobSetJournal Journal { get; }
 
     public CatalogChannel Catalog { get; }
 
-    /// <summary>Called when another replica may have a newer list from a source. It must not block.</summary>
-    public Action? SourcesChanged { get; set; }
+    public IReadOnlyList<ScheduleList> Sources => _sources;
+
+    /// <summary>Completes when the stop begins.</summary>
+    public Task Stopping => _stopping.Task;
+
+    /// <summary>Shows the simulator each leadership, with the task of its turn.</summary>
+    public Action<Leadership, Task>? TurnBegan { get; init; }
 
     public long Now => Timetable.Now(Clock);
 
@@ -98,6 +112,16 @@ internal sealed class JobDispatcher
         }
     }
 
+    /// <summary>Adds a job for each schedule that the source returns. Call it before the start.</summary>
+    public void AddSource(JobDefinition template, Func<CancellationToken, Task<IEnumerable<NamedSchedule>>> source)
+    {
+        if (template.Options.Enabled) _sources.Add(new ScheduleList(this, template, source, _options.SourceInterval));
+        else _disabledSources.Add(template.Name);
+    }
+
+    /// <summary>Call it when another replica may have a newer list.</summary>
+    public void RefreshSources() => _sources.ForEach(source => source.Refresh());
+
     /// <summary>Adds, replaces and drops jobs. A run in progress goes on.</summary>
     /// <exception cref="InvalidOperationException">The set would have too many jobs. Nothing was changed.</exception>
     public void Update(IEnumerable<JobDefinition> changed, IReadOnlyCollection<string> dropped)
@@ -135,6 +159,9 @@ internal sealed class JobDispatcher
     /// <param name="stopping">No tick starts after this. The present runs may go on for the drain timeout.</param>
     public Task RunAsync(CancellationToken stopping) => Runtime.Run(async () =>
     {
+        Journal.Started(GetJobs().Select(job => job.Definition), _sources.Count, _disabledSources, _options.MaxConcurrentRuns);
+        foreach (ScheduleList source in _sources) source.Start(stopping);
+        await using CancellationTokenRegistration stopped = stopping.Register(() => _stopping.TrySetResult());
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using Activity untraced = Untraced.Start();
         CancellationToken token = over.Token;
@@ -299,7 +326,7 @@ internal sealed class JobDispatcher
 
     private void OnAnnounced(IEnumerable<string>? elections)
     {
-        if (elections?.Contains(CatalogChannel.Sources) == true) SourcesChanged?.Invoke();
+        if (elections?.Contains(CatalogChannel.Sources) == true) RefreshSources();
         lock (_gate)
         {
             foreach (SetJob job in elections?.Select(Find).OfType<SetJob>() ?? GetJobs())

@@ -66,7 +66,7 @@ internal sealed class JobRecord(JobDispatcher dispatcher, SetJob job, JobDefinit
         bool wasReplaced = rules.IsReplaced;
         bool wasNew = rules.IsNew;
         rules.Observe(state, now);
-        if (HasSource && rules.IsReplaced && !wasReplaced) dispatcher.SourcesChanged?.Invoke();
+        if (HasSource && rules.IsReplaced && !wasReplaced) dispatcher.RefreshSources();
 
         // The other replicas learn of a tenant's new schedule from their source.
         bool hasChangedSchedule = wasNew && !rules.IsNew && before is not null;

@@ -192,7 +192,12 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
         };
         try
         {
-            await _definition.Lead(record.Candidate, leadership, runner, stopping);
+            leadership.Token.RegisteredAs = dispatcher.Set.Name;
+            leadership.Token.IsOfJobSet = true;
+            JobTurn turn = new(record.Candidate, runner, _definition.Work) { SharedFailures = dispatcher.Set.Context.Failures };
+            Task turning = turn.RunAsync(dispatcher.Site, leadership, stopping);
+            dispatcher.TurnBegan?.Invoke(leadership, turning);
+            await turning;
         }
         finally
         {

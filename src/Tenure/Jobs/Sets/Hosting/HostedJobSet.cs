@@ -3,24 +3,17 @@ using Microsoft.Extensions.Hosting;
 
 namespace Tenure.Jobs;
 
-/// <summary>A <see cref="JobSetWorkload"/> in one container: its dispatcher, its sources, and the scopes of its runs.</summary>
+/// <summary>A <see cref="JobSetWorkload"/> in one container. It checks the application's jobs, and gives them to a dispatcher.</summary>
 internal sealed class HostedJobSet
 {
     private readonly HostedElection _hosted;
-    private readonly JobSetOptions _options;
-    private readonly List<ScheduleList> _sources = [];
-    private readonly List<string> _disabled = [];
-    private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <exception cref="BrokenOptionsException">A job's name or option breaks a rule.</exception>
     public HostedJobSet(HostedElection hosted, JobSetWorkload workload)
     {
         _hosted = hosted;
-        _options = hosted.Services.OptionsOf<JobSetOptions>(hosted.Name);
-        Dispatcher = new JobDispatcher(hosted.Election, _options, JobWork.ClockOf(hosted.Services, hosted.Name))
-        {
-            SourcesChanged = () => _sources.ForEach(source => source.Refresh()),
-        };
+        JobSetOptions options = hosted.Services.OptionsOf<JobSetOptions>(hosted.Name);
+        Dispatcher = new JobDispatcher(hosted.Election, hosted, options, JobWork.ClockOf(hosted.Services, hosted.Name));
 
         Dictionary<string, string> names = NamesOfOtherWork();
         List<JobDefinition> definitions = [];
@@ -29,14 +22,12 @@ internal sealed class HostedJobSet
         {
             JobDefinition definition = DefineOrShare(job, workload, shared);
             BrokenOptionsException.ThrowIfAny(job.Name, definition.Options, ClaimNames(definition, workload, names));
-            if (!definition.Options.Enabled) _disabled.Add(job.Name);
             if (job.Source is null) definitions.Add(definition);
-            else if (definition.Options.Enabled)
-                _sources.Add(new ScheduleList(Dispatcher, definition, token => ReadAsync(job, token), _options.SourceInterval));
+            else Dispatcher.AddSource(definition, token => ReadAsync(job, token));
         }
 
         Dispatcher.Update(definitions, dropped: []);
-        Monitor = new JobSetMonitor(Dispatcher, _sources);
+        Monitor = new JobSetMonitor(Dispatcher);
         hosted.Election.Health.SetMonitor(Monitor);
     }
 
@@ -44,25 +35,13 @@ internal sealed class HostedJobSet
 
     public JobSetMonitor Monitor { get; }
 
-    private ElectionContext Context => _hosted.Election.Context;
-
-    public async Task RunAsync(CancellationToken stopping)
-    {
-        Context.Log.JobSetStarted(
-            _hosted.Name, _hosted.Election.Options.CandidateId, Dispatcher.GetJobs().Length, _sources.Count, _options.MaxConcurrentRuns);
-        foreach (string job in _disabled) Context.Log.SetJobDisabled(_hosted.Name, job);
-        foreach (ScheduleList source in _sources) source.Start(stopping);
-        await using CancellationTokenRegistration stopped = stopping.Register(() => _stopped.TrySetResult());
-        await Dispatcher.RunAsync(stopping);
-    }
-
     /// <summary>Returns at once if the host has not started or has stopped. It reads its sources when it starts.</summary>
     /// <exception cref="InvalidOperationException">A source has failed.</exception>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
         if (_hosted.Services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.IsCancellationRequested == false) return;
-        Task<Exception?[]> reads = Task.WhenAll(_sources.Select(source => source.ReadNowAsync()));
-        if (await Task.WhenAny(reads, _stopped.Task).WaitAsync(cancellationToken) != reads) return;
+        Task<Exception?[]> reads = Task.WhenAll(Dispatcher.Sources.Select(source => source.ReadNowAsync()));
+        if (await Task.WhenAny(reads, Dispatcher.Stopping).WaitAsync(cancellationToken) != reads) return;
         if ((await reads).OfType<Exception>().FirstOrDefault() is { } failure)
             throw new InvalidOperationException($"Job set '{_hosted.Name}': a source has failed: {failure.Message}", failure);
     }
@@ -104,22 +83,8 @@ internal sealed class HostedJobSet
         return shared[key] = Define(job, workload.OptionsOf(job));
     }
 
-    private JobDefinition Define(JobRegistration job, ScheduleOptions options) => new(
-        job.Name,
-        options,
-        options.Enabled ? options.ToPlan(_hosted.Election.Options) : null,
-        async (election, leadership, runner, stopping) =>
-        {
-            // No group has the name of a tenant's job.
-            if (job.Source is null && !await CampaignLoop.AdmitAsync(election, leadership, stopping)) return;
-            leadership.Token.RegisteredAs = _hosted.Name;
-            leadership.Token.IsOfJobSet = true;
-            LeaderWork ticks = new((services, _, stop) => HostedTicks.RunAsync(election, runner, services, leadership, job.Work, stop))
-            {
-                Drains = true,
-            };
-            await new LeadershipRun(_hosted, election, leadership, [ticks], stopping) { SharedFailures = Context.Failures }.RunAsync();
-        });
+    private JobDefinition Define(JobRegistration job, ScheduleOptions options) =>
+        new(job.Name, options, options.Enabled ? options.ToPlan(_hosted.Election.Options) : null, job.Work);
 
     private Task<IEnumerable<NamedSchedule>> ReadAsync(JobRegistration job, CancellationToken abandoned) => SourceScope.ReadAsync(
         _hosted, async (scope, token) => ScheduleList.Collect(await job.Source!(scope, token), JobSetOptions.MaxJobs), abandoned);

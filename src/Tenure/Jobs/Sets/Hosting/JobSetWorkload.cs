@@ -43,7 +43,8 @@ internal sealed class JobSetWorkload : IWorkload
         return problems.OfType<string>();
     }
 
-    public Task RunAsync(HostedElection hosted, CancellationToken stopping) => hosted.GetService<HostedJobSet>().RunAsync(stopping);
+    public Task RunAsync(HostedElection hosted, CancellationToken stopping) =>
+        hosted.GetService<HostedJobSet>().Dispatcher.RunAsync(stopping);
 
     /// <exception cref="BrokenOptionsException">An option breaks a rule.</exception>
     public ScheduleOptions OptionsOf(JobRegistration job)
