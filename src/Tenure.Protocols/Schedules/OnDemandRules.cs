@@ -4,10 +4,10 @@ namespace Tenure.Protocols.Schedules;
 /// Decides when a replica of a job set needs a job's lease, and what it writes without one. ADR 51 explains it. The leader is
 /// an ordinary <see cref="JobScheduler"/>, so these rules decide only when a tick starts, and never how often.
 /// </summary>
-/// <param name="plan">This replica's configuration. A changed one gets a new object.</param>
-/// <param name="runner">This candidate's name.</param>
-/// <param name="hasSource">Whether it is one of a source's jobs, of which thousands can be in conflict at once.</param>
-internal sealed class OnDemandRules(SchedulePlan plan, string runner, bool hasSource)
+/// <param name="Plan">This replica's configuration. A changed one gets a new object.</param>
+/// <param name="Runner">This candidate's name.</param>
+/// <param name="HasSource">Whether it is one of a source's jobs, of which thousands can be in conflict at once.</param>
+internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasSource)
 {
     /// <summary>How long before a start the campaigns begin, so that the leader has raised its fences by then.</summary>
     public const long LeadTime = 2 * TimeSpan.MillisecondsPerSecond;
@@ -15,28 +15,19 @@ internal sealed class OnDemandRules(SchedulePlan plan, string runner, bool hasSo
     /// <summary>Usually another replica has only read the source first. This one then has the same schedule within this time.</summary>
     private const long CatchUpTime = 5 * TimeSpan.MillisecondsPerSecond;
 
-    private long? _replacedAt;
-
-    public SchedulePlan Plan => plan;
-
     /// <summary>Whether the record has never had this schedule. A new schedule replaces the stored one at once.</summary>
-    public bool IsNew { get; private set; } = true;
+    public bool IsNew { get; private init; } = true;
 
     /// <summary>Whether another replica has replaced this schedule.</summary>
-    public bool IsReplaced => _replacedAt is not null;
+    public bool IsReplaced => ReplacedAt is not null;
 
-    /// <summary>Call it with each state, before the other methods.</summary>
-    public void Observe(ScheduleState state, long now)
+    private long? ReplacedAt { get; init; }
+
+    /// <summary>The rules of a replica that has seen this state. Call it with each state, before the other methods.</summary>
+    public OnDemandRules After(ScheduleState state, long now)
     {
-        if (!ScheduleConflict.Differs(plan, state))
-        {
-            IsNew = false;
-            _replacedAt = null;
-        }
-        else if (!IsNew)
-        {
-            _replacedAt = Math.Min(_replacedAt ?? now, now);
-        }
+        if (!ScheduleConflict.Differs(Plan, state)) return this with { IsNew = false, ReplacedAt = null };
+        return IsNew ? this : this with { ReplacedAt = Math.Min(ReplacedAt ?? now, now) };
     }
 
     /// <summary>Returns what to write without the lease, or null.</summary>
@@ -45,16 +36,16 @@ internal sealed class OnDemandRules(SchedulePlan plan, string runner, bool hasSo
     /// <param name="now">The wall clock.</param>
     public ScheduleState? Correct(ScheduleState state, bool isStandby, long now)
     {
-        if (ScheduleConflict.Differs(plan, state))
+        if (ScheduleConflict.Differs(Plan, state))
         {
-            bool hasWaited = _replacedAt is { } replaced && now >= replaced + CatchUpTime;
+            bool hasWaited = ReplacedAt is { } replaced && now >= replaced + CatchUpTime;
             bool reports = isStandby || (hasWaited && OpenReport(state, now) is null);
-            return reports ? ScheduleConflict.Report(plan, state, runner, now) : null;
+            return reports ? ScheduleConflict.Report(Plan, state, Runner, now) : null;
         }
 
         // Version 0.1.535 drops these fields, and would do so again at the end of its run.
         ScheduleState corrected = ScheduleConflict.Acknowledge(state);
-        if (state.Last is not { Status: RunStatus.Running }) corrected = corrected with { Set = plan.Set, Name = state.Name ?? plan.Name };
+        if (state.Last is not { Status: RunStatus.Running }) corrected = corrected with { Set = Plan.Set, Name = state.Name ?? Plan.Name };
         return corrected == state ? null : corrected;
     }
 
@@ -62,13 +53,13 @@ internal sealed class OnDemandRules(SchedulePlan plan, string runner, bool hasSo
     public long? WakeAt(ScheduleState state, long now)
     {
         if (DueAt(state, now) is { } due) return due - LeadTime;
-        if (_replacedAt is not { } replaced) return null;
+        if (ReplacedAt is not { } replaced) return null;
         if (now < replaced + CatchUpTime || state.Rival is null) return replaced + CatchUpTime;
         long repetition = state.Rival.At + ScheduleConflict.ReportInterval;
-        if (!hasSource) return repetition;
+        if (!HasSource) return repetition;
 
         // Only a start makes it urgent to know whether the stored schedule still has a replica.
-        long own = plan.NextAfter(now) ?? ScheduleFormat.MaxInstant;
+        long own = Plan.NextAfter(now) ?? ScheduleFormat.MaxInstant;
         bool isBusy = state.IsRequested || state.Last is { Status: RunStatus.Running };
         long start = isBusy ? now : Math.Min(own, state.NextStart ?? own);
         return Math.Max(repetition, start - (2 * ScheduleConflict.ResponseTime));
@@ -79,7 +70,7 @@ internal sealed class OnDemandRules(SchedulePlan plan, string runner, bool hasSo
     /// <summary>When this replica has something to do as the leader.</summary>
     public long? DueAt(ScheduleState state, long now)
     {
-        if (!ScheduleConflict.Differs(plan, state)) return JobScheduler.DueAt(plan, state, now);
+        if (!ScheduleConflict.Differs(Plan, state)) return JobScheduler.DueAt(Plan, state, now);
         if (IsNew) return now;
         return OpenReport(state, now) is { } report ? Math.Max(now, report.At + ScheduleConflict.ResponseTime + LeadTime) : null;
     }

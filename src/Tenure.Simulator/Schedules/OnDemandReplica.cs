@@ -76,7 +76,7 @@ internal sealed class OnDemandReplica : ScheduleCandidate
     private async Task UseSlotAsync(Leadership leadership, Task turn)
     {
         if (++_usedSlots > Job.Slots) World.Report("run-limit", $"{Name} leads {_usedSlots} jobs at a time");
-        if (_dispatcher.Waiting is not null) World.Reach("job waits for a slot");
+        if (_dispatcher.HasWaiting) World.Reach("job waits for a slot");
         if (leadership.Token.Scope == RecordScenario.Election)
         {
             World.Reach("lease on demand");

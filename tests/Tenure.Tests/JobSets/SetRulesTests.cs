@@ -32,7 +32,7 @@ public sealed class SetRulesTests
     [Fact]
     public void A_replica_restores_the_set_that_an_older_version_has_dropped()
     {
-        OnDemandRules rules = new(Hourly, "a", hasSource: false);
+        OnDemandRules rules = new(Hourly, "a", HasSource: false);
 
         rules.Correct(Stored with { Set = null }, isStandby: false, now: 0).ShouldBe(Stored);
         rules.Correct(Stored, isStandby: false, now: 0).ShouldBeNull();
@@ -42,10 +42,10 @@ public sealed class SetRulesTests
     public void An_idle_replica_keeps_its_schedule_by_acknowledging_a_report()
     {
         SchedulePlan other = Hourly with { Expression = "0 * * * *" };
-        OnDemandRules owner = new(Hourly, "a", hasSource: false);
-        OnDemandRules rival = new(other, "b", hasSource: false);
-        rival.Observe(JobScheduler.Initial(other, remembered: null, now: 0), now: 0);
-        rival.Observe(Stored, now: 0);
+        OnDemandRules owner = new(Hourly, "a", HasSource: false);
+        OnDemandRules rival = new OnDemandRules(other, "b", HasSource: false)
+            .After(JobScheduler.Initial(other, remembered: null, now: 0), now: 0)
+            .After(Stored, now: 0);
 
         ScheduleState reported = rival.Correct(Stored, isStandby: false, now: 10_000).ShouldNotBeNull();
         ScheduleState acknowledged = owner.Correct(reported, isStandby: false, now: 11_000).ShouldNotBeNull();

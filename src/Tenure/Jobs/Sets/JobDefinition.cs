@@ -18,6 +18,9 @@ internal sealed record JobDefinition(
     /// <summary>Why the schedule that a source has returned cannot be used.</summary>
     public string? Error { get; init; }
 
+    /// <summary>Whether its source no longer lists it.</summary>
+    public bool IsDropped { get; init; }
+
     public string? FormerName =>
         Options.FormerName is { } former && ScheduleName is not null ? NameOf(former, ScheduleName) : Options.FormerName;
 

@@ -7,21 +7,23 @@ namespace Tenure.Jobs;
 /// <param name="Name">The job's name in this host.</param>
 /// <param name="FormerName">Its name before, if the host knows one.</param>
 /// <param name="Plan">This host's plan.</param>
-/// <param name="InSet">Null for a job of <c>RunOnSchedule</c>.</param>
-internal sealed record JobUnderTest(LeaderElection Owner, string Name, string? FormerName, SchedulePlan Plan, SetJob? InSet)
+/// <param name="Set">Null for a job of <c>RunOnSchedule</c>.</param>
+internal sealed record JobUnderTest(LeaderElection Owner, string Name, string? FormerName, SchedulePlan Plan, JobDispatcher? Set)
 {
     /// <summary>The real time that one run may take.</summary>
     private static readonly TimeSpan RunTimeout = TimeSpan.FromMinutes(1);
 
+    private TrackedJob? InSet => Set?.Find(Name);
+
     public static IEnumerable<JobUnderTest> All(SingleJob[] singles, HostedJobSet[] sets)
     {
         foreach (SingleJob job in singles.Where(job => job.IsEnabled))
-            yield return new(job.Candidate, job.Plan.Election, job.FormerName, job.Plan, InSet: null);
+            yield return new(job.Candidate, job.Plan.Election, job.FormerName, job.Plan, Set: null);
         foreach (JobDispatcher set in sets.Select(set => set.Dispatcher))
         {
-            foreach (SetJob job in set.GetJobs())
+            foreach (TrackedJob job in set.GetJobs())
             {
-                if (job.Definition is { Plan: { } plan } definition) yield return new(set.Set, job.Name, definition.FormerName, plan, job);
+                if (job.Definition is { Plan: { } plan } definition) yield return new(set.Set, job.Name, definition.FormerName, plan, set);
             }
         }
     }
@@ -45,7 +47,7 @@ internal sealed record JobUnderTest(LeaderElection Owner, string Name, string? F
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
-                string advice = InSet?.Failure?.Message ?? "Start the host, and make sure that it can become the leader.";
+                string advice = InSet?.Known.Failure?.Message ?? "Start the host, and make sure that it can become the leader.";
                 throw new TimeoutException(seen.State?.Last?.Status == RunStatus.Running
                     ? $"Job '{Name}': its run has not ended. The clock does not move during a run, so the job must not wait for it."
                     : $"Job '{Name}': no run has started. {advice}");
@@ -62,7 +64,7 @@ internal sealed record JobUnderTest(LeaderElection Owner, string Name, string? F
     /// <summary>Whether this host is about to store its schedule. It cannot while a leader keeps another one.</summary>
     private async Task<bool> WillChangeAsync(JobHandle job, ScheduleState state, CancellationToken cancellationToken)
     {
-        bool isReplaced = InSet is { Rules.IsReplaced: true } && ReferenceEquals(InSet.RulesFor, InSet.Definition);
+        bool isReplaced = InSet is { Known: { Rules.IsReplaced: true } known } own && ReferenceEquals(known.RulesFor, own.Definition);
         if (isReplaced || !ScheduleConflict.Differs(Plan, state)) return false;
 
         // A replica of a set resigns after each tick.

@@ -34,12 +34,12 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher) : IWorkloadMonitor
         .Where(job => job.State is not null && dispatcher.StoppedSince is null)
         .AggregateBy(job => JobInstruments.SeriesOf(job.Name, job.Definition.ScheduleName), 0, (sum, job) => sum + FailedTicksOf(job));
 
-    public JobOverview Overview(SetJob job) =>
+    public JobOverview Overview(TrackedJob job) =>
         new(job.Name, job.State, IsRegistered: true, job.Definition.Options.Enabled, [.. ProblemsOf(job)]);
 
     public WorkloadStatus GetStatus()
     {
-        SetJob[] jobs = dispatcher.GetJobs();
+        TrackedJob[] jobs = dispatcher.GetJobs();
         bool isUnreachable = dispatcher.Set.Health.ServiceError is not null;
         IEnumerable<ElectionProblem> ofJobs =
             from job in jobs
@@ -56,7 +56,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher) : IWorkloadMonitor
         List<string> details = [];
         if (failedTicks > 0) details.Add($"failed ticks to run again or dismiss: {failedTicks} ({failedJobs})");
         if (unread > 0) details.Add($"{unread} have not been read yet");
-        if (dispatcher.Waiting is not null) details.Add($"further jobs wait, because of {nameof(JobSetOptions.MaxConcurrentRuns)}");
+        if (dispatcher.HasWaiting) details.Add($"further jobs wait, because of {nameof(JobSetOptions.MaxConcurrentRuns)}");
         return new WorkloadStatus([.. ProblemsOfSet(), .. ofJobs, .. ofSources])
         {
             Role = $"{jobs.Length} jobs, {running} running here",
@@ -65,9 +65,9 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher) : IWorkloadMonitor
         };
     }
 
-    private static int FailedTicksOf(SetJob job) => job.State?.FailedTicks?.Count ?? 0;
+    private static int FailedTicksOf(TrackedJob job) => job.State?.FailedTicks?.Count ?? 0;
 
-    private static bool RunsHere(SetJob job) =>
+    private static bool RunsHere(TrackedJob job) =>
         job.State is { Last.Status: RunStatus.Running } state && job.Visit?.Candidate?.Health.LastToken == state.Token;
 
     private static string Summarize((string Job, string Message)[] problems)
@@ -85,13 +85,13 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher) : IWorkloadMonitor
     }
 
     /// <summary>The record does not show how long a request has waited.</summary>
-    private bool HasLateRequest(SetJob job)
+    private bool HasLateRequest(TrackedJob job)
     {
         bool waits = job.State is { Last: not { Status: RunStatus.Running } } and ({ IsRequested: true } or { Reruns: not null });
-        return waits && job.Visit?.Candidate is null && job.AsOf - job.DueAt > Grace && dispatcher.Waiting is not null;
+        return waits && job.Visit?.Candidate is null && job.AsOf - dispatcher.DueAt(job.Name) > Grace && dispatcher.HasWaiting;
     }
 
-    private IEnumerable<ElectionProblem> ProblemsOf(SetJob job)
+    private IEnumerable<ElectionProblem> ProblemsOf(TrackedJob job)
     {
         JobDefinition definition = job.Definition;
         if (definition.Error is not null) return [new(Invalid, definition.Error)];
@@ -99,15 +99,15 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher) : IWorkloadMonitor
 
         IEnumerable<ElectionProblem> problems = Report(job).Problems();
         if (HasLateRequest(job)) problems = problems.Append(new(JobReport.Overdue, "a requested run waits for a free slot"));
-        if (job.Failure is { } failure) problems = problems.Prepend(failure);
+        if (job.Known.Failure is { } failure) problems = problems.Prepend(failure);
         if (job.Visit?.Candidate is { } candidate) problems = problems.Concat(candidate.Health.OwnProblems);
         return problems.DistinctBy(problem => problem.Kind);
     }
 
-    private JobReport Report(SetJob job)
+    private JobReport Report(TrackedJob job)
     {
         long now = dispatcher.Now;
         bool isCurrent = job.Visit?.Candidate?.Health.Leadership is not null;
-        return new JobReport(job.Name, job.State, isCurrent ? now : job.AsOf, Error: null, now, Grace) { Plan = job.Rules?.Plan };
+        return new JobReport(job.Name, job.State, isCurrent ? now : job.AsOf, Error: null, now, Grace) { Plan = job.Known.Rules?.Plan };
     }
 }

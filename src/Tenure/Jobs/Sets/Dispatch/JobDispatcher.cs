@@ -4,14 +4,11 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>
-/// Runs the jobs of a set on one replica, with one timer and one watch. It starts a <see cref="JobVisit"/> when a job's record
-/// must be read, or when the <see cref="Agenda{TJob}"/> has a slot for it. It is the same for a host and the simulator.
+/// Runs the jobs of a set on one replica, with one timer and one watch. It starts the visits that the pure
+/// <see cref="JobQueue"/> chooses, and passes their results back. It is the same for a host and the simulator.
 /// </summary>
-/// <remarks>Each queue has at most one entry for each job.</remarks>
 internal sealed class JobDispatcher
 {
-    private const int MaxReads = 32;
-
     /// <summary>How many failed jobs are retried in each interval. Each one that recovers lets two more follow at once.</summary>
     private const int RetriesPerInterval = 4;
 
@@ -22,21 +19,17 @@ internal sealed class JobDispatcher
 
     private readonly Lock _gate = new();
     private readonly Mailbox<object> _wake = new(capacity: 1);
-    private readonly Dictionary<string, SetJob> _jobs = [];
+    private readonly Dictionary<string, TrackedJob> _jobs = [];
 
-    /// <summary>The jobs that were renamed, by their elections.</summary>
-    private readonly Dictionary<string, SetJob> _renamed = [];
+    /// <summary>The names of the jobs that were renamed, by their elections.</summary>
+    private readonly Dictionary<string, string> _renamed = [];
 
     private readonly Dictionary<JobVisit, Task> _visits = [];
-    private readonly Queue<SetJob> _unread = [];
-    private readonly Queue<SetJob> _unswept = [];
-    private readonly OrderedDictionary<string, SetJob> _failed = [];
-    private readonly Agenda<SetJob> _agenda;
+    private readonly JobQueue _queue;
     private readonly JobSetOptions _options;
     private readonly List<ScheduleList> _sources = [];
     private readonly List<string> _disabledSources = [];
     private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private int _reads;
     private long? _stoppedSince;
 
     /// <param name="set">The candidate with the set's name. It never campaigns.</param>
@@ -53,7 +46,7 @@ internal sealed class JobDispatcher
         _stoppedSince = Now;
         Journal = new JobSetJournal(set);
         Catalog = new CatalogChannel(set, Journal);
-        _agenda = new Agenda<SetJob>(options.MaxConcurrentRuns, (ulong)set.Runtime.Random.NextInt64());
+        _queue = new JobQueue(options.MaxConcurrentRuns, (ulong)set.Runtime.Random.NextInt64());
     }
 
     public LeaderElection Set { get; }
@@ -85,31 +78,37 @@ internal sealed class JobDispatcher
         }
     }
 
-    /// <summary>A job that should have started, and waits for a slot.</summary>
-    public SetJob? Waiting
+    /// <summary>Whether a job should have started, and waits for a slot.</summary>
+    public bool HasWaiting
     {
         get
         {
             long now = Now;
-            lock (_gate) return _agenda.FindWaiting(now);
+            lock (_gate) return _queue.HasWaiting(now);
         }
     }
 
     private ElectionRuntime Runtime => Set.Runtime;
 
-    public SetJob[] GetJobs()
+    public TrackedJob[] GetJobs()
     {
-        lock (_gate) return [.. _jobs.Values.Where(job => !job.IsDropped)];
+        lock (_gate) return [.. _jobs.Values.Where(job => !job.Definition.IsDropped)];
     }
 
     /// <summary>Finds a job by its name or its election.</summary>
-    public SetJob? Find(string name)
+    public TrackedJob? Find(string name)
     {
         lock (_gate)
         {
-            SetJob? job = _jobs.GetValueOrDefault(name) ?? _renamed.GetValueOrDefault(name);
-            return job is { IsDropped: false } ? job : null;
+            TrackedJob? job = _jobs.GetValueOrDefault(name) ?? _jobs.GetValueOrDefault(_renamed.GetValueOrDefault(name, name));
+            return job is { Definition.IsDropped: false } ? job : null;
         }
+    }
+
+    /// <inheritdoc cref="JobQueue.DueAt"/>
+    public long? DueAt(string job)
+    {
+        lock (_gate) return _queue.DueAt(job);
     }
 
     /// <summary>Adds a job for each schedule that the source returns. Call it before the start.</summary>
@@ -137,21 +136,8 @@ internal sealed class JobDispatcher
             int count = GetJobs().Length - dropped.Count + ordered.Count(job => Find(job.Name) is null);
             if (count > JobSetOptions.MaxJobs)
                 throw new InvalidOperationException($"The set would have {count} jobs, but may have {JobSetOptions.MaxJobs}.");
-            foreach (JobDefinition definition in ordered)
-            {
-                if (!_jobs.TryGetValue(definition.Name, out SetJob? job)) _jobs.Add(definition.Name, job = new SetJob(definition));
-                job.Definition = definition;
-                Change(job, isDropped: false);
-            }
-
-            foreach (string name in dropped) Change(_jobs[name], isDropped: true);
-        }
-
-        void Change(SetJob job, bool isDropped)
-        {
-            job.IsDropped = isDropped;
-            job.Visit?.Yield();
-            RequestRead(job);
+            foreach (JobDefinition definition in ordered) Redefine(definition);
+            foreach (string name in dropped) Redefine(_jobs[name].Definition with { IsDropped = true });
         }
     }
 
@@ -180,30 +166,30 @@ internal sealed class JobDispatcher
     });
 
     /// <exception cref="LeaderElectionException">Another job of the set has this election.</exception>
-    public void SetElection(SetJob job, string election)
+    public void SetElection(string job, string election)
     {
         lock (_gate)
         {
-            if (Find(election) is { } other && other != job)
+            if (Find(election) is { } other && other.Name != job)
             {
                 throw new LeaderElectionException(
-                    $"'{job.Name}' and '{other.Name}' are two names of one job, which was renamed. Give the new job another name",
+                    $"'{job}' and '{other.Name}' are two names of one job, which was renamed. Give the new job another name",
                     isTransient: false);
             }
 
-            job.Election = election;
-            if (election != job.Name) _renamed[election] = job;
+            _jobs[job] = _jobs[job] with { Election = election };
+            if (election != job) _renamed[election] = job;
         }
     }
 
     public bool TryTakeSlot()
     {
-        lock (_gate) return _agenda.TryTakeSlot();
+        lock (_gate) return _queue.TryTakeSlot();
     }
 
     public void ReleaseSlot()
     {
-        lock (_gate) _agenda.ReleaseSlot();
+        lock (_gate) _queue.ReleaseSlot();
         Wake();
     }
 
@@ -232,59 +218,45 @@ internal sealed class JobDispatcher
     {
         lock (_gate)
         {
-            while (_agenda.TakeNext(now) is { } due) Start(due, hasSlot: true, stopping);
-            while (_reads < MaxReads && _unread.TryDequeue(out SetJob? job))
-            {
-                if (job is { NeedsRead: true, Visit: null }) Start(job, hasSlot: false, stopping);
-            }
+            while (_queue.TakeNext(now) is var (job, hasSlot)) Start(_jobs[job], hasSlot, stopping);
 
             // A leader that only waits for its tick must not keep the slot from a job that is due.
-            if (_agenda.FindWaiting(now) is not null) _visits.Keys.FirstOrDefault(visit => visit.IdleUntil > now)?.Yield();
-            return _agenda.WakeAt;
+            if (_queue.HasWaiting(now)) _visits.Keys.FirstOrDefault(visit => visit.IdleUntil > now)?.Yield();
+            return _queue.WakeAt;
         }
     }
 
-    private void Start(SetJob job, bool hasSlot, CancellationToken stopping)
+    private void Redefine(JobDefinition definition)
+    {
+        TrackedJob? job = _jobs.GetValueOrDefault(definition.Name);
+        _jobs[definition.Name] = job is null ? new TrackedJob(definition) : job with { Definition = definition };
+        job?.Visit?.Yield();
+        RequestRead(definition.Name);
+    }
+
+    private void Start(TrackedJob job, bool hasSlot, CancellationToken stopping)
     {
         JobVisit visit = new(this, job, hasSlot);
-        bool hadFailed = job.Failure is not null;
-        job.Visit = visit;
-        job.NeedsRead = false;
-        _agenda.Remove(job);
-        _failed.Remove(job.Name);
-        if (!hasSlot) _reads++;
+        _jobs[job.Name] = job with { Visit = visit };
         _visits.Add(visit, Runtime.Run(async () =>
         {
-            bool hasSucceeded = await visit.RunAsync(stopping);
-            lock (_gate)
-            {
-                _visits.Remove(visit);
-                if (!hasSlot) _reads--;
-                if (hadFailed && job.Failure is null) Retry(count: 2);
-                End(job, hasSucceeded);
-            }
-
+            VisitResult result = await visit.RunAsync(stopping);
+            lock (_gate) End(job, visit, result);
             Wake();
         }));
     }
 
-    private void End(SetJob job, bool hasSucceeded)
+    /// <param name="before">The job before its visit.</param>
+    /// <param name="visit">It has ended.</param>
+    /// <param name="result">Its result.</param>
+    private void End(TrackedJob before, JobVisit visit, VisitResult result)
     {
-        job.Visit = null;
-        if (job.NeedsRead) _unread.Enqueue(job);
-        if (!hasSucceeded)
-        {
-            _failed.Add(job.Name, job);
-        }
-        else if (job is { IsDropped: true, NeedsRead: false })
-        {
-            _jobs.Remove(job.Name);
-            _renamed.Remove(job.Election ?? job.Name);
-        }
-        else if (job.WakeAt is { } at)
-        {
-            _agenda.Add(job, at);
-        }
+        _visits.Remove(visit);
+        if (before.Known.Failure is not null && visit.Known.Failure is null) _queue.Retry(count: 2);
+        TrackedJob job = _jobs[before.Name] = _jobs[before.Name] with { Visit = null, Known = visit.Known };
+        if (_queue.End(job.Name, result)) return;
+        _jobs.Remove(job.Name);
+        _renamed.Remove(job.Election ?? job.Name);
     }
 
     /// <summary>
@@ -301,27 +273,17 @@ internal sealed class JobDispatcher
             long overdue = Now - JobCondition.MinGrace;
             lock (_gate)
             {
-                Retry(RetriesPerInterval);
-                ReadLate(overdue);
-                if (sinceRead < MinSweepInterval || sinceRead * _jobs.Count < Set.Options.LeaseDuration) continue;
-                sinceRead = TimeSpan.Zero;
-                if (_unswept.Count == 0) Array.ForEach(GetJobs(), _unswept.Enqueue);
-                if (_unswept.TryDequeue(out SetJob? next) && !next.IsDropped) RequestRead(next);
+                _queue.Retry(RetriesPerInterval);
+                _queue.ReadNextLate(overdue);
+                if (sinceRead >= MinSweepInterval && sinceRead * _jobs.Count >= Set.Options.LeaseDuration)
+                {
+                    sinceRead = TimeSpan.Zero;
+                    _queue.SweepNext();
+                }
             }
+
+            Wake();
         }
-    }
-
-    /// <summary>Only a read shows whether another replica has had a slot for a job. The late ones are read in turn.</summary>
-    private void ReadLate(long overdue)
-    {
-        if (_agenda.FindWaiting(overdue) is null) return;
-        IEnumerable<SetJob> late = _jobs.Values.Where(job => job is { Visit: null, Failure: null } && job.DueAt <= overdue);
-        if (late.MinBy(job => job.AsOf) is { } next) RequestRead(next);
-    }
-
-    private void Retry(int count)
-    {
-        foreach (SetJob job in _failed.Values.Where(job => !job.NeedsRead).Take(count)) RequestRead(job);
     }
 
     private void OnAnnounced(IEnumerable<string>? elections)
@@ -329,19 +291,18 @@ internal sealed class JobDispatcher
         if (elections?.Contains(CatalogChannel.Sources) == true) RefreshSources();
         lock (_gate)
         {
-            foreach (SetJob job in elections?.Select(Find).OfType<SetJob>() ?? GetJobs())
+            foreach (TrackedJob job in elections?.Select(Find).OfType<TrackedJob>() ?? GetJobs())
             {
                 // The store may have lost the catalog.
-                if (elections is null && job is { Rules: not null, Election: { } listed }) Catalog.SetListed(listed, isListed: true);
-                RequestRead(job);
+                if (elections is null && job is { Known.Rules: not null, Election: { } listed }) Catalog.SetListed(listed, isListed: true);
+                RequestRead(job.Name);
             }
         }
     }
 
-    private void RequestRead(SetJob job)
+    private void RequestRead(string job)
     {
-        if (job is { NeedsRead: false, Visit: null }) _unread.Enqueue(job);
-        job.NeedsRead = true;
+        _queue.RequestRead(job);
         Wake();
     }
 }

@@ -6,7 +6,7 @@ namespace Tenure.Jobs;
 /// The time in which a replica attends to one job. It reads the record. If it has a slot and the job is due, it also campaigns,
 /// and then leads, or stands by without the slot until the record shows that no leader is needed.
 /// </summary>
-internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlot)
+internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool hasSlot)
 {
     /// <summary>How often a campaign with a slot checks whether another replica has won.</summary>
     private static readonly TimeSpan RivalPoll = TimeSpan.FromMilliseconds(100);
@@ -19,11 +19,14 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
 
     // Never disposed of, because the dispatcher may cancel it at any time.
     private readonly CancellationTokenSource _yielding = new();
-    private readonly JobDefinition _definition = job.Definition;
-    private readonly bool _isDropped = job.IsDropped;
+    private readonly RecordSync _record = new(dispatcher, job);
     private readonly bool _mayLead = hasSlot;
     private bool _hasSlot = hasSlot;
+    private bool _hasLed;
+    private bool _hasLostRecord;
     private long _idleUntil;
+
+    public JobKnowledge Known => _record.Known;
 
     /// <summary>The job's candidate, while it campaigns or leads.</summary>
     public LeaderElection? Candidate { get; private set; }
@@ -38,57 +41,64 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
     /// <summary>Ends the visit before its next start. A run in progress goes on.</summary>
     public void Yield() => _ = Runtime.Run(() => _yielding.Cancel());
 
-    /// <summary>Returns false if it has failed, and set the job's failure. It never throws.</summary>
-    public async Task<bool> RunAsync(CancellationToken stopping)
+    /// <summary>It never throws.</summary>
+    public async Task<VisitResult> RunAsync(CancellationToken stopping)
     {
         ElectionProblem? failure = null;
+        VisitResult result = new VisitResult.Unfinished();
         try
         {
-            using JobRecord record = new(dispatcher, job, _definition);
-            await record.OpenAsync(_isDropped, stopping);
-            if (_mayLead && record.NeedsLease) failure = await TakeTurnAsync(record, stopping);
+            using RecordSync opened = _record;
+            await _record.OpenAsync(stopping);
+            if (_mayLead && _record.NeedsLease) failure = await TakeTurnAsync(stopping);
 
             // A read does not show that a campaign or a fence works again.
-            bool stillWaits = record.NeedsLease && !_mayLead;
-            if (!stillWaits || job.Failure?.Kind == JobSetMonitor.Unreadable) job.Failure = failure;
-            long? wakeAt = job.State is { } state ? job.Rules?.WakeAt(state, dispatcher.Now) : null;
-            bool keepsPlace = record.NeedsLease && job.WakeAt < wakeAt && wakeAt + OnDemandRules.LeadTime <= dispatcher.Now;
-            if (!keepsPlace) job.WakeAt = wakeAt;
+            bool stillWaits = _record.NeedsLease && !_mayLead;
+            if (!stillWaits || Known.Failure?.Kind == JobSetMonitor.Unreadable) SetFailure(failure);
+            if (!_hasLostRecord) result = NextWait();
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
             // The host may be started again.
-            job.NeedsRead = true;
         }
         catch (Exception exception)
         {
-            job.Failure = failure = dispatcher.Journal.VisitFailed(job.Name, exception, hasCampaigned: Candidate is not null);
-
-            // It has had its turn. With their old places, jobs whose campaigns keep failing would get every free slot.
-            if (_mayLead) job.WakeAt = null;
+            failure = dispatcher.Journal.VisitFailed(job.Name, exception, hasCampaigned: Candidate is not null);
+            SetFailure(failure);
         }
 
         Candidate = null;
         ReleaseSlot();
         if (failure is { Kind: ElectionProblem.WorkFailing or ElectionProblem.TokenRefused })
             await Runtime.TryDelayAsync(Options.RetryDelay, stopping);
-        return failure is null;
+        return failure is null ? result : new VisitResult.Failed();
     }
 
-    /// <summary>Returns why the leadership could not do its work, or null.</summary>
-    private async Task<ElectionProblem?> TakeTurnAsync(JobRecord record, CancellationToken stopping)
+    private VisitResult NextWait()
     {
-        LeaderElection candidate = Candidate = record.Candidate;
-        await using Leadership? leadership = await TryWinAsync(record, stopping);
+        if (job.Definition.IsDropped) return new VisitResult.Left();
+        long now = dispatcher.Now;
+        long? wakeAt = Known.State is { } state ? Known.Rules?.WakeAt(state, now) : null;
+        bool isLate = !_hasLed && _record.NeedsLease && wakeAt + OnDemandRules.LeadTime <= now;
+        return isLate ? new VisitResult.WaitsForSlot(wakeAt!.Value) : new VisitResult.Sleeps(wakeAt);
+    }
+
+    private void SetFailure(ElectionProblem? failure) => _record.Known = Known with { Failure = failure };
+
+    /// <summary>Returns why the leadership could not do its work, or null.</summary>
+    private async Task<ElectionProblem?> TakeTurnAsync(CancellationToken stopping)
+    {
+        LeaderElection candidate = Candidate = _record.Candidate;
+        await using Leadership? leadership = await TryWinAsync(stopping);
         if (leadership is null) return null;
         if (!_hasSlot)
         {
-            await record.RefreshAsync(isStandby: false, stopping);
-            _hasSlot = record.NeedsLease && dispatcher.TryTakeSlot();
+            await _record.RefreshAsync(isStandby: false, stopping);
+            _hasSlot = _record.NeedsLease && dispatcher.TryTakeSlot();
             if (!_hasSlot) return null;
         }
 
-        await LeadAsync(record, leadership, stopping);
+        await LeadAsync(leadership, stopping);
 
         // The next job need not wait for the release of the lease.
         ReleaseSlot();
@@ -97,16 +107,16 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
     }
 
     /// <summary>Returns null if this replica no longer needs the lease.</summary>
-    private async Task<Leadership?> TryWinAsync(JobRecord record, CancellationToken stopping)
+    private async Task<Leadership?> TryWinAsync(CancellationToken stopping)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping, _yielding.Token);
         Task standby = Task.CompletedTask;
         try
         {
-            await PrepareAsync(record, over.Token);
-            if (!record.NeedsLease) return null;
-            Task<Leadership> campaign = record.Candidate.CampaignAsync(over.Token).AsTask();
-            standby = WatchAsStandbyAsync(record, over.Token);
+            await PrepareAsync(over.Token);
+            if (!_record.NeedsLease) return null;
+            Task<Leadership> campaign = _record.Candidate.CampaignAsync(over.Token).AsTask();
+            standby = WatchAsStandbyAsync(over.Token);
             await Task.WhenAny(campaign, standby);
             over.Cancel();
             await standby.SuppressThrowing();
@@ -119,42 +129,42 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
         }
     }
 
-    private async Task PrepareAsync(JobRecord record, CancellationToken over)
+    private async Task PrepareAsync(CancellationToken over)
     {
-        if (await record.Candidate.GetLeaderAsync(over) is not null)
+        if (await _record.Candidate.GetLeaderAsync(over) is not null)
         {
             ReleaseSlot();
             long now = dispatcher.Now;
-            long untilDue = Math.Clamp((job.Rules!.DueAt(job.State!, now) ?? now) - now, 0, OnDemandRules.LeadTime);
+            long untilDue = Math.Clamp((Known.Rules!.DueAt(Known.State!, now) ?? now) - now, 0, OnDemandRules.LeadTime);
             await Runtime.DelayAsync(TimeSpan.FromMilliseconds(untilDue) + ShortRun, over);
-            await record.RefreshAsync(isStandby: false, over);
+            await _record.RefreshAsync(isStandby: false, over);
         }
-        else if (record.Candidate.Backend.Capabilities.MissingLease is { } missing && job.Unclaimed.Version is not null)
+        else if (_record.Candidate.Backend.Capabilities.MissingLease is { } missing && Known.Unclaimed.Version is not null)
         {
             // The store has kept the record for longer than any lease that it may have lost before.
-            if (Runtime.Time.GetElapsedTime(job.Unclaimed.Since) > Options.LeaseDuration) missing.WaitsIfMissing = false;
+            if (Runtime.Time.GetElapsedTime(Known.Unclaimed.Since) > Options.LeaseDuration) missing.WaitsIfMissing = false;
         }
     }
 
     /// <summary>Runs beside the campaign, and returns when that is no longer needed.</summary>
-    private async Task WatchAsStandbyAsync(JobRecord record, CancellationToken over)
+    private async Task WatchAsStandbyAsync(CancellationToken over)
     {
-        if (_hasSlot) await WaitForRivalAsync(record.Candidate, over);
+        if (_hasSlot) await WaitForRivalAsync(_record.Candidate, over);
         ReleaseSlot();
         long began = Runtime.Time.GetTimestamp();
-        while (record.NeedsLease)
+        while (_record.NeedsLease)
         {
             using TimeoutScope timeout = Runtime.StartTimeout(Options.LeaseDuration, over);
-            await record.WaitForChangeAsync(timeout.Token).SuppressThrowing();
+            await _record.WaitForChangeAsync(timeout.Token).SuppressThrowing();
             try
             {
-                await record.RefreshAsync(isStandby: Runtime.Time.GetElapsedTime(began) > Options.LeaseDuration / 2, over);
-                job.Failure = null;
+                await _record.RefreshAsync(isStandby: Runtime.Time.GetElapsedTime(began) > Options.LeaseDuration / 2, over);
+                SetFailure(null);
             }
             catch (LeaderElectionException exception) when (exception.IsTransient)
             {
                 // On some stores, a new campaign would have to observe the lease for its whole duration again.
-                job.Failure = dispatcher.Journal.VisitFailed(job.Name, exception, hasCampaigned: false);
+                SetFailure(dispatcher.Journal.VisitFailed(job.Name, exception, hasCampaigned: false));
                 await Runtime.DelayAsync(Backoff.DefaultMaxPause, over);
             }
         }
@@ -178,23 +188,23 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
         }
     }
 
-    private async Task LeadAsync(JobRecord record, Leadership leadership, CancellationToken stopping)
+    private async Task LeadAsync(Leadership leadership, CancellationToken stopping)
     {
         long began = Runtime.Time.GetTimestamp();
         bool hasStarted = false;
-        ScheduleRunner runner = new(record.Candidate, _definition.Options, dispatcher.Clock, logger: null, job.Rules!.Plan)
+        ScheduleRunner runner = new(_record.Candidate, job.Definition.Options, dispatcher.Clock, logger: null, Known.Rules!.Plan)
         {
             Observed = Observe,
             Yielding = _yielding.Token,
-            ScheduleName = _definition.ScheduleName,
-            LastEnded = job.LastEnded,
+            ScheduleName = job.Definition.ScheduleName,
+            LastEnded = Known.LastEnded,
             Health = dispatcher.Set.Health,
         };
         try
         {
             leadership.Token.RegisteredAs = dispatcher.Set.Name;
             leadership.Token.IsOfJobSet = true;
-            JobTurn turn = new(record.Candidate, runner, _definition.Work) { SharedFailures = dispatcher.Set.Context.Failures };
+            JobTurn turn = new(_record.Candidate, runner, job.Definition.Work) { SharedFailures = dispatcher.Set.Context.Failures };
             Task turning = turn.RunAsync(dispatcher.Site, leadership, stopping);
             dispatcher.TurnBegan?.Invoke(leadership, turning);
             await turning;
@@ -202,8 +212,8 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
         finally
         {
             Volatile.Write(ref _idleUntil, 0);
-            job.WakeAt = null;
-            job.LastEnded = job.State?.Last is { Status: RunStatus.Running } ? runner.LastEnded : null;
+            _hasLed = true;
+            _record.Known = Known with { LastEnded = Known.State?.Last is { Status: RunStatus.Running } ? runner.LastEnded : null };
         }
 
         void Observe(ScheduleState? state)
@@ -211,20 +221,20 @@ internal sealed class JobVisit(JobDispatcher dispatcher, SetJob job, bool hasSlo
             if (state is not { AliasOf: null })
             {
                 // The next visit restores the record from what this replica remembers.
-                job.NeedsRead = true;
+                _hasLostRecord = true;
                 _yielding.Cancel();
                 return;
             }
 
-            job.Failure = null;
-            record.Observe(state);
+            SetFailure(null);
+            _record.Observe(state);
             bool isRunning = state.Last is { Status: RunStatus.Running };
             hasStarted |= isRunning && state.Token == leadership.Token.Number;
-            bool hasHadTurn = hasStarted && !isRunning && (dispatcher.Waiting is not null || Runtime.Time.GetElapsedTime(began) > MaxTurn);
-            if (hasHadTurn || !record.NeedsLease) _yielding.Cancel();
+            bool hasHadTurn = hasStarted && !isRunning && (dispatcher.HasWaiting || Runtime.Time.GetElapsedTime(began) > MaxTurn);
+            if (hasHadTurn || !_record.NeedsLease) _yielding.Cancel();
 
             long now = dispatcher.Now;
-            long due = job.Rules!.DueAt(state, now) ?? now;
+            long due = Known.Rules!.DueAt(state, now) ?? now;
             Volatile.Write(ref _idleUntil, due > now ? due : 0);
             if (due > now) dispatcher.Wake();
         }

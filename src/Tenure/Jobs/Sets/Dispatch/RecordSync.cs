@@ -4,8 +4,10 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Jobs;
 
 /// <summary>What a replica does with a job's record without the lease, during one <see cref="JobVisit"/>.</summary>
-internal sealed class JobRecord(JobDispatcher dispatcher, SetJob job, JobDefinition definition) : IDisposable
+internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDisposable
 {
+    private readonly JobDefinition _definition = job.Definition;
+    private volatile JobKnowledge _known = job.Known;
     private LeaderElection? _candidate;
     private ScheduleDocument? _document;
     private string? _version;
@@ -13,36 +15,37 @@ internal sealed class JobRecord(JobDispatcher dispatcher, SetJob job, JobDefinit
     /// <summary>The candidate of the job's election, after the first read.</summary>
     public LeaderElection Candidate => _candidate!;
 
-    public bool NeedsLease => job.State is { } state && job.Rules?.NeedsLease(state, dispatcher.Now) == true;
+    /// <summary>Any thread may read it.</summary>
+    public JobKnowledge Known { get => _known; set => _known = value; }
 
-    private bool HasSource => definition.ScheduleName is not null;
+    public bool NeedsLease => Known is { State: { } state, Rules: { } rules } && rules.NeedsLease(state, dispatcher.Now);
+
+    private bool HasSource => _definition.ScheduleName is not null;
 
     private LeaderElection Set => dispatcher.Set;
 
-    /// <summary>Finds the job's election, and reads and corrects its record.</summary>
-    /// <param name="isDropped">Whether to mark the job as removed instead.</param>
-    /// <param name="cancellationToken">Ends the requests.</param>
-    public async Task OpenAsync(bool isDropped, CancellationToken cancellationToken)
+    /// <summary>Finds the job's election, and reads and corrects its record. A dropped job is marked as removed.</summary>
+    public async Task OpenAsync(CancellationToken cancellationToken)
     {
         using Activity untraced = Untraced.Start();
         Versioned<ScheduleState?>? seen = job.Election is { } known ? await ReadFirstAsync(known, cancellationToken) : null;
         bool mayHaveLostAlias = seen is { State: null } && job.Election != job.Name;
         if (seen is null or { State.AliasOf: not null } || mayHaveLostAlias)
         {
-            string? former = mayHaveLostAlias ? job.Election : definition.FormerName;
+            string? former = mayHaveLostAlias ? job.Election : _definition.FormerName;
             string election = await JobAlias.ResolveAsync(Set, job.Name, former, cancellationToken);
-            dispatcher.SetElection(job, election);
-            job.RulesFor = null;
+            dispatcher.SetElection(job.Name, election);
+            Known = Known with { RulesFor = null };
             seen = await ReadFirstAsync(election, cancellationToken);
         }
 
-        if (isDropped)
+        if (_definition.IsDropped)
         {
             await MarkRemovedAsync(cancellationToken);
             return;
         }
 
-        if (!ReferenceEquals(job.RulesFor, definition)) CreateRules();
+        if (!ReferenceEquals(Known.RulesFor, _definition)) CreateRules();
         await CorrectAsync(seen, isStandby: false, cancellationToken);
     }
 
@@ -59,23 +62,19 @@ internal sealed class JobRecord(JobDispatcher dispatcher, SetJob job, JobDefinit
     public void Observe(ScheduleState state)
     {
         long now = dispatcher.Now;
-        ScheduleState? before = job.State;
-        job.Remember(state, now);
-        if (job.Rules is not { } rules) return;
-
-        bool wasReplaced = rules.IsReplaced;
-        bool wasNew = rules.IsNew;
-        rules.Observe(state, now);
-        if (HasSource && rules.IsReplaced && !wasReplaced) dispatcher.RefreshSources();
+        JobKnowledge before = Known;
+        Known = before.With(state, now);
+        if (Known.Rules is not { } rules) return;
+        if (HasSource && rules.IsReplaced && !before.Rules!.IsReplaced) dispatcher.RefreshSources();
 
         // The other replicas learn of a tenant's new schedule from their source.
-        bool hasChangedSchedule = wasNew && !rules.IsNew && before is not null;
+        bool hasChangedSchedule = before.Rules!.IsNew && !rules.IsNew && before.State is not null;
         if (hasChangedSchedule && !HasSource) dispatcher.Catalog.Announce(Candidate.Name);
-        if (before is { IsRemoved: true } && !state.IsRemoved) dispatcher.Catalog.SetListed(Candidate.Name, isListed: true);
+        if (before.State is { IsRemoved: true } && !state.IsRemoved) dispatcher.Catalog.SetListed(Candidate.Name, isListed: true);
 
         bool hasConflict = ScheduleConflict.RivalOf(state, now) is not null;
-        if (hasConflict && !job.HasLoggedConflict) Set.Context.Log.LogConflict(rules.Plan, state);
-        job.HasLoggedConflict = hasConflict;
+        if (hasConflict && !before.HasLoggedConflict) Set.Context.Log.LogConflict(rules.Plan, state);
+        Known = Known with { HasLoggedConflict = hasConflict };
     }
 
     public void Dispose() => _candidate?.Dispose();
@@ -90,16 +89,14 @@ internal sealed class JobRecord(JobDispatcher dispatcher, SetJob job, JobDefinit
 
     private void CreateRules()
     {
-        job.RulesFor = definition;
-        SchedulePlan? plan = definition.PlanIn(Set.Name, Candidate.Name);
-        job.Rules = plan is null ? null : new OnDemandRules(plan, Set.Options.CandidateId, HasSource);
-        if (job.Rules is not null) dispatcher.Catalog.SetListed(Candidate.Name, isListed: true);
+        SchedulePlan? plan = _definition.PlanIn(Set.Name, Candidate.Name);
+        Known = Known with { Rules = plan is null ? null : new(plan, Set.Options.CandidateId, HasSource), RulesFor = _definition };
+        if (plan is not null) dispatcher.Catalog.SetListed(Candidate.Name, isListed: true);
     }
 
     private async Task MarkRemovedAsync(CancellationToken cancellationToken)
     {
-        job.Rules = null;
-        job.RulesFor = null;
+        Known = Known with { Rules = null, RulesFor = null };
         dispatcher.Catalog.SetListed(Candidate.Name, isListed: false);
         ScheduleState? removed = null;
         await _document!.UpdateAsync(
@@ -125,19 +122,19 @@ internal sealed class JobRecord(JobDispatcher dispatcher, SetJob job, JobDefinit
     private ScheduleState? Correct(Versioned<ScheduleState?> seen, bool isStandby)
     {
         _version = seen.Version;
-        if (seen.State is not { } state) return job.Rules is null ? null : Create(job.Rules.Plan);
+        if (seen.State is not { } state) return Known.Rules is { } rules ? Create(rules.Plan) : null;
         if (state.AliasOf is not null) throw new LeaderElectionException("the job has just been renamed", isTransient: true);
 
         string? unclaimed = state.Token == 0 ? seen.Version : null;
-        if (job.Unclaimed.Version != unclaimed) job.Unclaimed = (unclaimed, Set.Runtime.Time.GetTimestamp());
+        if (Known.Unclaimed.Version != unclaimed) Known = Known with { Unclaimed = (unclaimed, Set.Runtime.Time.GetTimestamp()) };
         Observe(state);
-        return job.Rules?.Correct(state, isStandby, dispatcher.Now);
+        return Known.Rules?.Correct(state, isStandby, dispatcher.Now);
     }
 
     private ScheduleState Create(SchedulePlan plan)
     {
-        if (job.State is { } lost) dispatcher.Journal.RecordLost(job.Name, lost);
-        return JobScheduler.Initial(plan, job.State, dispatcher.Now);
+        if (Known.State is { } lost) dispatcher.Journal.RecordLost(job.Name, lost);
+        return JobScheduler.Initial(plan, Known.State, dispatcher.Now);
     }
 
     private async Task AnnounceAsync(string set, CancellationToken cancellationToken)

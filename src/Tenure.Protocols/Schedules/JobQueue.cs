@@ -1,0 +1,147 @@
+namespace Tenure.Protocols.Schedules;
+
+/// <summary>Where a job of a set waits on one replica. A read can be requested in each phase.</summary>
+internal enum JobPhase
+{
+    /// <summary>Only a read can give it something to do.</summary>
+    Idle,
+
+    /// <summary>It is in the agenda, and waits for its time and a slot.</summary>
+    Planned,
+
+    /// <summary>A visit without a slot reads its record.</summary>
+    Reading,
+
+    /// <summary>A visit that began with a slot campaigns, stands by or leads.</summary>
+    Campaigning,
+
+    /// <summary>Its last visit has failed, and it waits for its turn to be read again.</summary>
+    Failed,
+}
+
+/// <summary>
+/// Decides which job of a set a replica visits next. A job has one visit at a time, and only that visit's result moves it to
+/// another <see cref="JobPhase"/>.
+/// </summary>
+/// <remarks>Each collection has at most one entry for each job.</remarks>
+/// <inheritdoc cref="Agenda{TJob}" path="/param"/>
+internal sealed class JobQueue(int slots, ulong seed)
+{
+    private const int MaxReads = 32;
+
+    private readonly Agenda<string> _agenda = new(slots, seed);
+    private readonly Dictionary<string, Entry> _entries = [];
+    private readonly Queue<string> _unread = [];
+    private readonly Queue<string> _unswept = [];
+    private readonly OrderedDictionary<string, Entry> _failed = [];
+    private int _reads;
+    private long _visits;
+
+    /// <inheritdoc cref="Agenda{TJob}.WakeAt"/>
+    public long? WakeAt => _agenda.WakeAt;
+
+    /// <summary>Whether a job should have started by this instant, and has no slot.</summary>
+    public bool HasWaiting(long by) => _agenda.FindWaiting(by) is not null;
+
+    /// <summary>When the job should start, by its place in the agenda.</summary>
+    public long? DueAt(string job) => _entries.GetValueOrDefault(job)?.DueAt;
+
+    /// <summary>Adds the job if it is new. During a visit, the read follows that visit.</summary>
+    public void RequestRead(string job)
+    {
+        if (!_entries.TryGetValue(job, out Entry? entry)) _entries.Add(job, entry = new Entry());
+        if (entry is { NeedsRead: false, IsVisited: false }) _unread.Enqueue(job);
+        entry.NeedsRead = true;
+    }
+
+    /// <summary>Requests a read of the jobs that failed first.</summary>
+    public void Retry(int count)
+    {
+        foreach ((string job, _) in _failed.Where(failed => !failed.Value.NeedsRead).Take(count)) RequestRead(job);
+    }
+
+    /// <summary>Only a read shows whether another replica has had a slot for a job. The late ones are read in turn.</summary>
+    public void ReadNextLate(long overdue)
+    {
+        if (!HasWaiting(overdue)) return;
+        RequestRead(_entries.Where(job => job.Value.Phase == JobPhase.Planned && job.Value.DueAt <= overdue)
+            .MinBy(job => job.Value.LastVisit).Key);
+    }
+
+    /// <summary>Requests a read of one job, and of each in turn.</summary>
+    public void SweepNext()
+    {
+        if (_unswept.Count == 0) Array.ForEach([.. _entries.Keys], _unswept.Enqueue);
+        if (_unswept.TryDequeue(out string? job) && _entries.ContainsKey(job)) RequestRead(job);
+    }
+
+    /// <summary>Begins a visit: with a slot for a job that is due, or else a read. Returns null if none can begin.</summary>
+    public (string Job, bool HasSlot)? TakeNext(long now)
+    {
+        if (_agenda.TakeNext(now) is { } due) return Begin(due, JobPhase.Campaigning);
+        while (_reads < MaxReads && _unread.TryDequeue(out string? job))
+        {
+            if (_entries.GetValueOrDefault(job) is { NeedsRead: true, IsVisited: false }) return Begin(job, JobPhase.Reading);
+        }
+
+        return null;
+    }
+
+    /// <summary>Ends the job's visit, which has released its slot. Returns false if the queue no longer has the job.</summary>
+    public bool End(string job, VisitResult result)
+    {
+        Entry entry = _entries[job];
+        Invariant.Holds(entry.IsVisited);
+        bool hadSlot = entry.Phase == JobPhase.Campaigning;
+        if (!hadSlot) _reads--;
+        entry.NeedsRead |= result is VisitResult.Unfinished;
+        if (entry.NeedsRead) _unread.Enqueue(job);
+        entry.WakeAt = result switch
+        {
+            VisitResult.Sleeps sleeps => sleeps.WakeAt,
+            VisitResult.WaitsForSlot waits => Math.Min(waits.WakeAt, entry.WakeAt ?? long.MaxValue),
+
+            // With their old places, jobs whose campaigns keep failing would get every free slot.
+            VisitResult.Failed when !hadSlot => entry.WakeAt,
+            _ => null,
+        };
+        entry.Phase = result is VisitResult.Failed ? JobPhase.Failed : entry.WakeAt is null ? JobPhase.Idle : JobPhase.Planned;
+        if (entry.Phase == JobPhase.Failed) _failed.Add(job, entry);
+        if (entry.Phase == JobPhase.Planned) _agenda.Add(job, entry.WakeAt!.Value);
+        if (result is VisitResult.Left && !entry.NeedsRead) _entries.Remove(job);
+        return _entries.ContainsKey(job);
+    }
+
+    /// <summary>For a standby that has won.</summary>
+    public bool TryTakeSlot() => _agenda.TryTakeSlot();
+
+    public void ReleaseSlot() => _agenda.ReleaseSlot();
+
+    private (string Job, bool HasSlot) Begin(string job, JobPhase phase)
+    {
+        Entry entry = _entries[job];
+        entry.Phase = phase;
+        entry.NeedsRead = false;
+        entry.LastVisit = ++_visits;
+        _agenda.Remove(job);
+        _failed.Remove(job);
+        if (phase == JobPhase.Reading) _reads++;
+        return (job, HasSlot: phase == JobPhase.Campaigning);
+    }
+
+    private sealed class Entry
+    {
+        public JobPhase Phase { get; set; }
+
+        public bool NeedsRead { get; set; }
+
+        /// <summary>The job's place in the agenda.</summary>
+        public long? WakeAt { get; set; }
+
+        public long LastVisit { get; set; }
+
+        public long? DueAt => WakeAt + OnDemandRules.LeadTime;
+
+        public bool IsVisited => Phase is JobPhase.Reading or JobPhase.Campaigning;
+    }
+}

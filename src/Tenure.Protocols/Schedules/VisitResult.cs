@@ -1,0 +1,20 @@
+namespace Tenure.Protocols.Schedules;
+
+/// <summary>What a visit has found, and so where its job waits next in the <see cref="JobQueue"/>.</summary>
+internal abstract record VisitResult
+{
+    /// <summary>Nothing is to be done until this instant; with null, until the record changes.</summary>
+    public sealed record Sleeps(long? WakeAt) : VisitResult;
+
+    /// <summary>The job is late, and has not had its turn. It keeps an earlier place, however often it is read.</summary>
+    public sealed record WaitsForSlot(long WakeAt) : VisitResult;
+
+    /// <summary>A request or the turn has failed.</summary>
+    public sealed record Failed : VisitResult;
+
+    /// <summary>The visit could not finish, so the record must be read again.</summary>
+    public sealed record Unfinished : VisitResult;
+
+    /// <summary>The job has left its source, and nothing remains to be stored.</summary>
+    public sealed record Left : VisitResult;
+}
