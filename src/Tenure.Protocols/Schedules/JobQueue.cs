@@ -15,6 +15,9 @@ internal enum JobPhase
     /// <summary>A visit that began with a slot campaigns, stands by or leads.</summary>
     Campaigning,
 
+    /// <summary>It is due, and returns to the agenda when no other retry after a crash runs.</summary>
+    HeldBack,
+
     /// <summary>Its last visit has failed, and it waits for its turn to be read again.</summary>
     Failed,
 }
@@ -34,6 +37,8 @@ internal sealed class JobQueue(int slots, ulong seed)
     private readonly Queue<string> _unread = [];
     private readonly Queue<string> _unswept = [];
     private readonly OrderedDictionary<string, Entry> _failed = [];
+    private readonly OrderedDictionary<string, Entry> _heldBack = [];
+    private readonly CrashRetries _crashRetries = new();
     private int _reads;
     private long _visits;
 
@@ -63,9 +68,10 @@ internal sealed class JobQueue(int slots, ulong seed)
     /// <summary>Only a read shows whether another replica has had a slot for a job. The late ones are read in turn.</summary>
     public void ReadNextLate(long overdue)
     {
-        if (!HasWaiting(overdue)) return;
-        RequestRead(_entries.Where(job => job.Value.Phase == JobPhase.Planned && job.Value.DueAt <= overdue)
-            .MinBy(job => job.Value.LastVisit).Key);
+        IEnumerable<KeyValuePair<string, Entry>> waiting = HasWaiting(overdue) ? _entries : _heldBack;
+        string? next = waiting.Where(job => job.Value.Phase is JobPhase.Planned or JobPhase.HeldBack && job.Value.DueAt <= overdue)
+            .OrderBy(job => job.Value.LastVisit).Select(job => job.Key).FirstOrDefault();
+        if (next is not null) RequestRead(next);
     }
 
     /// <summary>Requests a read of one job, and of each in turn.</summary>
@@ -100,14 +106,18 @@ internal sealed class JobQueue(int slots, ulong seed)
         {
             VisitResult.Sleeps sleeps => sleeps.WakeAt,
             VisitResult.WaitsForSlot waits => Math.Min(waits.WakeAt, entry.WakeAt ?? long.MaxValue),
+            VisitResult.WaitsForRetries waits => Math.Min(waits.WakeAt, entry.WakeAt ?? long.MaxValue),
 
             // With their old places, jobs whose campaigns keep failing would get every free slot.
             VisitResult.Failed when !hadSlot => entry.WakeAt,
             _ => null,
         };
-        entry.Phase = result is VisitResult.Failed ? JobPhase.Failed : entry.WakeAt is null ? JobPhase.Idle : JobPhase.Planned;
-        if (entry.Phase == JobPhase.Failed) _failed.Add(job, entry);
-        if (entry.Phase == JobPhase.Planned) _agenda.Add(job, entry.WakeAt!.Value);
+        Enter(job, entry, result switch
+        {
+            VisitResult.Failed => JobPhase.Failed,
+            VisitResult.WaitsForRetries when !_crashRetries.IsEmpty => JobPhase.HeldBack,
+            _ => entry.WakeAt is null ? JobPhase.Idle : JobPhase.Planned,
+        });
         if (result is VisitResult.Left && !entry.NeedsRead) _entries.Remove(job);
         return _entries.ContainsKey(job);
     }
@@ -117,14 +127,34 @@ internal sealed class JobQueue(int slots, ulong seed)
 
     public void ReleaseSlot() => _agenda.ReleaseSlot();
 
+    public bool Admits(CrashRetry retry) => _crashRetries.Admits(retry);
+
+    public bool TryBeginRetry(CrashRetry retry) => _crashRetries.TryBegin(retry);
+
+    public void EndRetry()
+    {
+        _crashRetries.End();
+        if (!_crashRetries.IsEmpty) return;
+        foreach ((string job, Entry entry) in _heldBack.ToArray()) Enter(job, entry, JobPhase.Planned);
+    }
+
+    private void Enter(string job, Entry entry, JobPhase phase)
+    {
+        _agenda.Remove(job);
+        _failed.Remove(job);
+        _heldBack.Remove(job);
+        entry.Phase = phase;
+        if (phase == JobPhase.Planned) _agenda.Add(job, entry.WakeAt!.Value);
+        if (phase == JobPhase.Failed) _failed.Add(job, entry);
+        if (phase == JobPhase.HeldBack) _heldBack.Add(job, entry);
+    }
+
     private (string Job, bool HasSlot) Begin(string job, JobPhase phase)
     {
         Entry entry = _entries[job];
-        entry.Phase = phase;
+        Enter(job, entry, phase);
         entry.NeedsRead = false;
         entry.LastVisit = ++_visits;
-        _agenda.Remove(job);
-        _failed.Remove(job);
         if (phase == JobPhase.Reading) _reads++;
         return (job, HasSlot: phase == JobPhase.Campaigning);
     }

@@ -26,9 +26,11 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// <param name="now">The wall clock.</param>
     public static ScheduleState Initial(SchedulePlan plan, ScheduleState? remembered, long now)
     {
-        long? next = plan.NextAfter(now);
+        // A replica of a set reads the record at once. Any other may have stood by without ever seeing the one that was lost.
+        long cursor = plan.Set is not null && remembered is null ? plan.SinceAt(now) : now;
+        long? next = plan.NextAfter(cursor);
         ScheduleState state = new(
-            plan.Expression, plan.TimeZone, Token: 0, Cursor: now, next, Skipped: 0, RetryAt: null,
+            plan.Expression, plan.TimeZone, Token: 0, cursor, next, Skipped: 0, RetryAt: null,
             IsPaused: remembered?.IsPaused == true, ResumedAt: null, IsRequested: false, Runs: [],
             remembered?.SucceededAt)
         {
@@ -43,6 +45,13 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         // Another replica may have started the remembered ticks, retries and requests, so none of them starts here.
         SkipReason reason = remembered.IsPaused ? SkipReason.Paused : SkipReason.RecordLost;
         return Skips.RangeOf(plan, remembered, now, reason) is { } range ? Skips.Add(state, range) : state;
+    }
+
+    /// <summary>Stores this candidate's schedule, and adds a job that was removed. It needs no leadership, and ends no run.</summary>
+    public static ScheduleState Adopt(SchedulePlan plan, ScheduleState state, long now)
+    {
+        JobScheduler scheduler = new(plan, state.Token, runner: "");
+        return scheduler.Write(scheduler.Adopt(state, now), now).State;
     }
 
     /// <summary>When a leader with the stored schedule next has something to do; null if only an operator can change that.</summary>
@@ -72,7 +81,10 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (phase == LeadershipPhase.Stopping) return new ScheduleStep.Stop();
 
         if (stored?.Token > token && stored.Token != _outlasted) return new ScheduleStep.Yield(stored.Token);
-        if (stored?.Token == token && !stored.IsRemoved) return Advance(stored, now);
+
+        // A replica of a set stores its schedule without the lease, but that of a permanent leader applies.
+        bool isReplaced = plan.Set is null && stored is not null && ScheduleChange.IsNeeded(plan, stored);
+        if (stored?.Token == token && !stored.IsRemoved && !isReplaced) return Advance(stored, now);
 
         // A set claims a job for each tick, so a routine claim shares its write with a start that is due.
         ScheduleStep.Write claim = Write(Claim(stored, now), now);
@@ -86,7 +98,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     public RunState Ended(RunState started, RunStatus status, string? error, long now)
     {
         Invariant.Holds(status != RunStatus.Running);
-        return _ended = WithStatus(started, status) with { Ended = now, Error = error };
+        return _ended = WithStatus(started, status) with { Ended = now, Error = error, AliveAt = null };
     }
 
     /// <summary>
@@ -114,14 +126,34 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleState Claim(ScheduleState? stored, long now)
     {
         ScheduleState state = stored ?? Initial(plan, Remembered, now);
-        if (ScheduleConflict.Differs(plan, state)) state = state with { Rival = null };
         if (state.Last is { Status: RunStatus.Running } abandoned)
             state = Finish(state, WithStatus(abandoned, RunStatus.Interrupted));
-        if (state.IsRemoved) state = Skips.UpTo(plan, state, DueUpTo(state, now - plan.Grace), SkipReason.Removed);
-        if (ScheduleChange.IsNeeded(plan, state)) state = ScheduleChange.Apply(plan, state, now);
-        state = FailedTicks.Recover(state) with { HasFixedName = plan.HasFixedName };
-        return state with { Token = token, Set = plan.Set ?? state.Set, Name = state.Name ?? plan.Name, IsRemoved = false };
+        state = FailedTicks.Recover(Adopt(state, now));
+        return state with { Token = token, HasFixedName = plan.HasFixedName };
     }
+
+    private ScheduleState Adopt(ScheduleState state, long now)
+    {
+        RivalState? rival = ScheduleConflict.Differs(plan, state) ? null : state.Rival;
+        if (state.IsRemoved) state = SkipAbsence(state, now);
+        if (ScheduleChange.IsNeeded(plan, state)) state = ScheduleChange.Apply(plan, state, now);
+        state = state with { IsRemoved = false, RemovedAt = null };
+        return state with { Set = plan.Set ?? state.Set, Name = state.Name ?? plan.Name, Rival = rival };
+    }
+
+    /// <summary>An absence in which no tick was missed keeps the ticks that were waiting before it.</summary>
+    private ScheduleState SkipAbsence(ScheduleState state, long now)
+    {
+        long upTo = DueUpTo(state, plan.SinceAt(now) - plan.Grace);
+        bool hasMissed = plan.TicksOf(state).NextAfter(Math.Max(state.Cursor, state.RemovedAt ?? 0)) <= upTo;
+        return hasMissed ? Skips.UpTo(plan, state, upTo, SkipReason.Removed) : state;
+    }
+
+    /// <summary>The ticks that may still start.</summary>
+    private TickSequence RunnableTicks(ScheduleState state) => plan.TicksOf(state).Without(Pauses.Of(state));
+
+    /// <summary>Whether a retry that was due at this instant is dropped.</summary>
+    private bool IsMissed(long due, long now) => plan.Missed == MissedPolicy.None && due <= now - plan.Grace;
 
     private RunState WithStatus(RunState run, RunStatus status) =>
         run with { Status = status, IsStopped = run.IsStopped && status == RunStatus.Interrupted && HasFreeStop(run) };
@@ -136,7 +168,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (RetryAt(state, ended) is not { } retryAt) return FailedTicks.Settle(state, ended);
         if (!ended.IsRerun) return state with { RetryAt = retryAt };
 
-        RerunState retry = new(ended.Tick, ended.Attempt + 1, ended.StopsAfter, ended.Ended ?? ended.Started, retryAt);
+        RerunState retry = new(ended.Tick, ended.Attempt + 1, ended.StopsAfter, ended.EndedBy, retryAt);
         return state with { Reruns = [retry, .. (state.Reruns ?? []).Take(RunRequests.MaxReruns)] };
     }
 
@@ -148,12 +180,13 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
 
         // A tick that will be skipped replaces nothing.
         long after = plan.SkipWhileRunning ? Math.Max(state.Cursor, (ended.Ended ?? 0) - 1) : state.Cursor;
-        return plan.TicksOf(state).NextAfter(after) <= instant;
+        return RunnableTicks(state).NextAfter(after) <= instant;
     }
 
     private ScheduleStep Advance(ScheduleState state, long now)
     {
-        if (state.ResumedAt is not null) return Write(Skips.EndPause(plan, state, now), now);
+        ScheduleState resumed = Pauses.Pass(plan, state, now);
+        if (!ReferenceEquals(resumed, state)) return Write(resumed, now);
         if (state is { RetryAt: { } retryAt, Last: { } last }) return Retry(state, last, retryAt, now);
 
         long? due = DueTick(state, now);
@@ -167,7 +200,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (due is not null) return StartOrSkip(state, due.Value, now);
         if (!state.IsRequested) return Idle(state, now);
 
-        // Only in a pause can ticks lie between the cursor and a requested run.
+        // Only those of a pause can lie between the cursor and a requested run.
         long tick = Math.Max(now, state.Cursor + 1);
         return Start(Skips.UpTo(plan, state, tick - 1, SkipReason.Paused), NewRun(tick, now) with { IsManual = true });
     }
@@ -175,7 +208,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep Retry(ScheduleState state, RunState last, long retryAt, long now)
     {
         if (state.IsRetryPaused) return Idle(state, now);
-        if (!state.IsRequested && IsSuperseded(state, last, now))
+        if (!state.IsRequested && (IsSuperseded(state, last, now) || IsMissed(Math.Max(retryAt, last.EndedBy), now)))
             return Write(FailedTicks.Settle(state, last) with { RetryAt = null }, now);
 
         // A clock that is behind the one of the last attempt must not lengthen the delay.
@@ -187,12 +220,13 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     }
 
     /// <summary>
-    /// A request ends a tick's jitter, because a run of its own would move the cursor past that tick.
+    /// A request starts a tick that waits for its jitter or for the end of a pause, because a run of its own would move the
+    /// cursor past that tick.
     /// </summary>
     private long? DueTick(ScheduleState state, long now)
     {
-        if (state.IsPaused || plan.TicksOf(state).NextAfter(state.Cursor) is not { } next || next > now) return null;
-        return state.IsRequested || StartOf(state, next) <= now ? next : null;
+        if (RunnableTicks(state).NextAfter(state.Cursor) is not { } next || next > now) return null;
+        return state.IsRequested || (!state.IsPaused && StartOf(state, next) <= now) ? next : null;
     }
 
     /// <summary>The run for which a start at this instant is skipped, if any.</summary>
@@ -215,7 +249,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private long? TickAfterMissed(ScheduleState state, long missedUpTo, long now)
     {
         // A tick that is still in time replaces the missed ones.
-        TickSequence ticks = plan.TicksOf(state);
+        TickSequence ticks = RunnableTicks(state);
         long? inTime = ticks.NextAfter(missedUpTo);
         if (inTime is not null && inTime.Value <= now) return inTime;
         return plan.Missed == MissedPolicy.Latest ? ticks.Latest(state.Cursor, missedUpTo) : null;
@@ -226,7 +260,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// </summary>
     private long DueUpTo(ScheduleState state, long instant)
     {
-        TickSequence ticks = plan.TicksOf(state);
+        TickSequence ticks = RunnableTicks(state);
         if (ticks.NextAfter(state.Cursor) is not { } first || first > instant) return instant;
         if (StartOf(state, first) > instant) return first - 1;
         long latest = ticks.Latest(state.Cursor, instant);
@@ -252,11 +286,15 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     {
         Invariant.Holds(run.Attempt > 1 || run.Tick > state.Cursor);
         state = state with { Cursor = Math.Max(state.Cursor, run.Tick), RetryAt = null, IsRequested = false };
+        if (!run.IsManual && state.Change is { } change) state = state with { Change = change with { Postponed = null } };
         return Write(WithRun(state, run), run.Started);
     }
 
     private ScheduleStep.Write StartRerun(ScheduleState state, RerunState rerun, long now)
     {
+        if (rerun.Attempt > 1 && IsMissed(Math.Max(rerun.DueAt, rerun.Since), now))
+            return Write(FailedTicks.Add(RunRequests.WithoutRerun(state, rerun.Tick), rerun.Tick), now);
+
         RunState run = NewRun(rerun.Tick, now) with
         {
             Attempt = rerun.Attempt,
@@ -274,10 +312,11 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         state with { Runs = [run, .. state.Runs.Take(ScheduleState.MaxRuns - 1)] };
 
     /// <summary>
-    /// After a reset, or a change of the jitter or the zone's rules, the next start is corrected first.
+    /// After a reset, or a change of the jitter or the zone's rules, the next start is corrected first. A report is
+    /// acknowledged, or its replica would replace the schedule.
     /// </summary>
     private ScheduleStep Idle(ScheduleState state, long now) =>
-        WithNext(state) == state ? new ScheduleStep.Wait(state.NextStart) : Write(state, now);
+        WithNext(ScheduleConflict.Acknowledge(state)) == state ? new ScheduleStep.Wait(state.NextStart) : Write(state, now);
 
     private ScheduleStep.Write Write(ScheduleState state, long now) =>
         new(WithNext(ScheduleConflict.Acknowledge(ScheduleChange.Complete(state, now))));

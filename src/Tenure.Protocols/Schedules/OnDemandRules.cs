@@ -36,6 +36,8 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
     /// <param name="now">The wall clock.</param>
     public ScheduleState? Correct(ScheduleState state, bool isStandby, long now)
     {
+        // Without a set in the record, a permanent leader may have the job, and only its lease shows whether it lives.
+        if (state.Set is not null && MustAdopt(state, now)) return JobScheduler.Adopt(Plan, state, now);
         if (ScheduleConflict.Differs(Plan, state))
         {
             bool hasWaited = ReplacedAt is { } replaced && now >= replaced + CatchUpTime;
@@ -74,6 +76,10 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
         if (IsNew) return now;
         return OpenReport(state, now) is { } report ? Math.Max(now, report.At + ScheduleConflict.ResponseTime + LeadTime) : null;
     }
+
+    private bool MustAdopt(ScheduleState state, long now) => ScheduleConflict.Differs(Plan, state)
+        ? IsNew || now >= OpenReport(state, now)?.At + ScheduleConflict.ResponseTime
+        : state.IsRemoved;
 
     /// <summary>A report by a clock that is far ahead is made again.</summary>
     private static RivalState? OpenReport(ScheduleState state, long now) =>

@@ -1,34 +1,41 @@
 namespace Tenure.Protocols.Schedules;
 
 /// <summary>
-/// The rule for a leader whose schedule is not the stored one. Of the ticks that still wait, those that both schedules
-/// have remain, and the others are skipped. The new schedule's own ticks count from now.
+/// The rule for a replica that stores another schedule. Of the ticks that still wait, those that both schedules have remain, and
+/// the others are skipped. The new schedule's own ticks count from when the application gave it.
 /// </summary>
 internal static class ScheduleChange
 {
-    public static bool IsNeeded(SchedulePlan plan, ScheduleState state) =>
-        state.Expression != plan.Expression || state.TimeZone != plan.TimeZone;
+    /// <summary>A replica that has kept a schedule restores it within this time after the other one's last replica is gone.</summary>
+    private const long RollbackTime = 2 * ScheduleConflict.ReportInterval;
+
+    public static bool IsNeeded(SchedulePlan plan, ScheduleState state) => !Has(plan, state.Expression, state.TimeZone);
 
     public static ScheduleState Apply(SchedulePlan plan, ScheduleState state, long now)
     {
-        state = Skips.EndPause(plan, state, now);
-        if (state.IsPaused) state = Skips.UpTo(plan, state, now, SkipReason.Paused);
+        state = Pauses.Pass(plan, state, now);
+        bool hasWaitingTicks = plan.TicksOf(state).Without(Pauses.Of(state)).NextAfter(state.Cursor) <= now;
+        if (state.IsPaused && !hasWaitingTicks) state = Skips.UpTo(plan, state, now, SkipReason.Paused);
 
         TickSequence former = plan.TicksOf(state);
         TickSequence own = new(plan.NextAfter);
-        long[] dropped = [.. former.Between(state.Cursor, now).Where(tick => !own.Has(tick))];
-        if (dropped.Length > 0)
-            state = Skips.Add(state, new(SkipReason.ScheduleChanged, dropped[0], dropped[^1], dropped.Length));
+        (long wantedSince, long since) = StartOf(plan, state, now);
+        since = Math.Max(since, Math.Min(state.Cursor, now));
+        state = Skip(state, former.Between(state.Cursor, now).Where(tick => !own.Has(tick)));
+        state = Skip(state, own.Between(Math.Max(state.Cursor, wantedSince), since).Where(tick => !former.Has(tick)));
 
-        long[] shared = [.. former.SharedWith(own, state.Cursor, now).Take(Backlog.MaxTicks + 1)];
-        long from = shared.Length > 0 ? shared[0] - 1 : now;
+        long[] shared = [.. former.SharedWith(own, state.Cursor, since).Take(Backlog.MaxTicks + 1)];
+        long from = shared.Length > 0 ? shared[0] - 1 : since;
+        PeriodShift shift = new(plan, state, since, now, lastKept: shared.Length > 0 ? shared[^1] : null);
+        foreach (long tick in shift.DroppedTicks()) state = Skip(state, [tick]);
         return state with
         {
             Expression = plan.Expression,
             TimeZone = plan.TimeZone,
             Cursor = Math.Max(state.Cursor, from),
             // If they are too many to store, the new schedule counts from the first of them, so that none is lost.
-            Backlog = shared.Length is > 0 and <= Backlog.MaxTicks ? new Backlog(shared, now) : null,
+            Backlog = shared.Length is > 0 and <= Backlog.MaxTicks ? new Backlog(shared, since) : null,
+            Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition(), shift.Postponed()),
         };
     }
 
@@ -37,7 +44,42 @@ internal static class ScheduleChange
         state.Backlog is { } backlog && backlog.NextAfter(state.Cursor) is null
             ? state with { Cursor = Math.Max(state.Cursor, Math.Min(backlog.Until, now)), Backlog = null }
             : state;
+
+    private static bool Has(SchedulePlan plan, string expression, string timeZone) =>
+        expression == plan.Expression && timeZone == plan.TimeZone;
+
+    /// <summary>
+    /// Returns since when a replica has had this schedule, and since when its ticks run. They differ after a conflict: the other
+    /// schedule has rightly applied, but its replica may have been gone since the report before the last one.
+    /// </summary>
+    private static (long Wanted, long Runs) StartOf(SchedulePlan plan, ScheduleState state, long now)
+    {
+        long since = plan.SinceAt(now);
+        bool returns = state.Change is { } last && Has(plan, last.FormerExpression, last.FormerTimeZone);
+        if (returns) since = Math.Min(since, now - RollbackTime);
+        if (state.Rival is not { } report || !Has(plan, report.Expression, report.TimeZone)) return (since, since);
+
+        long wanted = Math.Min(since, report.Since ?? report.At);
+        if (ScheduleConflict.IsRecent(report.At, now)) since = wanted;
+        return (wanted, Math.Clamp(report.At - ScheduleConflict.ReportInterval, since, now));
+    }
+
+    private static ScheduleState Skip(ScheduleState state, IEnumerable<long> ticks)
+    {
+        long[] dropped = [.. ticks];
+        return dropped.Length > 0 ? Skips.Add(state, new(SkipReason.ScheduleChanged, dropped[0], dropped[^1], dropped.Length)) : state;
+    }
 }
+
+/// <summary>What the record keeps about the last change of its schedule.</summary>
+/// <param name="FormerExpression">The schedule before it.</param>
+/// <param name="FormerTimeZone">The id of that schedule's time zone.</param>
+/// <param name="Repeats">Null unless the change has given one period two ticks.</param>
+/// <param name="Postponed">The first tick that a change has put off, until a planned tick starts.</param>
+internal sealed record LastChange(string FormerExpression, string FormerTimeZone, RepeatedPeriod? Repeats, long? Postponed);
+
+/// <summary>The last tick of the former schedule and the first of the new one, which fall into the same period.</summary>
+internal sealed record RepeatedPeriod(long Earlier, long Later);
 
 /// <summary>The ticks that were waiting when the schedule changed, and that both schedules have.</summary>
 /// <param name="Ticks">The job's only ticks up to <paramref name="Until"/>.</param>

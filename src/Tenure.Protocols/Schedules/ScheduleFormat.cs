@@ -87,12 +87,22 @@ internal static class ScheduleFormat
         && state.NextDelay is >= 0 and <= TimeSpan.MillisecondsPerDay && HasValidSkips(state)
         && IsList(state.Reruns, RunRequests.MaxReruns + 1, IsValid) && (state.Backlog is null || IsValid(state.Backlog))
         && IsList(state.FailedTicks, FailedTicks.MaxCount, tick => IsInstant(tick))
+        && IsInstant(state.RemovedAt) && HasValidPauses(state) && (state.Change is null || IsValid(state.Change))
         && IsName(state.Set) && IsName(state.Name) && (state.Rival is null || IsValid(state.Rival));
 
     private static bool HasValidSkips(ScheduleState state) =>
         IsList(state.SkippedRanges, Skips.MaxRanges, IsValid)
         && state.SkipCounts?.All(
             count => Enum.IsDefined(count.Key) && count.Value is >= 0 and <= Skips.MaxCount) != false;
+
+    private static bool HasValidPauses(ScheduleState state) => state.Pauses is not { } pauses
+        || (IsList(pauses, Pauses.MaxCount, pause => pause is not null && IsInstant(pause.From) && IsInstant(pause.To))
+            && pauses.Any(pause => pause.To is null) == state.IsPaused
+            && pauses.Any(pause => pause.To is not null) == state.ResumedAt.HasValue);
+
+    private static bool IsValid(LastChange change) =>
+        IsText(change.FormerExpression) && IsText(change.FormerTimeZone) && IsInstant(change.Postponed)
+        && IsInstant(change.Repeats?.Earlier) && IsInstant(change.Repeats?.Later);
 
     private static bool IsValid(SkippedRange? range) =>
         range is { Count: > 0 } && Enum.IsDefined(range.Reason) && IsInstant(range.First) && IsInstant(range.Last);
@@ -116,7 +126,7 @@ internal static class ScheduleFormat
     public static bool IsValid(RunState? run) =>
         run is { Attempt: > 0 and < RerunMark, Stops: >= 0, StopsAfter: <= RunState.MaxStops }
         && run.Stops < run.Attempt
-        && IsInstant(run.SkipsUntil) && Enum.IsDefined(run.Status) && IsText(run.Runner, MaxRunnerLength)
+        && IsInstant(run.SkipsUntil) && IsInstant(run.AliveAt) && Enum.IsDefined(run.Status) && IsText(run.Runner, MaxRunnerLength)
         && IsText(run.Error ?? "") && IsInstant(run.Tick) && IsInstant(run.Started) && IsInstant(run.Ended);
 
     private static bool IsInstant(long? instant) => instant is null or >= 0 and <= MaxInstant + (2 * TimeSpan.MillisecondsPerDay);

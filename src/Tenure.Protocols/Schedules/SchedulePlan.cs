@@ -32,6 +32,9 @@ internal sealed record SchedulePlan(
     /// <inheritdoc cref="ScheduleState.HasFixedName"/>
     public bool HasFixedName { get; init; }
 
+    /// <summary>When the application gave this schedule to the replica; null to count from when it is stored.</summary>
+    public long? Since { get; init; }
+
     /// <summary>Whether a failed tick gets no further attempt once the next one is due.</summary>
     public bool RetryUntilNextTick { get; init; }
 
@@ -46,6 +49,15 @@ internal sealed record SchedulePlan(
 
     /// <summary>Evaluates another expression and time zone. It returns null if this machine cannot.</summary>
     public Func<string, string, Func<long, long?>?>? Parse { get; init; }
+
+    /// <summary>Returns the local time of an instant in the zone with this id, counted like Unix time.</summary>
+    public Func<string, long, long> ToLocal { get; init; } = (_, instant) => instant;
+
+    /// <summary>Whether a retry can be missed. After a crash, only a heartbeat shows how long ago the run has ended.</summary>
+    public bool NeedsHeartbeat => Missed == MissedPolicy.None && Attempts > 1;
+
+    /// <summary><see cref="Since"/> by a clock that may have been set back.</summary>
+    public long SinceAt(long now) => Math.Min(Since ?? now, now);
 
     public long DelayAfter(int attempt) =>
         Math.Max(RetryDelay, Math.Min(RetryDelay << Math.Min(attempt - 1, 22), MaxRetryDelay));

@@ -31,7 +31,7 @@ internal sealed record ScheduleState(
 {
     public const int MaxRuns = 20;
 
-    // Version 0.1.535 ignores the following fields, and drops them when it writes. So no guarantee depends on them.
+    // An earlier version ignores the fields that it lacks, and drops them when it writes. So no tick is lost without them.
 
     /// <summary>The job set in whose catalog an operator announces a change.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -49,6 +49,10 @@ internal sealed record ScheduleState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRemoved { get; init; }
 
+    /// <summary>When the job was removed, if it is.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long? RemovedAt { get; init; }
+
     /// <summary>Whether the last leader has a fence that could not serve the job under another name.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasFixedName { get; init; }
@@ -64,6 +68,14 @@ internal sealed record ScheduleState(
     /// <summary>What is left of the former schedule.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Backlog? Backlog { get; init; }
+
+    /// <summary>The last change of the schedule.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public LastChange? Change { get; init; }
+
+    /// <summary>The pauses that the cursor has not passed, the oldest first. Read them with <see cref="Schedules.Pauses.Of"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<PauseSpan>? Pauses { get; init; }
 
     /// <summary>The counts of skipped ticks, except the missed ones.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -110,7 +122,7 @@ internal sealed record ScheduleState(
 
     public ScheduleState Rename(string name) => Name == name ? this : this with { Name = name };
 
-    public ScheduleState Remove() => IsRemoved ? this : this with { IsRemoved = true, IsRequested = false };
+    public ScheduleState Remove(long now) => IsRemoved ? this : this with { IsRemoved = true, RemovedAt = now, IsRequested = false };
 
     public long CountSkipped(SkipReason reason) =>
         reason == SkipReason.Missed ? Skipped : SkipCounts?.GetValueOrDefault(reason) ?? 0;
@@ -124,9 +136,9 @@ internal sealed record ScheduleState(
 
     public ScheduleState WithLast(RunState run) => this with { Runs = [run, .. Runs.Skip(1)] };
 
-    public ScheduleState Pause() => IsPaused ? this : this with { IsPaused = true };
+    public ScheduleState Pause(long now) => Schedules.Pauses.Begin(this, now);
 
-    public ScheduleState Resume(long now) => IsPaused ? this with { IsPaused = false, ResumedAt = now } : this;
+    public ScheduleState Resume(long now) => Schedules.Pauses.End(this, now);
 
     public ScheduleState Request() => IsRequested ? this : this with { IsRequested = true };
 
@@ -153,6 +165,9 @@ internal sealed record RunState(
     /// <summary>So many planned stops of one tick use no attempt.</summary>
     public const int MaxStops = 10;
 
+    /// <summary>How often a runner stores <see cref="AliveAt"/>.</summary>
+    public const long HeartbeatInterval = 20 * TimeSpan.MillisecondsPerSecond;
+
     /// <summary>Whether this is a past tick that an operator runs again.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRerun { get; init; }
@@ -176,6 +191,14 @@ internal sealed record RunState(
     /// <summary>The timeout of a run during which ticks are skipped. Until then, they are not overdue.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long? SkipsUntil { get; init; }
+
+    /// <summary>When the run was last known to be in progress: see <see cref="SchedulePlan.NeedsHeartbeat"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long? AliveAt { get; init; }
+
+    /// <summary>When a run that is over has ended, at the latest.</summary>
+    [JsonIgnore]
+    public long EndedBy => Ended ?? ((AliveAt ?? Started) + HeartbeatInterval);
 
     /// <summary>The <see cref="Stops"/> of the next attempt.</summary>
     [JsonIgnore]

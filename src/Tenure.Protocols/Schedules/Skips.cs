@@ -8,10 +8,23 @@ internal static class Skips
     public const long MaxCount = (long.MaxValue / 2) - 1;
 
     /// <summary>Moves the cursor forward to the instant, and records the ticks on its way as skipped.</summary>
+    /// <remarks>Those in a pause have that as their reason.</remarks>
     public static ScheduleState UpTo(SchedulePlan plan, ScheduleState state, long upTo, SkipReason reason)
     {
-        if (RangeOf(plan, state, upTo, reason) is { } range) state = Add(state, range);
-        return state with { Cursor = Math.Max(state.Cursor, upTo) };
+        foreach (PauseSpan pause in Pauses.Of(state).Where(pause => pause.From < upTo))
+        {
+            Pass(Math.Min(pause.From, pause.To ?? upTo), reason);
+            Pass(Math.Min(pause.To ?? upTo, upTo), SkipReason.Paused);
+        }
+
+        Pass(upTo, reason);
+        return state;
+
+        void Pass(long instant, SkipReason why)
+        {
+            if (RangeOf(plan, state, instant, why) is { } range) state = Add(state, range);
+            state = state with { Cursor = Math.Max(state.Cursor, instant) };
+        }
     }
 
     /// <summary>Returns null if there is no tick between the cursor and the instant.</summary>
@@ -32,12 +45,6 @@ internal static class Skips
         counts[range.Reason] = count;
         return state with { SkipCounts = counts };
     }
-
-    /// <summary>The operator's clock may be ahead, and must not move the cursor into the future.</summary>
-    public static ScheduleState EndPause(SchedulePlan plan, ScheduleState state, long now) =>
-        state.ResumedAt is { } resumed
-            ? UpTo(plan, state, Math.Min(resumed, now), SkipReason.Paused) with { ResumedAt = null }
-            : state;
 }
 
 /// <summary>Ticks that one write has skipped for one reason. The first and the last are among them.</summary>

@@ -41,6 +41,26 @@ internal sealed record TickSequence(Func<long, long?> NextAfter)
         return upTo;
     }
 
+    /// <summary>Returns the last tick at or before the instant; null if there was none.</summary>
+    public long? Previous(long upTo)
+    {
+        for (long span = TimeSpan.MillisecondsPerSecond; ; span *= 4)
+        {
+            long after = Math.Max(0, upTo - span);
+            if (NextAfter(after) <= upTo) return Latest(after, upTo);
+            if (after == 0) return null;
+        }
+    }
+
+    /// <summary>Leaves out the ticks of these pauses.</summary>
+    public TickSequence Without(IReadOnlyList<PauseSpan> pauses) => pauses.Count == 0 ? this : new(after =>
+    {
+        long? tick = NextAfter(after);
+        while (tick is { } next && pauses.FirstOrDefault(pause => pause.Contains(next)) is { } pause)
+            tick = pause.To is { } end ? NextAfter(end) : null;
+        return tick;
+    });
+
     /// <summary>Replaces the ticks up to the end of the backlog with those of the backlog.</summary>
     public TickSequence With(Backlog? backlog) => backlog is null
         ? this

@@ -9,6 +9,9 @@ internal abstract record VisitResult
     /// <summary>The job is late, and has not had its turn. It keeps an earlier place, however often it is read.</summary>
     public sealed record WaitsForSlot(long WakeAt) : VisitResult;
 
+    /// <summary>The job is due, but <see cref="CrashRetries"/> holds its retry back.</summary>
+    public sealed record WaitsForRetries(long WakeAt) : VisitResult;
+
     /// <summary>A request or the turn has failed.</summary>
     public sealed record Failed : VisitResult;
 

@@ -7,6 +7,7 @@ namespace Tenure.Simulator.Schedules;
 internal sealed class AttemptChecker(RecordWorld world, ScheduleScenario job, RunChecker runs)
 {
     private const int MaxFreeStops = 10;
+    private const long HeartbeatInterval = 20_000;
 
     /// <summary>The runs that have used no attempt. An old writer makes the record forget them.</summary>
     private readonly HashSet<RunId> _free = [];
@@ -23,15 +24,35 @@ internal sealed class AttemptChecker(RecordWorld world, ScheduleScenario job, Ru
         }
 
         bool isRetried = after.RetryAt is not null || started is { Attempt: > 1, IsRerun: false };
-        if (before.RetryAt is not null && !isRetried) CheckGivenUp(before, before.Last!, write.Now);
+        bool isMissed = before is { RetryAt: { } due, IsRequested: false } && IsMissed(Math.Max(due, EndOf(before.Last!)), write.Now);
+        if (isMissed && started is not null) world.Report("missed-ticks", $"{RunId.Of(started)} starts although it was missed");
+        if (before.RetryAt is not null && !isRetried)
+        {
+            if (isMissed) CheckListed(after, before.Last!.Tick);
+            else CheckGivenUp(before, before.Last!, write.Now);
+        }
+
         foreach (RerunState gone in (before.Reruns ?? []).Except(after.Reruns ?? []))
         {
-            if (started is not { IsRerun: true } || started.Tick != gone.Tick)
-                world.Report("rerun", $"the rerun of tick {ScheduleScenario.Format(gone.Tick)} is dropped");
+            if (started is { IsRerun: true } && started.Tick == gone.Tick) continue;
+            if (gone.Attempt > 1 && IsMissed(Math.Max(gone.DueAt, gone.Since), write.Now)) CheckListed(after, gone.Tick);
+            else world.Report("rerun", $"the rerun of tick {ScheduleScenario.Format(gone.Tick)} is dropped");
         }
     }
 
     private static int StopsWith(RunState run) => run.Stops + (run.IsStopped ? 1 : 0);
+
+    /// <summary>A run without a result has lasted until its next heartbeat at most.</summary>
+    private static long EndOf(RunState run) => run.Ended ?? ((run.AliveAt ?? run.Started) + HeartbeatInterval);
+
+    private bool IsMissed(long due, long now) => job.Missed == MissedTicks.None && now - due >= ScheduleScenario.Grace;
+
+    private void CheckListed(ScheduleState state, long tick)
+    {
+        world.Reach("missed retry dropped");
+        if (state.FailedTicks?.Contains(tick) != true)
+            world.Report("lost-tick", $"tick {ScheduleScenario.Format(tick)} loses its retry, and is not listed as failed");
+    }
 
     private void CheckStop(ScheduleState before, RunState ended)
     {
@@ -70,7 +91,7 @@ internal sealed class AttemptChecker(RecordWorld world, ScheduleScenario job, Ru
     /// <summary>Whether a later tick is due at this instant, and will run instead of a retry.</summary>
     private bool IsReplaced(ScheduleState state, RunState last, long instant) =>
         job.RetryUntilNextTick && !state.IsPaused && last is { Status: RunStatus.Failed, IsRerun: false }
-        && Cadence.Waiting(state, instant).Any(tick => !job.SkipWhileRunning || tick >= last.Ended);
+        && Cadence.Runnable(state, instant).Any(tick => !job.SkipWhileRunning || tick >= last.Ended);
 
     private void CheckRerun(ScheduleState before, RunState run)
     {

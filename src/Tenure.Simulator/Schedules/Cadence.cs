@@ -24,6 +24,10 @@ internal sealed record Cadence(string Expression, long Period)
         return kept.Concat(Of(state.Expression).Between(Math.Max(state.Cursor, state.Backlog?.Until ?? 0), upTo));
     }
 
+    /// <summary>The waiting ticks that fall into no pause.</summary>
+    public static IEnumerable<long> Runnable(ScheduleState state, long upTo) => Waiting(state, upTo).Where(tick =>
+        !(state.Pauses?.Any(pause => tick > pause.From && !(tick > pause.To)) ?? (state.IsPaused || tick <= state.ResumedAt)));
+
     public bool Has(long instant) => instant % Period == 0;
 
     public long After(long instant) => ((instant / Period) + 1) * Period;

@@ -66,7 +66,8 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         base.OnWrite(write);
         if (write.Known is not { } known) return;
         bool isCreation = write.State.Token == 0;
-        if (!_hasSeenOwnSchedule || isCreation || write.State.Expression == known.Expression) return;
+        bool keepsSchedule = write.State.Expression == known.Expression || write.State.Expression == Checker.State?.Expression;
+        if (!_hasSeenOwnSchedule || isCreation || keepsSchedule || write.State.Expression != Cadence.Expression) return;
 
         World.Reach("abandoned schedule replaced");
         if (known.Rival is not { IsAcknowledged: false } report || write.Now < report.At + ResponseTime)

@@ -15,11 +15,9 @@ internal sealed class ScheduleChecker
     private readonly Dictionary<string, ScheduleWrite> _sent = [];
 
     /// <summary>Each content of the record, with what this checker knew then.</summary>
-    private readonly List<(VersionedContent? Content, long SurelyResumed)> _history = [];
+    private readonly List<(VersionedContent? Content, KnownPauses Pauses)> _history = [];
 
-    /// <summary>The end of the last pause, by the slowest clock of the operator and the leaders since.</summary>
-    private long _surelyResumed;
-
+    private KnownPauses _pauses;
     private TimeSpan _lastCancellation;
 
     public ScheduleChecker(RecordWorld world, ScheduleScenario job)
@@ -72,7 +70,7 @@ internal sealed class ScheduleChecker
         _world.CountFault(loss == DataLoss.Deletion ? "deletion" : "rollback", "the job's record");
         var kept = loss == DataLoss.Deletion ? default : _history[Math.Max(0, _history.Count - 1 - writes)];
         if (kept.Content is null) DeletedAt = _world.Scheduler.Now;
-        _surelyResumed = kept.SurelyResumed;
+        _pauses = kept.Pauses;
         Replace(kept.Content);
         Runs.Restored(State);
     }
@@ -83,7 +81,7 @@ internal sealed class ScheduleChecker
         if (_world.Store.Data.Content is not { } content) return;
         _world.CountFault("old writer", "the job's record");
         Replace(OldWriter.Rewrite(content, mark: new Guid(_history.Count, 1, 0, new byte[8])));
-        _history.Add((_world.Store.Data.Content, _surelyResumed));
+        _history.Add((_world.Store.Data.Content, _pauses));
     }
 
     /// <summary>Whether only fields differ that a replica may write without the lease.</summary>
@@ -113,14 +111,15 @@ internal sealed class ScheduleChecker
         else if (write.Sender is not ScheduleCandidate replica) OperatorWrote(before, write);
         else if (!IsAnnotation(before, State)) LeaderWrote(before, write, replica);
         if (State.Rival is { IsAcknowledged: true }) _world.Reach("conflict acknowledged");
-        _history.Add((content, _surelyResumed));
+        _history.Add((content, _pauses));
     }
 
     private void OperatorWrote(ScheduleState before, ScheduleWrite write)
     {
         ScheduleState after = write.State;
         bool resumes = before.IsPaused && !after.IsPaused;
-        if (resumes) _surelyResumed = write.Now;
+        if (after.IsPaused && !before.IsPaused) _pauses = _pauses with { Began = write.Now };
+        if (resumes) _pauses = _pauses with { From = _pauses.Began, To = write.Now };
         if (after.ResumedAt != (resumes ? write.Now : before.ResumedAt))
             _world.Report("operator", "the end of the pause is not stored as it was");
         if (after.Cursor != before.Cursor) _world.Report("operator", "the operator has moved the cursor");
@@ -138,7 +137,7 @@ internal sealed class ScheduleChecker
         bool isSameRun =
             before.Last is not null && after.Last is not null && RunId.Of(before.Last) == RunId.Of(after.Last);
         RunState? started = isSameRun ? null : after.Last;
-        _surelyResumed = Math.Min(_surelyResumed, write.Now);
+        _pauses = _pauses with { To = Math.Min(_pauses.To, write.Now) };
         CheckLeader(before, write, leader, started);
         if (started is not null) CheckStart(before, started, write.Now);
         _attempts.Written(before, write, started);
@@ -169,7 +168,7 @@ internal sealed class ScheduleChecker
         if (after.Cursor < before.Cursor) _world.Report("tick-order", $"{sender.Name} moves the cursor back");
         if (after.Cursor > Math.Max(write.Now, before.Cursor + 1))
             _world.Report("early-tick", $"{sender.Name} moves the cursor ahead of its own clock");
-        if (after.Expression != sender.Cadence.Expression)
+        if (after.Expression != sender.Cadence.Expression && (started is not null || after.Expression != before.Expression))
             _world.Report("early-tick", $"{sender.Name} follows another schedule than its own");
         if (before.Last is { Status: not RunStatus.Running } && started is null && after.Last != before.Last)
             _world.Report("run-result", $"{sender.Name} changes a stored result");
@@ -202,9 +201,14 @@ internal sealed class ScheduleChecker
 
         if (!Cadence.Waiting(before, now).Contains(run.Tick))
             _world.Report("early-tick", $"{tick} starts at {Format(now)}, but is not due");
-        if (run.Tick <= _surelyResumed) _world.Report("operator", $"{tick} starts although it fell into a pause");
+        if (run.Tick > _pauses.From && run.Tick <= _pauses.To) _world.Report("operator", $"{tick} starts although it fell into a pause");
         if (run.Tick != before.Next || before.NextDelay == 0 || before.IsRequested) return;
         _world.Reach("start delayed by jitter");
         if (now < run.Tick + before.NextDelay) _world.Report("jitter", $"{tick} starts before its announced delay");
     }
+
+    /// <param name="Began">The start of the last pause.</param>
+    /// <param name="From">The start of the last one that has ended.</param>
+    /// <param name="To">Its end, by the slowest clock of the operator and the leaders since.</param>
+    private readonly record struct KnownPauses(long Began, long From, long To);
 }

@@ -19,11 +19,15 @@ internal abstract class ScheduleProcess : RecordProcess
         : base(world, name, clock, pollMilliseconds: [500, 2000], election, logger)
     {
         Checker = checker;
+        Began = Now;
         Runtime.GuidDrawn = mark => _decisions[Convert.ToBase64String(RecordHeader.Write(mark))] = (Now, Known);
     }
 
     /// <summary>The process's wall clock, in milliseconds of Unix time.</summary>
     public long Now => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>When the process started, by that clock.</summary>
+    public long Began { get; }
 
     protected ScheduleChecker Checker { get; }
 

@@ -29,7 +29,8 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
     public void Created(ScheduleWrite write)
     {
         ScheduleState state = write.State;
-        if (state.Cursor != write.Now) world.Report("lost-tick", "a new job does not count from its creation");
+        long earliest = write.Known is null && write.Sender is OnDemandReplica ? Math.Min(write.Sender.Began, write.Now) : write.Now;
+        if (state.Cursor < earliest || state.Cursor > write.Now) world.Report("lost-tick", "a new job does not count from its creation");
         bool wasPaused = write.Known?.IsPaused == true;
         if (wasPaused) world.Reach("pause survives a data loss");
         if (state.IsPaused != wasPaused) world.Report("operator", $"{write.Sender.Name} changes a pause that it knew");
@@ -47,23 +48,48 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
         long[] waiting = [.. Cadence.Waiting(after, horizon)];
         if (after.Expression != before.Expression)
             world.Reach(waiting.Length > 0 ? "tick survives a changed expression" : "expression changed");
-        if (waiting.Except(waited).Any()) world.Report("early-tick", "the new expression counts from the past");
+        if (waiting.Except(waited).Any(tick => tick <= GivenAt(before, write)))
+            world.Report("early-tick", "the new expression counts from the past");
 
         if (before.Token != 0 && before.Token != after.Token) _owed.Clear();
         long[] passed = [.. waited.Except(waiting).Where(tick => tick != started?.Tick)];
         Account(before, write, passed, IsTrue);
+
+        // No leader takes over the lines about a change that was stored without the lease.
+        if (after.Token == before.Token && after.Expression != before.Expression) _owed.RemoveAll(IsOfChange(before));
         if (started is { Attempt: 1, IsManual: false }) CheckNotSkipped(before, write, started.Tick);
 
         bool IsTrue(SkipReason reason, long tick) => reason switch
         {
             SkipReason.Missed => tick <= write.Now - Grace
                 && (job.Missed == MissedTicks.None || (job.Missed == MissedTicks.Latest && started is not null)),
-            SkipReason.Paused => before.IsPaused || tick <= before.ResumedAt,
+            SkipReason.Paused => !Cadence.Runnable(before, tick).Contains(tick) || before.Pauses?.Any(pause => pause.To > write.Now) == true,
             SkipReason.StillRunning => job.SkipWhileRunning
                 && before.Runs.Any(run => run.Started < tick + job.Jitter && tick < run.Ended),
             SkipReason.ScheduleChanged => !Cadence.Of(after.Expression).Has(tick),
             _ => false,
         };
+    }
+
+    /// <summary>The earliest instant at which a replica may have had the written schedule.</summary>
+    private static long GivenAt(ScheduleState before, ScheduleWrite write)
+    {
+        string expression = write.State.Expression;
+        if (expression == before.Expression) return long.MaxValue;
+        long given = Math.Min(write.Sender.Began, write.Now);
+        if (before.Change?.FormerExpression == expression) given = Math.Min(given, write.Now - (2 * Grace));
+        return before.Rival is { } rival && rival.Expression == expression ? Math.Min(given, rival.Since ?? rival.At) : given;
+    }
+
+    private static Predicate<SkipLine> IsOfChange(ScheduleState before) =>
+        line => before.Token != 0 || line.Reason == SkipReason.ScheduleChanged;
+
+    /// <summary>A change also lists ticks that never waited: its own from a conflict, and one that changes have kept putting off.</summary>
+    private static bool IsBesideSchedule(ScheduleState? before, ScheduleWrite write, SkippedRange range)
+    {
+        if (range.Reason != SkipReason.ScheduleChanged || before is null || before.Expression == write.State.Expression) return false;
+        bool isOwn = Cadence.Of(write.State.Expression).Has(range.First) && range.First > GivenAt(before, write);
+        return isOwn || (range.Last == before.Change?.Postponed && range.Last <= before.Cursor);
     }
 
     private void Account(ScheduleState? before, ScheduleWrite write, long[] passed, Func<SkipReason, long, bool> isTrue)
@@ -73,6 +99,10 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
         foreach (SkippedRange range in ranges)
         {
             SkipLine line = new(range.Reason, range.First, range.Count);
+            _stored.Add(line);
+            _owed.Add(line);
+            if (IsBesideSchedule(before, write, range)) continue;
+
             long[] ticks = [.. passed.Where(tick => tick >= range.First && tick <= range.Last)];
             passed = [.. passed.Except(ticks)];
             if (ticks.Length != range.Count || ticks[0] != range.First || ticks[^1] != range.Last)
@@ -82,8 +112,6 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
             world.Reach(isMissed ? $"ticks skipped with {job.Missed}" : $"ticks skipped as {range.Reason}");
             if (!ticks.All(tick => isTrue(range.Reason, tick)))
                 world.Report(isMissed ? "missed-ticks" : "skip-reason", $"{line} is wrong at {Format(write.Now)}");
-            _stored.Add(line);
-            _owed.Add(line);
         }
 
         if (passed.Length > 0) world.Report("lost-tick", $"tick {Format(passed[0])} is neither started nor skipped");
@@ -122,7 +150,7 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
 
         if (tick + job.Jitter > write.Now - Grace) return;
         world.Reach($"missed tick runs with {job.Missed}");
-        bool isLatest = !Cadence.Waiting(write.State, write.Now).Any();
+        bool isLatest = !Cadence.Runnable(write.State, write.Now).Any();
         if (job.Missed == MissedTicks.None || (job.Missed == MissedTicks.Latest && !isLatest))
             world.Report("missed-ticks", $"{start}, against the policy {job.Missed}");
     }

@@ -36,7 +36,7 @@ public enum TickSkipReason
     /// <summary>It came during a run: see <see cref="ScheduleOptions.SkipWhileRunning"/>.</summary>
     StillRunning,
 
-    /// <summary>It was still waiting when the job got a schedule that does not have it.</summary>
+    /// <summary>It was still waiting when the job got another schedule, or it stands for a period that the change has dropped.</summary>
     ScheduleChanged,
 
     /// <summary>The job was removed at that time.</summary>

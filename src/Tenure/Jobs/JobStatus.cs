@@ -68,7 +68,8 @@ public sealed class JobStatus
     internal string Election { get; }
 
     /// <summary>Until a leader has seen the end of a pause, the record still has the first tick of the pause.</summary>
-    private long? First => IsPaused ? null : State.Next <= State.ResumedAt ? Parse()?.NextAfter(State.ResumedAt.Value) : State.Next;
+    private long? First =>
+        IsPaused ? null : Pauses.Of(State).Any(pause => pause.Contains(State.Next ?? 0)) ? Parse()?.NextAfter(State.Cursor) : State.Next;
 
     /// <summary>
     /// Returns <see cref="NextTick"/> and the ticks after it, lazily and without end. If this machine does not know the
@@ -84,11 +85,19 @@ public sealed class JobStatus
     internal static DateTimeOffset? InstantOf(long? instant) =>
         instant is { } known ? DateTimeOffset.FromUnixTimeMilliseconds(known) : null;
 
-    internal bool HasTick(long instant) => Parse()?.Has(instant) == true;
+    /// <summary>Whether the schedule has this tick, or the last change has skipped it.</summary>
+    internal bool HasTick(long instant)
+    {
+        bool isSkipped = State.SkippedRanges?.Any(range => range.First <= instant && instant <= range.Last) == true;
+        return Has(Expression, TimeZone) || (isSkipped && State.Change is { } last && Has(last.FormerExpression, last.FormerTimeZone));
+
+        bool Has(string expression, string timeZone) =>
+            Timetable.OfStored(expression, timeZone) is { } ticks && new TickSequence(ticks.NextAfter).Has(instant);
+    }
 
     private TickSequence? Parse() =>
         Timetable.OfStored(Expression, TimeZone) is { } ticks
-            ? new TickSequence(ticks.NextAfter).With(State.Backlog)
+            ? new TickSequence(ticks.NextAfter).With(State.Backlog).Without(Pauses.Of(State))
             : null;
 }
 

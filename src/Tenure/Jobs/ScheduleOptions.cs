@@ -116,6 +116,7 @@ public sealed class ScheduleOptions : IOptionTable
             Timeout = (long?)Timeout?.TotalMilliseconds,
             Jitter = (long)Jitter.TotalMilliseconds,
             Parse = (expression, zone) => Timetable.OfStored(expression, zone)?.NextAfter,
+            ToLocal = (id, instant) => instant + (TimeZones.OfRecord(id) is { } zone ? ZoneFile.OffsetsOf(zone)(instant) : 0),
         };
     }
 
@@ -135,6 +136,6 @@ public enum MissedTicks
     /// <summary>Each missed tick runs, the oldest first.</summary>
     All,
 
-    /// <summary>No missed tick runs. The job waits for its next tick.</summary>
+    /// <summary>No missed tick or retry runs. The job waits for its next tick.</summary>
     None,
 }

@@ -154,9 +154,9 @@ public sealed class ScheduledJob
     public Task DismissFailuresAsync(CancellationToken cancellationToken = default) => ChangeAsync(FailedTicks.Dismiss, cancellationToken);
 
     /// <summary>Suspends the planned ticks on all replicas, also over restarts. A run in progress goes on.</summary>
-    public Task PauseAsync(CancellationToken cancellationToken = default) => ChangeAsync(state => state.Pause(), cancellationToken);
+    public Task PauseAsync(CancellationToken cancellationToken = default) => ChangeAsync(state => state.Pause(Now), cancellationToken);
 
-    /// <summary>Ends a pause. The ticks that were planned during the pause do not run, and do not count as missed.</summary>
+    /// <summary>Ends a pause. The ticks that were planned during it are skipped, and those from before it are late.</summary>
     public Task ResumeAsync(CancellationToken cancellationToken = default) => ChangeAsync(state => state.Resume(Now), cancellationToken);
 
     /// <summary>
@@ -199,7 +199,7 @@ public sealed class ScheduledJob
 
         // In this order, a replica that sees the mark and adds the job again has the last word in the catalog.
         await job.UseCatalogAsync(catalog => catalog.RemoveAsync([job.Name], cancellationToken));
-        await job.ChangeAsync(state => state?.Remove(), cancellationToken);
+        await job.ChangeAsync(state => state?.Remove(Now), cancellationToken);
         if (isProvenUnused) await new JobHistory(job.Election).ClearAsync(cancellationToken);
     }
 

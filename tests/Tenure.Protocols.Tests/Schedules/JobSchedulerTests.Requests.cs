@@ -11,7 +11,7 @@ public sealed partial class JobSchedulerTests
     {
         JobScheduler leader = Create(_plan with { Attempts = 2, RetryDelay = Minute });
         Work(leader, 2 * Hour);
-        _record = RunRequests.RunAgain(_record!.Pause(), Hour, 130 * Minute);
+        _record = RunRequests.RunAgain(_record!.Pause(130 * Minute), Hour, 130 * Minute);
 
         Work(leader, 130 * Minute, RunStatus.Failed).ShouldBe(new ScheduleStep.Wait(131 * Minute));
         _record.Cursor.ShouldBe(2 * Hour);

@@ -73,7 +73,7 @@ public sealed partial class JobSchedulerTests
     public void The_ticks_of_a_pause_are_counted_also_before_a_requested_run()
     {
         JobScheduler leader = Create(_plan);
-        _record = _record!.Pause().Request();
+        _record = _record!.Pause(30 * Minute).Request();
         Work(leader, 150 * Minute);
         _record = _record.Resume(210 * Minute);
         Work(leader, 210 * Minute);
@@ -86,7 +86,7 @@ public sealed partial class JobSchedulerTests
     public void A_removed_job_that_comes_back_skips_only_what_it_has_missed()
     {
         JobScheduler leader = Create(_plan with { Missed = MissedPolicy.All });
-        _record = _record!.Remove();
+        _record = _record!.Remove(30 * Minute);
 
         Work(leader, 3 * Hour);
 

@@ -120,7 +120,7 @@ public sealed partial class JobSchedulerTests
     {
         JobScheduler leader = Leader();
         Work(leader, 30 * Minute);
-        _record = _record!.Pause();
+        _record = _record!.Pause(30 * Minute);
         Work(leader, 150 * Minute).ShouldBe(new ScheduleStep.Wait(null));
 
         _record = _record.Resume(100 * Hour);

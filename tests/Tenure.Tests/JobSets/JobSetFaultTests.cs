@@ -107,7 +107,7 @@ public sealed class JobSetFaultTests
 
         foreach (int count in new[] { 1, 2, 1 }) await ListAsync(count);
         finish.SetException(new IOException());
-        await replicas.LogsAsync("will be retried");
+        await replicas.LogsAsync("job 'bill:acme' has left its source, so 1 failed or waiting ticks");
         await ListAsync(2);
         await replicas.AdvanceAsync(Hour / 2);
 

@@ -19,6 +19,9 @@ internal sealed class Replicas(string start = "2027-01-01T00:00:00Z") : IAsyncDi
 
     public LineLog Log { get; } = new();
 
+    /// <summary>Whether the hosts have the job in a set, and not in an election of its own.</summary>
+    public bool IsInSet { get; init; }
+
     /// <summary>What each run does after its start was noted.</summary>
     public Func<Tick, Leadership, CancellationToken, Task> Work { get; set; } = (_, _, _) => Task.CompletedTask;
 
@@ -29,14 +32,14 @@ internal sealed class Replicas(string start = "2027-01-01T00:00:00Z") : IAsyncDi
 
     public ScheduledJob Job => _hosts[^1].Get<ScheduledJob>();
 
-    /// <summary>Returns when the host campaigns, and the job's record exists.</summary>
+    /// <summary>Returns when the job's record exists, and a host without a set campaigns.</summary>
     public async Task<IHost> StartAsync(
         string expression, Action<ScheduleOptions>? configure = null, Action<LeaderElectionBuilder>? election = null)
     {
         int candidates = Elections.CountCandidates("job");
         IHost host = Build("job", expression, configure, election);
         await host.StartAsync();
-        await Eventually.IsTrueAsync("the host campaigns", () => Elections.CountCandidates("job") > candidates);
+        if (!IsInSet) await Eventually.IsTrueAsync("the host campaigns", () => Elections.CountCandidates("job") > candidates);
         await StatusAsync(status => candidates > 0 || status.Expression == expression);
         return host;
     }
@@ -48,14 +51,15 @@ internal sealed class Replicas(string start = "2027-01-01T00:00:00Z") : IAsyncDi
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(Log);
         builder.Services.AddSingleton<TimeProvider>(Clock).UseInMemoryElections(Elections);
-        LeaderElectionBuilder job = builder.Services
-            .AddLeaderElection(name, options =>
-            {
-                options.CandidateId = $"replica-{_hosts.Count}-{Guid.NewGuid():n}";
-                options.LeaseDuration = TimeSpan.FromSeconds(30);
-                options.DrainTimeout = Eventually.Deadline;
-            })
-            .RunOnSchedule(expression, RunAsync, configure);
+        LeaderElectionBuilder job = IsInSet
+            ? builder.Services.AddJobs("set").Add(name, expression, RunAsync, configure)
+            : builder.Services.AddLeaderElection(name).RunOnSchedule(expression, RunAsync, configure);
+        job.Configure(options =>
+        {
+            options.CandidateId = $"replica-{_hosts.Count}-{Guid.NewGuid():n}";
+            options.LeaseDuration = TimeSpan.FromSeconds(30);
+            options.DrainTimeout = Eventually.Deadline;
+        });
         election?.Invoke(job);
         IHost host = builder.Build();
         _hosts.Add(host);

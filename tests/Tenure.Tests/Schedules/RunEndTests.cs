@@ -6,12 +6,12 @@ using Tenure.Tests.Hosting;
 namespace Tenure.Tests.Schedules;
 
 /// <summary>How a run ends after a stop, a loss, a timeout and an operator's request, and what follows.</summary>
-public sealed class RunEndTests : IAsyncLifetime
+public abstract class RunEndTests(bool isInSet) : IAsyncLifetime
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(50);
 
-    private readonly Replicas _replicas = new();
+    private readonly Replicas _replicas = new() { IsInSet = isInSet };
     private readonly TaskCompletionSource _finish = new();
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -101,10 +101,10 @@ public sealed class RunEndTests : IAsyncLifetime
         IHost host = await _replicas.StartAsync("@hourly", job => job.Timeout = Moment, election =>
         {
             DrainBriefly(election);
-            election.Services.AddHealthChecks().AddLeaderElection("job");
+            election.Services.AddHealthChecks().AddLeaderElection(election.Name);
         });
-        long token = (await _replicas.StatusAsync()).State.Token;
         await BeginRunAsync();
+        long token = (await _replicas.StatusAsync()).State.Token;
 
         (await EndedAsync()).Error.ShouldEndWith("which the work ignored");
         _replicas.Work = (_, _, _) => Task.CompletedTask;
@@ -184,3 +184,7 @@ public sealed class RunEndTests : IAsyncLifetime
     private async Task<JobRun> EndedAsync() =>
         (await _replicas.StatusAsync(status => status.Runs[0].Result != RunResult.Running)).Runs[0];
 }
+
+public sealed class SingleJobRunEndTests() : RunEndTests(isInSet: false);
+
+public sealed class JobSetRunEndTests() : RunEndTests(isInSet: true);

@@ -40,15 +40,31 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
         if (state?.Token != token) return;
         if (before?.Token != token) Claimed(before, state);
 
-        // No leader has written a record with the token 0, so nobody has reported its skips.
-        IReadOnlyList<SkippedRange>? reported = before?.Token == 0 ? null : before?.SkippedRanges;
-        foreach (SkippedRange range in (state.SkippedRanges ?? []).Except(reported ?? []).Reverse()) Skipped(range);
-        if (before is { RetryAt: not null, Last: { } failed } && state is { RetryAt: null, Last: { } last }
-            && last.IsSameRun(failed))
-        {
-            string reason = last.IsCancelled ? "an operator has cancelled it" : "the job goes on with its next tick";
-            _log.RetryDropped(_job, RunText.Instant(last.Tick), reason);
-        }
+        // A replica that stores another schedule without the lease reports that itself.
+        if (!ScheduleChange.IsNeeded(plan, state)) Changed(before?.Token == 0 ? AsReported(before) : before, state);
+    }
+
+    /// <summary>Reports the ticks and retries that the later state has given up, and a period that it repeats.</summary>
+    public void Changed(ScheduleState? before, ScheduleState state)
+    {
+        foreach (SkippedRange range in (state.SkippedRanges ?? []).Except(before?.SkippedRanges ?? []).Reverse()) Skipped(range);
+        if (before is null) return;
+        if (ScheduleChange.IsNeeded(plan, before) && state.Change?.Repeats is var (earlier, later))
+            _log.PeriodRepeated(_job, RunText.Instant(later), RunText.Instant(earlier));
+        if (state.Last is not { } last || before.Last?.IsSameRun(last) != true) return;
+
+        if (before.RetryAt is not null && state.RetryAt is null) RetryDropped(last);
+        foreach (RerunState retry in (before.Reruns ?? []).Where(rerun => rerun.Attempt > 1 && !RunRequests.IsQueued(state, rerun.Tick)))
+            _log.RetryDropped(_job, RunText.Instant(retry.Tick), "the retry of its rerun was missed or cancelled");
+    }
+
+    /// <summary>The run's tick no longer waits for its retry.</summary>
+    public void RetryDropped(RunState last)
+    {
+        string reason = last.IsCancelled ? "an operator has cancelled it"
+            : plan.RetryUntilNextTick && last.Status == RunStatus.Failed ? "the job goes on with its next tick"
+            : $"its retry was missed, and {nameof(ScheduleOptions.Missed)} is {nameof(MissedTicks.None)}";
+        _log.RetryDropped(_job, RunText.Instant(last.Tick), reason);
     }
 
     /// <summary>The caller runs the work within the returned scope.</summary>
@@ -64,12 +80,13 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
     /// <param name="run">The run with its result.</param>
     /// <param name="failure">What the work threw.</param>
     /// <param name="isRepeated">Whether the tick has another attempt if this one did not succeed.</param>
-    public void Ended(RunScope scope, RunState run, Exception? failure, bool isRepeated)
+    /// <param name="isRemoved">Whether the job has left its source during the run.</param>
+    public void Ended(RunScope scope, RunState run, Exception? failure, bool isRepeated, bool isRemoved)
     {
         string tick = RunText.Instant(run.Tick);
         string result = RunText.Result(run);
         string next = Next;
-        string outlook = Outlook(isRepeated);
+        string outlook = isRepeated && isRemoved ? "will not be retried unless the job returns to its source" : Outlook(isRepeated);
         TimeSpan took = RunText.Duration(run)!.Value;
         Exception? thrown = failure is RunFailedException ? null : failure;
         if (run.Status == RunStatus.Succeeded) _log.RunSucceeded(_job, tick, result, took, run.Attempt, next);
@@ -106,6 +123,12 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
     public void Settled() => Failures.Recovered();
 
     private static string Outlook(bool isRepeated) => isRepeated ? "will be retried" : "will not be retried";
+
+    /// <summary>Whoever restores a lost record does not report its skips, so its first leader does.</summary>
+    private static ScheduleState AsReported(ScheduleState unled) => unled with
+    {
+        SkippedRanges = [.. (unled.SkippedRanges ?? []).Where(range => range.Reason is SkipReason.ScheduleChanged or SkipReason.Removed)],
+    };
 
     private void Claimed(ScheduleState? before, ScheduleState state)
     {

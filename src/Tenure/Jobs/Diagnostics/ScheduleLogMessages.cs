@@ -66,4 +66,9 @@ internal static partial class ScheduleLogMessages
 
     [LoggerMessage(324, LogLevel.Warning, "Job '{Election}': the store has lost its record; the job {Outlook}")]
     public static partial void JobRecordLost(this ILogger logger, string election, string outlook);
+
+    [LoggerMessage(326, LogLevel.Warning,
+        "Job '{Election}': the new schedule repeats a period: its tick {Tick} is in the same one as the tick {EarlierTick}. "
+        + "To leave it out, pause the job over that instant")]
+    public static partial void PeriodRepeated(this ILogger logger, string election, string tick, string earlierTick);
 }

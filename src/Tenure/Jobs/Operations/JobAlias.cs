@@ -37,6 +37,15 @@ internal static class JobAlias
         return await FollowAsync(owner, name, cancellationToken);
     }
 
+    /// <summary>Frees a name that the job had for a while, for another job. Returns false if it is the job's newest name.</summary>
+    public static async Task<bool> TryFreeAsync(LeaderElection owner, string name, CancellationToken cancellationToken)
+    {
+        using JobHandle alias = await JobHandle.OpenAsync(owner, name, cancellationToken);
+        if (alias.State?.AliasOf is null) return true;
+        using JobHandle job = await FollowAsync(owner, name, cancellationToken);
+        return job.State is { } state && state.Name != name && await alias.TryWriteAsync(ScheduleState.PointerTo(name), cancellationToken);
+    }
+
     private static async Task JoinAsync(
         ILeaderElection owner, string name, string formerName, CancellationToken cancellationToken)
     {

@@ -38,16 +38,28 @@ internal sealed class RunWatch(LeaderElection election, ScheduleDocument record,
     /// <summary>
     /// Stores that a planned stop has begun, because the platform may kill the process before the run ends.
     /// </summary>
-    public void MarkStopped() => _ = SendLaterAsync(cancellationToken => record.UpdateAsync(
-        seen => RunIn(seen.State) is { IsStopped: false } run
-            ? seen.State!.WithLast(run with { IsStopped = true })
-            : null,
-        cancellationToken));
+    public void MarkStopped() => _ = SendLaterAsync(token => ChangeAsync(run => run with { IsStopped = true }, token));
+
+    /// <summary>Keeps <see cref="RunState.AliveAt"/> current. It reads the clock often, because that can be set.</summary>
+    public void SendHeartbeats(TimeProvider clock) => _ = SendLaterAsync(async cancellationToken =>
+    {
+        for (long sent = _run.Started; ; await election.Runtime.DelayAsync(Delay, cancellationToken))
+        {
+            long now = Timetable.Now(clock);
+            if (Math.Abs(now - sent) < RunState.HeartbeatInterval) continue;
+            await ChangeAsync(run => run with { AliveAt = now }, cancellationToken);
+            sent = now;
+        }
+    });
 
     public void Dispose() => _ended.Cancel();
 
     private RunState? RunIn(ScheduleState? state) =>
         state?.Last is { Status: RunStatus.Running } last && last.IsSameRun(_run) ? last : null;
+
+    private Task ChangeAsync(Func<RunState, RunState> change, CancellationToken cancellationToken) => record.UpdateAsync(
+        seen => RunIn(seen.State) is { } run && change(run) is var changed && changed != run ? seen.State!.WithLast(changed) : null,
+        cancellationToken);
 
     private async Task SendLaterAsync(Func<CancellationToken, Task> send)
     {

@@ -207,6 +207,7 @@ internal sealed class ScheduleRunner
         using TickRun tickRun = new(_election, leadership, stop) { IsCommand = RunsCommands };
         using RunWatch watch = new(_election, _record, seen);
         watch.WatchForCancellation(() => tickRun.Abort("a cancellation by an operator"));
+        if (_plan.NeedsHeartbeat) watch.SendHeartbeats(_clock);
         using RunScope scope = _journal.Started(run, leadership.Token.Number);
         await using CancellationTokenRegistration draining = stop.Register(OnStop);
         TickResult result = await tickRun.ExecuteAsync(work, tick, _plan.Timeout);
@@ -216,7 +217,8 @@ internal sealed class ScheduleRunner
         RunState stored = seen.State!.Last! with { IsStopped = isStopped || IsPlannedStop(leadership, stop) };
         LastEnded = scheduler.Ended(stored, result.Status, result.Error, Now);
         Exception? thrown = result.Outcome.Thrown;
-        _journal.Ended(scope, LastEnded, thrown, isRepeated: scheduler.RetryAt(seen.State, LastEnded) is not null);
+        bool isRepeated = scheduler.RetryAt(seen.State, LastEnded) is not null;
+        _journal.Ended(scope, LastEnded, thrown, isRepeated, seen.State.IsRemoved);
         _history?.Add(LastEnded, thrown);
         Task? hung = await tickRun.FindHungAsync();
         if (hung is not null) _ = _journal.ReportHungAsync(run, hung, Health);

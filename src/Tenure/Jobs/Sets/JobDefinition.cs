@@ -21,6 +21,9 @@ internal sealed record JobDefinition(
     /// <summary>Whether its source no longer lists it.</summary>
     public bool IsDropped { get; init; }
 
+    /// <summary>Whether it was dropped by a source that lists nothing, which does not show that the application wants that.</summary>
+    public bool StaysStored { get; init; }
+
     public string? FormerName =>
         Options.FormerName is { } former && ScheduleName is not null ? NameOf(former, ScheduleName) : Options.FormerName;
 

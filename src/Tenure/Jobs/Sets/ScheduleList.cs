@@ -31,10 +31,12 @@ internal sealed class ScheduleList(
     {
         get
         {
-            string? problem = _isSlow ? "does not respond" : _problem;
+            string? problem = _isSlow ? "does not respond" : _problem ?? Stored.Problem;
             return problem is null ? null : new(JobSetMonitor.SourceFailing, $"the source of '{template.Name}' {problem}");
         }
     }
+
+    public StoredNames Stored { get; } = new(dispatcher, template);
 
     protected override ShrinkGuard Guard => field ??= new(Interval);
 
@@ -98,6 +100,7 @@ internal sealed class ScheduleList(
         if (Guard.IsHolding) problem = $"has lost over half of its {_countBeforeDoubt} names; {ShrinkGuard.Outlook}";
 
         if (problem is not null && problem != _problem) Context.Log.SourceSuspect(Context.Name, template.Name, problem);
+        Stored.Listed(_jobs.Count);
         _problem = problem;
         _isSlow = false;
         _read!.SetResult(null);
@@ -142,7 +145,7 @@ internal sealed class ScheduleList(
 
         string[] dropped = [.. _jobs.Keys.Where(name => !names.Contains(name))];
         if (changed.Count + dropped.Length == 0) return;
-        dispatcher.Update(changed, [.. dropped.Select(name => _jobs[name].Name)]);
+        dispatcher.Update(changed, [.. dropped.Select(name => _jobs[name].Name)], keepsRecords: listed.Count == 0);
         foreach (string name in dropped) _jobs.Remove(name);
         foreach (JobDefinition job in changed) _jobs[job.ScheduleName!] = job;
 

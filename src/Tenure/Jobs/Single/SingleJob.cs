@@ -33,7 +33,7 @@ internal sealed class SingleJob : IDisposable
         _clock = clock;
         _logger = logger;
         _backgroundLog = new BackgroundLogger(logger, election.Runtime);
-        _plan = options.ToPlan(election.Options) with { Election = election.Name };
+        _plan = options.ToPlan(election.Options) with { Election = election.Name, Since = Timetable.Now(clock) };
         _monitor = new JobMonitor(election, clock) { Plan = _plan };
         _conflicts = new ConflictWatch(election, _plan, clock, _backgroundLog);
         Runner = CreateRunner();

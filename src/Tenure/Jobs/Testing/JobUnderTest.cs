@@ -58,7 +58,7 @@ internal sealed record JobUnderTest(LeaderElection Owner, string Name, string? F
     private static bool IsIdle(ScheduleState state, long now)
     {
         bool isDue = state.NextStart <= now;
-        return !isDue && state is { IsRequested: false, ResumedAt: null, IsRemoved: false, Last: not { Status: RunStatus.Running } };
+        return !isDue && !Pauses.IsDue(state) && state is { IsRequested: false, IsRemoved: false, Last: not { Status: RunStatus.Running } };
     }
 
     /// <summary>Whether this host is about to store its schedule. It cannot while a leader keeps another one.</summary>

@@ -100,9 +100,10 @@ internal sealed class JobDispatcher
     {
         lock (_gate)
         {
-            TrackedJob? job = _jobs.GetValueOrDefault(name) ?? _jobs.GetValueOrDefault(_renamed.GetValueOrDefault(name, name));
-            return job is { Definition.IsDropped: false } ? job : null;
+            return Declared(name) ?? (_renamed.TryGetValue(name, out string? renamed) ? Declared(renamed) : null);
         }
+
+        TrackedJob? Declared(string job) => _jobs.GetValueOrDefault(job) is { Definition.IsDropped: false } found ? found : null;
     }
 
     /// <inheritdoc cref="JobQueue.DueAt"/>
@@ -122,11 +123,15 @@ internal sealed class JobDispatcher
     public void RefreshSources() => _sources.ForEach(source => source.Refresh());
 
     /// <summary>Adds, replaces and drops jobs. A run in progress goes on.</summary>
+    /// <param name="changed">New jobs, and new definitions of others.</param>
+    /// <param name="dropped">The names of the jobs to drop.</param>
+    /// <param name="keepsRecords">See <see cref="JobDefinition.StaysStored"/>.</param>
     /// <exception cref="InvalidOperationException">The set would have too many jobs. Nothing was changed.</exception>
-    public void Update(IEnumerable<JobDefinition> changed, IReadOnlyCollection<string> dropped)
+    public void Update(IEnumerable<JobDefinition> changed, IReadOnlyCollection<string> dropped, bool keepsRecords = false)
     {
         // The jobs that are due soonest are read first, and replicas that start together create different records.
-        long recently = Now - JobCondition.MinGrace;
+        (long Instant, long) given = (Now, Runtime.Time.GetTimestamp());
+        long recently = given.Instant - JobCondition.MinGrace;
         JobDefinition[] ordered = [.. changed
             .GroupBy(job => (job.Plan?.Expression, job.Plan?.TimeZone))
             .OrderBy(alike => alike.First().Plan?.NextAfter(recently) ?? long.MaxValue)
@@ -136,8 +141,8 @@ internal sealed class JobDispatcher
             int count = GetJobs().Length - dropped.Count + ordered.Count(job => Find(job.Name) is null);
             if (count > JobSetOptions.MaxJobs)
                 throw new InvalidOperationException($"The set would have {count} jobs, but may have {JobSetOptions.MaxJobs}.");
-            foreach (JobDefinition definition in ordered) Redefine(definition);
-            foreach (string name in dropped) Redefine(_jobs[name].Definition with { IsDropped = true });
+            foreach (string name in dropped) Redefine(_jobs[name].Definition with { IsDropped = true, StaysStored = keepsRecords }, given);
+            foreach (JobDefinition definition in ordered) Redefine(definition, given);
         }
     }
 
@@ -152,7 +157,11 @@ internal sealed class JobDispatcher
         using Activity untraced = Untraced.Start();
         CancellationToken token = over.Token;
         lock (_gate) _stoppedSince = null;
-        Task[] loops = [Catalog.WatchAsync(OnAnnounced, token), Catalog.WriteAsync(token), DispatchAsync(token), SweepAsync(token)];
+        Task[] loops =
+        [
+            Catalog.WatchAsync(OnAnnounced, token), Catalog.WriteAsync(token), DispatchAsync(token), SweepAsync(token),
+            .. _sources.Select(source => source.Stored.RunAsync(token)),
+        ];
         Task first = await Task.WhenAny(loops);
         await Runtime.CancelAsync(over);
         await Task.WhenAll(loops).SuppressThrowing();
@@ -177,6 +186,7 @@ internal sealed class JobDispatcher
                     isTransient: false);
             }
 
+            if (_jobs[job].Election is { } former && _renamed.GetValueOrDefault(former) == job) _renamed.Remove(former);
             _jobs[job] = _jobs[job] with { Election = election };
             if (election != job) _renamed[election] = job;
         }
@@ -190,6 +200,22 @@ internal sealed class JobDispatcher
     public void ReleaseSlot()
     {
         lock (_gate) _queue.ReleaseSlot();
+        Wake();
+    }
+
+    public bool Admits(CrashRetry retry)
+    {
+        lock (_gate) return _queue.Admits(retry);
+    }
+
+    public bool TryBeginRetry(CrashRetry retry)
+    {
+        lock (_gate) return _queue.TryBeginRetry(retry);
+    }
+
+    public void EndRetry()
+    {
+        lock (_gate) _queue.EndRetry();
         Wake();
     }
 
@@ -226,12 +252,20 @@ internal sealed class JobDispatcher
         }
     }
 
-    private void Redefine(JobDefinition definition)
+    private void Redefine(JobDefinition definition, (long Instant, long Timestamp) given)
     {
+        // Another job has followed an alias to this name, and must find out again whether they are one.
+        if (!definition.IsDropped && _renamed.Remove(definition.Name, out string? alias)) Replace(_jobs[alias] with { Election = null });
+
         TrackedJob? job = _jobs.GetValueOrDefault(definition.Name);
-        _jobs[definition.Name] = job is null ? new TrackedJob(definition) : job with { Definition = definition };
-        job?.Visit?.Yield();
-        RequestRead(definition.Name);
+        Replace(job is null ? new TrackedJob(definition, given) : job with { Definition = definition, Given = given });
+
+        void Replace(TrackedJob changed)
+        {
+            _jobs[changed.Name] = changed;
+            changed.Visit?.Yield();
+            RequestRead(changed.Name);
+        }
     }
 
     private void Start(TrackedJob job, bool hasSlot, CancellationToken stopping)
@@ -256,7 +290,7 @@ internal sealed class JobDispatcher
         TrackedJob job = _jobs[before.Name] = _jobs[before.Name] with { Visit = null, Known = visit.Known };
         if (_queue.End(job.Name, result)) return;
         _jobs.Remove(job.Name);
-        _renamed.Remove(job.Election ?? job.Name);
+        if (job.Election is { } election && _renamed.GetValueOrDefault(election) == job.Name) _renamed.Remove(election);
     }
 
     /// <summary>
@@ -303,6 +337,7 @@ internal sealed class JobDispatcher
     private void RequestRead(string job)
     {
         _queue.RequestRead(job);
+        _jobs[job].Visit?.ReadBeside(_jobs[job]);
         Wake();
     }
 }

@@ -24,6 +24,9 @@ internal sealed record JobKnowledge
     /// <summary>A run whose result may not be stored yet.</summary>
     public RunState? LastEnded { get; init; }
 
+    /// <summary>The state that a write without a response was to replace. The next read reports what that write has skipped.</summary>
+    public ScheduleState? Unconfirmed { get; init; }
+
     /// <summary>Why the last visit has failed.</summary>
     public ElectionProblem? Failure { get; init; }
 

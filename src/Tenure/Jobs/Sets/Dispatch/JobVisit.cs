@@ -20,13 +20,15 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     // Never disposed of, because the dispatcher may cancel it at any time.
     private readonly CancellationTokenSource _yielding = new();
     private readonly RecordSync _record = new(dispatcher, job);
+    private readonly SideReader _beside = new(dispatcher);
     private readonly bool _mayLead = hasSlot;
     private bool _hasSlot = hasSlot;
+    private bool _hasCrashRetry;
     private bool _hasLed;
     private bool _hasLostRecord;
     private long _idleUntil;
 
-    public JobKnowledge Known => _record.Known;
+    public JobKnowledge Known => _beside.IsNewest ? _beside.Known! : _record.Known;
 
     /// <summary>The job's candidate, while it campaigns or leads.</summary>
     public LeaderElection? Candidate { get; private set; }
@@ -37,6 +39,14 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     private ElectionRuntime Runtime => dispatcher.Set.Runtime;
 
     private LeaderElectionOptions Options => dispatcher.Set.Options;
+
+    private bool IsHeldBack => !dispatcher.Admits(NextRetry);
+
+    private CrashRetry NextRetry =>
+        _record.Known is { State: { } state, Rules: { } rules } ? CrashRetries.KindOf(rules.Plan, state) : CrashRetry.None;
+
+    /// <summary>Has the record read at once if the visit leads. Another visit follows in any case.</summary>
+    public void ReadBeside(TrackedJob current) => _beside.Request(current);
 
     /// <summary>Ends the visit before its next start. A run in progress goes on.</summary>
     public void Yield() => _ = Runtime.Run(() => _yielding.Cancel());
@@ -50,7 +60,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
         {
             using RecordSync opened = _record;
             await _record.OpenAsync(stopping);
-            if (_mayLead && _record.NeedsLease) failure = await TakeTurnAsync(stopping);
+            if (_mayLead && _record.NeedsLease && !IsHeldBack) failure = await TakeTurnAsync(stopping);
 
             // A read does not show that a campaign or a fence works again.
             bool stillWaits = _record.NeedsLease && !_mayLead;
@@ -79,11 +89,12 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
         if (job.Definition.IsDropped) return new VisitResult.Left();
         long now = dispatcher.Now;
         long? wakeAt = Known.State is { } state ? Known.Rules?.WakeAt(state, now) : null;
+        if (_record.NeedsLease && IsHeldBack) return new VisitResult.WaitsForRetries(wakeAt!.Value);
         bool isLate = !_hasLed && _record.NeedsLease && wakeAt + OnDemandRules.LeadTime <= now;
         return isLate ? new VisitResult.WaitsForSlot(wakeAt!.Value) : new VisitResult.Sleeps(wakeAt);
     }
 
-    private void SetFailure(ElectionProblem? failure) => _record.Known = Known with { Failure = failure };
+    private void SetFailure(ElectionProblem? failure) => _record.Known = _record.Known with { Failure = failure };
 
     /// <summary>Returns why the leadership could not do its work, or null.</summary>
     private async Task<ElectionProblem?> TakeTurnAsync(CancellationToken stopping)
@@ -98,10 +109,23 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
             if (!_hasSlot) return null;
         }
 
-        await LeadAsync(leadership, stopping);
+        using (CancellationTokenSource over = new())
+        {
+            Task reads = _beside.RunAsync(over.Token, stopping);
+            try
+            {
+                await LeadAsync(leadership, stopping);
+            }
+            finally
+            {
+                // The next job need not wait for the release of the lease.
+                ReleaseSlot();
+                over.Cancel();
+                await reads;
+                KeepNewestRules();
+            }
+        }
 
-        // The next job need not wait for the release of the lease.
-        ReleaseSlot();
         ProblemSet problems = candidate.Health.Problems;
         return problems.Find(ElectionProblem.TokenRefused) ?? problems.Find(ElectionProblem.WorkFailing);
     }
@@ -192,12 +216,12 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     {
         long began = Runtime.Time.GetTimestamp();
         bool hasStarted = false;
-        ScheduleRunner runner = new(_record.Candidate, job.Definition.Options, dispatcher.Clock, logger: null, Known.Rules!.Plan)
+        ScheduleRunner runner = new(_record.Candidate, job.Definition.Options, dispatcher.Clock, logger: null, _record.Known.Rules!.Plan)
         {
             Observed = Observe,
             Yielding = _yielding.Token,
             ScheduleName = job.Definition.ScheduleName,
-            LastEnded = Known.LastEnded,
+            LastEnded = _record.Known.LastEnded,
             Health = dispatcher.Set.Health,
         };
         try
@@ -213,7 +237,8 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
         {
             Volatile.Write(ref _idleUntil, 0);
             _hasLed = true;
-            _record.Known = Known with { LastEnded = Known.State?.Last is { Status: RunStatus.Running } ? runner.LastEnded : null };
+            bool isResultStored = _record.Known.State?.Last is not { Status: RunStatus.Running };
+            _record.Known = _record.Known with { LastEnded = isResultStored ? null : runner.LastEnded };
         }
 
         void Observe(ScheduleState? state)
@@ -228,20 +253,39 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
 
             SetFailure(null);
             _record.Observe(state);
+            _beside.IsNewest = false;
             bool isRunning = state.Last is { Status: RunStatus.Running };
             hasStarted |= isRunning && state.Token == leadership.Token.Number;
-            bool hasHadTurn = hasStarted && !isRunning && (dispatcher.HasWaiting || Runtime.Time.GetElapsedTime(began) > MaxTurn);
-            if (hasHadTurn || !_record.NeedsLease) _yielding.Cancel();
+            bool mustMakeRoom = dispatcher.HasWaiting || _hasCrashRetry || Runtime.Time.GetElapsedTime(began) > MaxTurn;
+            bool hasHadTurn = hasStarted && !isRunning && mustMakeRoom;
+            if (hasHadTurn || !_record.NeedsLease || !TryBeginRetry()) _yielding.Cancel();
 
             long now = dispatcher.Now;
-            long due = Known.Rules!.DueAt(state, now) ?? now;
+            long due = _record.Known.Rules!.DueAt(state, now) ?? now;
             Volatile.Write(ref _idleUntil, due > now ? due : 0);
             if (due > now) dispatcher.Wake();
         }
     }
 
+    /// <summary>Returns false if the next start is a retry after a crash, and must wait for others of that kind.</summary>
+    private bool TryBeginRetry()
+    {
+        if (_hasCrashRetry || NextRetry == CrashRetry.None) return true;
+        return _hasCrashRetry = dispatcher.TryBeginRetry(NextRetry);
+    }
+
+    /// <summary>A schedule that was stored during the run is no longer new.</summary>
+    private void KeepNewestRules()
+    {
+        _beside.IsNewest = false;
+        if (_beside.Known is not { } read) return;
+        _record.Known = _record.Known with { Rules = read.Rules, RulesFor = read.RulesFor, Unconfirmed = read.Unconfirmed };
+    }
+
     private void ReleaseSlot()
     {
+        if (_hasCrashRetry) dispatcher.EndRetry();
+        _hasCrashRetry = false;
         if (_hasSlot) dispatcher.ReleaseSlot();
         _hasSlot = false;
     }

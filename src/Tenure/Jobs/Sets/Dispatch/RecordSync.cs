@@ -27,6 +27,12 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     /// <summary>Finds the job's election, and reads and corrects its record. A dropped job is marked as removed.</summary>
     public async Task OpenAsync(CancellationToken cancellationToken)
     {
+        if (_definition.StaysStored)
+        {
+            Known = Known with { Rules = null, RulesFor = null };
+            return;
+        }
+
         using Activity untraced = Untraced.Start();
         Versioned<ScheduleState?>? seen = job.Election is { } known ? await ReadFirstAsync(known, cancellationToken) : null;
         bool mayHaveLostAlias = seen is { State: null } && job.Election != job.Name;
@@ -34,6 +40,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         {
             string? former = mayHaveLostAlias ? job.Election : _definition.FormerName;
             string election = await JobAlias.ResolveAsync(Set, job.Name, former, cancellationToken);
+            if (await TryLeaveAliasAsync(election, cancellationToken)) election = job.Name;
             dispatcher.SetElection(job.Name, election);
             Known = Known with { RulesFor = null };
             seen = await ReadFirstAsync(election, cancellationToken);
@@ -87,9 +94,27 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         return _document.ReadAsync(cancellationToken);
     }
 
+    /// <summary>A tenant cannot choose another name. If its name was only for a while that of another job, it gets it back.</summary>
+    private async Task<bool> TryLeaveAliasAsync(string election, CancellationToken cancellationToken)
+    {
+        bool isTaken = HasSource && _definition.FormerName is null && dispatcher.Find(election) is { } other && other.Name != job.Name;
+        bool isFree = election == job.Name || (isTaken && await JobAlias.TryFreeAsync(Set, job.Name, cancellationToken));
+
+        // What it has learnt through the alias is about the other job.
+        if (isFree && Known.Rules?.Plan.Election is { } former && former != job.Name) Known = JobKnowledge.None;
+        return isFree;
+    }
+
+    /// <summary>The clock of the ticks may have been set forward since, and the ticks that it has jumped over were never owed.</summary>
+    private long GivenAt() =>
+        Math.Max(job.Given.Instant, dispatcher.Now - (long)Math.Ceiling(Set.Runtime.Time.GetElapsedTime(job.Given.Timestamp).TotalMilliseconds));
+
+    private ScheduleJournal JournalOf(SchedulePlan plan) =>
+        new(Candidate, plan, Candidate.Logger) { ScheduleName = _definition.ScheduleName };
+
     private void CreateRules()
     {
-        SchedulePlan? plan = _definition.PlanIn(Set.Name, Candidate.Name);
+        SchedulePlan? plan = _definition.PlanIn(Set.Name, Candidate.Name) is { } own ? own with { Since = GivenAt() } : null;
         Known = Known with { Rules = plan is null ? null : new(plan, Set.Options.CandidateId, HasSource), RulesFor = _definition };
         if (plan is not null) dispatcher.Catalog.SetListed(Candidate.Name, isListed: true);
     }
@@ -97,10 +122,18 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     private async Task MarkRemovedAsync(CancellationToken cancellationToken)
     {
         Known = Known with { Rules = null, RulesFor = null };
+
+        // The job goes on under its new name.
+        if (dispatcher.Find(Candidate.Name) is not null) return;
         dispatcher.Catalog.SetListed(Candidate.Name, isListed: false);
         ScheduleState? removed = null;
         await _document!.UpdateAsync(
-            seen => removed = seen.State is { IsRemoved: false } state ? state with { IsRemoved = true } : null, cancellationToken);
+            seen => removed = seen.State is { IsRemoved: false } state ? state with { IsRemoved = true, RemovedAt = dispatcher.Now } : null,
+            cancellationToken);
+
+        // The removal could not count a run that was still in progress.
+        if (Known.State is { IsRemoved: true, Last: { Status: RunStatus.Failed or RunStatus.Interrupted } last } ended && IsOwn(last))
+            removed ??= ended;
         if (removed is not null && FailedTicks.UndoneAtRemoval(removed, dispatcher.Now) is [var oldest, ..] undone)
             Set.Context.Log.TicksAbandoned(Set.Name, job.Name, undone.Length, RunText.Instant(oldest));
     }
@@ -110,8 +143,10 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         Backoff backoff = new(Set.Runtime);
         for (int refused = 0; Correct(seen, isStandby) is { } corrected;)
         {
+            Known = Known with { Unconfirmed = seen.State };
             Versioned<ScheduleState?>? written = await _document!.TryWriteAsync(corrected, seen.Version, cancellationToken);
             if (written is null && ++refused > 2) await backoff.PauseAsync(cancellationToken);
+            if (written is null) Known = Known with { Unconfirmed = null };
             seen = written ?? await _document.ReadAsync(cancellationToken);
             if (written?.State is { Rival.IsAcknowledged: false, Set: { } set }) await AnnounceAsync(set, cancellationToken);
         }
@@ -127,9 +162,26 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
 
         string? unclaimed = state.Token == 0 ? seen.Version : null;
         if (Known.Unclaimed.Version != unclaimed) Known = Known with { Unclaimed = (unclaimed, Set.Runtime.Time.GetTimestamp()) };
+        if (Known.Rules is { } own) Report(own.Plan, state);
         Observe(state);
         return Known.Rules?.Correct(state, isStandby, dispatcher.Now);
     }
+
+    /// <summary>Logs what has happened without a leader, which would otherwise do that.</summary>
+    private void Report(SchedulePlan plan, ScheduleState state)
+    {
+        if (Known.Unconfirmed is { } before)
+        {
+            Known = Known with { Unconfirmed = null };
+            bool wasAdopted = before.IsRemoved || ScheduleChange.IsNeeded(plan, before);
+            if (wasAdopted && !ScheduleChange.IsNeeded(plan, state)) JournalOf(plan).Changed(before, state);
+        }
+
+        bool isRetryCancelled = Known.State?.RetryAt is not null && state is { RetryAt: null, Last.IsCancelled: true };
+        if (isRetryCancelled && IsOwn(state.Last)) JournalOf(plan).RetryDropped(state.Last!);
+    }
+
+    private bool IsOwn(RunState? run) => run?.Runner == Set.Options.CandidateId;
 
     private ScheduleState Create(SchedulePlan plan)
     {

@@ -6,7 +6,9 @@ namespace Tenure.Jobs;
 /// One job of a set on one replica. Only the dispatcher replaces it. A set has many thousands of these, so an idle one has no
 /// candidate, task or timer.
 /// </summary>
-internal sealed record TrackedJob(JobDefinition Definition)
+/// <param name="Definition">The newest that the application has given.</param>
+/// <param name="Given">When that was, by the clock of the ticks and as a timestamp.</param>
+internal sealed record TrackedJob(JobDefinition Definition, (long Instant, long Timestamp) Given)
 {
     public string Name => Definition.Name;
 

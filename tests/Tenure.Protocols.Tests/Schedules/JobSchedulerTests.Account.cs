@@ -1,0 +1,166 @@
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Protocols.Tests.Schedules;
+
+/// <summary>Ticks that were owed before a pause, a removal, a crash or the write of a new schedule.</summary>
+public sealed partial class JobSchedulerTests
+{
+    private IEnumerable<long> StartedHours => _started.Select(run => run.Tick / Hour);
+
+    [Theory]
+    [InlineData((int)MissedPolicy.All, new long[] { 1, 2, 3, 5, 8 }, 0)]
+    [InlineData((int)MissedPolicy.Latest, new long[] { 8 }, 4)]
+    [InlineData((int)MissedPolicy.None, new long[0], 5)]
+    public void Pauses_skip_only_their_own_ticks(int policy, long[] hours, int missed)
+    {
+        Create(_plan with { Missed = (MissedPolicy)policy });
+        _record = _record!.Pause(210 * Minute).Resume(270 * Minute).Pause(330 * Minute).Resume(450 * Minute);
+
+        Work(Leader(), 510 * Minute).ShouldBe(new ScheduleStep.Wait(9 * Hour));
+
+        StartedHours.ShouldBe(hours);
+        (_record.Skipped, _record.CountSkipped(SkipReason.Paused)).ShouldBe((missed, 3));
+        _record.Pauses.ShouldBeNull();
+    }
+
+    [Fact]
+    public void A_request_in_a_pause_starts_a_tick_from_before_it_and_keeps_the_others()
+    {
+        Create(_plan with { Missed = MissedPolicy.All });
+        _record = _record!.Pause(210 * Minute).Request();
+        Work(Leader(), 270 * Minute);
+        StartedHours.ShouldBe([1]);
+
+        _record = _record.Resume(270 * Minute);
+        Work(Leader(), 270 * Minute);
+
+        StartedHours.ShouldBe([1, 2, 3]);
+    }
+
+    [Fact]
+    public void A_change_in_a_pause_keeps_the_shared_ticks_from_before_it()
+    {
+        Create(_plan with { Missed = MissedPolicy.All });
+        _plan = _plan with { TimeZone = "Etc/UTC" };
+        _record = JobScheduler.Adopt(_plan, _record!.Pause(150 * Minute), 210 * Minute).Resume(270 * Minute);
+
+        Work(Leader(), 270 * Minute);
+
+        StartedHours.ShouldBe([1, 2]);
+        _record.CountSkipped(SkipReason.Paused).ShouldBe(2);
+    }
+
+    [Fact]
+    public void A_pause_whose_start_an_older_version_has_dropped_lists_all_waiting_ticks()
+    {
+        Create(_plan with { Missed = MissedPolicy.All });
+        _record = (_record!.Pause(150 * Minute) with { Pauses = null }).Resume(210 * Minute);
+
+        Work(Leader(), 210 * Minute);
+
+        _record.SkippedRanges.ShouldBe([new(SkipReason.Paused, Hour, 3 * Hour, 3)]);
+    }
+
+    [Fact]
+    public void More_pauses_than_the_record_keeps_lose_no_tick()
+    {
+        Create(_plan with { Missed = MissedPolicy.All });
+        for (long hour = 1; hour <= 15; hour++) _record = _record!.Pause((hour * Hour) + 1).Resume((hour * Hour) + 2);
+
+        Work(Leader(), 15 * Hour + Minute);
+
+        (_started.Count, _record!.CountSkipped(SkipReason.Paused)).ShouldBe((10, 5));
+    }
+
+    [Fact]
+    public void A_short_removal_keeps_the_ticks_that_were_waiting()
+    {
+        Create(_plan with { Missed = MissedPolicy.All });
+        _record = _record!.Remove(210 * Minute);
+
+        Work(Leader(), 220 * Minute);
+
+        StartedHours.ShouldBe([1, 2, 3]);
+    }
+
+    [Fact]
+    public void A_schedule_that_is_stored_late_counts_from_when_it_was_given()
+    {
+        Create(Every(24 * Hour));
+        _plan = Every(Hour) with { Missed = MissedPolicy.All, Since = 90 * Minute };
+
+        Work(Leader(), 210 * Minute);
+
+        StartedHours.ShouldBe([2, 3]);
+    }
+
+    [Fact]
+    public void After_a_canary_the_restored_schedule_runs_its_newest_tick_and_lists_the_older_ones()
+    {
+        Create(Every(24 * Hour));
+        _plan = Every(Hour) with { Set = "shop", Since = 0 };
+        _record = ScheduleConflict.Report(_plan, _record! with { Set = "shop" }, "old", (3 * Hour) + 30_000);
+
+        _record = JobScheduler.Adopt(_plan, _record!, (3 * Hour) + 50_000);
+        Work(Leader(), (3 * Hour) + 50_000);
+
+        StartedHours.ShouldBe([3]);
+        _record.SkippedRanges.ShouldBe([new(SkipReason.ScheduleChanged, Hour, 2 * Hour, 2)]);
+    }
+
+    [Fact]
+    public void A_permanent_leader_restores_its_schedule()
+    {
+        JobScheduler leader = Create(_plan);
+        _record = JobScheduler.Adopt(Every(24 * Hour) with { Set = "shop" }, _record!, Hour - 1000);
+
+        Work(leader, Hour + 1000);
+
+        StartedHours.ShouldBe([1]);
+    }
+
+    /// <param name="heartbeat">The last sign of life of a run that began at minute 60, and has no result.</param>
+    [Theory]
+    [InlineData(null, 61, true)]
+    [InlineData(null, 62, false)]
+    [InlineData(100, 101, true)]
+    [InlineData(100, 102, false)]
+    public void Without_missed_ticks_only_a_retry_that_is_itself_missed_is_dropped(int? heartbeat, int takeover, bool isRetried)
+    {
+        RunState run = Begin(Create(_plan with { Missed = MissedPolicy.None, Attempts = 3 }), Hour);
+        _record = _record!.WithLast(run with { AliveAt = heartbeat * Minute });
+
+        Work(Leader(), takeover * Minute);
+
+        _started.ShouldBe(isRetried ? [(Hour, 2)] : []);
+        _record.FailedTicks.ShouldBe(isRetried ? null : [Hour]);
+    }
+
+    [Theory]
+    [InlineData(0, 2)]
+    [InlineData(1, 1)]
+    public void A_long_delay_does_not_make_a_retry_missed(int minutesLate, int starts)
+    {
+        JobScheduler leader = Create(_plan with { Missed = MissedPolicy.None, Attempts = 2, RetryDelay = 30 * Minute });
+        Work(leader, Hour, RunStatus.Failed);
+
+        Work(leader, (90 + minutesLate) * Minute);
+
+        _started.Count.ShouldBe(starts);
+    }
+
+    [Theory]
+    [InlineData(1, 1, (int)CrashRetry.None)]
+    [InlineData(2, 1, (int)CrashRetry.Isolated)]
+    [InlineData(3, 1, (int)CrashRetry.Shared)]
+    [InlineData(9, 2, (int)CrashRetry.Isolated)]
+    public void A_retry_is_isolated_after_two_crashes_or_as_the_last_attempt(int attempts, int crashes, int kind)
+    {
+        Create(_plan with { Attempts = attempts });
+        for (int crash = 0; crash < crashes; crash++) Begin(Leader(), Hour);
+
+        Step(Leader(), Hour);
+
+        CrashRetries.KindOf(_plan, _record!).ShouldBe((CrashRetry)kind);
+    }
+}
