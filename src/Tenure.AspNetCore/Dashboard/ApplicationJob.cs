@@ -10,16 +10,15 @@ internal sealed record ApplicationJob : JobListItem
     private readonly JobOverview _overview;
 
     public ApplicationJob(HostedElection owner, JobOverview overview, DateTimeOffset now)
-        : base(Summarize(owner, overview, overview.State), Problem: null)
+        : base(Summarize(owner, overview, now), Problem: null)
     {
         _overview = overview;
         Owner = owner;
         State = overview.State;
-        ElectionProblem? reported = overview.Problems.FirstOrDefault(problem => ProblemOf(problem) is not null);
-        Note = reported?.Message;
-        if (reported is not null) Problem = ProblemOf(reported);
+        Note = overview.Finding?.Message;
+
         // The health check leaves out the jobs that only other replicas run.
-        else if (!RunsHere(overview)) Problem = Summary.ProblemAt(now);
+        Problem = overview.Finding?.Problem ?? (RunsHere(overview) ? null : Summary.Verdict.Problem);
     }
 
     /// <summary>The job's own registration, or that of its set.</summary>
@@ -42,20 +41,12 @@ internal sealed record ApplicationJob : JobListItem
     public static ApplicationJob Of(HostedElection hosted, DateTimeOffset now)
     {
         bool isEnabled = hosted.Services.OptionsOf<ScheduleOptions>(hosted.Name).Enabled;
-        return new(hosted, new JobOverview(hosted.Name, State: null, IsRegistered: true, isEnabled, Problems: []), now);
+        return new(hosted, new JobOverview(hosted.Name, State: null, IsRegistered: true, isEnabled, Finding: null), now);
     }
 
-    /// <summary>Returns null for a problem that no job's row shows.</summary>
-    public static JobProblem? ProblemOf(ElectionProblem problem) => problem.Kind switch
-    {
-        JobReport.Unreadable => JobProblem.Unreadable,
-        JobReport.InFuture => JobProblem.InFuture,
-        JobReport.Overdue => JobProblem.Overdue,
-        JobReport.Failing => JobProblem.Failing,
-        JobReport.Conflict => JobProblem.Conflict,
-        JobSetMonitor.Invalid => JobProblem.Invalid,
-        _ => null,
-    };
+    /// <summary>Whether a job's row shows this problem of the health check.</summary>
+    public static bool Shows(ElectionProblem problem) =>
+        problem.Kind == JobSetMonitor.Invalid || JobReport.ProblemKinds.Contains(problem.Kind);
 
     public ScheduledJob Open() =>
         Set is null ? Owner.GetService<ScheduledJob>() : Owner.GetService<JobSet>().GetJob(_overview.Name);
@@ -66,17 +57,17 @@ internal sealed record ApplicationJob : JobListItem
             return Unknown(JobProblem.Unreadable, refusal);
         if (record.Error is not null) return Unknown(JobProblem.Unreachable, record.Error);
 
-        JobSummary summary = Summarize(Owner, _overview, record.Value?.State);
+        JobSummary summary = Summarize(Owner, _overview with { State = record.Value?.State }, record.At);
         ApplicationJob read = this with { Summary = summary, State = record.Value?.State };
         // The record shows neither a wrong expression nor a replica that cannot use the record.
         bool keepsProblem = Set is not null && Problem is JobProblem.Invalid or JobProblem.Unreadable;
-        return keepsProblem ? read : read with { Problem = summary.ProblemAt(record.At), Note = null };
+        return keepsProblem ? read : read with { Problem = summary.Verdict.Problem, Note = null };
     }
 
     /// <summary>Drops what was known, so that it does not pass for the present.</summary>
     public ApplicationJob Unknown(JobProblem problem, Exception error) => this with
     {
-        Summary = Summary with { IsRunning = false, IsPaused = false },
+        Summary = Summary with { Verdict = default },
         Problem = problem,
         State = null,
         Note = error.Message,
@@ -96,11 +87,10 @@ internal sealed record ApplicationJob : JobListItem
 
     private static bool RunsHere(JobOverview job) => job.IsRegistered && job.IsEnabled;
 
-    private static JobSummary Summarize(HostedElection owner, JobOverview job, ScheduleState? state)
+    private static JobSummary Summarize(HostedElection owner, JobOverview job, DateTimeOffset now)
     {
         long grace = (long)ScheduleRunner.GraceOf(owner.Election.Options).TotalMilliseconds;
-        JobSummary summary = JobSummary.Of(job.Name, state, grace);
-        // A job that was switched off, or whose code is gone, would be overdue for ever.
-        return RunsHere(job) ? summary : summary with { Condition = summary.Condition with { Due = null } };
+        JobVerdict verdict = JobVerdict.Of(job.State, now.ToUnixTimeMilliseconds(), grace);
+        return JobSummary.Of(job.Name, job.State, verdict with { IsUndeclared = !RunsHere(job) });
     }
 }

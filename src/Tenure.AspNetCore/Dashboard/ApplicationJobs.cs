@@ -26,7 +26,7 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
         async Task<JobRow> ReadRowAsync(ApplicationJob job)
         {
             if (job.Problem == JobProblem.Unreachable) return job.ToRow();
-            bool isWatched = job.Set is not null && !job.Summary.IsRunning;
+            bool isWatched = job.Set is not null && !job.Summary.Verdict.IsRunning;
             TimeSpan maxAge = isWatched ? ReadCache.Lasting : ReadCache.Recent;
             Reading<JobStatus?> record = await cache.GetAsync(job.Key, maxAge, async timeout =>
             {
@@ -126,9 +126,9 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
             report(new ProblemRow(set.Name, JobSetMonitor.CatalogFailing, others.Error.Message));
 
         JobOverview[] own = [.. set.GetOverview()];
-        int unread = own.Count(job => job is { State: null, IsEnabled: true, Problems: [] });
+        int unread = own.Count(job => job is { State: null, IsEnabled: true, Finding: null });
         if (unread > 0) report(new ProblemRow(set.Name, Unread, $"{unread} of its jobs have not been read yet"));
-        if (others.Value?.Count(job => job is { State: null, Problems: [] }) is > 0 and var uncounted)
+        if (others.Value?.Count(job => job is { State: null, Finding: null }) is > 0 and var uncounted)
         {
             report(new ProblemRow(
                 set.Name,

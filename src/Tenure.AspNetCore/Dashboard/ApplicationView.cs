@@ -66,7 +66,7 @@ internal sealed class ApplicationView
     /// <summary>Leaves out what the list of jobs shows.</summary>
     private static IEnumerable<ProblemRow> ProblemsOf(HostedElection hosted) =>
         from problem in hosted.Election.Health.GetStatus().Problems
-        where ApplicationJob.ProblemOf(problem) is null
+        where !ApplicationJob.Shows(problem)
         select new ProblemRow(hosted.Name, problem.Kind, OneLine.Of(problem.Message));
 
     private static StatusReader StatusOf(HostedElection group) => group.GetService<PartitionGroup>().Status;

@@ -24,11 +24,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     /// <summary>The record of a runner that has died shows its run as running, until another replica leads.</summary>
     public bool IsRunning => Status.Runs is [{ Result: RunResult.Running } last, ..] && last.CandidateId == Leader?.CandidateId;
 
-    private JobCondition Condition => JobCondition.Of(Status.State, JobCondition.MinGrace);
-
-    private bool IsOverdue => Condition.IsOverdue(Now.ToUnixTimeMilliseconds());
-
-    private RivalState? Rival => ScheduleConflict.RivalOf(Status.State, Now.ToUnixTimeMilliseconds());
+    private JobVerdict Verdict => JobVerdict.Of(Status.State, Now.ToUnixTimeMilliseconds(), JobVerdict.MinGrace);
 
     public IEnumerable<string> Lines()
     {
@@ -72,8 +68,8 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         JsonObject values = Summary();
         values["leader"] = Leader?.CandidateId;
         values["token"] = Leader?.TokenNumber;
-        values["overdue"] = IsOverdue;
-        values["failing"] = Condition.IsFailing;
+        values["overdue"] = Verdict.IsOverdue;
+        values["failing"] = Verdict.IsFailing;
         values["runRequested"] = Status.IsRunRequested;
         values["skippedTicks"] = Status.SkippedTicks;
         values["skippedByReason"] = new JsonObject(
@@ -128,11 +124,11 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
 
     private IEnumerable<string> Problems()
     {
-        if (IsOverdue) yield return "overdue";
-        if (Condition.IsFailing) yield return "failing";
+        if (Verdict.IsOverdue) yield return "overdue";
+        if (Verdict.IsFailing) yield return "failing";
         else if (Status.FailedTicks.Count > 0) yield return "failed-ticks";
-        if (Rival is not null) yield return "conflict";
-        if (Condition.IsInFuture(Now.ToUnixTimeMilliseconds())) yield return "clock";
+        if (Verdict.HasRival) yield return "conflict";
+        if (Verdict.IsInFuture) yield return "clock";
     }
 
     private IEnumerable<DateTimeOffset> NextTicks() => Status.GetNextTicks().Take(TicksShown);
@@ -143,20 +139,20 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         if (Status.IsPaused) states.Add("paused; --resume ends the pause");
         if (IsRunning) states.Add($"running for {Length(Now - Status.Runs[0].Started)}");
         if (IsRunning && Status.Runs[0].IsCancellationRequested) states.Add("the run is cancelled, but has not ended yet");
-        if (IsOverdue && JobStatus.InstantOf(Condition.Due) is { } due)
+        if (Verdict.IsOverdue && JobStatus.InstantOf(Verdict.Due) is { } due)
             states.Add($"overdue by {Length(Now - due)}{(IsRunning ? ", because runs do not overlap" : "")}");
-        if (Condition.IsFailing) states.Add("failing: the last run that ended has not succeeded");
+        if (Verdict.IsFailing) states.Add("failing: the last run that ended has not succeeded");
         if (JobStatus.InstantOf(Status.State.RetryAt) is { } retry && !Status.IsPaused)
             states.Add($"attempt {Status.Runs[0].Tick.Attempt + 1} of the last tick is due at {Tick.Format(retry)}");
         if (Status.IsRunRequested) states.Add("a run is requested");
         states.AddRange(Status.PendingReruns.Select(tick => $"{Tick.Format(tick)} waits to run again"));
-        if (Rival is { } rival)
+        if (Verdict.HasRival && Status.State.Rival is { } rival)
         {
             string set = rival.Set is null ? "" : $" of the set '{rival.Set}'";
             states.Add($"conflict: '{rival.Runner}'{set} has this job with '{rival.Expression}' in {rival.TimeZone}");
         }
 
-        if (Condition.IsInFuture(Now.ToUnixTimeMilliseconds()))
+        if (Verdict.IsInFuture)
             states.Add($"no tick starts until {Tick.Format(Cursor)}, because a clock was ahead; check the clocks, then use --reset");
         if (states is []) states.Add(Status.NextTick is null ? "runs only by hand, with --run-now" : "waiting for the next tick");
         return states;

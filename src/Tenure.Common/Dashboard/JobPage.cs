@@ -1,3 +1,5 @@
+using Tenure.Protocols.Schedules;
+
 namespace Tenure.Dashboard;
 
 /// <summary>One page of the list of jobs.</summary>

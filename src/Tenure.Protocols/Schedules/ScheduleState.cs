@@ -135,7 +135,7 @@ internal sealed record ScheduleState(
         NeedsReset(now) ? this with { Cursor = now, RetryAt = null, Backlog = null, Reruns = null } : this;
 
     /// <summary>An operator's clock that is a few seconds behind must not make the last ticks of a sound job start again.</summary>
-    public bool NeedsReset(long now) => Cursor - now > JobCondition.MinGrace;
+    public bool NeedsReset(long now) => Cursor - now > JobVerdict.MinGrace;
 }
 
 /// <summary>One attempt of one tick.</summary>

@@ -33,7 +33,9 @@ internal sealed class JobList
         foreach ((_, Bytes value, Digest? digest) in records)
         {
             if (digest is null) continue;
-            yield return new StoredJob(digest.Job, digest.IsReadable ? digest.Job.ProblemAt(now) : JobProblem.Unreadable, value);
+            JobVerdict verdict = digest.Job.Verdict.At(now.ToUnixTimeMilliseconds());
+            JobProblem? problem = digest.IsReadable ? verdict.Problem : JobProblem.Unreadable;
+            yield return new StoredJob(digest.Job with { Verdict = verdict }, problem, value);
         }
     }
 
@@ -42,7 +44,10 @@ internal sealed class JobList
     {
         ScheduleState? state = ScheduleFormat.ReadStored(value.Span);
         if (state is { IsRemoved: true } or { AliasOf: not null }) return null;
-        return new Digest(JobSummary.Of(election, state, JobCondition.MinGrace), state is not null, state?.Set is not null);
+
+        // Each request moves the verdict to its own time.
+        JobVerdict verdict = JobVerdict.Of(state, now: 0, JobVerdict.MinGrace);
+        return new Digest(JobSummary.Of(election, state, verdict), state is not null, state?.Set is not null);
     }
 
     private sealed record Digest(JobSummary Job, bool IsReadable, bool IsInSet);

@@ -195,7 +195,7 @@ public sealed class ScheduledJob
         if (await job.GetLivingLeaderAsync(cancellationToken) is { } leader) throw InUse($"'{leader.CandidateId}' leads it");
 
         // An idle job of a set has no leader, so only a tick that nobody has run shows that no replica has it.
-        bool isProvenUnused = job.State.Set is null || JobCondition.Of(job.State, JobCondition.MinGrace).IsOverdue(Now);
+        bool isProvenUnused = job.State.Set is null || JobVerdict.Of(job.State, Now, JobVerdict.MinGrace).IsUnattended;
 
         // In this order, a replica that sees the mark and adds the job again has the last word in the catalog.
         await job.UseCatalogAsync(catalog => catalog.RemoveAsync([job.Name], cancellationToken));

@@ -13,7 +13,7 @@ public sealed partial class JobSchedulerTests
     private ScheduleState? _record;
     private long _token;
 
-    private JobCondition Condition => JobCondition.Of(_record!, Minute);
+    private JobVerdict Condition => JobVerdict.Of(_record, now: 0, Minute);
 
     [Theory]
     [InlineData((int)MissedPolicy.Latest, 30 * Minute, new long[] { 4 }, 3)]

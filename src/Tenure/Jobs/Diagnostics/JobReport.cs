@@ -29,32 +29,33 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
 
     private RunState? LastEnded => State?.Runs.FirstOrDefault(run => run.Status != RunStatus.Running);
 
-    private RivalState? Rival => State is null ? null : ScheduleConflict.RivalOf(State, AsOf!.Value);
+    private JobVerdict Verdict => JobVerdict.Of(State, Now, Grace) with { AsOf = AsOf ?? Now };
 
-    public IEnumerable<ElectionProblem> Problems()
+    public IEnumerable<ElectionProblem> Problems() => Findings().Select(finding => finding.ToProblem());
+
+    public IEnumerable<JobFinding> Findings()
     {
-        if (Error is not null) yield return new(Unreadable, $"the job's record cannot be read: {Error}");
+        if (Error is not null) yield return new(JobProblem.Unreadable, $"the job's record cannot be read: {Error}");
         if (State is null) yield break;
-        if (Rival is { IsLasting: true })
-            yield return new(Conflict, $"two jobs have this name: {ConflictText.Of(Plan, State)}");
 
-        JobCondition condition = JobCondition.Of(State, Grace);
-        if (condition.IsOverdue(AsOf!.Value))
+        JobVerdict verdict = Verdict;
+        if (verdict.HasConflict) yield return new(JobProblem.Conflict, $"two jobs have this name: {ConflictText.Of(Plan, State)}");
+        if (verdict.IsOverdue)
         {
-            string cause = State.Last is { Status: RunStatus.Running } ? ", because its last run has not ended" : "";
-            yield return new(Overdue, $"the job is overdue since {RunText.Instant(condition.Due!.Value)}{cause}");
+            string cause = verdict.IsRunning ? ", because its last run has not ended" : "";
+            yield return new(JobProblem.Overdue, $"the job is overdue since {RunText.Instant(verdict.Due!.Value)}{cause}");
         }
 
-        if (condition.IsFailing)
+        if (verdict.IsFailing)
         {
             string success = State.SucceededAt is { } at ? $"its last success was at {RunText.Instant(at)}" : "it has never succeeded";
-            yield return new(Failing, $"the job is failing, and {success}");
+            yield return new(JobProblem.Failing, $"the job is failing, and {success}");
         }
 
-        if (condition.IsInFuture(Now))
+        if (verdict.IsInFuture)
         {
             yield return new(
-                InFuture,
+                JobProblem.InFuture,
                 $"the job's last tick, {RunText.Instant(State.Cursor)}, lies in the future, and no tick starts before then. "
                 + $"If this clock is right, reset the job with {nameof(ScheduledJob)}.{nameof(ScheduledJob.ResetAsync)} or: "
                 + $"tenure schedule {Job} --reset");
@@ -74,7 +75,7 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
         if (State.IsPaused) yield return "the job is paused";
         else if (State.RetryAt is { } retryAt) yield return $"next attempt: {RunText.Instant(retryAt)}";
         else if (State.Next is { } next) yield return $"next tick: {RunText.Instant(next)}";
-        if (Rival is { IsLasting: false }) yield return ConflictText.Of(Plan, State);
+        if (Verdict is { HasRival: true, HasConflict: false }) yield return ConflictText.Of(Plan, State);
         if (Now - AsOf > Grace) yield return $"as of {RunText.Instant(AsOf!.Value)}";
     }
 

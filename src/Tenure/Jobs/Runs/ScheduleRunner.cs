@@ -18,7 +18,7 @@ internal sealed class ScheduleRunner
 
     private const int MaxTimerRestarts = 10;
 
-    private static readonly TimeSpan MinGrace = TimeSpan.FromMilliseconds(JobCondition.MinGrace);
+    private static readonly TimeSpan MinGrace = TimeSpan.FromMilliseconds(JobVerdict.MinGrace);
 
     /// <summary>How long the record's requests may go on after the stop, to settle a start or to store a result.</summary>
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(3);

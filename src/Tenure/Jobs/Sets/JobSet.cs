@@ -91,7 +91,7 @@ public sealed class JobSet
 
         async Task<JobOverview?> ReadAsync(string name, int index)
         {
-            JobOverview job = new(name, State: null, IsRegistered: false, IsEnabled: true, Problems: []);
+            JobOverview job = new(name, State: null, IsRegistered: false, IsEnabled: true, Finding: null);
             if (index >= MaxUnregistered) return job;
             try
             {
@@ -100,7 +100,7 @@ public sealed class JobSet
             }
             catch (LeaderElectionException exception)
             {
-                return job with { Problems = [new(JobSetMonitor.Unreadable, exception.Message)] };
+                return job with { Finding = new(JobProblem.Unreadable, exception.Message) };
             }
         }
     }

@@ -2,15 +2,6 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Jobs;
 
-/// <summary>One job in a list, from what this replica already knows.</summary>
-/// <param name="Name">The job's name in the code or the catalog. Its record may have a newer one.</param>
-/// <param name="State">The record with only its newest runs; null if it was never found.</param>
-/// <param name="IsRegistered">False if only the catalog has the job, and this replica lacks its code.</param>
-/// <param name="IsEnabled">False if this replica's configuration has turned it off.</param>
-/// <param name="Problems">What the health check says about it.</param>
-internal sealed record JobOverview(
-    string Name, ScheduleState? State, bool IsRegistered, bool IsEnabled, IReadOnlyList<ElectionProblem> Problems);
-
 /// <summary>Sums up all jobs of a set for its health check and the gauges. It sends no request.</summary>
 internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<ScheduleList> sources) : IWorkloadMonitor
 {
@@ -35,7 +26,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
         .AggregateBy(job => JobInstruments.SeriesOf(job.Name, job.Definition.ScheduleName), 0, (sum, job) => sum + FailedTicksOf(job));
 
     public JobOverview Overview(SetJob job) =>
-        new(job.Name, job.State, IsRegistered: true, job.Definition.Options.Enabled, [.. ProblemsOf(job)]);
+        new(job.Name, job.State, IsRegistered: true, job.Definition.Options.Enabled, FindingsOf(job).MinBy(finding => finding.Problem));
 
     public WorkloadStatus GetStatus()
     {
@@ -91,14 +82,21 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher, IReadOnlyList<Sche
         return waits && job.Visit?.Candidate is null && job.AsOf - job.DueAt > Grace && dispatcher.Waiting is not null;
     }
 
-    private IEnumerable<ElectionProblem> ProblemsOf(SetJob job)
+    private IEnumerable<JobFinding> FindingsOf(SetJob job)
     {
         JobDefinition definition = job.Definition;
-        if (definition.Error is not null) return [new(Invalid, definition.Error)];
+        if (definition.Error is not null) return [new(JobProblem.Invalid, definition.Error)];
         if (definition.Plan is null) return [];
 
-        IEnumerable<ElectionProblem> problems = Report(job).Problems();
-        if (HasLateRequest(job)) problems = problems.Append(new(JobReport.Overdue, "a requested run waits for a free slot"));
+        IEnumerable<JobFinding> findings = Report(job).Findings();
+        if (HasLateRequest(job)) findings = findings.Append(new(JobProblem.Overdue, "a requested run waits for a free slot"));
+        return job.Failure is { Kind: Unreadable } failure ? findings.Prepend(new(JobProblem.Unreadable, failure.Message)) : findings;
+    }
+
+    private IEnumerable<ElectionProblem> ProblemsOf(SetJob job)
+    {
+        IEnumerable<ElectionProblem> problems = FindingsOf(job).Select(finding => finding.ToProblem());
+        if (job.Definition.Plan is null) return problems;
         if (job.Failure is { } failure) problems = problems.Prepend(failure);
         if (job.Visit?.Candidate is { } candidate) problems = problems.Concat(candidate.Health.OwnProblems);
         return problems.DistinctBy(problem => problem.Kind);

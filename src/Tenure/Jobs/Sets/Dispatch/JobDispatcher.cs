@@ -103,7 +103,7 @@ internal sealed class JobDispatcher
     public void Update(IEnumerable<JobDefinition> changed, IReadOnlyCollection<string> dropped)
     {
         // The jobs that are due soonest are read first, and replicas that start together create different records.
-        long recently = Now - JobCondition.MinGrace;
+        long recently = Now - JobVerdict.MinGrace;
         JobDefinition[] ordered = [.. changed
             .GroupBy(job => (job.Plan?.Expression, job.Plan?.TimeZone))
             .OrderBy(alike => alike.First().Plan?.NextAfter(recently) ?? long.MaxValue)
@@ -271,7 +271,7 @@ internal sealed class JobDispatcher
         {
             await Runtime.DelayAsync(Interval, stopping);
             sinceRead += Interval;
-            long overdue = Now - JobCondition.MinGrace;
+            long overdue = Now - JobVerdict.MinGrace;
             lock (_gate)
             {
                 Retry(RetriesPerInterval);

@@ -3,7 +3,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Tests.Schedules;
 
 /// <summary>When a job's record counts as overdue or failing.</summary>
-public sealed class JobConditionTests
+public sealed class JobVerdictTests
 {
     private const long Second = 1000, Minute = 60 * Second, Hour = 60 * Minute, Day = 24 * Hour;
 
@@ -26,8 +26,8 @@ public sealed class JobConditionTests
     {
         ScheduleState state = State(runs, interval) with { RetryAt = isRetried ? 10 * Day + Hour : null };
 
-        JobCondition.Of(state, Minute).IsFailing.ShouldBe(isFailing);
-        JobCondition.Of(state.Pause(), Minute).IsFailing.ShouldBeFalse();
+        Verdict(state).IsFailing.ShouldBe(isFailing);
+        Verdict(state.Pause()).IsFailing.ShouldBeFalse();
     }
 
     [Fact]
@@ -35,10 +35,10 @@ public sealed class JobConditionTests
     {
         ScheduleState state = State("S", Day);
 
-        JobCondition.Of(state, Minute).IsOverdue(11 * Day + Minute).ShouldBeFalse();
-        JobCondition.Of(state, Minute).IsOverdue(11 * Day + Minute + 1).ShouldBeTrue();
-        JobCondition.Of(state.Pause(), Minute).IsOverdue(20 * Day).ShouldBeFalse();
-        JobCondition.Of(state.Pause().Resume(20 * Day), Minute).Due.ShouldBe(20 * Day);
+        Verdict(state, 11 * Day + Minute).IsOverdue.ShouldBeFalse();
+        Verdict(state, 11 * Day + Minute + 1).IsOverdue.ShouldBeTrue();
+        Verdict(state.Pause(), 20 * Day).IsOverdue.ShouldBeFalse();
+        Verdict(state.Pause().Resume(20 * Day)).Due.ShouldBe(20 * Day);
     }
 
     [Fact]
@@ -54,8 +54,10 @@ public sealed class JobConditionTests
         interrupted = interrupted with { Runs = [interrupted.Last! with { Ended = 10 * Day + Hour }] };
 
         foreach (ScheduleState state in new[] { failed, retrying, interrupted })
-            JobCondition.Of(state, Minute).Due.ShouldBe(10 * Day + Hour);
+            Verdict(state).Due.ShouldBe(10 * Day + Hour);
     }
+
+    private static JobVerdict Verdict(ScheduleState state, long now = 10 * Day) => JobVerdict.Of(state, now, Minute);
 
     private static ScheduleState State(string runs, long interval) => new(
         "", "UTC", Token: 1, Cursor: 10 * Day, Next: 10 * Day + interval, Skipped: 0, RetryAt: null, IsPaused: false, ResumedAt: null,

@@ -1,0 +1,126 @@
+namespace Tenure.Protocols.Schedules;
+
+/// <summary>
+/// Whether a job needs attention. The health check, both dashboards and the command only put this into words. It follows
+/// from the record, so all replicas agree, also after a takeover. It is small, and <see cref="At"/> moves it to another
+/// time, so a list can keep it instead of the record. The default value is that of a job without a record.
+/// </summary>
+internal readonly record struct JobVerdict
+{
+    /// <summary>The grace with the default lease. Readers that do not know the lease use it.</summary>
+    public const long MinGrace = TimeSpan.MillisecondsPerMinute;
+
+    /// <summary>So many runs in a row without a success are reported even if another one follows.</summary>
+    private const int MaxFailures = 3;
+
+    /// <summary>When the record had this state. A tick may have started since then.</summary>
+    public long AsOf { get; init; }
+
+    /// <summary>Whether the reader does not expect the job to run. If its code is gone, it would be overdue for ever.</summary>
+    public bool IsUndeclared { get; init; }
+
+    /// <summary>A paused job can only be in conflict.</summary>
+    public bool IsPaused { get; private init; }
+
+    public bool IsRunning { get; private init; }
+
+    /// <summary>Whether the last run that ended did not succeed, and no quick repetition can still fix that.</summary>
+    public bool IsFailing { get; private init; }
+
+    /// <summary>When a replica should start the next run; null if none should.</summary>
+    public long? Due { get; private init; }
+
+    /// <summary>Whether a tick or an attempt is late, and nobody has started or skipped it.</summary>
+    public bool IsUnattended => AsOf - Due > Grace;
+
+    public bool IsOverdue => !IsUndeclared && IsUnattended;
+
+    public bool IsInFuture => Cursor - Now > Grace;
+
+    /// <summary>Whether a replica has recently reported another schedule.</summary>
+    public bool HasRival => RivalAt is { } reported && ScheduleConflict.IsRecent(reported, AsOf);
+
+    /// <summary>Whether that has lasted for longer than a deployment.</summary>
+    public bool HasConflict => HasRival && IsRivalLasting;
+
+    /// <summary>The most serious problem, for a view that shows only one.</summary>
+    public JobProblem? Problem => this switch
+    {
+        { IsInFuture: true } => JobProblem.InFuture,
+        { IsOverdue: true } => JobProblem.Overdue,
+        { IsFailing: true } => JobProblem.Failing,
+        { HasConflict: true } => JobProblem.Conflict,
+        _ => null,
+    };
+
+    private long Now { get; init; }
+
+    private long Grace { get; init; }
+
+    private long? Cursor { get; init; }
+
+    private long? RivalAt { get; init; }
+
+    private bool IsRivalLasting { get; init; }
+
+    /// <param name="state">The record; null if there is none.</param>
+    /// <param name="now">The wall clock.</param>
+    /// <param name="grace">How late a run may start, and how far the clocks may differ.</param>
+    public static JobVerdict Of(ScheduleState? state, long now, long grace)
+    {
+        if (state is null) return default;
+        JobVerdict verdict = new()
+        {
+            Now = now,
+            AsOf = now,
+            Grace = grace,
+            IsRunning = state.Last is { Status: RunStatus.Running },
+            RivalAt = state.Rival?.At,
+            IsRivalLasting = state.Rival is { IsLasting: true },
+        };
+        if (state.IsPaused) return verdict with { IsPaused = true };
+        return verdict with
+        {
+            Cursor = state.Cursor,
+            Due = DueOf(state),
+            IsFailing = HasFailed(state, grace),
+        };
+    }
+
+    /// <summary>The verdict if the record is still the same at this instant.</summary>
+    public JobVerdict At(long now) => this with { Now = now, AsOf = now };
+
+    private static long? DueOf(ScheduleState state)
+    {
+        long? start = state.Next + state.NextDelay;
+        long? due = state switch
+        {
+            // An interrupted run is due again from its start, which may be hours ago.
+            { RetryAt: { } retryAt, Last.Ended: { } ended } => Math.Max(retryAt, ended),
+            { Last: { Status: RunStatus.Running, SkipsUntil: { } timeout } } when start < timeout => timeout,
+            // Later ticks had to wait for this attempt.
+            { Last: { Status: RunStatus.Running, Attempt: > 1 } retry } when start < retry.Started => retry.Started,
+            _ => start,
+        };
+
+        // Until the leader has seen the end of a pause, the next tick is still the first one of the pause.
+        return state.ResumedAt > due ? state.ResumedAt : due;
+    }
+
+    private static bool HasFailed(ScheduleState state, long grace)
+    {
+        RunState? running = state.Last is { Status: RunStatus.Running, IsRerun: false } last ? last : null;
+        IEnumerable<RunState> undismissed = state.Runs.TakeWhile(run => !run.IsDismissed);
+        RunState[] failures = [.. undismissed.Where(Counts).TakeWhile(run => run.Status != RunStatus.Succeeded)];
+        if (failures is not [var failed, ..]) return false;
+
+        // For a frequent job, the next tick is as good as another attempt.
+        bool isRepeated = state.RetryAt is not null || running?.Attempt > 1
+            || (running?.Tick ?? state.Next) - (failed.Ended ?? failed.Started) <= grace;
+        return failures.Length >= MaxFailures || !isRepeated;
+
+        // A planned stop is no failure, as long as its tick starts again.
+        bool Counts(RunState run) =>
+            run.Status != RunStatus.Running && !state.IsBackfill(run) && (!run.IsStopped || run.IsCancelled);
+    }
+}
