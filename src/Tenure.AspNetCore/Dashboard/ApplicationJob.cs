@@ -51,14 +51,14 @@ internal sealed record ApplicationJob : JobListItem
     public ScheduledJob Open() =>
         Set is null ? Owner.GetService<ScheduledJob>() : Owner.GetService<JobSet>().GetJob(_overview.Name);
 
-    public ApplicationJob With(Reading<JobStatus?> record)
+    public ApplicationJob With(Reading<JobSnapshot> record)
     {
         if (record.Error is LeaderElectionException { IsTransient: false } refusal)
             return Unknown(JobProblem.Unreadable, refusal);
         if (record.Error is not null) return Unknown(JobProblem.Unreachable, record.Error);
 
-        JobSummary summary = Summarize(Owner, _overview with { State = record.Value?.State }, record.At);
-        ApplicationJob read = this with { Summary = summary, State = record.Value?.State };
+        JobSummary summary = Summarize(Owner, _overview.With(record.Value), record.At);
+        ApplicationJob read = this with { Summary = summary, State = record.Value.State };
         // The record shows neither a wrong expression nor a replica that cannot use the record.
         bool keepsProblem = Set is not null && Problem is JobProblem.Invalid or JobProblem.Unreadable;
         return keepsProblem ? read : read with { Problem = summary.Verdict.Problem, Note = null };
@@ -91,6 +91,6 @@ internal sealed record ApplicationJob : JobListItem
     {
         long grace = (long)ScheduleRunner.GraceOf(owner.Election.Options).TotalMilliseconds;
         JobVerdict verdict = JobVerdict.Of(job.State, now.ToUnixTimeMilliseconds(), grace);
-        return JobSummary.Of(job.Name, job.State, verdict with { IsUndeclared = !RunsHere(job) });
+        return JobSummary.Of(job.Name, job.State, verdict with { Leader = job.Leader, IsUndeclared = !RunsHere(job) });
     }
 }

@@ -28,12 +28,12 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
             if (job.Problem == JobProblem.Unreachable) return job.ToRow();
             bool isWatched = job.Set is not null && !job.Summary.Verdict.IsRunning;
             TimeSpan maxAge = isWatched ? ReadCache.Lasting : ReadCache.Recent;
-            Reading<JobStatus?> record = await cache.GetAsync(job.Key, maxAge, async timeout =>
+            Reading<JobSnapshot> record = await cache.GetAsync(job.Key, maxAge, async timeout =>
             {
                 await slots.WaitAsync(timeout);
                 try
                 {
-                    return await job.Open().GetStatusAsync(timeout);
+                    return await job.Open().GetSnapshotAsync(timeout);
                 }
                 finally
                 {
@@ -84,15 +84,15 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
             : details with { Job = details.Job with { Note = $"The history is unreadable: {history.Error!.Message}" } };
     }
 
-    private static ApplicationJob Apply(ApplicationJob job, Reading<JobStatus?> record, Action<ProblemRow> report)
+    private static ApplicationJob Apply(ApplicationJob job, Reading<JobSnapshot> record, Action<ProblemRow> report)
     {
         job = job.With(record);
         if (job.Problem == JobProblem.Unreachable) report(ProblemRow.Unreachable(job.Owner.Name, record.Error!));
         return job;
     }
 
-    private Task<Reading<JobStatus?>> ReadRecordAsync(ApplicationJob job, TimeSpan maxAge) =>
-        cache.GetAsync(job.Key, maxAge, job.Open().GetStatusAsync);
+    private Task<Reading<JobSnapshot>> ReadRecordAsync(ApplicationJob job, TimeSpan maxAge) =>
+        cache.GetAsync(job.Key, maxAge, job.Open().GetSnapshotAsync);
 
     private async Task<List<ApplicationJob>> ListAsync(Action<ProblemRow> report)
     {

@@ -30,6 +30,7 @@ internal static class JobTable
                 ExitCode.WrongUsage);
         }
 
+        found = await found.WithLeadersAsync(election, cancellationToken);
         if (json) Report.Json(new() { ["jobs"] = new JsonArray([.. found.Jobs.Select(job => Values(job, now))]) });
         else if (found.Jobs.Count == 0) Console.WriteLine(OneLine.Of($"no jobs {service.Place(parsed)}"));
         else Console.WriteLine(string.Join(Environment.NewLine, Lines(found, now).Select(OneLine.Of)));
@@ -50,11 +51,14 @@ internal static class JobTable
     [
         ["JOB", "SET", "SCHEDULE", "NEXT TICK", "LAST TICK", "RESULT", "PROBLEMS"],
         .. found.Jobs.Select(job => job.Status is { } status
-            ? new JobView(status, Leader: null, now).Row()
+            ? ViewOf(status, job, now).Row()
             : [job.Name, "-", "-", "-", "-", "-", "unreadable"]),
     ]);
 
+    private static JobView ViewOf(JobStatus status, ListedJob job, DateTimeOffset now) =>
+        new(status, Leader: null, now) { LeaderOfRun = job.Leader };
+
     private static JsonObject Values(ListedJob job, DateTimeOffset now) => job.Status is { } status
-        ? new JobView(status, Leader: null, now).Summary()
+        ? ViewOf(status, job, now).Summary()
         : new() { ["job"] = job.Name, ["problems"] = new JsonArray("unreadable"), ["error"] = job.Error };
 }

@@ -21,10 +21,13 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     /// <summary>No new tick starts at or before this instant.</summary>
     public DateTimeOffset Cursor => DateTimeOffset.FromUnixTimeMilliseconds(Status.State.Cursor);
 
-    /// <summary>The record of a runner that has died shows its run as running, until another replica leads.</summary>
-    public bool IsRunning => Status.Runs is [{ Result: RunResult.Running } last, ..] && last.CandidateId == Leader?.CandidateId;
+    /// <summary>A list reads the leader only of a job that runs.</summary>
+    public KnownLeader? LeaderOfRun { get; init; } = new(Leader?.CandidateId);
 
-    private JobVerdict Verdict => JobVerdict.Of(Status.State, Now.ToUnixTimeMilliseconds(), JobVerdict.MinGrace);
+    public bool IsRunning => Verdict.IsRunning;
+
+    private JobVerdict Verdict =>
+        JobVerdict.Of(Status.State, Now.ToUnixTimeMilliseconds(), JobVerdict.MinGrace) with { Leader = LeaderOfRun };
 
     public IEnumerable<string> Lines()
     {
@@ -38,18 +41,18 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         return [.. lines, "", .. Runs.Count == 0 ? ["no runs yet"] : TextTable.Of([head, .. Runs.Select(RunRow)])];
     }
 
-    /// <summary>The job's line in a list. It does not need the leader.</summary>
+    /// <summary>The job's line in a list.</summary>
     public string[] Row() =>
     [
         Status.Name,
         Set ?? "-",
         Status.TimeZone == Timetable.Utc ? Status.Expression : $"{Status.Expression} in {Status.TimeZone}",
         Status.IsPaused ? "paused" : Format(Status.NextTick) ?? "-",
-        .. Runs is [var last, ..] ? (string[])[Tick.Format(last.Tick.Time), NameOf(last.Result)] : ["-", "-"],
+        .. Runs is [var last, ..] ? (string[])[Tick.Format(last.Tick.Time), IsAbandoned(last) ? "unknown" : NameOf(last.Result)] : ["-", "-"],
         string.Join(", ", Problems().DefaultIfEmpty("-")),
     ];
 
-    /// <summary>The job's object in a list. It does not need the leader.</summary>
+    /// <summary>The job's object in a list.</summary>
     public JsonObject Summary() => new()
     {
         ["job"] = Status.Name,
@@ -91,7 +94,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         ["reason"] = NameOf(skip.Reason),
     };
 
-    private static JsonObject Values(JobRun run)
+    private JsonObject Values(JobRun run)
     {
         JsonObject values = new()
         {
@@ -105,6 +108,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
             ["error"] = run.Error,
         };
         if (run.ErrorMessage is not null) values["errorMessage"] = run.ErrorMessage;
+        if (IsAbandoned(run)) values["abandoned"] = true;
         if (run.Tick.IsRerun) values["rerun"] = true;
         return values;
     }
@@ -127,9 +131,11 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         if (Verdict.IsOverdue) yield return "overdue";
         if (Verdict.IsFailing) yield return "failing";
         else if (Status.FailedTicks.Count > 0) yield return "failed-ticks";
-        if (Verdict.HasRival) yield return "conflict";
+        if (Verdict.HasConflict) yield return "conflict";
         if (Verdict.IsInFuture) yield return "clock";
     }
+
+    private bool IsAbandoned(JobRun run) => run.Result == RunResult.Running && Verdict.IsRunAbandoned;
 
     private IEnumerable<DateTimeOffset> NextTicks() => Status.GetNextTicks().Take(TicksShown);
 
@@ -169,7 +175,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         Tick.Format(run.Started.AddMilliseconds(-run.Started.Millisecond)),
         run.Duration is { } duration ? Length(duration) : "-",
         run.CandidateId,
-        (run.Result == RunResult.Running && !IsRunning ? "unknown: its leadership has ended" : NameOf(run.Result))
+        (IsAbandoned(run) ? RunText.Abandoned : NameOf(run.Result))
             + (run.Error is null ? "" : $": {run.Error}")
             + (run.ErrorMessage is null ? "" : $": {run.ErrorMessage}")
             + (run.IsManual && !run.Tick.IsRerun ? " (manual)" : "")

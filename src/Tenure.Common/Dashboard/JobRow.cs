@@ -5,7 +5,7 @@ namespace Tenure.Dashboard;
 /// <summary>A job as a list shows it. Without a record, it has only its name and its problem.</summary>
 internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
 {
-    /// <summary>More about the problem, for people.</summary>
+    /// <summary>More about the problem, or about a conflict that is no problem yet, for people.</summary>
     public string? Note { get; init; }
 
     public string? Set { get; init; }
@@ -19,6 +19,12 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
     public bool IsRequested { get; init; }
 
     public bool IsRetrying { get; init; }
+
+    /// <summary>Whether the run that the record shows as running has lost its leader, so that its result is unknown.</summary>
+    public bool IsRunAbandoned { get; init; }
+
+    /// <summary>Whether its next start is late. Unlike the problem, this also holds for a job that nobody declares.</summary>
+    public bool IsUnattended { get; init; }
 
     /// <summary>False if the replica that responds lacks the job's code.</summary>
     public bool IsRegistered { get; init; } = true;
@@ -42,10 +48,11 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
         JobRow row = new(job.Summary.Name, job.Summary.Id, job.Problem);
         if (state is null) return row;
         RunRow[] runs = [.. state.Runs.Select(run => RunRow.Of(run, message: null))];
+        JobVerdict verdict = job.Summary.Verdict;
         long? next = state.IsPaused ? null : state.NextStart;
         return row with
         {
-            Note = job.Problem == JobProblem.Conflict && state.Rival is { } rival
+            Note = job.Problem is null or JobProblem.Conflict && verdict.HasRival && state.Rival is { } rival
                 ? $"'{rival.Runner}' has the schedule '{rival.Expression}' ({rival.TimeZone})"
                 : null,
             Set = state.Set,
@@ -54,6 +61,8 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
             IsPaused = state.IsPaused,
             IsRequested = state.IsRequested || state.Reruns is { Count: > 0 },
             IsRetrying = state.RetryAt is not null,
+            IsRunAbandoned = verdict.IsRunAbandoned,
+            IsUnattended = verdict.IsUnattended,
             Next = next is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(next.Value),
             FailedTicks = [.. (state.FailedTicks ?? []).Select(DateTimeOffset.FromUnixTimeMilliseconds)],
             Last = runs.FirstOrDefault(),

@@ -7,7 +7,7 @@ namespace Tenure.Protocols.Schedules;
 /// </summary>
 internal readonly record struct JobVerdict
 {
-    /// <summary>The grace with the default lease. Readers that do not know the lease use it.</summary>
+    /// <summary>The grace with the default lease. The record does not have the lease, so the command and the server use this.</summary>
     public const long MinGrace = TimeSpan.MillisecondsPerMinute;
 
     /// <summary>So many runs in a row without a success are reported even if another one follows.</summary>
@@ -19,10 +19,17 @@ internal readonly record struct JobVerdict
     /// <summary>Whether the reader does not expect the job to run. If its code is gone, it would be overdue for ever.</summary>
     public bool IsUndeclared { get; init; }
 
+    /// <summary>Null if the reader does not know. It matters only while the record shows a run.</summary>
+    public KnownLeader? Leader { get; init; }
+
     /// <summary>A paused job can only be in conflict.</summary>
     public bool IsPaused { get; private init; }
 
-    public bool IsRunning { get; private init; }
+    /// <summary>Whether the record shows a run in progress, and that is not known to be abandoned.</summary>
+    public bool IsRunning => Runner is not null && !IsRunAbandoned;
+
+    /// <summary>The record of a runner that has died shows its run as running, until another replica claims the job.</summary>
+    public bool IsRunAbandoned => Runner is not null && Leader is { } known && known.CandidateId != Runner;
 
     /// <summary>Whether the last run that ended did not succeed, and no quick repetition can still fix that.</summary>
     public bool IsFailing { get; private init; }
@@ -57,6 +64,8 @@ internal readonly record struct JobVerdict
 
     private long Grace { get; init; }
 
+    private string? Runner { get; init; }
+
     private long? Cursor { get; init; }
 
     private long? RivalAt { get; init; }
@@ -74,7 +83,7 @@ internal readonly record struct JobVerdict
             Now = now,
             AsOf = now,
             Grace = grace,
-            IsRunning = state.Last is { Status: RunStatus.Running },
+            Runner = state.Last is { Status: RunStatus.Running } run ? run.Runner : null,
             RivalAt = state.Rival?.At,
             IsRivalLasting = state.Rival is { IsLasting: true },
         };
@@ -124,3 +133,7 @@ internal readonly record struct JobVerdict
             run.Status != RunStatus.Running && !state.IsBackfill(run) && (!run.IsStopped || run.IsCancelled);
     }
 }
+
+/// <summary>Who leads a job's election.</summary>
+/// <param name="CandidateId">Null if nobody does.</param>
+internal readonly record struct KnownLeader(string? CandidateId);

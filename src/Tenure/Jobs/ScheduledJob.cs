@@ -203,6 +203,14 @@ public sealed class ScheduledJob
         if (isProvenUnused) await new JobHistory(job.Election).ClearAsync(cancellationToken);
     }
 
+    /// <summary>As <see cref="GetStatusAsync"/>, for a view that must tell a run in progress from an abandoned one.</summary>
+    internal async Task<JobSnapshot> GetSnapshotAsync(CancellationToken cancellationToken)
+    {
+        using JobHandle job = await ReadAsync(cancellationToken);
+        KnownLeader? leader = await job.ReadLeaderOfRunAsync(cancellationToken);
+        return new(job.State is { IsRemoved: false } state ? state : null, leader);
+    }
+
     private Task<JobHandle> ReadAsync(CancellationToken cancellationToken) =>
         JobAlias.OpenAsync(_owner, Name, formerName: null, cancellationToken);
 

@@ -30,16 +30,18 @@ function chosenJob() {
   return job.name ? jobAddress({ id: job.name, set: job.set }) : null;
 }
 
-// This replica does not run the job, and no other has started its last tick within a minute.
-const isAbandoned = job =>
-  !(job.isRegistered && job.isEnabled) && !isRunning(job) && Date.parse(state.now) - Date.parse(job.next) > 60_000;
+// The record of a runner that has died shows its run as running.
+const asKnown = (job, run) => job.isRunAbandoned && run?.result === "Running" ? { ...run, result: "Unknown" } : run;
+
+// This replica does not run the job, and no other has started its tick in time.
+const isOrphan = job => !(job.isRegistered && job.isEnabled) && job.isUnattended && (!isRunning(job) || job.isRunAbandoned);
 
 function jobCondition(job) {
   if (job.problem === "Unreadable" && job.note) return ["record cannot be read", "bad"];
   if (job.problem) return [jobProblems[job.problem] ?? job.problem, "bad"];
   if (job.failedTicks.length > 0) return [`${job.isPaused ? "paused, " : ""}${counted(job.failedTicks.length, "failed tick")}`, "bad"];
   if (job.isPaused) return ["paused", "warn"];
-  if (isAbandoned(job)) return [job.isRegistered ? "off, and no replica runs it" : "no replica runs it", "warn"];
+  if (isOrphan(job)) return [job.isRegistered ? "off, and no replica runs it" : "no replica runs it", "warn"];
   if (!job.isRegistered) return ["not on this replica", "warn"];
   if (!job.isEnabled) return ["off on this replica", ""];
   if (!job.expression) return ["not started yet", ""];
@@ -58,6 +60,7 @@ const durationOf = run => millisecondsOf(run) === null ? "" : span(Math.max(0, m
 const longestOf = runs => Math.max(1, ...runs.map(millisecondsOf));
 
 function resultOf(run) {
+  if (run.result === "Unknown") return ["unknown: its leadership has ended", "warn"];
   if (run.result === "Running" && run.isCancelled) return ["is being cancelled", "warn"];
   const parts = [run.result.toLowerCase(), run.error && `: ${run.error}`, run.attempt > 1 && ` (attempt ${run.attempt})`, run.message && `\n${run.message}`];
   return [parts.filter(Boolean).join(""), { Failed: "bad", Interrupted: "warn" }[run.result] ?? ""];
@@ -92,7 +95,7 @@ function showJobs() {
 
   const columns = ["name", "name wide", "", "number wide", "name wide", "wide", "wide", "", "actions wide"];
   fill(byId("job-rows"), rows, job => job.set ? `${job.name}\n${job.set}` : job.name, columns, (cells, job) => {
-    const { last } = job;
+    const last = asKnown(job, job.last);
     rebuild(cells[0], job.id, () => [create("a", { href: jobLink(job), textContent: job.name })]);
     put(cells[1], scheduleOf(job));
     putTime(cells[2], last?.started, job.expression ? "none yet" : "");
@@ -100,7 +103,7 @@ function showJobs() {
     if (job.problem === "Invalid") putMarked(cells[4], [job.note, "bad"]);
     else putMarked(cells[4], last ? resultOf(last) : ["", ""]);
     cells[4].title = last ? `on ${last.runner}` : "";
-    putBars(cells[5], job.timeline);
+    putBars(cells[5], job.timeline.map(run => asKnown(job, run)));
     putTime(cells[6], job.next, "");
     putMarked(cells[7], jobCondition(job));
     cells[7].title = job.note ?? "";
@@ -124,7 +127,7 @@ function showJobDetails(chosen, { value: details, error }) {
   showFacts(details);
   showFailedTicks(details);
   showSkips(details);
-  showRuns(details);
+  showRuns(details.job, details.runs.map(run => asKnown(details.job, run)));
 }
 
 // Gives the focus back to the link that has opened the details.
@@ -138,7 +141,7 @@ function closeJobDetails() {
 function showFacts({ job, lastSuccess, skipped, pendingReruns }) {
   const facts = [
     ["Condition", ...jobCondition(job)],
-    ["Problem", job.note, "bad"],
+    job.problem ? ["Problem", job.note, "bad"] : ["Note", job.note, "warn"],
     ["Schedule", scheduleOf(job)],
     ["Next run", job.next && moment(job.next)],
     ["Ticks to run again", pendingReruns.map(moment).join(" · ")],
@@ -174,7 +177,7 @@ function triggerOf(run) {
   return run.isManual ? "by hand" : "schedule";
 }
 
-function showRuns({ job, runs }) {
+function showRuns(job, runs) {
   byId("job-runs").hidden = runs.length === 0;
   if (runs.length === 0) return;
   const recent = runs.slice(0, maxBars);

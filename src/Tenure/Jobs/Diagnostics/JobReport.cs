@@ -22,6 +22,9 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
     /// <summary>This replica's configuration, if it has the job.</summary>
     public SchedulePlan? Plan { get; init; }
 
+    /// <inheritdoc cref="JobVerdict.Leader"/>
+    public KnownLeader? Leader { get; init; }
+
     public long? NextTick => State is { IsPaused: false } ? State.Next : null;
 
     /// <summary>Zero if runs have ended and none has succeeded, so that an alert on its age also fires for such a job.</summary>
@@ -29,7 +32,7 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
 
     private RunState? LastEnded => State?.Runs.FirstOrDefault(run => run.Status != RunStatus.Running);
 
-    private JobVerdict Verdict => JobVerdict.Of(State, Now, Grace) with { AsOf = AsOf ?? Now };
+    private JobVerdict Verdict => JobVerdict.Of(State, Now, Grace) with { AsOf = AsOf ?? Now, Leader = Leader };
 
     public IEnumerable<ElectionProblem> Problems() => Findings().Select(finding => finding.ToProblem());
 
@@ -93,8 +96,8 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
         ("asOf", JobStatus.InstantOf(AsOf)),
     ];
 
-    private static string Describe(RunState run) =>
-        $"tick {RunText.Instant(run.Tick)} {RunText.Result(run)}"
+    private string Describe(RunState run) =>
+        $"tick {RunText.Instant(run.Tick)} {(Verdict.IsRunAbandoned ? RunText.Abandoned : RunText.Result(run))}"
         + (run.Error is { } error ? $" with {error}" : "")
         + (RunText.Duration(run) is { } took ? FormattableString.Invariant($" after {took.TotalSeconds:0.###} s") : "")
         + (run.Attempt > 1 ? $" in attempt {run.Attempt}" : "");

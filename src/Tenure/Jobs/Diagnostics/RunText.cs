@@ -6,6 +6,8 @@ namespace Tenure.Jobs;
 /// <summary>The values of a run, in the same form for logs, health, metrics and traces.</summary>
 internal static class RunText
 {
+    public const string Abandoned = "unknown: its leadership has ended";
+
     public static string Instant(long instant) => Tick.Format(DateTimeOffset.FromUnixTimeMilliseconds(instant));
 
     public static TimeSpan? Duration(RunState run) =>

@@ -98,6 +98,29 @@ internal sealed class JobHandle : IDisposable
         CandidateOf(Election)?.GetLivingLeaderAsync(cancellationToken)
         ?? Election.GetLeaderAsync(cancellationToken).AsTask();
 
+    /// <summary>
+    /// Finds out whether the record's run still has its leader. It sends nothing if the record shows no run, and may
+    /// update <see cref="State"/>. Returns null if it cannot tell.
+    /// </summary>
+    public async Task<KnownLeader?> ReadLeaderOfRunAsync(CancellationToken cancellationToken)
+    {
+        if (State?.Last is not { Status: RunStatus.Running } run) return null;
+        try
+        {
+            KnownLeader leader = new((await Election.GetLeaderAsync(cancellationToken))?.CandidateId);
+            if (leader.CandidateId == run.Runner) return leader;
+
+            // The run may have ended, and its leader resigned, between the two reads.
+            _seen = await Record.ReadAsync(cancellationToken);
+            return State?.Last?.IsSameRun(run) == true ? leader : null;
+        }
+        catch (LeaderElectionException)
+        {
+            // The reader may have access only to records, and the record is still worth showing.
+            return null;
+        }
+    }
+
     public void Dispose() => _sibling?.Dispose();
 
     /// <summary>The election may be a decorator, the container's or the application's.</summary>

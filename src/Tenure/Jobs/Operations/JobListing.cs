@@ -29,7 +29,7 @@ internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0
                 names.UnionWith(await ReadCatalogAsync(owner, set, cancellationToken));
         }
 
-        return new(await ReadAsync(owner, names, cancellationToken), Unnamed: Math.Max(0, expected - names.Count));
+        return new(await ReadAsync(owner, names, readsLeaders: false, cancellationToken), Unnamed: Math.Max(0, expected - names.Count));
 
         async Task<IReadOnlyList<string?>> ListAsync(string key)
         {
@@ -54,7 +54,16 @@ internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0
         LeaderElection set, IEnumerable<string> registered, CancellationToken cancellationToken)
     {
         HashSet<string> listed = await new JobCatalog(set).ReadNamesAsync(cancellationToken);
-        return new(await ReadAsync(set, listed.Union(registered), cancellationToken));
+        return new(await ReadAsync(set, listed.Union(registered), readsLeaders: false, cancellationToken));
+    }
+
+    /// <summary>Reads each job that runs again, together with its leader.</summary>
+    public async Task<JobListing> WithLeadersAsync(LeaderElection owner, CancellationToken cancellationToken)
+    {
+        ILookup<bool, ListedJob> byRun = Jobs.ToLookup(job => job.Status?.State.Last is { Status: RunStatus.Running });
+        IEnumerable<string> running = byRun[true].Select(job => job.Status!.Election);
+        ListedJob[] read = await ReadAsync(owner, running, readsLeaders: true, cancellationToken);
+        return this with { Jobs = [.. byRun[false].Concat(read).OrderBy(job => job.Name, StringComparer.Ordinal)] };
     }
 
     /// <summary>Returns the jobs that could be read, and logs the others.</summary>
@@ -84,7 +93,7 @@ internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0
     }
 
     private static async Task<ListedJob[]> ReadAsync(
-        LeaderElection owner, IEnumerable<string> names, CancellationToken cancellationToken)
+        LeaderElection owner, IEnumerable<string> names, bool readsLeaders, CancellationToken cancellationToken)
     {
         List<ListedJob?> jobs = [];
         foreach (string[] batch in names.Chunk(MaxReads)) jobs.AddRange(await Task.WhenAll(batch.Select(ReadOneAsync)));
@@ -95,9 +104,10 @@ internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0
             try
             {
                 using JobHandle job = await JobHandle.OpenAsync(owner, name, cancellationToken);
+                KnownLeader? leader = readsLeaders ? await job.ReadLeaderOfRunAsync(cancellationToken) : null;
                 if (job.State is not { AliasOf: null, IsRemoved: false } state) return null;
                 JobStatus status = new(name, state);
-                return new ListedJob(status.Name, status, Error: null);
+                return new ListedJob(status.Name, status, Error: null, leader);
             }
             catch (LeaderElectionException exception) when (!exception.IsTransient)
             {
@@ -108,4 +118,4 @@ internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0
 }
 
 /// <summary>A job with either its status, or the reason why its record cannot be used.</summary>
-internal sealed record ListedJob(string Name, JobStatus? Status, string? Error);
+internal sealed record ListedJob(string Name, JobStatus? Status, string? Error, KnownLeader? Leader = null);

@@ -95,8 +95,8 @@ public sealed class JobSet
             if (index >= MaxUnregistered) return job;
             try
             {
-                JobStatus? status = await GetJob(name).GetStatusAsync(cancellationToken);
-                return status is null ? null : job with { State = status.State };
+                JobSnapshot read = await GetJob(name).GetSnapshotAsync(cancellationToken);
+                return read.State is null ? null : job.With(read);
             }
             catch (LeaderElectionException exception)
             {

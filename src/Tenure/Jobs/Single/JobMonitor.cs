@@ -42,7 +42,11 @@ internal sealed class JobMonitor(LeaderElection election, TimeProvider clock) : 
         // Only the leader starts ticks. On another replica, a tick may have started since the record was read.
         bool isCurrent = last is { Error: null, State: { } state } && state.Token == election.Health.Leadership?.Token.Number;
         long grace = (long)ScheduleRunner.GraceOf(election.Options).TotalMilliseconds;
-        return new JobReport(election.Name, last?.State, isCurrent ? now : last?.At, last?.Error, now, grace) { Plan = Plan };
+        return new JobReport(election.Name, last?.State, isCurrent ? now : last?.At, last?.Error, now, grace)
+        {
+            Plan = Plan,
+            Leader = last?.Leader,
+        };
     }
 
     private void Refresh()
@@ -68,8 +72,8 @@ internal sealed class JobMonitor(LeaderElection election, TimeProvider clock) : 
         try
         {
             long sent = Now;
-            ScheduleState? state = await election.Runtime.WithTimeoutAsync(Lease, ReadStateAsync, CancellationToken.None);
-            reading = new Reading(state, sent, Error: null);
+            JobSnapshot job = await election.Runtime.WithTimeoutAsync(Lease, ReadSnapshotAsync, CancellationToken.None);
+            reading = new Reading(job.State, sent, Error: null, job.Leader);
         }
         catch (Exception exception)
         {
@@ -84,14 +88,18 @@ internal sealed class JobMonitor(LeaderElection election, TimeProvider clock) : 
         }
     }
 
-    private async Task<ScheduleState?> ReadStateAsync(CancellationToken cancellationToken)
+    private async Task<JobSnapshot> ReadSnapshotAsync(CancellationToken cancellationToken)
     {
         using JobHandle job = await JobAlias.OpenAsync(election, election.Name, formerName: null, cancellationToken);
-        return job.State;
+
+        // The leader knows that its own run is in progress.
+        KnownLeader? leader = election.Health.Leadership is null ? await job.ReadLeaderOfRunAsync(cancellationToken) : null;
+        return new(job.State, leader);
     }
 
     /// <param name="State">Null if the record does not exist, or was never read.</param>
     /// <param name="At">When the record was last read; null if it never was.</param>
     /// <param name="Error">Why the last read has failed.</param>
-    private sealed record Reading(ScheduleState? State, long? At, string? Error);
+    /// <param name="Leader">See <see cref="JobVerdict.Leader"/>.</param>
+    private sealed record Reading(ScheduleState? State, long? At, string? Error, KnownLeader? Leader = null);
 }

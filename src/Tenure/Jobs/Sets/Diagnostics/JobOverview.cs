@@ -8,4 +8,10 @@ namespace Tenure.Jobs;
 /// <param name="IsRegistered">False if only the catalog has the job, and this replica lacks its code.</param>
 /// <param name="IsEnabled">False if this replica's configuration has turned it off.</param>
 /// <param name="Finding">The most serious problem that the health check reports for it.</param>
-internal sealed record JobOverview(string Name, ScheduleState? State, bool IsRegistered, bool IsEnabled, JobFinding? Finding);
+internal sealed record JobOverview(string Name, ScheduleState? State, bool IsRegistered, bool IsEnabled, JobFinding? Finding)
+{
+    /// <inheritdoc cref="JobVerdict.Leader"/>
+    public KnownLeader? Leader { get; init; }
+
+    public JobOverview With(JobSnapshot read) => this with { State = read.State, Leader = read.Leader };
+}
