@@ -55,12 +55,16 @@ public sealed class VerdictTests
         JsonElement.Parse(list.Text).GetProperty("jobs").EnumerateArray().Select(OfCommand)
             .ShouldBe(expected, ignoreOrder: true, "the command");
 
-        // A young conflict is no problem, but each view mentions it.
-        health.Entries.Values.Single(entry => entry.Data["election"] is "deploying").Description!.ShouldContain(Rival);
-        foreach (JsonElement state in new[] { page, server })
+        JsonElement[] pages = [page, server];
+        foreach (JsonElement state in pages) state.GetProperty("jobs").GetProperty("running").GetInt32().ShouldBe(1);
+
+        // Each view names the cause, and mentions a conflict that is no problem yet.
+        foreach ((string job, string words) in new[] { ("retrying", "RetryUntilNextTick"), ("skipping", "in time"), ("deploying", Rival) })
         {
-            RowsOf(state).Single(row => $"{row.GetProperty("name")}" == "deploying").GetProperty("note").GetString()!.ShouldContain(Rival);
-            state.GetProperty("jobs").GetProperty("running").GetInt32().ShouldBe(1);
+            health.Entries.Values.Single(entry => job.Equals(entry.Data["election"])).Description!.ShouldContain(words);
+            foreach (JsonElement row in pages.Select(state => RowsOf(state).Single(row => $"{row.GetProperty("name")}" == job)))
+                $"{row.GetProperty("note")}".ShouldContain(words);
+            (await TenureCommand.RunAsync("schedule", job, "--endpoints", cluster.Endpoints)).Text.ShouldContain(words);
         }
     }
 
@@ -78,6 +82,8 @@ public sealed class VerdictTests
         [
             ("sound", sound, ""),
             ("late", sound with { Next = now - Hour }, "overdue"),
+            ("retrying", sound with { Runs = [failed], Next = now - Hour, RetryAt = now + Hour }, "overdue"),
+            ("skipping", sound with { Cursor = now, SkippedRanges = [new(SkipReason.Missed, tick + Hour, now, Count: 9)] }, "overdue"),
             ("paused", sound with { Next = now - Hour, IsPaused = true }, ""),
             ("failed", sound with { Runs = [failed] }, "failing"),
             ("ahead", sound with { Cursor = now + Hour, Next = now + (2 * Hour) }, "infuture"),

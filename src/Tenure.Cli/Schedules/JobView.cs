@@ -145,8 +145,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         if (Status.IsPaused) states.Add("paused; --resume ends the pause");
         if (IsRunning) states.Add($"running for {Length(Now - Status.Runs[0].Started)}");
         if (IsRunning && Status.Runs[0].IsCancellationRequested) states.Add("the run is cancelled, but has not ended yet");
-        if (Verdict.IsOverdue && JobStatus.InstantOf(Verdict.Due) is { } due)
-            states.Add($"overdue by {Length(Now - due)}{(IsRunning ? ", because runs do not overlap" : "")}");
+        if (Verdict.Lateness is { } late) states.Add(Describe(late));
         if (Verdict.IsFailing) states.Add("failing: the last run that ended has not succeeded");
         if (JobStatus.InstantOf(Status.State.RetryAt) is { } retry && !Status.IsPaused)
             states.Add($"attempt {Status.Runs[0].Tick.Attempt + 1} of the last tick is due at {Tick.Format(retry)}");
@@ -162,6 +161,18 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
             states.Add($"no tick starts until {Tick.Format(Cursor)}, because a clock was ahead; check the clocks, then use --reset");
         if (states is []) states.Add(Status.NextTick is null ? "runs only by hand, with --run-now" : "waiting for the next tick");
         return states;
+    }
+
+    private string Describe(Lateness late)
+    {
+        string? cause = late.Cause switch
+        {
+            LatenessCause.LongRun => "runs do not overlap",
+            LatenessCause.Retry => $"{late.Explanation} (--retry-delay, --retry-until-next-tick)",
+            _ => late.Explanation,
+        };
+        return $"overdue by {Length(Now - DateTimeOffset.FromUnixTimeMilliseconds(late.Since))}"
+            + (cause is null ? "" : $", because {cause}");
     }
 
     private string[][] TickRows() => TimeZones.OfRecord(Status.TimeZone) is { } zone && zone != TimeZoneInfo.Utc

@@ -52,9 +52,7 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
         long? next = state.IsPaused ? null : state.NextStart;
         return row with
         {
-            Note = job.Problem is null or JobProblem.Conflict && verdict.HasRival && state.Rival is { } rival
-                ? $"'{rival.Runner}' has the schedule '{rival.Expression}' ({rival.TimeZone})"
-                : null,
+            Note = NoteOf(job, state),
             Set = state.Set,
             Expression = state.Expression,
             TimeZone = state.TimeZone,
@@ -69,6 +67,14 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
             Timeline = [.. runs.Select(run => new TimelineBar(run.Started, run.Milliseconds, run.Result))],
         };
     }
+
+    private static string? NoteOf(JobListItem job, ScheduleState state) => (job.Problem, job.Summary.Verdict) switch
+    {
+        (JobProblem.Overdue, { Lateness.Explanation: { } cause }) => $"the job is overdue, because {cause}",
+        (null or JobProblem.Conflict, { HasRival: true }) when state.Rival is { } rival =>
+            $"'{rival.Runner}' has the schedule '{rival.Expression}' ({rival.TimeZone})",
+        _ => null,
+    };
 }
 
 internal sealed record TimelineBar(DateTimeOffset Started, long? Milliseconds, RunStatus Result);

@@ -40,7 +40,20 @@ internal readonly record struct JobVerdict
     /// <summary>Whether a tick or an attempt is late, and nobody has started or skipped it.</summary>
     public bool IsUnattended => AsOf - Due > Grace;
 
-    public bool IsOverdue => !IsUndeclared && IsUnattended;
+    /// <summary>Whether the job was owed a run and has had none, whatever the reason is.</summary>
+    public bool IsOverdue => Lateness is not null;
+
+    /// <summary>Null unless the job is overdue.</summary>
+    public Lateness? Lateness
+    {
+        get
+        {
+            if (IsUndeclared) return null;
+            if (IsUnattended) return new(Earlier(Due!.Value, TickBehindRetry), CauseOfNoStart);
+            if (AsOf - TickBehindRetry > Grace) return new(TickBehindRetry!.Value, CauseOfWait);
+            return Streak is { } streak && HasLasted(streak) ? new(streak.Since, LatenessCause.Skips, streak.Reason) : null;
+        }
+    }
 
     public bool IsInFuture => Cursor - Now > Grace;
 
@@ -68,6 +81,23 @@ internal readonly record struct JobVerdict
 
     private long? Cursor { get; init; }
 
+    private bool IsRetryRunning { get; init; }
+
+    /// <summary>When the first tick that waits for a retry should have started.</summary>
+    private long? TickBehindRetry { get; init; }
+
+    private SkipStreak? Streak { get; init; }
+
+    private LatenessCause CauseOfNoStart => this switch
+    {
+        { IsRunAbandoned: true } => LatenessCause.AbandonedRun,
+        { IsRetryRunning: true } => LatenessCause.Retry,
+        { IsRunning: true } => LatenessCause.LongRun,
+        _ => LatenessCause.Unknown,
+    };
+
+    private LatenessCause CauseOfWait => IsRunAbandoned ? LatenessCause.AbandonedRun : LatenessCause.Retry;
+
     private long? RivalAt { get; init; }
 
     private bool IsRivalLasting { get; init; }
@@ -93,11 +123,45 @@ internal readonly record struct JobVerdict
             Cursor = state.Cursor,
             Due = DueOf(state),
             IsFailing = HasFailed(state, grace),
+            IsRetryRunning = IsRetry(state.Last),
+            TickBehindRetry = TickBehindRetryOf(state),
+            Streak = SkipStreak.Of(state),
         };
     }
 
     /// <summary>The verdict if the record is still the same at this instant.</summary>
     public JobVerdict At(long now) => this with { Now = now, AsOf = now };
+
+    /// <summary>A frequent job that starts again within the grace has had no problem.</summary>
+    private bool HasLasted(SkipStreak streak)
+    {
+        // No planned run can have ended the streak before the next one was due, however old this copy of the record is.
+        long knownUntil = Math.Max(AsOf, Earlier(Now, Due));
+        return streak.FillsRecord || knownUntil - streak.Since > Grace;
+    }
+
+    private static long Earlier(long instant, long? other) => Math.Min(instant, other ?? instant);
+
+    private static bool IsRetry(RunState? run) => run is { Status: RunStatus.Running, Attempt: > 1, IsRerun: false };
+
+    private static long? TickBehindRetryOf(ScheduleState state)
+    {
+        if (state.RetryAt is null && !IsRetry(state.Last)) return null;
+        if (state.Next is not { } next) return null;
+
+        // The ticks that came during an attempt are skipped only after the last one, so the next tick may be one of them.
+        long start = next + state.NextDelay;
+        foreach (RunState run in state.Runs.TakeWhile(run => run.Tick == state.Last!.Tick).Reverse())
+        {
+            if (run.SkipsUntil is not { } timeout || start <= run.Started) continue;
+            if (run.Status == RunStatus.Running) start = Math.Max(start, timeout);
+
+            // The record does not have the following tick. With a regular schedule, it comes within one interval.
+            else if (start < run.Ended) start = run.Ended.Value + (next - state.Cursor);
+        }
+
+        return Math.Max(start, state.ResumedAt ?? start);
+    }
 
     private static long? DueOf(ScheduleState state)
     {
@@ -107,7 +171,7 @@ internal readonly record struct JobVerdict
             // An interrupted run is due again from its start, which may be hours ago.
             { RetryAt: { } retryAt, Last.Ended: { } ended } => Math.Max(retryAt, ended),
             { Last: { Status: RunStatus.Running, SkipsUntil: { } timeout } } when start < timeout => timeout,
-            // Later ticks had to wait for this attempt.
+            // No replica could have started later ticks before this attempt.
             { Last: { Status: RunStatus.Running, Attempt: > 1 } retry } when start < retry.Started => retry.Started,
             _ => start,
         };

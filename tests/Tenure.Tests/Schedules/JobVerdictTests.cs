@@ -1,3 +1,4 @@
+using System.Globalization;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure.Tests.Schedules;
@@ -42,7 +43,7 @@ public sealed class JobVerdictTests
     }
 
     [Fact]
-    public void Ticks_that_wait_for_a_retry_are_not_overdue_but_the_retry_can_be()
+    public void A_job_that_waits_for_a_retry_is_not_unattended_before_that_is_late()
     {
         ScheduleState failed = State("F", Second) with { RetryAt = 10 * Day + Hour };
         ScheduleState retrying = failed with
@@ -56,6 +57,95 @@ public sealed class JobVerdictTests
         foreach (ScheduleState state in new[] { failed, retrying, interrupted })
             Verdict(state).Due.ShouldBe(10 * Day + Hour);
     }
+
+    [Fact]
+    public void Ticks_behind_a_retry_are_overdue_after_the_grace()
+    {
+        ScheduleState waiting = State("F", Minute) with { RetryAt = 10 * Day + Hour };
+        ScheduleState retrying = Retrying(waiting, started: 10 * Day + Hour);
+        Lateness late = new(10 * Day + Minute, LatenessCause.Retry);
+
+        Verdict(waiting, 10 * Day + 2 * Minute).IsOverdue.ShouldBeFalse();
+        Verdict(waiting, 10 * Day + 2 * Minute + 1).Lateness.ShouldBe(late);
+        Verdict(retrying, 10 * Day + Hour).Lateness.ShouldBe(late);
+        Verdict(retrying, 11 * Day).Lateness.ShouldBe(late);
+        Verdict(waiting, 10 * Day + Hour).IsUnattended.ShouldBeFalse();
+        Verdict(waiting, 11 * Day).Lateness.ShouldBe(late with { Cause = LatenessCause.Unknown });
+        Verdict(waiting.Pause().Resume(10 * Day + Hour), 10 * Day + Hour).IsOverdue.ShouldBeFalse();
+        Verdict(waiting with { Next = 11 * Day }, 10 * Day + Hour).IsOverdue.ShouldBeFalse();
+    }
+
+    [Fact]
+    public void Ticks_that_an_attempt_skips_do_not_wait_behind_its_retry()
+    {
+        ScheduleState waiting = State("F", Hour) with { RetryAt = 10 * Day + 5 * Hour };
+        waiting = waiting.WithLast(waiting.Last! with { Ended = 10 * Day + 90 * Minute, SkipsUntil = 10 * Day + 2 * Hour });
+        ScheduleState retrying = Retrying(waiting, started: 10 * Day + 100 * Minute);
+        retrying = retrying.WithLast(retrying.Last! with { SkipsUntil = 10 * Day + 4 * Hour });
+
+        Verdict(waiting, 10 * Day + 2 * Hour).IsOverdue.ShouldBeFalse();
+        Verdict(waiting, 10 * Day + 3 * Hour).IsOverdue.ShouldBeTrue();
+        Verdict(retrying, 10 * Day + 4 * Hour).IsOverdue.ShouldBeFalse();
+    }
+
+    /// <summary>The last run has ended at hour 0, and the job has a tick in each hour.</summary>
+    /// <param name="ranges">The newest first, each as its reason, its first hour and its last.</param>
+    [Theory]
+    [InlineData("Missed 1 1", false)]
+    [InlineData("Missed 1 2", true)]
+    [InlineData("ScheduleChanged 2 2, Missed 1 1", true)]
+    [InlineData("Paused 2 9, Missed 1 1", false)]
+    [InlineData("Missed 9 9, Paused 2 8, Missed 1 1", true)]
+    [InlineData("Removed 1 9", false)]
+    [InlineData("Removed 5 9, Removed 1 4", true)]
+    [InlineData("Missed 1 1, StillRunning -5 -1", false)]
+    [InlineData("Missed -5 1", false)]
+    [InlineData("Missed -5 2", true)]
+    [InlineData("Missed 50 90", false)]
+    public void Two_skipped_ticks_after_the_last_run_are_overdue_until_a_run_starts(string ranges, bool isOverdue)
+    {
+        const long Now = 10 * Day + 9 * Hour + 30 * Minute;
+        ScheduleState state = State("S", Hour) with
+        {
+            Cursor = Now,
+            Next = Now + 30 * Minute,
+            SkippedRanges = [.. ranges.Split(", ").Select(range => RangeOf(range.Split(' ')))],
+        };
+
+        Verdict(state, Now).Lateness?.Cause.ShouldBe(LatenessCause.Skips);
+        Verdict(state, Now).IsOverdue.ShouldBe(isOverdue);
+        Verdict(state, Now).IsUnattended.ShouldBeFalse();
+        Verdict(state.Pause(), Now).IsOverdue.ShouldBeFalse();
+        Verdict(state with { Next = null }, Now).IsOverdue.ShouldBeFalse();
+        Verdict(state with { Runs = [Run('R', Now), .. state.Runs] }, Now).IsOverdue.ShouldBeFalse();
+
+        static SkippedRange RangeOf(string[] words)
+        {
+            int[] hours = [.. words[1..].Select(word => int.Parse(word, CultureInfo.InvariantCulture))];
+            return new(Enum.Parse<SkipReason>(words[0]), 10 * Day + hours[0] * Hour, 10 * Day + hours[1] * Hour, hours[1] - hours[0] + 1);
+        }
+    }
+
+    [Fact]
+    public void Skips_of_a_frequent_job_count_after_the_grace_or_when_they_fill_the_record()
+    {
+        const long Now = 10 * Day + 20 * Second;
+        ScheduleState state = State("", Second) with { Cursor = Now, Next = Now + Second };
+        SkippedRange[] ranges = [.. Enumerable.Range(0, Skips.MaxRanges)
+            .Select(age => new SkippedRange(SkipReason.ScheduleChanged, Now - age * Second, Now - age * Second, Count: 1))];
+        ScheduleState hiccup = state with { SkippedRanges = ranges[..3] };
+
+        Verdict(hiccup, Now).IsOverdue.ShouldBeFalse();
+        (Verdict(hiccup, Now + Hour) with { AsOf = Now }).IsOverdue.ShouldBeFalse();
+        (Verdict(hiccup with { Next = Now + Day }, Now + Hour) with { AsOf = Now }).IsOverdue.ShouldBeTrue();
+        Verdict(state with { SkippedRanges = ranges }, Now).IsOverdue.ShouldBeTrue();
+    }
+
+    private static ScheduleState Retrying(ScheduleState failed, long started) => failed with
+    {
+        RetryAt = null,
+        Runs = [failed.Last! with { Attempt = 2, Started = started, Ended = null, Status = RunStatus.Running }, .. failed.Runs],
+    };
 
     private static JobVerdict Verdict(ScheduleState state, long now = 10 * Day) => JobVerdict.Of(state, now, Minute);
 

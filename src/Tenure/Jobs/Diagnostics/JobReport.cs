@@ -43,10 +43,10 @@ internal sealed record JobReport(string Job, ScheduleState? State, long? AsOf, s
 
         JobVerdict verdict = Verdict;
         if (verdict.HasConflict) yield return new(JobProblem.Conflict, $"two jobs have this name: {ConflictText.Of(Plan, State)}");
-        if (verdict.IsOverdue)
+        if (verdict.Lateness is { } late)
         {
-            string cause = verdict.IsRunning ? ", because its last run has not ended" : "";
-            yield return new(JobProblem.Overdue, $"the job is overdue since {RunText.Instant(verdict.Due!.Value)}{cause}");
+            string cause = late.Explanation is { } explanation ? $", because {explanation}" : "";
+            yield return new(JobProblem.Overdue, $"the job is overdue since {RunText.Instant(late.Since)}{cause}");
         }
 
         if (verdict.IsFailing)
