@@ -48,6 +48,10 @@ internal sealed record ApplicationJob : JobListItem
     public static bool Shows(ElectionProblem problem) =>
         problem.Kind == JobSetMonitor.Invalid || JobReport.ProblemKinds.Contains(problem.Kind);
 
+    /// <summary>Whether only a read can show if other replicas still run this disabled job of a set.</summary>
+    public bool NeedsRead(DateTimeOffset now) =>
+        !_overview.IsEnabled && (State is null || VerdictOf(Owner, _overview, now) is { IsOverdue: true } or { IsRunning: true });
+
     public ScheduledJob Open() =>
         Set is null ? Owner.GetService<ScheduledJob>() : Owner.GetService<JobSet>().GetJob(_overview.Name);
 
@@ -89,8 +93,15 @@ internal sealed record ApplicationJob : JobListItem
 
     private static JobSummary Summarize(HostedElection owner, JobOverview job, DateTimeOffset now)
     {
+        // A job whose code is gone would be overdue for ever, and a set rarely reads the record of a disabled one.
+        bool isOld = !job.IsEnabled && !job.IsFresh;
+        JobVerdict verdict = VerdictOf(owner, job, now) with { IgnoresLateness = !job.IsRegistered || isOld };
+        return JobSummary.Of(job.Name, job.State, verdict);
+    }
+
+    private static JobVerdict VerdictOf(HostedElection owner, JobOverview job, DateTimeOffset now)
+    {
         long grace = (long)ScheduleRunner.GraceOf(owner.Election.Options).TotalMilliseconds;
-        JobVerdict verdict = JobVerdict.Of(job.State, now.ToUnixTimeMilliseconds(), grace);
-        return JobSummary.Of(job.Name, job.State, verdict with { Leader = job.Leader, IsUndeclared = !RunsHere(job) });
+        return JobVerdict.Of(job.State, now.ToUnixTimeMilliseconds(), grace) with { Leader = job.Leader };
     }
 }

@@ -7,41 +7,28 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.AspNetCore;
 
 /// <summary>
-/// Finds and reads a host's jobs. A set's list comes from memory, and only the rows that show are read.
+/// Finds and reads a host's jobs. A set's list comes from memory, and only the rows that show are read, and the
+/// disabled jobs that seem overdue.
 /// </summary>
 internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, ReadCache cache)
 {
     /// <summary>Just after its start, a replica does not know yet which jobs are failing.</summary>
     private const string Unread = "jobs_unread";
 
+    /// <summary>How many disabled jobs of a set one list reads again. It reports the number of further ones.</summary>
+    private const int MaxDisabledReads = 50;
+
     private readonly HostedElection[] _singles = [.. hosted.Where(each => JobWork.IsIn(each.Registration))];
-    private readonly HostedElection[] _sets = [.. hosted.Where(ApplicationJob.IsSet)];
+    private readonly (HostedElection Owner, Lazy<HashSet<string>> DisabledSources)[] _sets =
+        [.. hosted.Where(ApplicationJob.IsSet).Select(set => (set, new Lazy<HashSet<string>>(() => DisabledSourcesOf(set))))];
 
     public async Task<JobPage> ReadAsync(PageQuery query, Action<ProblemRow> report)
     {
-        // It is not disposed of, because a read that has timed out may release it later.
-        SemaphoreSlim slots = new(ReadCache.MaxConcurrentReads);
+        SemaphoreSlim slots = CreateSlots();
         return await JobPage.OfAsync(await ListAsync(report), query, ReadRowAsync);
 
-        async Task<JobRow> ReadRowAsync(ApplicationJob job)
-        {
-            if (job.Problem == JobProblem.Unreachable) return job.ToRow();
-            bool isWatched = job.Set is not null && !job.Summary.Verdict.IsRunning;
-            TimeSpan maxAge = isWatched ? ReadCache.Lasting : ReadCache.Recent;
-            Reading<JobSnapshot> record = await cache.GetAsync(job.Key, maxAge, async timeout =>
-            {
-                await slots.WaitAsync(timeout);
-                try
-                {
-                    return await job.Open().GetSnapshotAsync(timeout);
-                }
-                finally
-                {
-                    slots.Release();
-                }
-            });
-            return Apply(job, record, report).ToRow();
-        }
+        async Task<JobRow> ReadRowAsync(ApplicationJob job) =>
+            (job.Problem == JobProblem.Unreachable ? job : await ReadInTurnAsync(job, slots, report)).ToRow();
     }
 
     /// <summary>
@@ -91,13 +78,50 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
         return job;
     }
 
+    /// <summary>They are not disposed of, because a read that has timed out may release its slot later.</summary>
+    private static SemaphoreSlim CreateSlots() => new(ReadCache.MaxConcurrentReads);
+
+    /// <summary>The catalog lists the tenants of a renamed source by its former name.</summary>
+    private static HashSet<string> DisabledSourcesOf(HostedElection set)
+    {
+        var workload = (JobSetWorkload)set.Registration.Workload!;
+        IEnumerable<string?> names =
+            from job in workload.Jobs.Values
+            where job.Source is not null
+            let options = workload.OptionsOf(job)
+            where !options.Enabled
+            from name in new[] { job.Name, options.FormerName }
+            select name;
+        return [.. names.OfType<string>()];
+    }
+
+    private async Task<ApplicationJob> ReadInTurnAsync(ApplicationJob job, SemaphoreSlim slots, Action<ProblemRow> report)
+    {
+        bool isWatched = job.Set is not null && job.State?.Last is not { Status: RunStatus.Running };
+        TimeSpan maxAge = isWatched ? ReadCache.Lasting : ReadCache.Recent;
+        Reading<JobSnapshot> record = await cache.GetAsync(job.Key, maxAge, async timeout =>
+        {
+            await slots.WaitAsync(timeout);
+            try
+            {
+                return await job.Open().GetSnapshotAsync(timeout);
+            }
+            finally
+            {
+                slots.Release();
+            }
+        });
+        return Apply(job, record, report);
+    }
+
     private Task<Reading<JobSnapshot>> ReadRecordAsync(ApplicationJob job, TimeSpan maxAge) =>
         cache.GetAsync(job.Key, maxAge, job.Open().GetSnapshotAsync);
 
     private async Task<List<ApplicationJob>> ListAsync(Action<ProblemRow> report)
     {
         Task<ApplicationJob[]> singles = Task.WhenAll(_singles.Select(ReadSingleAsync));
-        IEnumerable<ApplicationJob>[] sets = await Task.WhenAll(_sets.Select(set => ListSetAsync(set, report)));
+        IEnumerable<ApplicationJob>[] sets =
+            await Task.WhenAll(_sets.Select(set => ListSetAsync(set.Owner, set.DisabledSources.Value, report)));
         return [.. await singles, .. sets.SelectMany(jobs => jobs)];
 
         // Each of these jobs holds a lease, whose renewals cost more than this read.
@@ -108,7 +132,8 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
         }
     }
 
-    private async Task<IEnumerable<ApplicationJob>> ListSetAsync(HostedElection owner, Action<ProblemRow> report)
+    private async Task<IEnumerable<ApplicationJob>> ListSetAsync(
+        HostedElection owner, HashSet<string> disabledSources, Action<ProblemRow> report)
     {
         JobSet set = owner.GetService<JobSet>();
         // An idle set may take long to notice an outage, so one small record is read to show that the store responds.
@@ -121,23 +146,34 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
         }
 
         // Each action changes that record's version, also one on another replica.
-        var others = await cache.GetAsync((owner, probe.Value?.Version), ReadCache.Lasting, set.ReadUnregisteredAsync);
+        var others = await cache.GetAsync(
+            (owner, probe.Value?.Version), ReadCache.Lasting, timeout => set.ReadUnregisteredAsync(disabledSources, timeout));
         if (others.Error is not null)
             report(new ProblemRow(set.Name, JobSetMonitor.CatalogFailing, others.Error.Message));
 
         JobOverview[] own = [.. set.GetOverview()];
         int unread = own.Count(job => job is { State: null, IsEnabled: true, Finding: null });
         if (unread > 0) report(new ProblemRow(set.Name, Unread, $"{unread} of its jobs have not been read yet"));
-        if (others.Value?.Count(job => job is { State: null, Finding: null }) is > 0 and var uncounted)
+
+        ILookup<bool, ApplicationJob> byNeed = own.Select(ToJob).ToLookup(job => job.NeedsRead(probe.At));
+        ApplicationJob[] doubtful = [.. byNeed[true].OrderBy(job => job.State is null)];
+        SemaphoreSlim slots = CreateSlots();
+        ApplicationJob[] read = await Task.WhenAll(doubtful.Take(MaxDisabledReads).Select(job => ReadInTurnAsync(job, slots, report)));
+
+        IReadOnlyList<JobOverview> listed = others.Value ?? [];
+        int uncounted = listed.Count(job => job is { State: null, Finding: null }) + doubtful.Length - read.Length;
+        if (uncounted > 0)
         {
+            int foreign = listed.Count + own.Count(job => !job.IsEnabled);
             report(new ProblemRow(
                 set.Name,
                 Unread,
-                $"this replica does not run {others.Value.Count} of its jobs, and the problems of {uncounted} of them are "
+                $"this replica does not run {foreign} of its jobs, and the problems of {uncounted} of them are "
                 + "neither counted nor filtered; use the page of a replica that runs them, or tenure schedule"));
         }
 
-        return own.Concat(others.Value ?? []).Select(ToJob).DistinctBy(job => job.Summary.Name);
+        IEnumerable<ApplicationJob> ofCatalog = listed.Select(job => new ApplicationJob(owner, job, others.At));
+        return byNeed[false].Concat(read).Concat(doubtful.Skip(read.Length)).Concat(ofCatalog).DistinctBy(job => job.Summary.Name);
 
         ApplicationJob ToJob(JobOverview job) => new(owner, job, probe.At);
     }

@@ -16,8 +16,8 @@ internal readonly record struct JobVerdict
     /// <summary>When the record had this state. A tick may have started since then.</summary>
     public long AsOf { get; init; }
 
-    /// <summary>Whether the reader does not expect the job to run. If its code is gone, it would be overdue for ever.</summary>
-    public bool IsUndeclared { get; init; }
+    /// <summary>Whether the reader cannot call the job overdue: nobody may declare it, or its copy of the record is old.</summary>
+    public bool IgnoresLateness { get; init; }
 
     /// <summary>Null if the reader does not know. It matters only while the record shows a run.</summary>
     public KnownLeader? Leader { get; init; }
@@ -48,7 +48,7 @@ internal readonly record struct JobVerdict
     {
         get
         {
-            if (IsUndeclared) return null;
+            if (IgnoresLateness) return null;
             if (IsUnattended) return new(Earlier(Due!.Value, TickBehindRetry), CauseOfNoStart);
             if (AsOf - TickBehindRetry > Grace) return new(TickBehindRetry!.Value, CauseOfWait);
             return Streak is { } streak && HasLasted(streak) ? new(streak.Since, LatenessCause.Skips, streak.Reason) : null;

@@ -33,15 +33,15 @@ function chosenJob() {
 // The record of a runner that has died shows its run as running.
 const asKnown = (job, run) => job.isRunAbandoned && run?.result === "Running" ? { ...run, result: "Unknown" } : run;
 
-// This replica does not run the job, and no other has started its tick in time.
-const isOrphan = job => !(job.isRegistered && job.isEnabled) && job.isUnattended && (!isRunning(job) || job.isRunAbandoned);
+// This replica lacks the job's code, and no other has started its tick in time.
+const isOrphan = job => !job.isRegistered && job.isUnattended && (!isRunning(job) || job.isRunAbandoned);
 
 function jobCondition(job) {
   if (job.problem === "Unreadable" && job.note) return ["record cannot be read", "bad"];
   if (job.problem) return [jobProblems[job.problem] ?? job.problem, "bad"];
   if (job.failedTicks.length > 0) return [`${job.isPaused ? "paused, " : ""}${counted(job.failedTicks.length, "failed tick")}`, "bad"];
   if (job.isPaused) return ["paused", "warn"];
-  if (isOrphan(job)) return [job.isRegistered ? "off, and no replica runs it" : "no replica runs it", "warn"];
+  if (isOrphan(job)) return ["no replica runs it", "warn"];
   if (!job.isRegistered) return ["not on this replica", "warn"];
   if (!job.isEnabled) return ["off on this replica", ""];
   if (!job.expression) return ["not started yet", ""];

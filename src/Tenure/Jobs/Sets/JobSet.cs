@@ -82,16 +82,21 @@ public sealed class JobSet
     internal IEnumerable<JobOverview> GetOverview() => _hosted!.Dispatcher.GetJobs().Select(_hosted.Monitor.Overview);
 
     /// <summary>Reads the jobs that only the catalog has.</summary>
-    internal async Task<IReadOnlyList<JobOverview>> ReadUnregisteredAsync(CancellationToken cancellationToken)
+    /// <param name="disabledSources">The names of this host's disabled calls of <c>AddForEach</c>, which declare their tenants.</param>
+    /// <param name="cancellationToken">Ends the requests.</param>
+    internal async Task<IReadOnlyList<JobOverview>> ReadUnregisteredAsync(
+        IReadOnlySet<string> disabledSources, CancellationToken cancellationToken)
     {
         JobDispatcher dispatcher = _hosted!.Dispatcher;
         IEnumerable<string> others = (await _catalog.ReadNamesAsync(cancellationToken)).Where(name => dispatcher.Find(name) is null);
-        JobOverview?[] unregistered = await Task.WhenAll(others.Select(ReadAsync));
+        JobOverview?[] unregistered = await Task.WhenAll(others.OrderByDescending(IsDeclared).Select(ReadAsync));
         return [.. unregistered.OfType<JobOverview>()];
+
+        bool IsDeclared(string name) => name.LastIndexOf(':') is > 0 and var colon && disabledSources.Contains(name[..colon]);
 
         async Task<JobOverview?> ReadAsync(string name, int index)
         {
-            JobOverview job = new(name, State: null, IsRegistered: false, IsEnabled: true, Finding: null);
+            JobOverview job = new(name, State: null, IsRegistered: IsDeclared(name), IsEnabled: !IsDeclared(name), Finding: null);
             if (index >= MaxUnregistered) return job;
             try
             {

@@ -13,5 +13,8 @@ internal sealed record JobOverview(string Name, ScheduleState? State, bool IsReg
     /// <inheritdoc cref="JobVerdict.Leader"/>
     public KnownLeader? Leader { get; init; }
 
-    public JobOverview With(JobSnapshot read) => this with { State = read.State, Leader = read.Leader };
+    /// <summary>Whether the state was read for this list, and not only remembered.</summary>
+    public bool IsFresh { get; private init; }
+
+    public JobOverview With(JobSnapshot read) => this with { State = read.State, Leader = read.Leader, IsFresh = true };
 }

@@ -1,0 +1,93 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Dashboard.Tests.Application;
+
+/// <summary>The page of a replica that has the jobs' code, but leaves the runs to workers.</summary>
+public sealed class DisabledJobTests
+{
+    private const string LeapDay = "0 0 29 2 *";
+
+    private readonly InMemoryElections _store = new();
+    private readonly CountingStore _records = new();
+
+    [Fact]
+    public async Task Disabled_jobs_are_overdue_when_all_workers_are_dead_and_undeclared_ones_are_not()
+    {
+        await using (Replica worker =
+            await Replica.StartAsync(builder => Add(builder, isEnabled: true).Add("old", LeapDay, Replica.Succeed)))
+        {
+            await Eventually.IsTrueAsync("the set is stored", async token => (await worker.Jobs.ListJobsAsync(token)).Count == 3);
+            await Eventually.HasAsync("the single job", worker.App.Services.GetRequiredService<ScheduledJob>().GetStatusAsync);
+        }
+
+        await using Replica web = await Replica.StartAsync(builder =>
+        {
+            builder.Services.AddSingleton<TimeProvider>(new YearsLater());
+            Add(builder, isEnabled: false);
+            builder.Services.AddHealthChecks().AddJobs("shop").AddLeaderElection("backup");
+        });
+
+        JsonElement jobs = (await web.GetAsync("state?filter=problems")).GetProperty("jobs");
+        jobs.GetProperty("rows").EnumerateArray()
+            .Select(row => $"{row.GetProperty("name")} {row.GetProperty("problem")} {row.GetProperty("isEnabled")}")
+            .ShouldBe(["backup Overdue False", "report Overdue False", "bill:acme Overdue False"]);
+        (jobs.GetProperty("total").GetInt32(), jobs.GetProperty("problems").GetInt32()).ShouldBe((4, 3));
+        (await web.App.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_remembered_state_does_not_count_as_overdue_even_beyond_the_limit_of_reads()
+    {
+        string[] names = [.. Enumerable.Range(0, 60).Select(job => $"job-{job:00}")];
+        ScheduleState late = new(
+            LeapDay, "UTC", Token: 1, Cursor: 0, Next: 1, Skipped: 0, RetryAt: null, IsPaused: false, ResumedAt: null,
+            IsRequested: false, Runs: [])
+        {
+            FailedTicks = [0],
+        };
+        foreach (string name in names) await WriteAsync(name, late);
+        await using Replica web = await Replica.StartAsync(builder =>
+        {
+            LeaderElectionBuilder set = builder.Services.AddJobs("shop").UseRecords((_, name) => _records.Open(name));
+            foreach (string name in names) set.Add(name, LeapDay, Replica.Succeed, job => job.Enabled = false);
+            builder.Services.AddHealthChecks().AddJobs("shop");
+        });
+        HealthCheckService health = web.App.Services.GetRequiredService<HealthCheckService>();
+        await Eventually.IsTrueAsync("the set remembers all records", async token =>
+            names.Length.Equals((await health.CheckHealthAsync(token)).Entries.Values.Single().Data.GetValueOrDefault("failedTicks")));
+
+        // A worker's run is not announced.
+        foreach (string name in names) await WriteAsync(name, late with { Next = ScheduleFormat.MaxInstant });
+
+        // Each row is read anyway, but a job that the list takes for overdue would come first.
+        JsonElement state = await web.GetAsync("state?limit=100");
+        state.GetProperty("jobs").GetProperty("rows").EnumerateArray().Select(row => $"{row.GetProperty("name")}").ShouldBe(names);
+        state.GetProperty("problems").GetRawText().ShouldContain("this replica does not run 60 of its jobs");
+    }
+
+    private LeaderElectionBuilder Add(WebApplicationBuilder builder, bool isEnabled)
+    {
+        builder.Services.UseInMemoryElections(_store).AddLeaderElection("backup")
+            .RunOnSchedule(LeapDay, Replica.Succeed, job => job.Enabled = isEnabled);
+        IEnumerable<NamedSchedule> tenants = [new("acme", LeapDay)];
+        return builder.Services.AddJobs("shop").ConfigureDefaults(job => job.Enabled = isEnabled)
+            .Add("report", LeapDay, Replica.Succeed)
+            .AddForEach("bill", (_, _) => Task.FromResult(tenants), Replica.Succeed);
+    }
+
+    private async Task WriteAsync(string job, ScheduleState state)
+    {
+        using LeaderElection election = RecordElection.Create(job, _records.Open);
+        IVersionedObject record = election.OpenRecord(ScheduleFormat.Key);
+        (await record.TryWriteAsync(ScheduleFormat.Write(state), (await record.ReadAsync(default))?.Version, default)).ShouldNotBeNull();
+    }
+
+    private sealed class YearsLater : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddYears(9);
+    }
+}
