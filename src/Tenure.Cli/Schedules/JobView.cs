@@ -48,7 +48,9 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         Set ?? "-",
         Status.TimeZone == Timetable.Utc ? Status.Expression : $"{Status.Expression} in {Status.TimeZone}",
         Status.IsPaused ? "paused" : Format(Status.NextTick) ?? "-",
-        .. Runs is [var last, ..] ? (string[])[Tick.Format(last.Tick.Time), IsAbandoned(last) ? "unknown" : NameOf(last.Result)] : ["-", "-"],
+        .. Runs is [var last, ..]
+            ? (string[])[Tick.Format(last.Tick.Time), IsAbandoned(last) ? "unknown" : NameOf(last.Result)]
+            : ["-", "-"],
         string.Join(", ", Problems().DefaultIfEmpty("-")),
     ];
 

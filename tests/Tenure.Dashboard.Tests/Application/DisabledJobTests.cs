@@ -21,7 +21,8 @@ public sealed class DisabledJobTests
             await Replica.StartAsync(builder => Add(builder, isEnabled: true).Add("old", LeapDay, Replica.Succeed)))
         {
             await Eventually.IsTrueAsync("the set is stored", async token => (await worker.Jobs.ListJobsAsync(token)).Count == 3);
-            await Eventually.HasAsync("the single job", worker.App.Services.GetRequiredService<ScheduledJob>().GetStatusAsync);
+            ScheduledJob single = worker.App.Services.GetRequiredKeyedService<ScheduledJob>("backup");
+            await Eventually.HasAsync("the single job", single.GetStatusAsync);
         }
 
         await using Replica web = await Replica.StartAsync(builder =>
