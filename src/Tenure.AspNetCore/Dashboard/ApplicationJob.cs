@@ -10,16 +10,15 @@ internal sealed record ApplicationJob : JobListItem
     private readonly JobOverview _overview;
 
     public ApplicationJob(HostedElection owner, JobOverview overview, DateTimeOffset now)
-        : base(Summarize(owner, overview, overview.State), Problem: null)
+        : base(Summarize(owner, overview, now), Problem: null)
     {
         _overview = overview;
         Owner = owner;
         State = overview.State;
-        ElectionProblem? reported = overview.Problems.FirstOrDefault(problem => ProblemOf(problem) is not null);
-        Note = reported?.Message;
-        if (reported is not null) Problem = ProblemOf(reported);
+        Note = overview.Finding?.Message;
+
         // The health check leaves out the jobs that only other replicas run.
-        else if (!RunsHere(overview)) Problem = Summary.ProblemAt(now);
+        Problem = overview.Finding?.Problem ?? (RunsHere(overview) ? null : Summary.Verdict.Problem);
     }
 
     /// <summary>The job's own registration, or that of its set.</summary>
@@ -42,41 +41,37 @@ internal sealed record ApplicationJob : JobListItem
     public static ApplicationJob Of(HostedElection hosted, DateTimeOffset now)
     {
         bool isEnabled = hosted.Services.OptionsOf<ScheduleOptions>(hosted.Name).Enabled;
-        return new(hosted, new JobOverview(hosted.Name, State: null, IsRegistered: true, isEnabled, Problems: []), now);
+        return new(hosted, new JobOverview(hosted.Name, State: null, IsRegistered: true, isEnabled, Finding: null), now);
     }
 
-    /// <summary>Returns null for a problem that no job's row shows.</summary>
-    public static JobProblem? ProblemOf(ElectionProblem problem) => problem.Kind switch
-    {
-        JobReport.Unreadable => JobProblem.Unreadable,
-        JobReport.InFuture => JobProblem.InFuture,
-        JobReport.Overdue => JobProblem.Overdue,
-        JobReport.Failing => JobProblem.Failing,
-        JobReport.Conflict => JobProblem.Conflict,
-        JobSetMonitor.Invalid => JobProblem.Invalid,
-        _ => null,
-    };
+    /// <summary>Whether a job's row shows this problem of the health check.</summary>
+    public static bool Shows(ElectionProblem problem) =>
+        problem.Kind == JobSetMonitor.Invalid || JobReport.ProblemKinds.Contains(problem.Kind);
+
+    /// <summary>Whether only a read can show if other replicas still run this disabled job of a set.</summary>
+    public bool NeedsRead(DateTimeOffset now) =>
+        !_overview.IsEnabled && (State is null || VerdictOf(Owner, _overview, now) is { IsOverdue: true } or { IsRunning: true });
 
     public ScheduledJob Open() =>
         Set is null ? Owner.GetService<ScheduledJob>() : Owner.GetService<JobSet>().GetJob(_overview.Name);
 
-    public ApplicationJob With(Reading<JobStatus?> record)
+    public ApplicationJob With(Reading<JobSnapshot> record)
     {
         if (record.Error is LeaderElectionException { IsTransient: false } refusal)
             return Unknown(JobProblem.Unreadable, refusal);
         if (record.Error is not null) return Unknown(JobProblem.Unreachable, record.Error);
 
-        JobSummary summary = Summarize(Owner, _overview, record.Value?.State);
-        ApplicationJob read = this with { Summary = summary, State = record.Value?.State };
+        JobSummary summary = Summarize(Owner, _overview.With(record.Value), record.At);
+        ApplicationJob read = this with { Summary = summary, State = record.Value.State };
         // The record shows neither a wrong expression nor a replica that cannot use the record.
         bool keepsProblem = Set is not null && Problem is JobProblem.Invalid or JobProblem.Unreadable;
-        return keepsProblem ? read : read with { Problem = summary.ProblemAt(record.At), Note = null };
+        return keepsProblem ? read : read with { Problem = summary.Verdict.Problem, Note = null };
     }
 
     /// <summary>Drops what was known, so that it does not pass for the present.</summary>
     public ApplicationJob Unknown(JobProblem problem, Exception error) => this with
     {
-        Summary = Summary with { IsRunning = false, IsPaused = false },
+        Summary = Summary with { Verdict = default },
         Problem = problem,
         State = null,
         Note = error.Message,
@@ -96,11 +91,17 @@ internal sealed record ApplicationJob : JobListItem
 
     private static bool RunsHere(JobOverview job) => job.IsRegistered && job.IsEnabled;
 
-    private static JobSummary Summarize(HostedElection owner, JobOverview job, ScheduleState? state)
+    private static JobSummary Summarize(HostedElection owner, JobOverview job, DateTimeOffset now)
+    {
+        // A job whose code is gone would be overdue for ever, and a set rarely reads the record of a disabled one.
+        bool isOld = !job.IsEnabled && !job.IsFresh;
+        JobVerdict verdict = VerdictOf(owner, job, now) with { IgnoresLateness = !job.IsRegistered || isOld };
+        return JobSummary.Of(job.Name, job.State, verdict);
+    }
+
+    private static JobVerdict VerdictOf(HostedElection owner, JobOverview job, DateTimeOffset now)
     {
         long grace = (long)ScheduleRunner.GraceOf(owner.Election.Options).TotalMilliseconds;
-        JobSummary summary = JobSummary.Of(job.Name, state, grace);
-        // A job that was switched off, or whose code is gone, would be overdue for ever.
-        return RunsHere(job) ? summary : summary with { Condition = summary.Condition with { Due = null } };
+        return JobVerdict.Of(job.State, now.ToUnixTimeMilliseconds(), grace) with { Leader = job.Leader };
     }
 }

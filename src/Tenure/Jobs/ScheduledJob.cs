@@ -195,12 +195,20 @@ public sealed class ScheduledJob
         if (await job.GetLivingLeaderAsync(cancellationToken) is { } leader) throw InUse($"'{leader.CandidateId}' leads it");
 
         // An idle job of a set has no leader, so only a tick that nobody has run shows that no replica has it.
-        bool isProvenUnused = job.State.Set is null || JobCondition.Of(job.State, JobCondition.MinGrace).IsOverdue(Now);
+        bool isProvenUnused = job.State.Set is null || JobVerdict.Of(job.State, Now, JobVerdict.MinGrace).IsUnattended;
 
         // In this order, a replica that sees the mark and adds the job again has the last word in the catalog.
         await job.UseCatalogAsync(catalog => catalog.RemoveAsync([job.Name], cancellationToken));
         await job.ChangeAsync(state => state?.Remove(Now), cancellationToken);
         if (isProvenUnused) await new JobHistory(job.Election).ClearAsync(cancellationToken);
+    }
+
+    /// <summary>As <see cref="GetStatusAsync"/>, for a view that must tell a run in progress from an abandoned one.</summary>
+    internal async Task<JobSnapshot> GetSnapshotAsync(CancellationToken cancellationToken)
+    {
+        using JobHandle job = await ReadAsync(cancellationToken);
+        KnownLeader? leader = await job.ReadLeaderOfRunAsync(cancellationToken);
+        return new(job.State is { IsRemoved: false } state ? state : null, leader);
     }
 
     private Task<JobHandle> ReadAsync(CancellationToken cancellationToken) =>

@@ -131,7 +131,7 @@ internal sealed class JobDispatcher
     {
         // The jobs that are due soonest are read first, and replicas that start together create different records.
         (long Instant, long) given = (Now, Runtime.Time.GetTimestamp());
-        long recently = given.Instant - JobCondition.MinGrace;
+        long recently = given.Instant - JobVerdict.MinGrace;
         JobDefinition[] ordered = [.. changed
             .GroupBy(job => (job.Plan?.Expression, job.Plan?.TimeZone))
             .OrderBy(alike => alike.First().Plan?.NextAfter(recently) ?? long.MaxValue)
@@ -304,7 +304,7 @@ internal sealed class JobDispatcher
         {
             await Runtime.DelayAsync(Interval, stopping);
             sinceRead += Interval;
-            long overdue = Now - JobCondition.MinGrace;
+            long overdue = Now - JobVerdict.MinGrace;
             lock (_gate)
             {
                 _queue.Retry(RetriesPerInterval);
