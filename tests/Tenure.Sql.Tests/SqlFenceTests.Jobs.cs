@@ -39,7 +39,7 @@ public abstract partial class SqlFenceTests<TDatabase>
         await Should.ThrowAsync<FenceRefusedException>(RunJobAsync(own, connection, Alone(2), day: 3));
         (await RunJobAsync(own, connection, Alone(5), day: 2)).ShouldBeFalse();
 
-        FencingToken Alone(long number) => JobToken("a", number) with { RegisteredAs = null };
+        FencingToken Alone(long number) => FencingToken.Parse(JobToken("a", number).ToString());
     }
 
     [SkippableFact]
@@ -47,7 +47,7 @@ public abstract partial class SqlFenceTests<TDatabase>
     {
         SqlFence set = await ProvisionAsync();
         await using DbConnection connection = await database.OpenAsync();
-        FencingToken foreign = JobToken("a", 1) with { RegisteredAs = "missing" };
+        FencingToken foreign = JobTokens.Create("missing", $"{Scope}:a", 1);
 
         await Should.ThrowAsync<FenceRefusedException>(set.RaiseAsync(connection, foreign));
         (await Should.ThrowAsync<FenceException>(new SqlFence("missing").RaiseAsync(connection, foreign)))
@@ -82,8 +82,7 @@ public abstract partial class SqlFenceTests<TDatabase>
             await alive.ExecuteAsync("SELECT 1");
     }
 
-    private FencingToken JobToken(string job, long number) =>
-        FencingToken.Create($"{Scope}:{job}", number, "a") with { RegisteredAs = Scope };
+    private FencingToken JobToken(string job, long number) => JobTokens.Create(Scope, $"{Scope}:{job}", number);
 
     private Task<bool> RunJobAsync(SqlFence fence, DbConnection connection, FencingToken token, int day) =>
         fence.ExecuteOnceAsync(connection, token, new Tick(token.Scope, TickAt(day).Time), CountOnceAsync);

@@ -54,4 +54,16 @@ public sealed class FencingTokenTests
         Should.Throw<ArgumentException>(() => FencingToken.Create("a\n", 1, "x"));
         Should.Throw<ArgumentException>(() => FencingToken.Create("a", 1, new string('x', FencingToken.MaxNameLength + 1)));
     }
+
+    [Fact]
+    public void A_token_keeps_its_first_origin()
+    {
+        FencingToken token = FencingToken.Create("report", 1, "a");
+        token.Registration.ShouldBe("report");
+
+        token.SetOrigin(new TokenOrigin("shop", LeadsPerRun: true));
+
+        Should.Throw<InvalidOperationException>(() => token.SetOrigin(new TokenOrigin("billing", LeadsPerRun: true)));
+        token.Registration.ShouldBe("shop");
+    }
 }

@@ -7,7 +7,7 @@ internal sealed class LeaderRequestServices(WorkServices services, IServiceProvi
 {
     public static IServiceProvider Wrap(IServiceProvider request, Leadership leadership)
     {
-        string scope = leadership.Token.RegisteredAs ?? leadership.Token.Scope;
+        string scope = leadership.Token.Registration;
         WorkServices? services = GroupScope.GroupsOf(scope).Append(scope).Select(name => HostedElection.Find(request, name)?.WorkServices)
             .FirstOrDefault(found => found is not null);
         return services is { IsDefaultContainer: true } ? new LeaderRequestServices(services, request) : request;

@@ -104,7 +104,7 @@ internal sealed partial class LeaderContext(
     public void OnMarking()
     {
         state.MarkedBy = this;
-        if (Token.RegisteredAs is not null) context.GetInfrastructure().GetService<MarkCleanup>()?.State = state;
+        if (Token.Origin is not null) context.GetInfrastructure().GetService<MarkCleanup>()?.State = state;
     }
 
     /// <inheritdoc cref="FenceRow.UnmarkAsync"/>

@@ -90,7 +90,7 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     }
 
     private static LeaderContext? FindMarkingJob(ConnectionEventData eventData) =>
-        ContextState.Find(eventData.Context)?.MarkedBy is { Token.RegisteredAs: not null } job ? job : null;
+        ContextState.Find(eventData.Context)?.MarkedBy is { Token.Origin: not null } job ? job : null;
 
     /// <summary>EF Core would neither close the connection, nor open it again.</summary>
     private static async Task RaiseOrCloseAsync(LeaderContext leader, DbConnection connection, CancellationToken cancellationToken)

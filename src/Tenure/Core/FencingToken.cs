@@ -21,6 +21,7 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
     public const string HeaderName = "Fencing-Token";
 
     private string? _text;
+    private TokenOrigin? _origin;
 
     private FencingToken(string scope, long number, string holder)
     {
@@ -56,14 +57,21 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
     /// </summary>
     internal long OtherKindBelow { get; set; }
 
-    /// <summary>The registration whose fences apply, if its name is not the scope. It is set before the first raise.</summary>
-    internal string? RegisteredAs { get; set; }
+    /// <summary>Null unless the token was won for a registration with another name: see <see cref="Leadership.Admit"/>.</summary>
+    internal TokenOrigin? Origin => _origin;
 
-    /// <summary>Whether a job of a set has it, whose next tick usually raises the fences again.</summary>
-    internal bool IsOfJobSet { get; set; }
+    /// <summary>The name under which a host looks for this token's fences and services.</summary>
+    internal string Registration => _origin?.Registration ?? Scope;
 
     /// <summary>The leadership of this token, if a host runs its work. A fence may keep the token for much longer.</summary>
     internal WeakReference<Leadership>? Hosted { get; set; }
+
+    /// <exception cref="InvalidOperationException">The token has an origin, by which a fence may have chosen its row.</exception>
+    internal void SetOrigin(TokenOrigin origin)
+    {
+        if (Interlocked.CompareExchange(ref _origin, origin, null) is { } first)
+            throw new InvalidOperationException($"The token {this} already belongs to '{first.Registration}'.");
+    }
 
     /// <summary>Makes the host restart the work in a new leadership, because it cannot write again in this one.</summary>
     internal void RestartWork()

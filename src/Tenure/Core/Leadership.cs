@@ -126,6 +126,9 @@ public sealed partial class Leadership : IAsyncDisposable
     private MonotonicTime Deadline =>
         MonotonicTime.Earlier(new(Volatile.Read(ref _deadline)), _parent?.Deadline ?? MonotonicTime.Never);
 
+    /// <summary>Puts this leadership under a registration with another name. Call it at most once, before the first raise.</summary>
+    internal void Admit(TokenOrigin origin) => Token.SetOrigin(origin);
+
     internal void Extend(MonotonicTime deadline) => Volatile.Write(ref _deadline, deadline.Ticks);
 
     /// <summary>

@@ -12,7 +12,7 @@ internal interface IWorkload
     /// <summary>Whether its tokens are those of partitions, which need an <see cref="IGroupFence"/>.</summary>
     bool HasPartitions => false;
 
-    /// <summary>Whether its tokens are those of other elections: see <see cref="FencingToken.RegisteredAs"/>.</summary>
+    /// <summary>Whether its tokens are those of other elections: see <see cref="FencingToken.Origin"/>.</summary>
     bool LeadsOtherElections => false;
 
     /// <summary>False if it only observes, and never gets a leadership.</summary>

@@ -42,8 +42,8 @@ public abstract class GuardTests<TDatabase>(TDatabase database) : IClassFixture<
         await using DbConnection admin = await GuardAsync();
         SqlFence otherSet = new($"{Scope}2", Options);
         await otherSet.ProvisionAsync(admin);
-        FencingToken own = FencingToken.Create($"{Table}:{Tenant}", 1, "a") with { RegisteredAs = Scope };
-        FencingToken foreign = FencingToken.Create(Table, 1, "a") with { RegisteredAs = otherSet.Scope };
+        FencingToken own = JobTokens.Create(Scope, $"{Table}:{Tenant}", 1);
+        FencingToken foreign = JobTokens.Create(otherSet.Scope, Table, 1);
         await Fence.RaiseAsync(admin, own);
         await otherSet.RaiseAsync(admin, foreign);
         DbDataSource pool = await database.PoolAsync();

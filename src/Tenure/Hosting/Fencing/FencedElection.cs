@@ -40,7 +40,7 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
     private StrongBox<Leadership?>? ReserveCurrent()
     {
         FencingToken? outer = Leadership.Current?.Token;
-        bool isInFencedWork = outer is not null && outer.Scope != Name && HasFences(outer.RegisteredAs ?? outer.Scope);
+        bool isInFencedWork = outer is not null && outer.Scope != Name && HasFences(outer.Registration);
         return isInFencedWork ? null : Leadership.ReserveCurrent();
     }
 

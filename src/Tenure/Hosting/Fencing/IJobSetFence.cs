@@ -2,7 +2,7 @@ namespace Tenure;
 
 /// <summary>
 /// A fence that also keeps a token for each job that is registered under its name: see
-/// <see cref="FencingToken.RegisteredAs"/>.
+/// <see cref="FencingToken.Origin"/>.
 /// </summary>
 internal interface IJobSetFence : IFence
 {

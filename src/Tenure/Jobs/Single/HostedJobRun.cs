@@ -29,7 +29,7 @@ internal sealed class HostedJobRun(
         if (JobWork.ProblemOfRename(hosted, first.Name) is { } problem)
             throw new LeaderElectionException($"Job '{hosted.Name}' was renamed, but {problem}", isTransient: false);
         await using Leadership leadership = await first.CampaignAsync(stopping);
-        leadership.Token.RegisteredAs = hosted.Name;
+        leadership.Admit(new TokenOrigin(hosted.Name, LeadsPerRun: false));
 
         // Otherwise a run that hangs would keep the other replicas from campaigning for the lost lease.
         await using CancellationTokenRegistration lost = leadership.Lost.Register(GiveUpOuter);

@@ -21,7 +21,7 @@ internal sealed partial class FenceRow
     public async Task UnmarkAsync(FencingToken token)
     {
         CallerContext.Leave();
-        if (token.RegisteredAs is null || table.Unmark is not { } statement) return;
+        if (token.Origin is null || table.Unmark is not { } statement) return;
         try
         {
             await using DbCommand command = Command(statement, transaction: null, token);
@@ -36,7 +36,7 @@ internal sealed partial class FenceRow
     /// <summary>Precedes a transaction that the caller commits, after which nobody calls <see cref="UnmarkAsync"/>.</summary>
     public void ThrowIfMarksWouldStay(FencingToken token)
     {
-        if (!token.IsOfJobSet || !table.PoolKeepsMarks) return;
+        if (token.Origin is not { LeadsPerRun: true } || !table.PoolKeepsMarks) return;
         throw new NotSupportedException(
             $"The next tick of the job '{scope}' would terminate this connection, even while a request uses it. Write with "
             + $"{nameof(SqlFence.ExecuteAsync)} or {nameof(SqlFence.ExecuteOnceAsync)}. "

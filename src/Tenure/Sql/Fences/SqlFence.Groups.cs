@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 
 namespace Tenure;
 
@@ -8,12 +7,6 @@ public sealed partial class SqlFence
 {
     /// <summary>What a percent-encoded name of a group may have, so that any name of 128 characters fits behind it.</summary>
     internal const int MaxGroupLength = FenceTable.MaxScopeLength - 3 - (128 * 9);
-
-    /// <summary>
-    /// What is known about each token of a partition or a job. An entry lives as long as its token object, so nothing
-    /// is left of a partition that has moved away, or of a tick that has ended.
-    /// </summary>
-    private readonly ConditionalWeakTable<FencingToken, FenceRaiser> _raisers = [];
 
     /// <summary>Whether this is the fence of a group, which accepts the tokens of the group's partitions.</summary>
     public bool IsGroup { get; private init; }
@@ -91,7 +84,7 @@ public sealed partial class SqlFence
     /// <param name="findByName">Returns the fence of an election or a group, or null.</param>
     internal static SqlFence? FindFor(FencingToken token, Func<string, SqlFence?> findByName)
     {
-        if (token.RegisteredAs is { } registration) return findByName(registration);
+        if (token.Origin is { } origin) return findByName(origin.Registration);
         SqlFence? own = findByName(token.Scope);
         if (own is not null && !own.IsGroup) return own;
         return GroupScope.GroupsOf(token.Scope).Select(findByName).FirstOrDefault(fence => fence?.IsGroup == true);
@@ -110,17 +103,6 @@ public sealed partial class SqlFence
     {
         ArgumentNullException.ThrowIfNull(connection);
         return new GroupRows(Scope, Table(connection), connection);
-    }
-
-    /// <exception cref="FenceRefusedException">The token is not that of a partition of this group.</exception>
-    private FenceRaiser Raiser(FencingToken token)
-    {
-        if (!IsGroup && !IsOfJob(token)) return _raiser;
-        if (_raisers.TryGetValue(token, out FenceRaiser? known)) return known;
-        if (IsOfJob(token)) return _raisers.GetOrAdd(token, new FenceRaiser(token.Scope, _options));
-        return IsPartition(token.Scope)
-            ? _raisers.GetOrAdd(token, new FenceRaiser(token.Scope, _options, group: Scope))
-            : throw GroupScope.RefuseForeign("sql", Scope, token);
     }
 
     private bool IsPartition(string scope) =>

@@ -23,6 +23,4 @@ public sealed partial class SqlFence
 
         return tokens;
     }
-
-    private bool IsOfJob(FencingToken token) => !IsGroup && token.RegisteredAs == Scope && token.Scope != Scope;
 }

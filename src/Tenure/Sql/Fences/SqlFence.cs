@@ -26,12 +26,6 @@ public sealed partial class SqlFence
     private readonly SqlFenceOptions _options;
     private readonly FenceRaiser _raiser;
 
-    /// <summary>The table that was used last.</summary>
-    private FenceTable? _table;
-
-    /// <summary>The same for the tokens of jobs, which share their sessions as partitions do.</summary>
-    private FenceTable? _jobTable;
-
     /// <summary>The condition that was requested last. Its text is part of every fenced statement.</summary>
     private CachedCondition? _condition;
 
@@ -53,8 +47,6 @@ public sealed partial class SqlFence
 
     /// <summary>The election whose tokens the fence accepts, or the group.</summary>
     public string Scope { get; }
-
-    private FenceRowKind RowKind => IsGroup ? FenceRowKind.Partition : FenceRowKind.Election;
 
     /// <summary>
     /// Creates the tables that do not exist, and the fence's row. An existing fence stays unchanged. Do this
@@ -144,10 +136,10 @@ public sealed partial class SqlFence
     {
         ArgumentNullException.ThrowIfNull(connection);
         ArgumentNullException.ThrowIfNull(token);
-        FenceRaiser raiser = Raiser(token);
+        (FenceRaiser raiser, _, bool sharesSessions) = TargetOf(token);
         if (!raiser.HasSeen(token)) throw NotRaised(token);
         raiser.Conditions.Track(connection, token);
-        FenceTable table = Table(connection, token);
+        FenceTable table = Table(connection, sharesSessions);
         table.Show(connection, transaction: null, token);
         CachedCondition? last = _condition;
         if (last is not null && last.Table == table && last.Token == token) return last.Text;
@@ -169,34 +161,6 @@ public sealed partial class SqlFence
     {
         FenceTable table = SqlProviders.Of(dialect).Fences(_options.Table);
         return $"{table.Provision(FenceRow.KeyOf(Scope, IsGroup))};\n{table.Positions.Create};";
-    }
-
-    /// <summary>Returns the row that checks a token.</summary>
-    internal FenceRow Row(DbConnection connection, FencingToken token, DbTransaction? open = null, bool ownsTransaction = false)
-    {
-        return new FenceRow(Raiser(token).Scope, Table(connection, token), connection, open)
-        {
-            Kind = IsOfJob(token) ? FenceRowKind.Job : RowKind,
-            JobSet = IsOfJob(token) ? Scope : null,
-            OwnsTransaction = ownsTransaction,
-        };
-    }
-
-    private FenceRow Row(DbConnection connection, string scope) =>
-        new(scope, Table(connection), connection) { Kind = RowKind };
-
-    private FenceTable Table(DbConnection connection, FencingToken? token = null)
-    {
-        ArgumentNullException.ThrowIfNull(connection);
-        SqlProvider provider = _options.Dialect is SqlDialect dialect
-            ? SqlProviders.Of(dialect)
-            : SqlProviders.Detect(connection, nameof(SqlFenceOptions));
-        bool poolKeepsMarks = provider.PoolKeepsMarks(connection);
-        bool isForJob = token?.RegisteredAs is not null;
-        ref FenceTable? cache = ref isForJob ? ref _jobTable : ref _table;
-        FenceTable? last = cache;
-        if (last is not null && last.Provider == provider && last.PoolKeepsMarks == poolKeepsMarks) return last;
-        return cache = provider.Fences(_options.Table, IsGroup || isForJob, poolKeepsMarks);
     }
 
     private InvalidOperationException NotRaised(FencingToken token) => new(

@@ -51,9 +51,8 @@ public static class SqlLeaderElectionBuilderExtensions
         // A singleton is created outside the leadership of the work that needs it.
         if ((Leadership.Current ?? Leadership.Replaced)?.Token is { } token)
         {
-            string election = token.RegisteredAs ?? token.Scope;
             return SqlFence.FindFor(token, services.GetKeyedService<SqlFence>) ?? throw new InvalidOperationException(
-                $"Election '{election}' has no {nameof(SqlFence)}, and that of another election would refuse its "
+                $"Election '{token.Registration}' has no {nameof(SqlFence)}, and that of another election would refuse its "
                 + $"tokens. Add {nameof(WithSqlFence)}() to it.");
         }
 

@@ -112,8 +112,7 @@ internal sealed class HostedJobSet
         {
             // No group has the name of a tenant's job.
             if (job.Source is null && !await CampaignLoop.AdmitAsync(election, leadership, stopping)) return;
-            leadership.Token.RegisteredAs = _hosted.Name;
-            leadership.Token.IsOfJobSet = true;
+            leadership.Admit(new TokenOrigin(_hosted.Name, LeadsPerRun: true));
             LeaderWork ticks = new((services, _, stop) => HostedTicks.RunAsync(election, runner, services, leadership, job.Work, stop))
             {
                 Drains = true,
