@@ -12,7 +12,7 @@ namespace Tenure.EntityFrameworkCore;
 /// The fence in a context's default database, which the host checks and raises. Each call uses a context of its own. A context
 /// that needs a tenant has no such database, and its fences are raised only by <see cref="ConnectionFence"/>.
 /// </summary>
-internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fence) : IJobSetFence
+internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fence) : IMultiElectionFence
     where TContext : DbContext
 {
     private bool _hasLoggedDeferral;

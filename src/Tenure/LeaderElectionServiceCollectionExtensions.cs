@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Tenure;
+using Tenure.Jobs;
 using Tenure.Groups;
 using Tenure.InMemory;
 
@@ -137,7 +138,7 @@ public static class LeaderElectionServiceCollectionExtensions
     {
         // A job set has no leader of its own, so it does not make an election ambiguous.
         string[] all = services.ElectionNames();
-        string[] names = [.. all.Where(each => Registry.Of(provider).Find(each)?.LeadsOtherElections != true)];
+        string[] names = [.. all.Where(each => Registry.Of(provider).Find(each)?.Workload is not JobSetWorkload)];
         if (names is []) names = all;
         return names is [var name]
             ? provider.GetRequiredKeyedService<TService>(name)

@@ -38,6 +38,22 @@ public sealed partial class LibraryFolderTests
         .SelectMany(row => ForbiddenUses(Compilation, $"{Library}{row.Folder}/", [row.Folder, .. row.MayUse], _ => true))
         .ShouldBeEmpty();
 
+    /// <summary>A flag for one kind of work needs no type of that kind's folder, so the table cannot find it.</summary>
+    /// <remarks>The names of all metrics are released members of one class.</remarks>
+    [Fact]
+    public void No_identifier_in_the_core_or_the_host_names_jobs()
+    {
+        IEnumerable<string> found =
+            from tree in Compilation.SyntaxTrees
+            where IsBelow(tree, $"{Library}Core/") || IsBelow(tree, $"{Library}Hosting/")
+            where tree.FilePath != $"{Library}Core/Diagnostics/TenureDiagnostics.cs"
+            from token in tree.GetRoot().DescendantTokens()
+            where token.IsKind(SyntaxKind.IdentifierToken) && token.Text.Contains("job", StringComparison.OrdinalIgnoreCase)
+            select $"{tree.FilePath}: {token.Text}";
+
+        found.ShouldBeEmpty();
+    }
+
     /// <summary>The library's internals are visible to these packages, but only some are meant for backends.</summary>
     /// <remarks>An election on PostgreSQL can raise a SQL fence in its own statement.</remarks>
     [Theory]

@@ -79,8 +79,7 @@ internal sealed class ApplicationView
 
     private async Task<ElectionPage> ReadElectionsAsync(PageQuery query, Action<ProblemRow> report)
     {
-        HostedElection[] all = [.. _hosted.Where(hosted => hosted.Registration.Workload
-            is null or { HasPartitions: false, LeadsOtherElections: false })];
+        HostedElection[] all = [.. _hosted.Where(hosted => !hosted.Registration.HasManyElections)];
         HostedElection[] found = [.. all.Where(hosted => query.Matches(hosted.Name))];
         ElectionRow[] rows = await Task.WhenAll(found.Take(query.Limit).Select(ReadRowAsync));
         return new ElectionPage(all.Length, found.Length, rows);

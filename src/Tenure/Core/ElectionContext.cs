@@ -26,7 +26,10 @@ internal sealed class ElectionContext(string name, LeaderElectionOptions options
 
     public CandidateFamily Family { get; init; } = new(name);
 
-    /// <summary>Whether the candidate serves one read or one leadership, in another candidate's family.</summary>
+    /// <summary>
+    /// Whether the candidate serves one read or one leadership, in another candidate's <see cref="Family"/>. Its backend then
+    /// borrows the family's connections and checks, whatever kind of work it is for.
+    /// </summary>
     public bool IsShortLived { get; init; }
 
     /// <summary>Creates the context of a candidate without a host.</summary>

@@ -111,7 +111,10 @@ public sealed partial class Leadership : IAsyncDisposable
     /// </summary>
     internal Action? LostRead { get; set; }
 
-    /// <summary>Since when no user's code has run, if the holder knows. A late resignation then proves no overlap.</summary>
+    /// <summary>
+    /// Since when no user's code has run. Any workload that knows all code under its leadership may set it. A late resignation
+    /// is then not reported as an overlap. Null means that code may be running.
+    /// </summary>
     internal MonotonicTime? IdleSince { get; set; }
 
     /// <summary>Set it before the leadership ends.</summary>

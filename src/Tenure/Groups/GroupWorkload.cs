@@ -10,6 +10,8 @@ internal abstract class GroupWorkload : IWorkload
 
     public bool HasPartitions => true;
 
+    public bool HasManyElections => true;
+
     public abstract bool Leads { get; }
 
     public LeaderElectionBuilder AddTo(LeaderElectionBuilder builder)

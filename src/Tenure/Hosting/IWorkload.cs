@@ -6,20 +6,28 @@ namespace Tenure;
 /// </summary>
 internal interface IWorkload
 {
+    const string ElectionPrefix = "election";
+
     /// <summary>What the name is to its user, such as "a group". It completes "The election cannot be … and have other work".</summary>
     string Description { get; }
 
     /// <summary>Whether its tokens are those of partitions, which need an <see cref="IGroupFence"/>.</summary>
     bool HasPartitions => false;
 
-    /// <summary>Whether its tokens are those of other elections: see <see cref="FencingToken.Origin"/>.</summary>
-    bool LeadsOtherElections => false;
+    /// <summary>Whether it campaigns in many elections that share its backend's options, instead of the one with its name.</summary>
+    bool HasManyElections => false;
+
+    /// <summary>The default name of its health check is this word, a hyphen and its own name.</summary>
+    string HealthCheckPrefix => ElectionPrefix;
 
     /// <summary>False if it only observes, and never gets a leadership.</summary>
     bool Leads => true;
 
     /// <summary>Returns one sentence for each reason why it could never run in this host. The host then does not start.</summary>
     IEnumerable<string> StartupProblems(HostedElection hosted) => [];
+
+    /// <summary>Returns why a fence could never serve its tokens, or null. The host then does not start.</summary>
+    string? ProblemOf(IFence fence) => null;
 
     /// <summary>Runs from the host's startup until the token is cancelled. Any other exception stops the host.</summary>
     Task RunAsync(HostedElection hosted, CancellationToken stopping);

@@ -29,9 +29,7 @@ internal sealed record Registration(string Name)
 
     public bool HasPartitions => Workload?.HasPartitions == true;
 
-    public bool LeadsOtherElections => Workload?.LeadsOtherElections == true;
-
-    public bool HasManyElections => HasPartitions || LeadsOtherElections;
+    public bool HasManyElections => Workload?.HasManyElections == true;
 
     /// <summary>Copies the collection that all versions of one builder share.</summary>
     public Registration ForNewBuilder() => this with { PerLeadership = [.. PerLeadership] };

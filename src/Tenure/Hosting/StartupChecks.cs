@@ -42,14 +42,8 @@ internal static class StartupChecks
                 + "Give WithFence a fence that is not from ForGroup.");
         }
 
-        if (hosted.Registration.LeadsOtherElections && fence is not IJobSetFence)
-        {
-            throw new UnfitFenceException(
-                FenceProblem.WrongScope,
-                $"Election '{election}': {fence.GetType().Name} keeps one token, but each job has its own. Use "
-                + "FenceDbContext or WithSqlFence, or register the job that needs this fence by itself, with "
-                + "AddLeaderElection and RunOnSchedule.");
-        }
+        if (hosted.Registration.Workload?.ProblemOf(fence) is { } problem)
+            throw new UnfitFenceException(FenceProblem.WrongScope, $"Election '{election}': {problem}");
 
         if (await TryGetStatusAsync(hosted, fence, cancellationToken) is not { } status) return;
         if (status.Scope != election)
@@ -63,8 +57,8 @@ internal static class StartupChecks
         // A test's database may outlive the tokens in memory.
         if (hosted.Services.GetService<BackendOverride>() is not { } backend) return;
         if (status.Highest is { } highest) backend.LiftTokens(election, highest.Number);
-        if (fence is not IJobSetFence ofJobs || hosted.Registration.HasPartitions) return;
-        foreach (FencingToken token in await ofJobs.ListTokensAsync(cancellationToken))
+        if (fence is not IMultiElectionFence shared || hosted.Registration.HasPartitions) return;
+        foreach (FencingToken token in await shared.ListTokensAsync(cancellationToken))
             backend.LiftTokens(token.Scope, token.Number);
     }
 

@@ -129,7 +129,7 @@ public sealed class JobSetFaultTests
         return jobs;
     }
 
-    private sealed class SwitchedFence : IJobSetFence
+    private sealed class SwitchedFence : IMultiElectionFence
     {
         public bool IsDown { get; set; } = true;
 

@@ -15,7 +15,7 @@ internal sealed class MissingHealthChecks(IServiceProvider services) : IPostConf
         HashSet<string> taken = new(own, StringComparer.OrdinalIgnoreCase);
         foreach (Registration election in Registry.Of(services).Registrations)
         {
-            string usual = election.LeadsOtherElections ? $"jobs-{election.Name}" : $"election-{election.Name}";
+            string usual = $"{election.Workload?.HealthCheckPrefix ?? IWorkload.ElectionPrefix}-{election.Name}";
             if (own.Contains(usual)) continue;
             string free = usual;
             for (int number = 2; !taken.Add(free); number++) free = $"{usual}-{number}";

@@ -66,7 +66,8 @@ internal sealed record JobWork : LeaderWork
         return options.FormerName is { } former ? ProblemOfRename(hosted, former) : null;
     }
 
-    private static IFence? FindSingleTokenFence(HostedElection hosted) => hosted.Fences.FirstOrDefault(fence => fence is not IJobSetFence);
+    private static IFence? FindSingleTokenFence(HostedElection hosted) =>
+        hosted.Fences.FirstOrDefault(fence => fence is not IMultiElectionFence);
 
     private static void AddServices(IServiceCollection services, string name)
     {

@@ -3,7 +3,7 @@ using System.Data.Common;
 namespace Tenure;
 
 /// <summary>A fence in a database, for code that knows only <see cref="IFence"/>. It opens a connection for each call.</summary>
-internal class DataSourceFence(SqlFence sqlFence, DbDataSource source) : IJobSetFence
+internal class DataSourceFence(SqlFence sqlFence, DbDataSource source) : IMultiElectionFence
 {
     public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) =>
         UseAsync((fence, connection) => fence.EnsureRaisedAsync(connection, token, cancellationToken), cancellationToken);

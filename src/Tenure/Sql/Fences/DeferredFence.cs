@@ -1,7 +1,7 @@
 namespace Tenure;
 
 /// <summary>What a host raises if only the work knows its databases. The work then raises the fence of each.</summary>
-internal sealed class DeferredFence(string scope) : IJobSetFence
+internal sealed class DeferredFence(string scope) : IMultiElectionFence
 {
     public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Task.CompletedTask;
 

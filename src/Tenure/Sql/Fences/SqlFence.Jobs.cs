@@ -8,7 +8,7 @@ public sealed partial class SqlFence
     /// <summary>Whether a host has registered this object for such jobs, so that its own log stays empty.</summary>
     internal bool ServesJobs { get; init; }
 
-    /// <inheritdoc cref="IJobSetFence.ListTokensAsync"/>
+    /// <inheritdoc cref="IMultiElectionFence.ListTokensAsync"/>
     internal async Task<List<FencingToken>> ListTokensAsync(
         DbConnection connection, CancellationToken cancellationToken)
     {

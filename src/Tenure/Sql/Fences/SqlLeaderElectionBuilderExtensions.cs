@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Tenure;
+using Tenure.Jobs;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -36,7 +37,7 @@ public static class SqlLeaderElectionBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(dataSource);
         string name = builder.Name;
-        SqlFence ofElection = new(name, options) { ServesJobs = builder.Registration.LeadsOtherElections };
+        SqlFence ofElection = new(name, options) { ServesJobs = builder.Registration.Workload is JobSetWorkload };
         // A later call may make the election a group.
         Lazy<SqlFence> fence = new(() => builder.IsGroup ? SqlFence.ForGroup(name, options) : ofElection);
         builder.Services.AddKeyedSingleton(name, (_, _) => fence.Value);
