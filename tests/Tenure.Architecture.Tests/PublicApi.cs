@@ -21,27 +21,41 @@ internal static class PublicApi
         miscellaneousOptions: SymbolDisplayMiscellaneousOptions.UseSpecialTypes
             | SymbolDisplayMiscellaneousOptions.IncludeNullableReferenceTypeModifier);
 
-    public static string Describe(string assembly)
+    public static string Describe(string assembly) =>
+        Join(Types(Load(assembly, MetadataImportOptions.Public).GlobalNamespace).Where(IsVisible).SelectMany(Describe));
+
+    /// <summary>Lists the members of these types that the library can use, and its users cannot.</summary>
+    public static string DescribeInternals(string assembly, params string[] types)
+    {
+        IAssemblySymbol symbol = Load(assembly, MetadataImportOptions.Internal);
+        return Join(types.SelectMany(name => Members(symbol.GetTypeByMetadataName(name)!, member => !IsVisible(member)).Prepend(name)));
+    }
+
+    private static string Join(IEnumerable<string> lines) => string.Concat(lines.Select(line => line + "\n"));
+
+    private static IAssemblySymbol Load(string assembly, MetadataImportOptions members)
     {
         string framework = (string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!;
         MetadataReference subject = MetadataReference.CreateFromFile(assembly);
         CSharpCompilation compilation = CSharpCompilation.Create(
-            "reader", references: [subject, .. framework.Split(':').Select(path => MetadataReference.CreateFromFile(path))]);
-        var symbol = (IAssemblySymbol)compilation.GetAssemblyOrModuleSymbol(subject)!;
-        IEnumerable<string> lines = Types(symbol.GlobalNamespace).Where(IsVisible).SelectMany(Describe);
-        return string.Concat(lines.Select(line => line + "\n"));
+            "reader",
+            references: [subject, .. framework.Split(':').Select(path => MetadataReference.CreateFromFile(path))],
+            options: new(OutputKind.DynamicallyLinkedLibrary, metadataImportOptions: members));
+        return (IAssemblySymbol)compilation.GetAssemblyOrModuleSymbol(subject)!;
     }
 
     private static IEnumerable<string> Describe(INamedTypeSymbol type)
     {
         string supertypes = string.Join(", ", Supertypes(type).Select(each => each.ToDisplayString(Format.WithKindOptions(default))));
         yield return $"{Modifiers(type)}{type.ToDisplayString(Format)}{(supertypes.Length > 0 ? " : " + supertypes : "")}";
-        IEnumerable<string> members = type.GetMembers()
-            .Where(member => member is not INamedTypeSymbol && IsVisible(member) && !IsAccessor(member))
-            .Select(member => "    " + member.ToDisplayString(Format));
-        foreach (string member in members.Order(StringComparer.Ordinal))
+        foreach (string member in Members(type, IsVisible))
             yield return member;
     }
+
+    private static IEnumerable<string> Members(INamedTypeSymbol type, Predicate<ISymbol> counts) => type.GetMembers()
+        .Where(member => member is not INamedTypeSymbol && counts(member) && !IsAccessor(member))
+        .Select(member => "    " + member.ToDisplayString(Format))
+        .Order(StringComparer.Ordinal);
 
     private static IEnumerable<INamedTypeSymbol> Types(INamespaceOrTypeSymbol container) =>
         container.GetMembers().OfType<INamespaceOrTypeSymbol>()

@@ -30,11 +30,22 @@ public sealed class PublicApiTests
     [InlineData("Tenure.Store")]
     [InlineData("Tenure.Wire")]
     [InlineData("tenure")]
-    public void The_public_api_is_the_approved_one(string assembly)
+    public void The_public_api_is_the_approved_one(string assembly) =>
+        ShouldBeApproved($"Approved/{assembly}.txt", PublicApi.Describe(Repository.Assembly(assembly)));
+
+    /// <summary>Every kind of work passes these types around, so they attract flags that belong to one kind.</summary>
+    /// <remarks>The file is not in Approved, because <see cref="UnusedCodeTests"/> takes the names there for public ones.</remarks>
+    [Fact]
+    public void The_internal_members_of_the_shared_types_are_the_approved_ones() => ShouldBeApproved(
+        "ApprovedInternals.txt",
+        PublicApi.DescribeInternals(
+            Repository.Assembly("Tenure.Elections"),
+            "Tenure.ElectionContext", "Tenure.FencingToken", "Tenure.Leadership", "Tenure.TokenOrigin"));
+
+    private static void ShouldBeApproved(string file, string actual)
     {
-        string approved = $"tests/Tenure.Architecture.Tests/Approved/{assembly}.txt";
+        string approved = $"tests/Tenure.Architecture.Tests/{file}";
         string path = Path.Combine(Repository.Root, approved);
-        string actual = PublicApi.Describe(Repository.Assembly(assembly));
         if (IsRewriting)
             File.WriteAllText(path, actual);
         actual.ShouldBe(File.ReadAllText(path), $"{approved} differs. If you mean it, run with TENURE_APPROVE=1.");
