@@ -26,7 +26,7 @@ internal static class MethodTable
         ResponseHeaders headers = new(node);
         scans ??= ScanRunner.Inline;
         KvResponses responses = new(node, scans, (limits ?? new()).ResponseLength);
-        node = new GuardedNode(node);
+        node = new AuthorizingNode(node);
         Proposals proposals = new(node, quota, limits, responses);
         ContestKeys contestKeys = new(node, proposals);
         ContestQueue queue = new(node, contestKeys);
@@ -46,7 +46,7 @@ internal static class MethodTable
     public static IEnumerable<GrpcMethod> Auth(IClusterNode node, LoginTokens tokens, SpaceQuota? quota = null)
     {
         ResponseHeaders headers = new(node);
-        node = new GuardedNode(node);
+        node = new AuthorizingNode(node);
         AuthService auth = new(node, new Proposals(node, quota), tokens, headers);
         return
         [
@@ -83,7 +83,7 @@ internal static class MethodTable
         new BidirectionalMethod<WatchRequest, IMessage>(
             EtcdMethods.Watch,
             "watch",
-            new WatchService(new GuardedNode(node), new ResponseHeaders(node), progressInterval, time).WatchAsync);
+            new WatchService(new AuthorizingNode(node), new ResponseHeaders(node), progressInterval, time).WatchAsync);
 
     /// <summary>
     /// Returns the methods for probes and tools, which only a server on the network needs: whether it takes calls, and

@@ -5,7 +5,7 @@ namespace Tenure.Server.Access;
 
 /// <summary>
 /// Who makes the call that runs now. It flows along with the call's own code, so the services do not pass it on, and
-/// <see cref="GuardedNode"/> finds it.
+/// <see cref="AuthorizingNode"/> finds it.
 /// </summary>
 /// <param name="recognise">Finds the caller by the present rules.</param>
 internal sealed class CallIdentity(IPAddress machine, Func<AccessRules, Caller> recognise)

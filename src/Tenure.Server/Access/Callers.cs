@@ -8,7 +8,7 @@ namespace Tenure.Server.Access;
 /// <param name="trustsCertificates">Whether the server has checked the certificates of its clients.</param>
 internal sealed class Callers(IClusterNode node, LoginTokens tokens, bool trustsCertificates)
 {
-    /// <summary>Prepares a call. <see cref="GuardedNode"/> decides by which rules its caller is checked.</summary>
+    /// <summary>Prepares a call. <see cref="AuthorizingNode"/> decides by which rules its caller is checked.</summary>
     public void Admit(HttpCall call)
     {
         AccessRules rules = node.Root.Access;

@@ -53,9 +53,9 @@ internal sealed class SpaceQuota(ClusterNode node, long? configured, SizeCompact
     private Alarm Alarm => new(node.Status.Member.Value, AlarmKind.NoSpace);
 
     /// <summary>Reserves space for a command until it is applied. Returns null if there is none.</summary>
-    /// <param name="guarded">The node as the command's caller may use it.</param>
+    /// <param name="authorizing">The node as the command's caller may use it.</param>
     /// <exception cref="NodeException">There is no quorum.</exception>
-    public ValueTask<Reservation?> ReserveAsync(Command command, IClusterNode guarded, CancellationToken cancellationToken)
+    public ValueTask<Reservation?> ReserveAsync(Command command, IClusterNode authorizing, CancellationToken cancellationToken)
     {
         StoreRoot root = node.Root;
         long needed = StoreSize.Expected(command, root);
@@ -65,7 +65,7 @@ internal sealed class SpaceQuota(ClusterNode node, long? configured, SizeCompact
         if (root.Size + (Interlocked.Add(ref _reserved, needed) * node.Members.Count) < Limit)
             return new(new Reservation(this, needed, HasTurn: false));
         Interlocked.Add(ref _reserved, -needed);
-        return ReserveInTurnAsync(command, guarded, needed, cancellationToken);
+        return ReserveInTurnAsync(command, authorizing, needed, cancellationToken);
     }
 
     /// <summary>Returns whether there is space for so many bytes. If not, the cluster has the alarm now.</summary>
@@ -117,12 +117,12 @@ internal sealed class SpaceQuota(ClusterNode node, long? configured, SizeCompact
     private bool Fits(long needed) => node.Root.Size + needed < Limit;
 
     private async ValueTask<Reservation?> ReserveInTurnAsync(
-        Command command, IClusterNode guarded, long needed, CancellationToken cancellationToken)
+        Command command, IClusterNode authorizing, long needed, CancellationToken cancellationToken)
     {
         // Whoever may not write must not raise the alarm either, also not at a member whose rules are old.
-        StoreRoot root = guarded.IsRootRecent && guarded.Root.Refuse(command) is null
-            ? guarded.Root
-            : await guarded.ReadAsync(cancellationToken);
+        StoreRoot root = authorizing.IsRootRecent && authorizing.Root.Refuse(command) is null
+            ? authorizing.Root
+            : await authorizing.ReadAsync(cancellationToken);
         if (root.Refuse(command) is { } refusal) throw new AccessException(refusal);
 
         if (!await _turn.WaitAsync(node.RequestTimeout, cancellationToken)) throw new NodeException(NodeFailure.TimedOut);

@@ -21,7 +21,7 @@ internal sealed record FaultScene(string Name, string Text, Action<Trial, Candid
 
     public FaultOutcome Play(string protocol, IEnumerable<ulong> seeds)
     {
-        var trials = new List<(Observations Seen, Ledger Ledger, bool HasTokens)>();
+        var trials = new List<(Observations Seen, WriteCounter Writes, bool HasTokens)>();
         foreach (ulong seed in seeds) trials.Add(Play(protocol, seed));
 
         bool hasTokens = trials.All(trial => trial.HasTokens);
@@ -30,12 +30,12 @@ internal sealed record FaultScene(string Name, string Text, Action<Trial, Candid
             Name,
             Statistics.Of(trials.Select(trial => trial.Seen.WithoutLeader.TotalMilliseconds)),
             Statistics.Of(trials.Select(trial => trial.Seen.TwoLeaders.TotalMilliseconds)),
-            trials.Sum(trial => trial.Ledger.Arrived),
-            trials.Sum(trial => trial.Ledger.Stale),
-            hasTokens ? trials.Sum(trial => trial.Ledger.StalePastFence) : null);
+            trials.Sum(trial => trial.Writes.Arrived),
+            trials.Sum(trial => trial.Writes.Stale),
+            hasTokens ? trials.Sum(trial => trial.Writes.StalePastFence) : null);
     }
 
-    private (Observations Seen, Ledger Ledger, bool HasTokens) Play(string protocol, ulong seed)
+    private (Observations Seen, WriteCounter Writes, bool HasTokens) Play(string protocol, ulong seed)
     {
         var trial = new Trial(protocol, CandidateCount, seed);
         trial.RunUntilAgreed();
@@ -51,7 +51,7 @@ internal sealed record FaultScene(string Name, string Text, Action<Trial, Candid
         Observations after = trial.Watch(Afterwards, _ => true);
         return (
             new Observations(during.WithoutLeader + after.WithoutLeader, during.TwoLeaders + after.TwoLeaders),
-            trial.Ledger,
+            trial.Writes,
             hasTokens);
     }
 

@@ -36,7 +36,7 @@ internal sealed class Trial
 
     public IContest Contest { get; }
 
-    public Ledger Ledger { get; } = new();
+    public WriteCounter Writes { get; } = new();
 
     public Arena Arena => _arena;
 
@@ -96,7 +96,7 @@ internal sealed class Trial
         TimeSpan travel = _random.Between(TimeSpan.Zero, MaxTravel);
         candidate.HappenAfter(
             _random.Between(TimeSpan.Zero, MaxThought),
-            () => _arena.Scheduler.After(travel, () => Ledger.Arrive(period, token)));
+            () => _arena.Scheduler.After(travel, () => Writes.Arrive(period, token)));
     });
 }
 

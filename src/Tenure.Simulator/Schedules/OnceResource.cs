@@ -2,12 +2,12 @@ using Tenure.Protocols.Schedules;
 
 namespace Tenure.Simulator.Schedules;
 
-/// <summary>A model of the user's database with <c>BeginOnceAsync</c>: a fence, a position and a ledger.</summary>
+/// <summary>A model of the user's database with <c>BeginOnceAsync</c>: a fence, a position and a commit history.</summary>
 internal sealed class OnceResource
 {
     private readonly List<long> _effects = [];
-    private readonly Stack<LedgerEntry> _ledger = [];
-    private long _position = TickLedger.NoTick;
+    private readonly Stack<TickCommit> _commits = [];
+    private long _position = CommitHistory.NoTick;
     private long? _recorded;
     private FencingToken? _highest;
 
@@ -21,25 +21,25 @@ internal sealed class OnceResource
 
     /// <summary>Commits the effect of a tick, unless the library's rule skips it. The model itself accepts any duplicate.</summary>
     /// <exception cref="FenceRefusedException">A later leader has raised the fence.</exception>
-    /// <param name="isOldVersion">Whether the position advances without an entry in the ledger.</param>
+    /// <param name="isOldVersion">Whether the position advances without an entry in the commit history.</param>
     /// <returns>What the library's rule has found. The tick has its effect only if that was missing.</returns>
     public TickEffect Commit(FencingToken token, Tick tick, bool isOldVersion)
     {
         Raise(token);
         long time = tick.Time.ToUnixTimeMilliseconds();
-        LedgerEntry position = new(_position, LedgerKind.Found);
+        TickCommit position = new(_position, CommitKind.Found);
         if (tick.IsCoveredBy(_position))
         {
-            TickEffect found = tick.IsRerun ? TickLedger.EffectOf(time, position, _ledger) : TickEffect.Whole;
+            TickEffect found = tick.IsRerun ? CommitHistory.EffectOf(time, position, _commits) : TickEffect.Whole;
             if (found != TickEffect.Missing) return found;
-            _ledger.Push(new LedgerEntry(time, LedgerKind.Rerun));
+            _commits.Push(new TickCommit(time, CommitKind.Rerun));
         }
         else
         {
             _position = time;
             if (!isOldVersion)
             {
-                Array.ForEach(TickLedger.Advance(time, position, _recorded), _ledger.Push);
+                Array.ForEach(CommitHistory.Advance(time, position, _recorded), _commits.Push);
                 _recorded = time;
             }
         }

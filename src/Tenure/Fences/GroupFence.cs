@@ -146,7 +146,7 @@ public sealed class GroupFence<TFence> : IGroupFence, IReportingGroupFence
         GroupScope.ThrowIfRepeated(tokens);
         if (tokens.Where(token => GroupScope.Contains(Group, token.Scope)).MaxBy(token => token.Number) is { } highest)
             await RecordAsync(highest, cancellationToken);
-        await FenceRaise.ForEachAsync(tokens, RaiseAndReportAsync, ElectionRuntime.Of(time: null));
+        await TimedRaise.ForEachAsync(tokens, RaiseAndReportAsync, ElectionRuntime.Of(time: null));
 
         async Task RaiseAndReportAsync(FencingToken token) =>
             progress(token, await TryRaisePartitionAsync(token, cancellationToken));

@@ -25,7 +25,7 @@ internal abstract class ListPoller<T>(
     public long CurrentRead => Volatile.Read(ref _currentRead);
 
     /// <summary>Decides which names of a read apply.</summary>
-    protected abstract ShrinkGuard Guard { get; }
+    protected abstract RemovalHold Hold { get; }
 
     protected TimeSpan Interval => interval;
 
@@ -66,7 +66,7 @@ internal abstract class ListPoller<T>(
             while (true)
             {
                 bool hasFailed = !await TryReadAsync(over);
-                TimeSpan pause = hasFailed ? backoff.NextPause().AtLeast(minPause) : Guard.UntilNextRead(Now) ?? interval;
+                TimeSpan pause = hasFailed ? backoff.NextPause().AtLeast(minPause) : Hold.UntilNextRead(Now) ?? interval;
                 await _refreshes.ReceiveAsync(pause, runtime.Time, over);
                 if (hasFailed) backoff.Begin();
             }

@@ -29,7 +29,7 @@ public sealed class CertificateTests : UserTest
 
         callers.Admit(Call($"CN={name}"));
 
-        StoreError? refused = new GuardedNode(Server.Node).Root.Rights.RefuseWrite(KeyRange.Single(Bytes.Utf8("a")));
+        StoreError? refused = new AuthorizingNode(Server.Node).Root.Rights.RefuseWrite(KeyRange.Single(Bytes.Utf8("a")));
         refused?.ToString().ShouldBe(refusal);
         refused.HasValue.ShouldBe(refusal is not null);
     }

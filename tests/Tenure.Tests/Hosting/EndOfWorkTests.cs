@@ -396,7 +396,7 @@ public sealed class EndOfWorkTests
         using ManualResetEventSlim unblocked = new();
         FakeTimeProvider clock = new();
         BlockingFence fence = new(unblocked);
-        Task raise = FenceRaise.RaiseAsync([fence], FencingToken.Create("work", 1, "a"), ElectionRuntime.Of(clock), default);
+        Task raise = TimedRaise.RaiseAsync([fence], FencingToken.Create("work", 1, "a"), ElectionRuntime.Of(clock), default);
         await fence.Raising.Task.WaitAsync(Eventually.Deadline);
 
         _ = Task.Run(() => clock.Advance(TimeSpan.FromMinutes(1)));

@@ -46,14 +46,15 @@ internal sealed class GapFinder
         // The lock may be held by a caller in another file.
         foreach (IGrouping<int, Write> function in _writes.Values.GroupBy(write => _functions.FunctionOf(write.At)))
         {
-            bool sends = function.Any(write => write.Guard > Guard.None);
-            Write? write = function.Where(write => write.Guard == Guard.Token || (!sends && write.Token >= 0 && write.Token < function.Key))
+            bool sends = function.Any(write => write.Safety > Safety.None);
+            Write? write = function
+                .Where(write => write.Safety == Safety.Token || (!sends && write.Token >= 0 && write.Token < function.Key))
                 .MaxBy(write => write.IsOpen);
             if (write is not null && IsWork(write, null) && !function.Any(_reported.Contains)) findings.Add(Finding(null, write, -1, 0));
         }
 
         if (findings.Count == 0 && _keepAlive is { Calls: [var renewal, ..], Loss: >= 0 }
-            && _writes.Values.All(write => write.Guard == Guard.None))
+            && _writes.Values.All(write => write.Safety == Safety.None))
             findings.Add(new(null, Certainty.Likely, $"{NotSufficient()} {Sentences.Send}", Quote([_keepAlive.Loss, renewal]), []));
         return findings;
     }
@@ -63,7 +64,7 @@ internal sealed class GapFinder
     {
         _steps = 0;
         (Write Write, int Via)[] writes = [.. Within(hold.From, hold.To, MaxCalls)
-            .Where(found => found.Write.Guard != Guard.Compared && IsWork(found.Write, hold) && _reported.Add(found.Write))];
+            .Where(found => found.Write.Safety != Safety.Compared && IsWork(found.Write, hold) && _reported.Add(found.Write))];
         if (writes.Length == 0) return null;
         (Write write, int via) = writes.MaxBy(found => (found.Write.IsOpen, CertaintyOf(hold, found.Write, found.Via)));
         return Finding(hold, write, via, writes.Count(found => found.Write.IsOpen) - 1);
@@ -83,7 +84,7 @@ internal sealed class GapFinder
         string message = Sentences.Of(gap, write, hold?.Kind, Line(hold?.At ?? -1));
         if (others > 0) message += others == 1 ? " One more write under it has a gap." : $" {others} more writes under it have a gap.";
         bool renews = _keepAlive.Calls.Count > 0, reacts = _keepAlive.Loss >= 0;
-        if (hold is not null && (write.Guard == Guard.None ? renews || reacts : renews && reacts)) message += $" {NotSufficient()}";
+        if (hold is not null && (write.Safety == Safety.None ? renews || reacts : renews && reacts)) message += $" {NotSufficient()}";
         return new CodeFinding(
             gap,
             CertaintyOf(hold, write, via),

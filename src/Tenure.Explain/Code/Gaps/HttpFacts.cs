@@ -31,7 +31,7 @@ internal sealed class HttpFacts
             if (text[0] == '/' && file[at - 1].Is('(') && Handlers.Contains(file.Word(at - 2)))
                 facts.Served.Add((text.ToString(), Line(file, at)));
             else if (text.Contains('/')) facts.Called.UnionWith(Parts(text.ToString()));
-            else if (text.Contains('-') && TokenNames.OfHeader(text) == Guard.Token) facts.Header(file, at, text.ToString());
+            else if (text.Contains('-') && TokenNames.OfHeader(text) == Safety.Token) facts.Header(file, at, text.ToString());
         }
 
         return facts;

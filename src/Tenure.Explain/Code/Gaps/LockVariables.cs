@@ -92,10 +92,10 @@ internal sealed class LockVariables
         if (!isScope && !isLong && !Takings.Contains(Names.Key(method))) return null;
         string result = _variables.Assigned(call.Start);
         string[] words = [.. call.Receivers.SelectMany(Names.Split), .. parts, .. call.Receivers.Take(1).SelectMany(LockTypes)];
-        if (words.Any(Shared.Contains) || result is "lease" or "leadership" || TokenNames.Of(result) == Guard.Token)
+        if (words.Any(Shared.Contains) || result is "lease" or "leadership" || TokenNames.Of(result) == Safety.Token)
             return new Taken(null, Certainty.Likely);
         // Locks of one process have no names, and return no tokens.
-        bool hasToken = TokenNames.Of(result) == Guard.PossibleToken, isLock = words.Any(Locks.Contains);
+        bool hasToken = TokenNames.Of(result) == Safety.PossibleToken, isLock = words.Any(Locks.Contains);
         bool isNamed = _file[call.Open + 1].Kind == LexemeKind.Text || (isScope && parts.Length > 1 && char.IsUpper(method[0]))
             || Names.Split(_file.Word(call.Open + 1)).LastOrDefault() is "key" or "name" or "id" or "resource";
         return (isLock && (isNamed || hasToken)) || (isNamed && hasToken) ? new Taken(null, Certainty.Possible) : null;

@@ -6,8 +6,8 @@ namespace Tenure.Explain.Code.Gaps;
 /// <param name="Name">What a reader calls it, such as <c>db.Exec</c>.</param>
 /// <param name="OnlyStores">Whether its statement stores the token and does not compare it.</param>
 /// <param name="Token">Where the function has a fencing token at hand; -1 if it has none.</param>
-internal sealed record Write(int At, string Name, Certainty Certainty, Guard Guard, bool OnlyStores, int Token)
+internal sealed record Write(int At, string Name, Certainty Certainty, Safety Safety, bool OnlyStores, int Token)
 {
     /// <summary>Whether a former leader's write would go through, as far as the code shows.</summary>
-    public bool IsOpen => Guard == Guard.None || OnlyStores;
+    public bool IsOpen => Safety == Safety.None || OnlyStores;
 }

@@ -45,11 +45,11 @@ internal sealed class WriteReader(SourceFile file, Functions functions, Variable
             ReadToken(at);
             // A function that compares the token that it is given is the resource.
             if ((file[at + 1].Sign is '<' or '>' || file[at - 1].Is('>')) && _tokens.GetValueOrDefault(function, at) < function
-                && tokens.At(at) == Guard.Token) _tokens[function] = -1;
+                && tokens.At(at) == Safety.Token) _tokens[function] = -1;
             if (Call.At(file, at) is not { } call) continue;
             if (WriteOf(call, function) is { } write) writes.Add(write);
             else if (Setters.Contains(Names.First(file.Word(at)))) variables.Change(at, call.Close);
-            else if (IsFence(call) && tokens.In(call.Open, call.Close) > Guard.None) _fenced.Add(function);
+            else if (IsFence(call) && tokens.In(call.Open, call.Close) > Safety.None) _fenced.Add(function);
         }
 
         return [.. writes.Select(write =>
@@ -61,7 +61,7 @@ internal sealed class WriteReader(SourceFile file, Functions functions, Variable
     {
         int function = functions.FunctionOf(at);
         if (function < 0 || _tokens.GetValueOrDefault(function, at) != at) return;
-        if (tokens.At(at) == Guard.Token) _tokens[function] = at;
+        if (tokens.At(at) == Safety.Token) _tokens[function] = at;
         else _tokens.Remove(function);
     }
 
@@ -70,7 +70,7 @@ internal sealed class WriteReader(SourceFile file, Functions functions, Variable
         for (int at = Math.Max(file.Begin[function], function - MaxArguments); at < function; at++)
         {
             bool isLeadership = file.Word(at) == "Leadership" && file.Language == Language.CSharp;
-            if (!file[at + 1].Is('(') && (isLeadership || tokens.At(at) == Guard.Token)) _tokens[function] = at;
+            if (!file[at + 1].Is('(') && (isLeadership || tokens.At(at) == Safety.Token)) _tokens[function] = at;
         }
     }
 
@@ -83,25 +83,25 @@ internal sealed class WriteReader(SourceFile file, Functions functions, Variable
         WriteKind kind = rule?.Kind ?? WriteKind.Record;
         SqlText? sql = kind is WriteKind.Statement or WriteKind.Query ? Statement(call, kind) : null;
         if (kind == WriteKind.Statement) _lastStatement[function] = sql is { Writes: false } ? call.Close : int.MaxValue;
-        Guard guard = sql is { Compares: true } ? Guard.Compared : GuardOf(call, kind);
+        Safety safety = sql is { Compares: true } ? Safety.Compared : SafetyOf(call, kind);
         // A statement that compares the token protects the others of its transaction.
-        if (guard == Guard.Compared && sql is { Writes: true } && tokens.In(call.Start, call.Close) > Guard.None) _fenced.Add(function);
-        if ((rule is null && guard == Guard.None) || !Changes(call, kind, sql, function) || IsHarmless(call, kind, function)) return null;
-        if ((_fenced.Contains(function) && kind <= WriteKind.Record) || (guard > Guard.None && IsFence(call))) guard = Guard.Compared;
+        if (safety == Safety.Compared && sql is { Writes: true } && tokens.In(call.Start, call.Close) > Safety.None) _fenced.Add(function);
+        if ((rule is null && safety == Safety.None) || !Changes(call, kind, sql, function) || IsHarmless(call, kind, function)) return null;
+        if ((_fenced.Contains(function) && kind <= WriteKind.Record) || (safety > Safety.None && IsFence(call))) safety = Safety.Compared;
         Certainty certainty = rule?.Certainty ?? Certainty.Possible;
         return new Write(
             call.Name,
             call.Receivers.Count > 0 && !file[call.Name - 2].Is(')') ? $"{call.Receivers[0]}.{method}" : method,
             sql is null && Names.Key(method) == "execute" ? Certainty.Likely : certainty,
-            guard,
-            sql is { Stores: true } && guard is Guard.PossibleToken or Guard.Token,
+            safety,
+            sql is { Stores: true } && safety is Safety.PossibleToken or Safety.Token,
             _tokens.GetValueOrDefault(function, -1));
     }
 
-    private Guard GuardOf(Call call, WriteKind kind)
+    private Safety SafetyOf(Call call, WriteKind kind)
     {
         if (kind == WriteKind.Commit)
-            return variables.ChangesBefore(call.Name).Select(change => tokens.In(change.From, change.To)).Append(Guard.None).Max();
+            return variables.ChangesBefore(call.Name).Select(change => tokens.In(change.From, change.To)).Append(Safety.None).Max();
         int end = call.Close;
         // Go's request gets its headers after it was made, up to the call that sends it.
         if (Names.Key(file.Word(call.Name)) == "newrequest")
@@ -110,7 +110,7 @@ internal sealed class WriteReader(SourceFile file, Functions functions, Variable
             while (end < last && file.Word(end) is not ("Do" or "Send")) end++;
         }
 
-        return (Guard)Math.Max((int)tokens.In(call.Start, call.Name - 1), (int)tokens.In(call.Open, end));
+        return (Safety)Math.Max((int)tokens.In(call.Start, call.Name - 1), (int)tokens.In(call.Open, end));
     }
 
     /// <summary>The statement in the first argument, or in the object that is executed; null if the code does not show it.</summary>
@@ -158,12 +158,12 @@ internal sealed class WriteReader(SourceFile file, Functions functions, Variable
 
     /// <summary>A lock without tokens gets them from a counter, as with Redis's <c>INCR</c>.</summary>
     private bool IssuesToken(Call call) => Names.Split(file.Word(call.Name)).Any(word => word is "incr" or "increment")
-        && TokenNames.Of(variables.Assigned(call.Start)) is Guard.Token or Guard.PossibleToken;
+        && TokenNames.Of(variables.Assigned(call.Start)) is Safety.Token or Safety.PossibleToken;
 
     /// <summary>The key of a lock is harmless, but its token and its context say nothing about what is written.</summary>
     private bool NamesHarmless(int at)
     {
-        if (file.Text(at).Length > 200 || tokens.At(at) != Guard.None || TokenNames.OfHeader(file.Text(at)) != Guard.None) return false;
+        if (file.Text(at).Length > 200 || tokens.At(at) != Safety.None || TokenNames.OfHeader(file.Text(at)) != Safety.None) return false;
         if (file[at + 1].Is('.') && Names.Key(file.Word(at + 2)) is not ("key" or "name" or "id" or "path")) return false;
         string[] words = [.. $"{file.Word(at)}{file.Text(at)}".Split(Separators).SelectMany(Names.Split)];
         return words.Any(Harmless.Contains) && !words.Contains("ctx");

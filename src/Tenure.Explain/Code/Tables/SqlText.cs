@@ -33,7 +33,7 @@ internal readonly partial record struct SqlText(bool Writes, bool Stores = false
             names[condition..].Any(name => IsToken(name) || Names.Split(name).Any(Versions.Contains)));
     }
 
-    private static bool IsToken(string name) => TokenNames.Of(name) > Guard.None || name is "max_token" or "max_epoch";
+    private static bool IsToken(string name) => TokenNames.Of(name) > Safety.None || name is "max_token" or "max_epoch";
 
     /// <summary>Comments, escapes, the row lock of a query, and whatever separates words.</summary>
     [GeneratedRegex(@"--.*|/\*[^*]*\*/|\\[nrt]|\b(?i:for\s+update)\b|\W")]

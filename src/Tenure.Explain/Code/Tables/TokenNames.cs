@@ -3,7 +3,7 @@ using Tenure.Explain.Code.Text;
 namespace Tenure.Explain.Code.Tables;
 
 /// <summary>How well a write is protected from a former leader, from worst to best.</summary>
-internal enum Guard
+internal enum Safety
 {
     /// <summary>A token for another purpose, such as cancellation or authentication.</summary>
     OtherToken = -1,
@@ -35,21 +35,21 @@ internal static class TokenNames
         + "precondition preconditions requestconditions ifgenerationmatch isowner rowversion conditionexpression");
 
     /// <param name="owner">The object that the name is a member of, or empty.</param>
-    public static Guard Of(string name, string owner = "")
+    public static Safety Of(string name, string owner = "")
     {
         string[] words = [.. Names.Split(name)];
-        if (words.Length == 0) return Guard.None;
-        if (Conditions.Contains(string.Concat(words))) return Guard.Compared;
+        if (words.Length == 0) return Safety.None;
+        if (Conditions.Contains(string.Concat(words))) return Safety.Compared;
         // The last word says what a thing is: a `tokenStore` is no token.
         string last = words.LastOrDefault(word => word is not ("value" or "id" or "str" or "header" or "async"), "");
-        if (!Plain.Contains(last) && !Counters.Contains(last) && last != "fencing") return Guard.None;
+        if (!Plain.Contains(last) && !Counters.Contains(last) && last != "fencing") return Safety.None;
         words = [.. words, .. Names.Split(owner)];
-        if (words.Contains("fencing") || (words.Contains("fence") && last != "fence")) return Guard.Token;
-        if (words.Any(Others.Contains)) return Plain.Contains(last) ? Guard.OtherToken : Guard.None;
-        if (words.Any(Holders.Contains)) return Plain.Contains(last) ? Guard.Token : Guard.PossibleToken;
-        return Plain.Contains(last) ? Guard.PossibleToken : Guard.None;
+        if (words.Contains("fencing") || (words.Contains("fence") && last != "fence")) return Safety.Token;
+        if (words.Any(Others.Contains)) return Plain.Contains(last) ? Safety.OtherToken : Safety.None;
+        if (words.Any(Holders.Contains)) return Plain.Contains(last) ? Safety.Token : Safety.PossibleToken;
+        return Plain.Contains(last) ? Safety.PossibleToken : Safety.None;
     }
 
-    public static Guard OfHeader(ReadOnlySpan<char> text) =>
-        text.Length < 40 && !text.ContainsAny(" .:=") ? Of(text.ToString().Replace('-', '_')) : Guard.None;
+    public static Safety OfHeader(ReadOnlySpan<char> text) =>
+        text.Length < 40 && !text.ContainsAny(" .:=") ? Of(text.ToString().Replace('-', '_')) : Safety.None;
 }

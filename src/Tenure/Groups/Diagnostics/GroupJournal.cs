@@ -236,8 +236,8 @@ internal sealed class GroupJournal
 
     public void NamesHeldBack(int present, bool isNew)
     {
-        if (isNew) _log.NamesHeldBack(Name, present, ShrinkGuard.QuietReads);
-        _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, $"the list has lost over half of its names; {ShrinkGuard.Outlook}"));
+        if (isNew) _log.NamesHeldBack(Name, present, RemovalHold.QuietReads);
+        _monitor.Problems.Raise(new(GroupMonitor.NamesFailing, $"the list has lost over half of its names; {RemovalHold.Outlook}"));
     }
 
     public void NamesSlow(TimeSpan duration)

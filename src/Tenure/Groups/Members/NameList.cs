@@ -23,7 +23,7 @@ internal sealed class NameList(
     /// <summary>Whether the last read has failed or left a removal in doubt, or the present one takes too long.</summary>
     public bool IsStale => _isStale;
 
-    protected override ShrinkGuard Guard => field ??= new(Interval.AtMost(MaxPauseWhileHolding));
+    protected override RemovalHold Hold => field ??= new(Interval.AtMost(MaxPauseWhileHolding));
 
     public bool Contains(string name) => Array.BinarySearch(_current ?? [], name, StringComparer.Ordinal) >= 0;
 
@@ -43,9 +43,9 @@ internal sealed class NameList(
     {
         string[] valid = [.. items.Where(IsValid).Order(StringComparer.Ordinal)];
         string[] present = _current ?? [];
-        bool wasHolding = Guard.IsHolding;
-        string[] names = [.. Guard.Apply(present, [.. valid.Distinct()], MaxNames, Now).Order(StringComparer.Ordinal)];
-        if (Guard.IsHolding)
+        bool wasHolding = Hold.IsHolding;
+        string[] names = [.. Hold.Apply(present, [.. valid.Distinct()], MaxNames, Now).Order(StringComparer.Ordinal)];
+        if (Hold.IsHolding)
         {
             journal.NamesHeldBack(present.Length, isNew: !wasHolding);
         }
@@ -57,10 +57,10 @@ internal sealed class NameList(
 
         // A list with names in doubt is stale: it would attract the partitions of members that have already removed them.
         bool isNew = _current is null || !names.SequenceEqual(_current);
-        Publish(isNew ? names : _current, isStale: Guard.IsHolding);
+        Publish(isNew ? names : _current, isStale: Hold.IsHolding);
         _first.TrySetResult();
         if (isNew) journal.NamesAlike(FindAlike(names));
-        return !Guard.IsHolding;
+        return !Hold.IsHolding;
     }
 
     protected override void OnSlow()

@@ -102,7 +102,7 @@ internal sealed class RaiseQueue(
 
         // In a fixed order, the same failing partitions could use up the probes each time.
         Runtime.Random.Shuffle(tokens);
-        return FenceRaise.ForEachAsync(tokens, RaiseAloneAsync, Runtime);
+        return TimedRaise.ForEachAsync(tokens, RaiseAloneAsync, Runtime);
 
         async Task RaiseAloneAsync(FencingToken token)
         {
@@ -123,7 +123,7 @@ internal sealed class RaiseQueue(
     }
 
     private async Task<IReadOnlyList<FenceRefusedException>> CallFenceAsync(FencingToken[] tokens, Batch batch) =>
-        tokens.Length == 0 ? [] : await FenceRaise.RaiseAsync(fence, tokens, batch.Settle, Runtime, seat.Lost);
+        tokens.Length == 0 ? [] : await TimedRaise.RaiseAsync(fence, tokens, batch.Settle, Runtime, seat.Lost);
 
     /// <summary>The runs of one batch that have no result yet. A fence may still report after its timeout.</summary>
     private sealed class Batch(Dictionary<string, PartitionRun> pending, Action<IReadOnlyList<PartitionRun>> next)

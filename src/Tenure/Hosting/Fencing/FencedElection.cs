@@ -56,7 +56,7 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
         if (await campaign is not { } leadership) return null;
         try
         {
-            await FenceRaise.RaiseAsync(FencesOf(Name), leadership.Token, election.Runtime, cancellationToken);
+            await TimedRaise.RaiseAsync(FencesOf(Name), leadership.Token, election.Runtime, cancellationToken);
         }
         catch
         {

@@ -76,7 +76,7 @@ internal sealed class WorkRun : IDisposable
     /// <summary>Raises the fences, so that the work's first read sees all writes of former leaders, and then runs the work.</summary>
     public async Task<WorkOutcome> RaiseAndExecuteAsync(HostedElection hosted, Func<WorkScope, CancellationToken, Task> work)
     {
-        WorkOutcome raise = await ExecuteAsync(token => FenceRaise.RaiseAsync(hosted.Fences, Leadership.Token, _election.Runtime, token));
+        WorkOutcome raise = await ExecuteAsync(token => TimedRaise.RaiseAsync(hosted.Fences, Leadership.Token, _election.Runtime, token));
         return raise is WorkOutcome.Returned ? await ExecuteAsync(hosted.WorkServices, work) : raise;
     }
 

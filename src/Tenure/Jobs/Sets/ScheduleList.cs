@@ -36,7 +36,7 @@ internal sealed class ScheduleList(
         }
     }
 
-    protected override ShrinkGuard Guard => field ??= new(Interval);
+    protected override RemovalHold Hold => field ??= new(Interval);
 
     private ElectionContext Context => dispatcher.Set.Context;
 
@@ -92,16 +92,16 @@ internal sealed class ScheduleList(
             : $"has {ignored} names that are ignored; a name needs 1 to {MaxNameLength} characters, without control characters";
 
         CountIfRequested(hasAddedNames: !listed.Keys.All(_jobs.ContainsKey));
-        if (!Guard.IsHolding) _countBeforeDoubt = _jobs.Count;
+        if (!Hold.IsHolding) _countBeforeDoubt = _jobs.Count;
         int room = JobSetOptions.MaxJobs - dispatcher.GetJobs().Length;
-        Apply(listed, Guard.Apply(_jobs.Keys, listed.Keys, maxCount: _jobs.Count + room, Now));
-        if (Guard.IsHolding) problem = $"has lost over half of its {_countBeforeDoubt} names; {ShrinkGuard.Outlook}";
+        Apply(listed, Hold.Apply(_jobs.Keys, listed.Keys, maxCount: _jobs.Count + room, Now));
+        if (Hold.IsHolding) problem = $"has lost over half of its {_countBeforeDoubt} names; {RemovalHold.Outlook}";
 
         if (problem is not null && problem != _problem) Context.Log.SourceSuspect(Context.Name, template.Name, problem);
         _problem = problem;
         _isSlow = false;
         _read!.SetResult(null);
-        return !Guard.IsHolding;
+        return !Hold.IsHolding;
     }
 
     protected override void OnFailed(Exception exception)
@@ -120,7 +120,7 @@ internal sealed class ScheduleList(
     {
         _hasGrownSinceRequest |= hasAddedNames;
         if (!_isReadRequested) return;
-        if (!_hasGrownSinceRequest) Guard.CountNextRead();
+        if (!_hasGrownSinceRequest) Hold.CountNextRead();
         _hasGrownSinceRequest = false;
     }
 

@@ -10,7 +10,7 @@ namespace Tenure;
 /// <remarks>
 /// A random id of the transaction is stored with the tick. It shows when two connection strings lead to the same table. While
 /// the work runs, the id is negative, so a commit that comes too early leaves evidence for the next attempt. A past
-/// tick that runs again leaves that evidence in its entry of the <see cref="TickLedger"/> instead.
+/// tick that runs again leaves that evidence in its entry of the <see cref="CommitHistory"/> instead.
 /// </remarks>
 internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token, Tick tick, TickAttempt? attempt)
 {
@@ -180,10 +180,10 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     /// <summary>Returns null if a row is newer than the transaction's snapshot.</summary>
     private async Task<Stored?> LockAsync(DbTransaction transaction, CancellationToken cancellationToken)
     {
-        if (await LockRowAsync(PositionTables.TickKind, first: TickLedger.NoTick) is not var (last, now)) return null;
+        if (await LockRowAsync(PositionTables.TickKind, first: CommitHistory.NoTick) is not var (last, now)) return null;
         if (await LockRowAsync(PositionTables.TransactionKind, first: 0) is not var (lastId, _)) return null;
-        if (await LockRowAsync(LedgerRing.HeadKind, first: 0) is not var (head, _)) return null;
-        return new Stored(last, lastId, new LedgerRing(head), now);
+        if (await LockRowAsync(CommitRing.HeadKind, first: 0) is not var (head, _)) return null;
+        return new Stored(last, lastId, new CommitRing(head), now);
 
         Task<(long, long)?> LockRowAsync(string kind, long first) =>
             _positions.LockAsync(transaction, kind, first, cancellationToken);
@@ -196,7 +196,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         if (stored.Last == _time && stored.Position.IsPartial) return TickEffect.Partial;
         if (!tick.IsRerun) return TickEffect.Whole;
         Dictionary<string, long> rows = await _positions.ReadAllAsync(transaction, cancellationToken);
-        TickEffect effect = TickLedger.EffectOf(_time, stored.Position, stored.Ledger.NewestFirst(rows));
+        TickEffect effect = CommitHistory.EffectOf(_time, stored.Position, stored.Commits.NewestFirst(rows));
         bool isConfirmedMissing = rows.TryGetValue(PositionTables.MissingKind, out long missing) && missing == _time;
         return isConfirmedMissing && effect == TickEffect.Unknown ? TickEffect.Missing : effect;
     }
@@ -210,25 +210,25 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         // A caller who commits the transaction also decides when the effect is whole.
         long id = row.OwnsTransaction ? -_id : _id;
         _completion = (PositionTables.TransactionKind, -_id, _id);
-        LedgerEntry? position = stored.WasDeleted ? null : stored.Position;
-        LedgerEntry[] entries = TickLedger.Advance(_time, position, stored.Ledger.Recorded);
-        return await TryStoreAsync(transaction, stored, id, stored.Ledger.Append(entries, _time), cancellationToken);
+        TickCommit? position = stored.WasDeleted ? null : stored.Position;
+        TickCommit[] entries = CommitHistory.Advance(_time, position, stored.Commits.Recorded);
+        return await TryStoreAsync(transaction, stored, id, stored.Commits.Append(entries, _time), cancellationToken);
     }
 
     private Task<bool> TryStoreRerunAsync(DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
     {
         // The sign still belongs to the position's tick.
         long id = stored.Position.IsPartial ? -_id : _id;
-        LedgerEntry whole = new(_time, LedgerKind.Rerun);
-        LedgerEntry begun = whole with { IsPartial = row.OwnsTransaction };
-        _completion = (stored.Ledger.NextKind, LedgerRing.Encode(begun), LedgerRing.Encode(whole));
-        List<(string, long)> rows = stored.Ledger.Append([begun], stored.Ledger.Recorded);
+        TickCommit whole = new(_time, CommitKind.Rerun);
+        TickCommit begun = whole with { IsPartial = row.OwnsTransaction };
+        _completion = (stored.Commits.NextKind, CommitRing.Encode(begun), CommitRing.Encode(whole));
+        List<(string, long)> rows = stored.Commits.Append([begun], stored.Commits.Recorded);
         // An operator's confirmation must not outlast the entry.
-        rows.Add((PositionTables.MissingKind, TickLedger.NoTick));
+        rows.Add((PositionTables.MissingKind, CommitHistory.NoTick));
         return TryStoreAsync(transaction, stored, id, rows, cancellationToken);
     }
 
-    /// <summary>Each commit changes the id, so replacing it fails if the ledger was read in an old snapshot.</summary>
+    /// <summary>Each commit changes the id, so replacing it fails if the commit history was read in an old snapshot.</summary>
     private async Task<bool> TryStoreAsync(
         DbTransaction transaction, Stored stored, long id, List<(string, long)> rows,
         CancellationToken cancellationToken)
@@ -249,7 +249,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             throw new FenceException(
                 FenceProblem.UnknownTick,
                 $"The database cannot determine whether the tick {tick} was committed: an earlier version of Tenure "
-                + $"ran the job then, or it is older than the job's last {TickLedger.Capacity} commits. Nothing was "
+                + $"ran the job then, or it is older than the job's last {CommitHistory.Capacity} commits. Nothing was "
                 + "written. Check its data. If its effect is missing, run this statement, and then the tick again: "
                 + $"{_positions.PutScript(PositionTables.MissingKind, _time)};");
         }
@@ -293,12 +293,12 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
 
     /// <param name="Last">The latest committed tick, in milliseconds.</param>
     /// <param name="LastId">The id of the last transaction; 0 if there is none, or its version stored no id.</param>
-    /// <param name="Ledger">The last commits.</param>
+    /// <param name="Commits">The last commits.</param>
     /// <param name="Now">The database's time, in seconds.</param>
-    private sealed record Stored(long Last, long LastId, LedgerRing Ledger, long Now)
+    private sealed record Stored(long Last, long LastId, CommitRing Commits, long Now)
     {
-        public LedgerEntry Position => new(Last, LedgerKind.Found, IsPartial: LastId < 0);
+        public TickCommit Position => new(Last, CommitKind.Found, IsPartial: LastId < 0);
 
-        public bool WasDeleted => Last == TickLedger.NoTick && LastId != 0;
+        public bool WasDeleted => Last == CommitHistory.NoTick && LastId != 0;
     }
 }

@@ -11,8 +11,8 @@ internal enum TickEffect
     Unknown,
 }
 
-/// <summary>How a tick has entered the ledger. The numbers are stored.</summary>
-internal enum LedgerKind
+/// <summary>How a tick has entered the commit history. The numbers are stored.</summary>
+internal enum CommitKind
 {
     /// <summary>It has advanced the previous entry's position, so no tick between them had committed.</summary>
     Advanced = 0,
@@ -25,13 +25,13 @@ internal enum LedgerKind
 }
 
 /// <summary>A committed tick, in milliseconds of Unix time.</summary>
-internal readonly record struct LedgerEntry(long Tick, LedgerKind Kind, bool IsPartial = false);
+internal readonly record struct TickCommit(long Tick, CommitKind Kind, bool IsPartial = false);
 
 /// <summary>
 /// The rules by which a database decides whether a past tick may run again. The job's position is its latest committed
-/// tick, and the ledger lists its last commits. Earlier versions advance the position without an entry.
+/// tick, and the commit history lists its last commits. Earlier versions advance the position without an entry.
 /// </summary>
-internal static class TickLedger
+internal static class CommitHistory
 {
     /// <summary>How many entries are kept. A new one replaces the oldest. This is part of the stored format.</summary>
     public const int Capacity = 1024;
@@ -43,25 +43,25 @@ internal static class TickLedger
     /// <param name="tick">The new position.</param>
     /// <param name="position">The old position, as it was found; null if an operator has deleted it.</param>
     /// <param name="recorded">The tick of the previous call; null before the first.</param>
-    public static LedgerEntry[] Advance(long tick, LedgerEntry? position, long? recorded)
+    public static TickCommit[] Advance(long tick, TickCommit? position, long? recorded)
     {
-        if (position is not { } found) return [new(tick, LedgerKind.Found)];
-        LedgerEntry advanced = new(tick, LedgerKind.Advanced);
-        bool isInLedger = found.Tick == recorded && !found.IsPartial;
-        return isInLedger ? [advanced] : [found, advanced];
+        if (position is not { } found) return [new(tick, CommitKind.Found)];
+        TickCommit advanced = new(tick, CommitKind.Advanced);
+        bool isListed = found.Tick == recorded && !found.IsPartial;
+        return isListed ? [advanced] : [found, advanced];
     }
 
     /// <param name="tick">A tick that is not after the position.</param>
     /// <param name="position">The position, as it was found.</param>
     /// <param name="newestFirst">The entries that are kept.</param>
-    public static TickEffect EffectOf(long tick, LedgerEntry position, IEnumerable<LedgerEntry> newestFirst)
+    public static TickEffect EffectOf(long tick, TickCommit position, IEnumerable<TickCommit> newestFirst)
     {
-        LedgerEntry later = position;
-        foreach (LedgerEntry entry in newestFirst.Prepend(position))
+        TickCommit later = position;
+        foreach (TickCommit entry in newestFirst.Prepend(position))
         {
             if (entry.Tick == tick) return entry.IsPartial ? TickEffect.Partial : TickEffect.Whole;
-            if (entry.Kind == LedgerKind.Rerun) continue;
-            if (entry.Tick < tick) return later.Kind == LedgerKind.Advanced ? TickEffect.Missing : TickEffect.Unknown;
+            if (entry.Kind == CommitKind.Rerun) continue;
+            if (entry.Tick < tick) return later.Kind == CommitKind.Advanced ? TickEffect.Missing : TickEffect.Unknown;
             // The position has gone back, so ticks may have committed between the older entries.
             if (entry.Tick > later.Tick) break;
             later = entry;

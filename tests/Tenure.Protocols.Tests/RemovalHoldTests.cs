@@ -1,11 +1,11 @@
 namespace Tenure.Protocols.Tests;
 
 /// <summary>Each letter is a name.</summary>
-public sealed class ShrinkGuardTests
+public sealed class RemovalHoldTests
 {
     private static readonly TimeSpan Spacing = TimeSpan.FromSeconds(10);
 
-    private readonly ShrinkGuard _guard = new(Spacing);
+    private readonly RemovalHold _hold = new(Spacing);
     private string _names = "abcde";
     private MonotonicTime _now;
 
@@ -30,9 +30,9 @@ public sealed class ShrinkGuardTests
     {
         Read("a", Spacing);
         for (int second = 1; second < 20; second++) Read("ax", TimeSpan.FromSeconds(1)).ShouldBe("abcdex");
-        _guard.UntilNextRead(_now).ShouldBe(TimeSpan.FromSeconds(1));
+        _hold.UntilNextRead(_now).ShouldBe(TimeSpan.FromSeconds(1));
         Read("ax", TimeSpan.FromSeconds(1)).ShouldBe("ax");
-        _guard.UntilNextRead(_now).ShouldBeNull();
+        _hold.UntilNextRead(_now).ShouldBeNull();
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class ShrinkGuardTests
     private string Read(string names, TimeSpan after, int maxCount = 100)
     {
         _now += after;
-        _names = string.Concat(_guard.Apply(Split(_names), Split(names), maxCount, _now).Order(StringComparer.Ordinal));
+        _names = string.Concat(_hold.Apply(Split(_names), Split(names), maxCount, _now).Order(StringComparer.Ordinal));
         return _names.Length == 0 ? "-" : _names;
     }
 }

@@ -6,7 +6,7 @@ namespace Tenure.Protocols;
 /// docs/dev/adr/0067 has the reasons for the rules.
 /// </summary>
 /// <param name="spacing">The least time between two reads that count. So refreshes add names, but hasten no removal.</param>
-internal sealed class ShrinkGuard(TimeSpan spacing)
+internal sealed class RemovalHold(TimeSpan spacing)
 {
     /// <summary>A removal applies after this many reads, counted from the last one in which a lost name has returned.</summary>
     public const int QuietReads = 3;

@@ -4,7 +4,7 @@ namespace Tenure.Simulator.Compare;
 /// Counts the writes of candidates that consider themselves leader. There are two resources. One accepts everything. The
 /// other has a fence, and accepts no token that is lower than the highest so far.
 /// </summary>
-internal sealed class Ledger
+internal sealed class WriteCounter
 {
     private int _newestLeadership;
     private ulong _highestToken;

@@ -14,7 +14,7 @@ namespace Tenure.Server.Access;
 /// This member's own rules may be old. So a call begins with a proposal or one of the reads, and uses
 /// <see cref="Root"/> only after that, or if <see cref="IsRootRecent"/>.
 /// </remarks>
-internal sealed class GuardedNode(IClusterNode node) : IClusterNode
+internal sealed class AuthorizingNode(IClusterNode node) : IClusterNode
 {
     public StoreRoot Root => For(node.Root);
 

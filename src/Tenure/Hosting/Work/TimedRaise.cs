@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Tenure;
 
 /// <summary>Raises fences within a time limit. A raise that hangs would keep the lease, so the work would run on no replica.</summary>
-internal static class FenceRaise
+internal static class TimedRaise
 {
     private const int MaxConcurrentRaises = 16;
 
