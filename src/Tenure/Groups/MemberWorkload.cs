@@ -40,7 +40,11 @@ internal sealed class MemberWorkload(
             ServesRequests = options.Layout.Kind is GroupKind.Names or GroupKind.Partitions,
         };
         GroupRunner runner = new(hosted.Election, options, groupWork, hosted.GetService<PartitionGroup>()) { AwaitsDeposed = true };
-        return runner.RunAsync(stopping);
+
+        // A member of a group of names sends no request until its source has responded, and that may have the same wrong login.
+        return names is null
+            ? runner.RunAsync(stopping)
+            : AccessCheck.RunBesideAsync(hosted.Election, new GroupDocument(hosted.Election).ReadAsync, runner.RunAsync, stopping);
 
         Task<WorkOutcome> RunPartitionAsync(WorkRun run, Partition partition) =>
             run.ExecuteAsync(hosted.WorkServices, (scope, lost) => work(scope, partition, run.Leadership, lost));

@@ -78,8 +78,11 @@ internal sealed class WorkloadService(HostedElection hosted) : BackgroundService
             // would start it again.
             bool stopsHost = _host.BackgroundServiceExceptionBehavior == BackgroundServiceExceptionBehavior.StopHost;
             if (stopsHost && Environment.ExitCode == 0) Environment.ExitCode = 1;
-            if (exception is LeaderElectionException failure) throw new FatalCampaignException(failure);
-            throw;
+            if (exception is not LeaderElectionException failure) throw;
+
+            // A host that ignores the exception keeps running without this workload, and its probes must show that.
+            _election.Health.RequestFailed(failure.Message, isFatal: true);
+            throw new FatalCampaignException(failure);
         }
     }
 }

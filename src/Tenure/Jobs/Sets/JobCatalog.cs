@@ -52,6 +52,10 @@ internal sealed class JobCatalog(LeaderElection set)
             page?.Names.Intersect(names).Any() == true ? page with { Names = [.. page.Names.Except(names)] } : null;
     }
 
+    /// <summary>Creates the record of changes. If it exists, this changes nothing, but still needs the permission to write.</summary>
+    public Task TryCreateAsync(CancellationToken cancellationToken) =>
+        _changes.TryWriteAsync(NoChanges(), expected: null, cancellationToken);
+
     /// <summary>Makes the replicas read these jobs. Call it after the write.</summary>
     public Task AnnounceAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken) =>
         _changes.UpdateAsync(seen => (seen.State ?? NoChanges()).WithChanges(names), cancellationToken);

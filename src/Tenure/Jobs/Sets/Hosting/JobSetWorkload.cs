@@ -50,7 +50,11 @@ internal sealed class JobSetWorkload : IWorkload
         return problems.OfType<string>();
     }
 
-    public Task RunAsync(HostedElection hosted, CancellationToken stopping) => hosted.GetService<HostedJobSet>().RunAsync(stopping);
+    public Task RunAsync(HostedElection hosted, CancellationToken stopping) => AccessCheck.RunBesideAsync(
+        hosted.Election,
+        token => JobSetAccess.RequestAsync(hosted.Election, this, token),
+        hosted.GetService<HostedJobSet>().RunAsync,
+        stopping);
 
     /// <exception cref="BrokenOptionsException">An option breaks a rule.</exception>
     public ScheduleOptions OptionsOf(JobRegistration job)

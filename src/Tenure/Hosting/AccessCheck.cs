@@ -1,0 +1,49 @@
+namespace Tenure;
+
+/// <summary>
+/// The rule of a host's startup: a backend that refuses the first requests stops the host, and an outage or a later refusal does
+/// not. A leader's first request is its campaign. This class applies the rule to a workload that may not campaign for a long time.
+/// </summary>
+internal static class AccessCheck
+{
+    /// <summary>Runs the workload beside its first requests, so that an outage of what only they need delays no work.</summary>
+    /// <param name="election">The candidate with the workload's name.</param>
+    /// <param name="request">Sends the first requests. It is repeated during an outage, which the workload reports.</param>
+    /// <param name="run">Runs the workload until its token is cancelled.</param>
+    /// <param name="stopping">Ends both.</param>
+    /// <exception cref="LeaderElectionException">The backend has refused the requests, and the workload has ended.</exception>
+    public static async Task RunBesideAsync(
+        LeaderElection election, Func<CancellationToken, Task> request, Func<CancellationToken, Task> run, CancellationToken stopping)
+    {
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        CancellationToken ended = over.Token;
+        Task running = run(ended);
+        Task check = election.Runtime.Run(() => RequestAsync(election, request, ended));
+        await Task.WhenAny(running, check);
+
+        // Any other exception of the check says nothing about the access, and the workload meets it too if it matters.
+        LeaderElectionException? refusal = check.Exception?.InnerException as LeaderElectionException;
+        if (refusal is null) await running.SuppressThrowing();
+        await election.Runtime.CancelAsync(over).SuppressThrowing();
+        await running.SuppressThrowing();
+        await (refusal is null || stopping.IsCancellationRequested ? running : check);
+    }
+
+    private static async Task RequestAsync(LeaderElection election, Func<CancellationToken, Task> request, CancellationToken ended)
+    {
+        Backoff backoff = new(election.Options.RetryDelay, election.Runtime);
+        do
+        {
+            try
+            {
+                await request(ended);
+                return;
+            }
+            catch (LeaderElectionException exception) when (exception.IsTransient)
+            {
+                await backoff.PauseAsync(ended);
+            }
+        }
+        while (!election.Health.HasReachedService);
+    }
+}
