@@ -20,8 +20,8 @@ public sealed class JobTableTests : IDisposable
         RunState failed = new(Tick: 0, Attempt: 1, IsManual: false, "web", Started: 0, Ended: 5, RunStatus.Failed, "exit code 3");
         await StoreAsync("billing", Idle with { Name = "invoices", Expression = "@hourly", Next = 3_600_000, Runs = [failed] });
         await StoreAsync("invoices", ScheduleState.PointerTo("billing"));
-        await StoreAsync("gone", Idle.Remove());
-        await StoreAsync("x.y/\u202E", Idle.Pause());
+        await StoreAsync("gone", Idle.Remove(now: 0));
+        await StoreAsync("x.y/\u202E", Idle.Pause(now: 0));
         await StoreAsync("broken", ScheduleFormat.Key, "schedule 1\n{"u8.ToArray());
         await StoreAsync("import", "checkpoint", [1]);
 

@@ -81,7 +81,7 @@ public sealed class OwedTickTests : IAsyncLifetime
     {
         NamedSchedule[] tenants = [new("acme", "0 1 * * *"), new("other", "0 1 * * *")];
         IHost host = await StartAsync(tenants);
-        await CatalogHasAsync(2);
+        await CatalogHasAsync(host, 2);
         if (restarts) await host.StopAsync();
         if (restarts) host = await StartAsync([]);
         for (int read = 0; read < 4; read++) await ListAsync();
@@ -99,7 +99,7 @@ public sealed class OwedTickTests : IAsyncLifetime
     public async Task The_problem_of_an_empty_source_ends_when_an_operator_removes_its_jobs()
     {
         IHost host = await StartAsync([new("acme", "@daily")]);
-        await CatalogHasAsync(1);
+        await CatalogHasAsync(host, 1);
         for (int read = 0; read < 4; read++) await ListAsync();
         await ReportsAsync(host, "lacks 1 of the 1 names");
 
@@ -186,11 +186,8 @@ public sealed class OwedTickTests : IAsyncLifetime
         await record.ChangeAsync(state => state! with { Cursor = now, Runs = [run] }, CancellationToken.None);
     }
 
-    private async Task CatalogHasAsync(int count)
-    {
-        using LeaderElection set = _replicas.Elections.CreateCandidate("shop");
-        await Eventually.IsTrueAsync("the catalog has the jobs", async token => (await new JobSet(set).ListJobsAsync(token)).Count == count);
-    }
+    private static Task CatalogHasAsync(IHost host, int count) => Eventually.IsTrueAsync(
+        "the catalog has the jobs", async token => (await new JobSet(host.Services.Election("shop")).ListJobsAsync(token)).Count == count);
 
     private Task ListAsync(params NamedSchedule[] tenants)
     {

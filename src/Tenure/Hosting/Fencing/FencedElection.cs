@@ -40,7 +40,7 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
     private StrongBox<Leadership?>? ReserveCurrent()
     {
         FencingToken? outer = Leadership.Current?.Token;
-        bool isInFencedWork = outer is not null && outer.Scope != Name && HasFences(outer.RegisteredAs ?? outer.Scope);
+        bool isInFencedWork = outer is not null && outer.Scope != Name && HasFences(outer.Registration);
         return isInFencedWork ? null : Leadership.ReserveCurrent();
     }
 
@@ -56,7 +56,7 @@ internal sealed class FencedElection(LeaderElection election, IServiceProvider s
         if (await campaign is not { } leadership) return null;
         try
         {
-            await FenceRaise.RaiseAsync(FencesOf(Name), leadership.Token, election.Runtime, cancellationToken);
+            await TimedRaise.RaiseAsync(FencesOf(Name), leadership.Token, election.Runtime, cancellationToken);
         }
         catch
         {

@@ -226,8 +226,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
         };
         try
         {
-            leadership.Token.RegisteredAs = dispatcher.Set.Name;
-            leadership.Token.IsOfJobSet = true;
+            leadership.Admit(new TokenOrigin(dispatcher.Set.Name, LeadsPerRun: true));
             JobTurn turn = new(_record.Candidate, runner, job.Definition.Work) { SharedFailures = dispatcher.Set.Context.Failures };
             Task turning = turn.RunAsync(dispatcher.Site, leadership, stopping);
             dispatcher.TurnBegan?.Invoke(leadership, turning);
