@@ -153,6 +153,8 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
             states.Add($"attempt {Status.Runs[0].Tick.Attempt + 1} of the last tick is due at {Tick.Format(retry)}");
         if (Status.IsRunRequested) states.Add("a run is requested");
         states.AddRange(Status.PendingReruns.Select(tick => $"{Tick.Format(tick)} waits to run again"));
+        if (Status.State.Change?.Repeats is var (earlier, later) && later == Status.State.Next)
+            states.Add($"the schedule has changed, and its next tick repeats the period of {RunText.Instant(earlier)}");
         if (Verdict.HasRival && Status.State.Rival is { } rival)
         {
             string set = rival.Set is null ? "" : $" of the set '{rival.Set}'";

@@ -69,7 +69,7 @@ internal sealed class PeriodShift
     private long? Outstanding => _state.Change?.Postponed is { } tick && !_state.IsPaused && !HasSkipSince(tick) ? tick : null;
 
     /// <summary>Changes that keep moving the next tick away drop a period too, although none of them does so alone.</summary>
-    private bool IsOutstandingDropped => _now - Outstanding >= OwnPeriod;
+    private bool IsOutstandingDropped => _ownNext > _formerNext && _now - Outstanding >= OwnPeriod;
 
     /// <summary>Past ticks that stand for the periods which get none. An operator can run them.</summary>
     public IEnumerable<long> DroppedTicks()

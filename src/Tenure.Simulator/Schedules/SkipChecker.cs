@@ -63,7 +63,8 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
         {
             SkipReason.Missed => tick <= write.Now - Grace
                 && (job.Missed == MissedTicks.None || (job.Missed == MissedTicks.Latest && started is not null)),
-            SkipReason.Paused => !Cadence.Runnable(before, tick).Contains(tick) || before.Pauses?.Any(pause => pause.To > write.Now) == true,
+            SkipReason.Paused => !Cadence.Runnable(before, tick).Contains(tick)
+                || before.Pauses?.Any(pause => pause.To > write.Now) == true,
             SkipReason.StillRunning => job.SkipWhileRunning
                 && before.Runs.Any(run => run.Started < tick + job.Jitter && tick < run.Ended),
             SkipReason.ScheduleChanged => !Cadence.Of(after.Expression).Has(tick),
@@ -89,7 +90,7 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
     {
         if (range.Reason != SkipReason.ScheduleChanged || before is null || before.Expression == write.State.Expression) return false;
         bool isOwn = Cadence.Of(write.State.Expression).Has(range.First) && range.First > GivenAt(before, write);
-        return isOwn || (range.Last == before.Change?.Postponed && range.Last <= before.Cursor);
+        return isOwn || (range.Last == before.Change?.Postponed && !Cadence.Waiting(before, write.Now).Contains(range.Last));
     }
 
     private void Account(ScheduleState? before, ScheduleWrite write, long[] passed, Func<SkipReason, long, bool> isTrue)

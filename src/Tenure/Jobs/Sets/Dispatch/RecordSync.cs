@@ -106,8 +106,12 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     }
 
     /// <summary>The clock of the ticks may have been set forward since, and the ticks that it has jumped over were never owed.</summary>
-    private long GivenAt() =>
-        Math.Max(job.Given.Instant, dispatcher.Now - (long)Math.Ceiling(Set.Runtime.Time.GetElapsedTime(job.Given.Timestamp).TotalMilliseconds));
+    private long GivenAt()
+    {
+        long now = dispatcher.Now;
+        TimeSpan age = Set.Runtime.Time.GetElapsedTime(job.Given.Timestamp);
+        return Math.Max(job.Given.Instant, now - (long)Math.Ceiling(age.TotalMilliseconds));
+    }
 
     private ScheduleJournal JournalOf(SchedulePlan plan) =>
         new(Candidate, plan, Candidate.Logger) { ScheduleName = _definition.ScheduleName };
