@@ -6,6 +6,9 @@ internal enum JobPhase
     /// <summary>Only a read can give it something to do.</summary>
     Idle,
 
+    /// <summary>It waits for the time of its next read.</summary>
+    Observing,
+
     /// <summary>It is in the agenda, and waits for its time and a slot.</summary>
     Planned,
 
@@ -38,6 +41,7 @@ internal sealed class JobQueue(int slots, ulong seed)
     private readonly Queue<string> _unswept = [];
     private readonly OrderedDictionary<string, Entry> _failed = [];
     private readonly OrderedDictionary<string, Entry> _heldBack = [];
+    private readonly Dictionary<string, Entry> _observing = [];
     private readonly CrashRetries _crashRetries = new();
     private int _reads;
     private long _visits;
@@ -74,6 +78,11 @@ internal sealed class JobQueue(int slots, ulong seed)
         if (next is not null) RequestRead(next);
     }
 
+    public void ReadObserved(long now)
+    {
+        foreach ((string job, _) in _observing.Where(observed => observed.Value.WakeAt <= now)) RequestRead(job);
+    }
+
     /// <summary>Requests a read of one job, and of each in turn.</summary>
     public void SweepNext()
     {
@@ -105,6 +114,7 @@ internal sealed class JobQueue(int slots, ulong seed)
         entry.WakeAt = result switch
         {
             VisitResult.Sleeps sleeps => sleeps.WakeAt,
+            VisitResult.Observes observes => observes.ReadAt,
             VisitResult.WaitsForSlot waits => Math.Min(waits.WakeAt, entry.WakeAt ?? long.MaxValue),
             VisitResult.WaitsForRetries waits => Math.Min(waits.WakeAt, entry.WakeAt ?? long.MaxValue),
 
@@ -115,6 +125,7 @@ internal sealed class JobQueue(int slots, ulong seed)
         Enter(job, entry, result switch
         {
             VisitResult.Failed => JobPhase.Failed,
+            VisitResult.Observes => JobPhase.Observing,
             VisitResult.WaitsForRetries when !_crashRetries.IsEmpty => JobPhase.HeldBack,
             _ => entry.WakeAt is null ? JobPhase.Idle : JobPhase.Planned,
         });
@@ -143,10 +154,12 @@ internal sealed class JobQueue(int slots, ulong seed)
         _agenda.Remove(job);
         _failed.Remove(job);
         _heldBack.Remove(job);
+        _observing.Remove(job);
         entry.Phase = phase;
         if (phase == JobPhase.Planned) _agenda.Add(job, entry.WakeAt!.Value);
         if (phase == JobPhase.Failed) _failed.Add(job, entry);
         if (phase == JobPhase.HeldBack) _heldBack.Add(job, entry);
+        if (phase == JobPhase.Observing) _observing.Add(job, entry);
     }
 
     private (string Job, bool HasSlot) Begin(string job, JobPhase phase)
@@ -165,7 +178,7 @@ internal sealed class JobQueue(int slots, ulong seed)
 
         public bool NeedsRead { get; set; }
 
-        /// <summary>The job's place in the agenda.</summary>
+        /// <summary>The job's place in the agenda, or the time of its next read.</summary>
         public long? WakeAt { get; set; }
 
         public long LastVisit { get; set; }

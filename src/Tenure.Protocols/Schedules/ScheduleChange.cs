@@ -13,10 +13,6 @@ internal static class ScheduleChange
 
     public static ScheduleState Apply(SchedulePlan plan, ScheduleState state, long now)
     {
-        state = Pauses.Pass(plan, state, now);
-        bool hasWaitingTicks = plan.TicksOf(state).Without(Pauses.Of(state)).NextAfter(state.Cursor) <= now;
-        if (state.IsPaused && !hasWaitingTicks) state = Skips.UpTo(plan, state, now, SkipReason.Paused);
-
         TickSequence former = plan.TicksOf(state);
         TickSequence own = new(plan.NextAfter);
         (long wantedSince, long since) = StartOf(plan, state, now);
@@ -64,10 +60,19 @@ internal static class ScheduleChange
         return (wanted, Math.Clamp(report.At - ScheduleConflict.ReportInterval, since, now));
     }
 
+    /// <summary>Lists ticks as skipped, without moving the cursor. Those in a pause have that as their reason.</summary>
     private static ScheduleState Skip(ScheduleState state, IEnumerable<long> ticks)
     {
-        long[] dropped = [.. ticks];
-        return dropped.Length > 0 ? Skips.Add(state, new(SkipReason.ScheduleChanged, dropped[0], dropped[^1], dropped.Length)) : state;
+        IReadOnlyList<PauseSpan> pauses = Pauses.Of(state);
+        List<SkippedRange> ranges = [];
+        foreach (long tick in ticks)
+        {
+            SkipReason reason = pauses.Any(pause => pause.Contains(tick)) ? SkipReason.Paused : SkipReason.ScheduleChanged;
+            if (ranges is [.., var last] && last.Reason == reason) ranges[^1] = last with { Last = tick, Count = last.Count + 1 };
+            else ranges.Add(new SkippedRange(reason, tick, tick, Count: 1));
+        }
+
+        return ranges.Aggregate(state, Skips.Add);
     }
 }
 

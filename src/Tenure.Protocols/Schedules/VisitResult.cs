@@ -6,6 +6,9 @@ internal abstract record VisitResult
     /// <summary>Nothing is to be done until this instant; with null, until the record changes.</summary>
     public sealed record Sleeps(long? WakeAt) : VisitResult;
 
+    /// <summary>Another replica's schedule applies. A read at this instant, which needs no slot, reports or restores this one's.</summary>
+    public sealed record Observes(long ReadAt) : VisitResult;
+
     /// <summary>The job is late, and has not had its turn. It keeps an earlier place, however often it is read.</summary>
     public sealed record WaitsForSlot(long WakeAt) : VisitResult;
 

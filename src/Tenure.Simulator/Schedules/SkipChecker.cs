@@ -83,12 +83,12 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
     }
 
     private static Predicate<SkipLine> IsOfChange(ScheduleState before) =>
-        line => before.Token != 0 || line.Reason == SkipReason.ScheduleChanged;
+        line => before.Token != 0 || line.Reason != SkipReason.RecordLost;
 
     /// <summary>A change also lists ticks that never waited: its own from a conflict, and one that changes have kept putting off.</summary>
     private static bool IsBesideSchedule(ScheduleState? before, ScheduleWrite write, SkippedRange range)
     {
-        if (range.Reason != SkipReason.ScheduleChanged || before is null || before.Expression == write.State.Expression) return false;
+        if (before is null || before.Expression == write.State.Expression) return false;
         bool isOwn = Cadence.Of(write.State.Expression).Has(range.First) && range.First > GivenAt(before, write);
         return isOwn || (range.Last == before.Change?.Postponed && !Cadence.Waiting(before, write.Now).Contains(range.Last));
     }

@@ -21,15 +21,18 @@ internal sealed class RunWatch(LeaderElection election, ScheduleDocument record,
     /// <summary>The newest known record in which the run is running.</summary>
     public Versioned<ScheduleState?> Seen => _seen;
 
-    /// <summary>Calls the action when an operator has cancelled the run.</summary>
-    public void WatchForCancellation(Action cancel) => _ = SendLaterAsync(async cancellationToken =>
+    /// <param name="changed">Gets each new state in which the run is running.</param>
+    /// <param name="cancel">Is called when an operator has cancelled the run.</param>
+    public void Watch(Action<ScheduleState> changed, Action cancel) => _ = SendLaterAsync(async cancellationToken =>
     {
         for (string? version = _seen.Version; !_seen.State!.Last!.IsCancelled;)
         {
             await record.WaitForChangeAsync(version, cancellationToken);
             Versioned<ScheduleState?> read = await record.ReadAsync(cancellationToken);
             version = read.Version;
-            if (RunIn(read.State) is not null) _seen = read;
+            if (RunIn(read.State) is null) continue;
+            _seen = read;
+            changed(read.State!);
         }
 
         cancel();

@@ -51,6 +51,9 @@ internal sealed class ScheduleRunner
     /// <summary>Called with each state that the leader has read or written, before its next step. It must not block.</summary>
     public Action<ScheduleState?>? Observed { get; init; }
 
+    /// <summary>Called during a run if the record gets another schedule, or a report of one. It must not block.</summary>
+    public Action? ConflictFound { get; init; }
+
     /// <summary>Makes the runner return before its next start. Unlike a stop, it never limits a run.</summary>
     public CancellationToken Yielding { get; init; }
 
@@ -206,7 +209,7 @@ internal sealed class ScheduleRunner
         bool isStopped = false;
         using TickRun tickRun = new(_election, leadership, stop) { IsCommand = RunsCommands };
         using RunWatch watch = new(_election, _record, seen);
-        watch.WatchForCancellation(() => tickRun.Abort("a cancellation by an operator"));
+        watch.Watch(CheckForConflict, () => tickRun.Abort("a cancellation by an operator"));
         if (_plan.NeedsHeartbeat) watch.SendHeartbeats(_clock);
         using RunScope scope = _journal.Started(run, leadership.Token.Number);
         await using CancellationTokenRegistration draining = stop.Register(OnStop);
@@ -231,6 +234,11 @@ internal sealed class ScheduleRunner
             _journal.Draining(tick, _election.Options.DrainTimeout);
             if (scheduler.HasFreeStop(run)) watch.MarkStopped();
         }
+    }
+
+    private void CheckForConflict(ScheduleState state)
+    {
+        if (ScheduleConflict.Differs(_plan, state) || state.Rival is { IsAcknowledged: false }) ConflictFound?.Invoke();
     }
 
     private static bool IsPlannedStop(Leadership leadership, CancellationToken stop) =>

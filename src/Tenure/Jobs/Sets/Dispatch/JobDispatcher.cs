@@ -304,11 +304,12 @@ internal sealed class JobDispatcher
         {
             await Runtime.DelayAsync(Interval, stopping);
             sinceRead += Interval;
-            long overdue = Now - JobVerdict.MinGrace;
+            long now = Now;
             lock (_gate)
             {
                 _queue.Retry(RetriesPerInterval);
-                _queue.ReadNextLate(overdue);
+                _queue.ReadObserved(now);
+                _queue.ReadNextLate(now - JobVerdict.MinGrace);
                 if (sinceRead >= MinSweepInterval && sinceRead * _jobs.Count >= Set.Options.LeaseDuration)
                 {
                     sinceRead = TimeSpan.Zero;

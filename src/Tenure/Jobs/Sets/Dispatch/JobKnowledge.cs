@@ -32,6 +32,9 @@ internal sealed record JobKnowledge
 
     public bool HasLoggedConflict { get; init; }
 
+    /// <summary>When to read a job whose schedule another replica of a set has replaced; null for any other job.</summary>
+    public long? ObserveAt(long now) => Rules is { IsReplaced: true } && State?.Set is not null ? Rules.WakeAt(State, now) : null;
+
     public JobKnowledge With(ScheduleState state, long now)
     {
         // Thousands of records have the same texts, so they share those of the plan.

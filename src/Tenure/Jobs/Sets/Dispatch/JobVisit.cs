@@ -20,7 +20,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     // Never disposed of, because the dispatcher may cancel it at any time.
     private readonly CancellationTokenSource _yielding = new();
     private readonly RecordSync _record = new(dispatcher, job);
-    private readonly SideReader _beside = new(dispatcher);
+    private readonly SideReader _beside = new(dispatcher, job);
     private readonly bool _mayLead = hasSlot;
     private bool _hasSlot = hasSlot;
     private bool _hasCrashRetry;
@@ -88,6 +88,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     {
         if (job.Definition.IsDropped) return new VisitResult.Left();
         long now = dispatcher.Now;
+        if (Known.ObserveAt(now) is { } readAt) return new VisitResult.Observes(readAt);
         long? wakeAt = Known.State is { } state ? Known.Rules?.WakeAt(state, now) : null;
         if (_record.NeedsLease && IsHeldBack) return new VisitResult.WaitsForRetries(wakeAt!.Value);
         bool isLate = !_hasLed && _record.NeedsLease && wakeAt + OnDemandRules.LeadTime <= now;
@@ -111,7 +112,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
 
         using (CancellationTokenSource over = new())
         {
-            Task reads = _beside.RunAsync(over.Token, stopping);
+            Task reads = _beside.RunAsync(_record.Known, over.Token, stopping);
             try
             {
                 await LeadAsync(leadership, stopping);
@@ -219,6 +220,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
         ScheduleRunner runner = new(_record.Candidate, job.Definition.Options, dispatcher.Clock, logger: null, _record.Known.Rules!.Plan)
         {
             Observed = Observe,
+            ConflictFound = _beside.Wake,
             Yielding = _yielding.Token,
             ScheduleName = job.Definition.ScheduleName,
             LastEnded = _record.Known.LastEnded,

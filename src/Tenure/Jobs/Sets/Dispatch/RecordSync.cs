@@ -135,6 +135,8 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
             seen => removed = seen.State is { IsRemoved: false } state ? state with { IsRemoved = true, RemovedAt = dispatcher.Now } : null,
             cancellationToken);
 
+        if (removed?.Last is { Status: RunStatus.Running } run) Set.Context.Log.LeftDuringRun(Set.Name, job.Name, RunText.Instant(run.Tick));
+
         // The removal could not count a run that was still in progress.
         if (Known.State is { IsRemoved: true, Last: { Status: RunStatus.Failed or RunStatus.Interrupted } last } ended && IsOwn(last))
             removed ??= ended;
