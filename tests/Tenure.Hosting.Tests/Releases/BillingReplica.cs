@@ -1,0 +1,33 @@
+namespace Tenure.Hosting.Tests;
+
+/// <summary>A replica with a job for each tenant. A release can load it, so its signatures have no type of Tenure.</summary>
+public static class BillingReplica
+{
+    /// <param name="connection">A PostgreSQL.</param>
+    /// <param name="clock">The clock of the ticks.</param>
+    /// <param name="schedules">Each tenant's expression.</param>
+    /// <param name="bill">Gets the tenant and the tick.</param>
+    public static IHost Build(
+        string connection, TimeProvider clock, IReadOnlyDictionary<string, string> schedules, Func<string, DateTimeOffset, Task> bill)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton(clock).AddJobs("shop", set => set.SourceInterval = TimeSpan.FromMilliseconds(200))
+            .Configure(election => election.CandidateId = $"replica-{Guid.NewGuid():n}")
+            .Configure(election => election.LeaseDuration = Eventually.Deadline)
+            .UsePostgres(connection)
+            .AddForEach(
+                "bill",
+                (_, _) => Task.FromResult(schedules.Select(tenant => new NamedSchedule(tenant.Key, tenant.Value))),
+                (_, tick, _, _) => bill(tick.ScheduleName!, tick.Time),
+                job => job.Missed = MissedTicks.All);
+        return builder.Build();
+    }
+
+    /// <summary>Each job whose record this version can read, with its expression and the days of its first skipped ticks.</summary>
+    public static async Task<string[]> ListAsync(IHost host) =>
+    [
+        .. from job in await host.Services.GetRequiredService<JobSet>().ListJobsAsync()
+           let skips = job.Skips.Select(skip => $", {skip.Reason} {skip.First:MM-dd}")
+           select $"{job.Name} {job.Expression}{string.Concat(skips)}",
+    ];
+}
