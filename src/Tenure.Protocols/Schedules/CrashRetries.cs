@@ -27,8 +27,11 @@ internal sealed class CrashRetries
     public static CrashRetry KindOf(SchedulePlan plan, ScheduleState state)
     {
         if (state.Last is not { } last || !HasCrashed(last)) return CrashRetry.None;
-        if (state.RetryAt is null && !RunRequests.IsQueued(state, last.Tick)) return CrashRetry.None;
-        bool isLastAttempt = last.UsedAttempts + 1 >= plan.Attempts;
+        bool retriesRerun = state.Reruns?.Any(rerun => rerun.Tick == last.Tick && rerun.Attempt > 1) == true;
+        if (state.RetryAt is null && !retriesRerun) return CrashRetry.None;
+
+        // Retries that wait for each other after an ordinary crash would be missed.
+        bool isLastAttempt = last.UsedAttempts + 1 >= plan.Attempts && plan.Missed != MissedPolicy.None;
         bool hasCrashedBefore = state.Runs.Skip(1).Any(run => run.Tick == last.Tick && HasCrashed(run));
         return isLastAttempt || hasCrashedBefore ? CrashRetry.Isolated : CrashRetry.Shared;
     }

@@ -38,6 +38,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
             HasFixedName = plan.HasFixedName,
             Name = plan.Name ?? remembered?.Name,
             NextDelay = next is null ? 0 : plan.JitterOf(next.Value),
+            Uncounted = plan.Set is not null && remembered is null ? new UncountedSpan(After: 0, cursor) : null,
         };
         if (remembered is null) return state;
         state = FailedTicks.AfterLoss(state, remembered);
@@ -168,7 +169,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (RetryAt(state, ended) is not { } retryAt) return FailedTicks.Settle(state, ended);
         if (!ended.IsRerun) return state with { RetryAt = retryAt };
 
-        RerunState retry = new(ended.Tick, ended.Attempt + 1, ended.StopsAfter, ended.EndedBy, retryAt);
+        RerunState retry = new(ended.Tick, ended.Attempt + 1, ended.StopsAfter, ended.EndedBy ?? ended.Started, retryAt);
         return state with { Reruns = [retry, .. (state.Reruns ?? []).Take(RunRequests.MaxReruns)] };
     }
 
@@ -208,7 +209,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleStep Retry(ScheduleState state, RunState last, long retryAt, long now)
     {
         if (state.IsRetryPaused) return Idle(state, now);
-        if (!state.IsRequested && (IsSuperseded(state, last, now) || IsMissed(Math.Max(retryAt, last.EndedBy), now)))
+        bool isMissed = last.EndedBy is { } ended && IsMissed(Math.Max(retryAt, ended), now);
+        if (!state.IsRequested && (IsSuperseded(state, last, now) || isMissed))
             return Write(FailedTicks.Settle(state, last) with { RetryAt = null }, now);
 
         // A clock that is behind the one of the last attempt must not lengthen the delay.
@@ -276,6 +278,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private RunState NewRun(long tick, long now)
     {
         RunState run = new(tick, Attempt: 1, IsManual: false, runner, now, Ended: null, RunStatus.Running, Error: null);
+        if (plan.NeedsHeartbeat) run = run with { AliveAt = now };
         return plan is { SkipWhileRunning: true, Timeout: { } timeout }
             ? run with { SkipsUntil = Math.Min(now + timeout, ScheduleFormat.MaxInstant) }
             : run;
@@ -286,7 +289,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     {
         Invariant.Holds(run.Attempt > 1 || run.Tick > state.Cursor);
         state = state with { Cursor = Math.Max(state.Cursor, run.Tick), RetryAt = null, IsRequested = false };
-        if (!run.IsManual && state.Change is { } change) state = state with { Change = change with { Postponed = null } };
+        if (!run.IsManual && state.Change is { } change) state = state with { Change = change with { Expected = null } };
         return Write(WithRun(state, run), run.Started);
     }
 

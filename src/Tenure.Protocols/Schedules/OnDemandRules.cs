@@ -23,10 +23,14 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
 
     private long? ReplacedAt { get; init; }
 
+    /// <summary>As the replica first found it. A later one, as in a record that was lost, is not about its own first ticks.</summary>
+    private UncountedSpan? Uncounted { get; init; }
+
     /// <summary>The rules of a replica that has seen this state. Call it with each state, before the other methods.</summary>
     public OnDemandRules After(ScheduleState state, long now)
     {
-        if (!ScheduleConflict.Differs(Plan, state)) return this with { IsNew = false, ReplacedAt = null };
+        if (!ScheduleConflict.Differs(Plan, state))
+            return this with { IsNew = false, ReplacedAt = null, Uncounted = IsNew ? state.Uncounted : Uncounted };
         return IsNew ? this : this with { ReplacedAt = Math.Min(ReplacedAt ?? now, now) };
     }
 
@@ -45,8 +49,11 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
             return reports ? ScheduleConflict.Report(Plan, state, Runner, now) : null;
         }
 
-        // Version 0.1.535 drops these fields, and would do so again at the end of its run.
         ScheduleState corrected = ScheduleConflict.Acknowledge(state);
+        if (state.Uncounted?.After == Uncounted?.After && state.Uncounted?.UpTo <= Uncounted?.UpTo)
+            corrected = ScheduleChange.ListUncounted(Plan, corrected, now);
+
+        // Version 0.1.535 drops these fields, and would do so again at the end of its run.
         if (state.Last is not { Status: RunStatus.Running }) corrected = corrected with { Set = Plan.Set, Name = state.Name ?? Plan.Name };
         return corrected == state ? null : corrected;
     }

@@ -25,9 +25,14 @@ internal static class Pauses
         return state with { IsPaused = true, Pauses = spans };
     }
 
-    public static ScheduleState End(ScheduleState state, long now) => state.IsPaused
-        ? state with { IsPaused = false, ResumedAt = now, Pauses = [.. Of(state).Select(span => span with { To = span.To ?? now })] }
-        : state;
+    public static ScheduleState End(ScheduleState state, long now)
+    {
+        if (!state.IsPaused) return state;
+
+        // Each operator has another clock.
+        IEnumerable<PauseSpan> spans = Of(state).Select(span => span.To is null ? new(Math.Min(span.From, now), now) : span);
+        return state with { IsPaused = false, ResumedAt = now, Pauses = [.. spans.OrderBy(span => span.From)] };
+    }
 
     /// <summary>Whether a pause has ended, and the record's next tick is not from before it. A leader must then pass it.</summary>
     public static bool IsDue(ScheduleState state) => state.ResumedAt is not null && !(state.Next <= Of(state)[0].From);
@@ -53,7 +58,7 @@ internal static class Pauses
     }
 
     private static bool HasTickBefore(SchedulePlan plan, ScheduleState state, PauseSpan pause) =>
-        plan.TicksOf(state).NextAfter(state.Cursor) <= pause.From;
+        plan.TicksOf(state).Without(Of(state)).NextAfter(state.Cursor) <= pause.From;
 }
 
 /// <summary>A pause, by the operator's clock. It excludes its start and includes its end, which is null while it lasts.</summary>

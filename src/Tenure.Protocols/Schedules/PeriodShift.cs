@@ -6,26 +6,15 @@ namespace Tenure.Protocols.Schedules;
 /// </summary>
 internal sealed class PeriodShift
 {
-    private const long Hour = TimeSpan.MillisecondsPerHour;
-    private const long Day = TimeSpan.MillisecondsPerDay;
-
-    /// <summary>1970 began on a Thursday, and weeks begin on Mondays.</summary>
-    private const int DaysBeforeFirstWeek = 3;
-
-    private static readonly int FirstDay = new DateOnly(1970, 1, 1).DayNumber;
+    /// <summary>Intervals count as equal if they differ by this part of their length, as quarters do.</summary>
+    private const int Tolerance = 20;
 
     private readonly SchedulePlan _plan;
-    private readonly ScheduleState _state;
-    private readonly long _now;
 
-    // The ticks of both schedules on either side of the change.
-    private readonly long? _formerLast;
-    private readonly long? _formerNext;
-    private readonly long? _ownLast;
-    private readonly long? _ownNext;
-
-    /// <summary>The last tick that has started, or that still waits.</summary>
-    private readonly long? _served;
+    // The new schedule's ticks on either side of the change, and the interval after them.
+    private readonly long? _passed;
+    private readonly long? _next;
+    private readonly long? _period;
 
     /// <param name="plan">The new schedule.</param>
     /// <param name="state">The record with the former one.</param>
@@ -35,98 +24,115 @@ internal sealed class PeriodShift
     public PeriodShift(SchedulePlan plan, ScheduleState state, long since, long now, long? lastKept)
     {
         _plan = plan;
-        _state = state;
-        _now = now;
-        TickSequence former = plan.TicksOf(state with { Backlog = null });
-        _formerLast = former.Previous(now);
-        _formerNext = former.NextAfter(Math.Max(now, state.Cursor));
-        _ownLast = new TickSequence(plan.NextAfter).Previous(since);
-        _ownNext = plan.NextAfter(Math.Max(since, state.Cursor));
-        _served = state.Runs.Where(run => !run.IsManual || run.IsRerun).Select(run => (long?)run.Tick).Append(lastKept).Max();
+        _next = plan.NextAfter(Math.Max(since, state.Cursor));
+        _period = _next is { } first ? plan.NextAfter(first) - first : null;
+
+        // An interval with a start has no tick before it.
+        long? beforeStart = _next - _period;
+        _passed = new TickSequence(plan.NextAfter).Previous(since) ?? (beforeStart > 0 && beforeStart <= since ? beforeStart : null);
+
+        long? served = LastServed(state, lastKept);
+        ExpectedTicks? former = OfFormer(state, now, served);
+        ExpectedTicks? earlier = state.Change?.Expected is { } kept && IsUnserved(state, kept, served) ? kept : null;
+        bool hasExpired = now - earlier?.Next >= _period;
+        Expected = hasExpired ? former : earlier ?? former;
+
+        // Changes that keep moving the next tick away drop a period too, although none of them does so alone.
+        if (hasExpired && _next > former?.Next && !state.IsPaused) Dropped = earlier!.Next;
+        if (Expected is not { } expected || _next is not { } next) return;
+
+        if (_passed is { } passed && LeavesGap(expected, passed, next) && !HasSkipAfter(state, passed - 1))
+        {
+            Dropped = passed;
+            Expected = new ExpectedTicks(passed, next, plan.TimeZone, IsLastDropped: true);
+        }
+        else if (expected is { IsLastDropped: true, Last: { } dropped } && Repeats(expected, dropped, next))
+        {
+            Withdrawn = dropped;
+            Expected = new ExpectedTicks(_passed, next, plan.TimeZone, IsLastDropped: false);
+        }
+        else if (served is { } last && Repeats(expected, last, next))
+        {
+            Repetition = new RepeatedPeriod(last, next);
+        }
     }
 
-    private enum Unit
-    {
-        Hour,
-        Day,
-        Week,
-        Month,
-        Year,
-    }
+    /// <summary>A past tick that stands for a period which gets none. An operator can run it.</summary>
+    public long? Dropped { get; }
 
-    private long? OwnPeriod => _ownNext is { } next ? _plan.NextAfter(next) - next : null;
+    /// <summary>Such a tick of an earlier change, whose period has a tick again.</summary>
+    public long? Withdrawn { get; }
 
-    /// <summary>The interval of both schedules, if it is the same, and no unit of the calendar.</summary>
-    private long? Interval =>
-        OwnPeriod is > TimeSpan.MillisecondsPerMinute and long period && period == _formerNext - _formerLast && !IsUnit(period)
-            ? period
-            : null;
+    public RepeatedPeriod? Repetition { get; }
+
+    /// <summary>What the next change is compared with.</summary>
+    public ExpectedTicks? Expected { get; }
 
     /// <summary>Two monthly ticks in one week can belong to different months.</summary>
-    private IEnumerable<Unit> Units => Enum.GetValues<Unit>().Where(unit => unit != Unit.Week || OwnPeriod < 28 * Day);
+    private IEnumerable<PeriodUnit> Units =>
+        Enum.GetValues<PeriodUnit>().Where(unit => unit != PeriodUnit.Week || _period < 28 * Periods.Day);
 
-    /// <summary>A tick that an earlier change has put off, and that no tick or skip has followed.</summary>
-    private long? Outstanding => _state.Change?.Postponed is { } tick && !_state.IsPaused && !HasSkipSince(tick) ? tick : null;
+    /// <summary>The last tick that has started, or that still waits.</summary>
+    private static long? LastServed(ScheduleState state, long? lastKept) => state.Runs
+        .Where(run => !run.IsManual || run.IsRerun).Select(run => (long?)run.Tick)
+        .Concat((state.Reruns ?? []).Select(rerun => (long?)rerun.Tick))
+        .Append(lastKept)
+        .Max();
 
-    /// <summary>Changes that keep moving the next tick away drop a period too, although none of them does so alone.</summary>
-    private bool IsOutstandingDropped => _ownNext > _formerNext && _now - Outstanding >= OwnPeriod;
-
-    /// <summary>Past ticks that stand for the periods which get none. An operator can run them.</summary>
-    public IEnumerable<long> DroppedTicks()
+    private static bool IsUnserved(ScheduleState state, ExpectedTicks expected, long? served)
     {
-        if (_ownLast is { } tick && !HasSkipSince(tick) && LeavesGap(tick)) yield return tick;
-        else if (IsOutstandingDropped) yield return Outstanding!.Value;
+        long last = expected.Last ?? 0;
+        return !(served > last) && !(expected.IsLastDropped && served == last) && !HasSkipAfter(state, last);
     }
 
-    /// <inheritdoc cref="LastChange.Postponed"/>
-    public long? Postponed()
+    private static bool HasSkipAfter(ScheduleState state, long instant) => state.SkippedRanges?.Any(range => range.Last > instant) == true;
+
+    private ExpectedTicks? OfFormer(ScheduleState state, long now, long? served)
     {
-        if (_ownNext is null) return null;
-        return (IsOutstandingDropped ? null : Outstanding) ?? (_ownNext > _formerNext ? _formerNext : null);
+        TickSequence former = _plan.TicksOf(state with { Backlog = null });
+        return former.NextAfter(Math.Max(now, state.Cursor)) is { } next
+            ? new ExpectedTicks(new[] { former.Previous(now), served }.Max(), next, state.TimeZone, IsLastDropped: false)
+            : null;
     }
 
-    public RepeatedPeriod? Repetition()
+    private bool LeavesGap(ExpectedTicks expected, long passed, long next)
     {
-        if (_served is not { } earlier || _ownNext is not { } later || _formerNext is not { } replaced || later == replaced) return null;
-        bool repeats = 2 * (later - earlier) < Interval
-            || Units.Any(unit => Own(unit, _ownLast) < Own(unit, later) && Own(unit, later) == Former(unit, earlier)
-                && Former(unit, earlier) < Former(unit, replaced));
-        return repeats ? new RepeatedPeriod(earlier, later) : null;
-    }
+        if (next == expected.Next) return false;
+        return (expected.Last < passed && 2 * (next - expected.Last) > 3 * IntervalOf(expected)) || Units.Any(HasNoTick);
 
-    /// <summary>Daylight saving time changes the length of a day by an hour.</summary>
-    private static bool IsUnit(long period) =>
-        period == Hour || (Math.Abs(period - Day) <= Hour) || (Math.Abs(period - (7 * Day)) <= Hour)
-        || ((period + Hour) / Day) is (>= 28 and <= 31) or 365 or 366;
-
-    private bool HasSkipSince(long tick) => _state.SkippedRanges?.Any(range => range.Last >= tick) == true;
-
-    private bool LeavesGap(long passed)
-    {
-        if (_state.IsPaused || _ownNext is not { } next || _formerNext is not { } replaced || next == replaced) return false;
-        long? last = new[] { _formerLast, _served }.Max();
-        return (last < passed && 2 * (next - last) > 3 * Interval)
-            || Units.Any(unit => Former(unit, last) < Former(unit, replaced) && Former(unit, replaced) == Own(unit, passed)
-                && Own(unit, passed) < Own(unit, next));
-    }
-
-    private long Former(Unit unit, long? tick) => PeriodOf(unit, _state.TimeZone, tick);
-
-    private long Own(Unit unit, long? tick) => PeriodOf(unit, _plan.TimeZone, tick);
-
-    /// <summary>Later periods have higher numbers. A tick that has never come is before all of them.</summary>
-    private long PeriodOf(Unit unit, string timeZone, long? tick)
-    {
-        if (tick is not { } instant) return long.MinValue;
-        long day = _plan.ToLocal(timeZone, instant) / Day;
-        DateOnly date = DateOnly.FromDayNumber(FirstDay + (int)day);
-        return unit switch
+        bool HasNoTick(PeriodUnit unit)
         {
-            Unit.Hour => instant / Hour,
-            Unit.Day => day,
-            Unit.Week => (day + DaysBeforeFirstWeek) / 7,
-            Unit.Month => (date.Year * 12) + date.Month,
-            _ => date.Year,
-        };
+            long replaced = NumberOf(unit, expected.TimeZone, expected.Next);
+            long own = NumberOf(unit, _plan.TimeZone, passed);
+
+            // A zone that is far ahead can leave out more than one day.
+            bool isPassed = replaced == own || (replaced < own && unit == PeriodUnit.Day && expected.TimeZone != _plan.TimeZone);
+            return NumberOf(unit, expected.TimeZone, expected.Last) < replaced && isPassed && own < NumberOf(unit, _plan.TimeZone, next);
+        }
     }
+
+    private bool Repeats(ExpectedTicks expected, long earlier, long next)
+    {
+        if (next == expected.Next) return false;
+        return 2 * (next - earlier) < IntervalOf(expected) || Units.Any(HasTwoTicks);
+
+        bool HasTwoTicks(PeriodUnit unit)
+        {
+            long period = NumberOf(unit, _plan.TimeZone, next);
+            return period == NumberOf(unit, expected.TimeZone, earlier)
+                && NumberOf(unit, _plan.TimeZone, _passed) < period && period < NumberOf(unit, expected.TimeZone, expected.Next);
+        }
+    }
+
+    /// <summary>The interval of both schedules, if it is the same, and no unit of the calendar.</summary>
+    private long? IntervalOf(ExpectedTicks expected)
+    {
+        if (_period is not (> TimeSpan.MillisecondsPerMinute and long period) || expected.Last is not { } last) return null;
+        bool isSame = Math.Abs(expected.Next - last - period) <= period / Tolerance;
+        return isSame && !Periods.IsUnit(period) ? period : null;
+    }
+
+    /// <summary>A tick that has never come is before all periods.</summary>
+    private long NumberOf(PeriodUnit unit, string timeZone, long? tick) =>
+        tick is { } instant ? Periods.NumberOf(unit, instant, _plan.ToLocal(timeZone, instant)) : long.MinValue;
 }

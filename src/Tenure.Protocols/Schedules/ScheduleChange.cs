@@ -23,7 +23,8 @@ internal static class ScheduleChange
         long[] shared = [.. former.SharedWith(own, state.Cursor, since).Take(Backlog.MaxTicks + 1)];
         long from = shared.Length > 0 ? shared[0] - 1 : since;
         PeriodShift shift = new(plan, state, since, now, lastKept: shared.Length > 0 ? shared[^1] : null);
-        foreach (long tick in shift.DroppedTicks()) state = Skip(state, [tick]);
+        if (shift.Withdrawn is { } withdrawn) state = Skips.Withdraw(state, withdrawn);
+        if (shift.Dropped is { } dropped) state = Skip(state, [dropped]);
         return state with
         {
             Expression = plan.Expression,
@@ -31,8 +32,26 @@ internal static class ScheduleChange
             Cursor = Math.Max(state.Cursor, from),
             // If they are too many to store, the new schedule counts from the first of them, so that none is lost.
             Backlog = shared.Length is > 0 and <= Backlog.MaxTicks ? new Backlog(shared, since) : null,
-            Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition(), shift.Postponed()),
+            Uncounted = wantedSince > state.Cursor ? new UncountedSpan(state.Cursor, wantedSince) : null,
+            Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition, shift.Expected),
         };
+    }
+
+    /// <summary>
+    /// For a replica that got the stored schedule before the one that has stored it, as during an outage. The cursor has passed its
+    /// first ticks, so they can only be listed. Returns the same state if there are none.
+    /// </summary>
+    public static ScheduleState ListUncounted(SchedulePlan plan, ScheduleState state, long now)
+    {
+        if (state.Uncounted is not { } span || plan.SinceAt(now) >= span.UpTo) return state;
+        long since = Math.Max(span.After, plan.SinceAt(now));
+        IEnumerable<long> ticks = new TickSequence(plan.NextAfter).Between(since, span.UpTo);
+        if (state.Change is { } last && plan.Parse?.Invoke(last.FormerExpression, last.FormerTimeZone) is { } former)
+            ticks = ticks.Where(tick => !new TickSequence(former).Has(tick));
+
+        // One of them may already stand for a dropped period.
+        ScheduleState listed = Skip(state, ticks.Where(tick => state.SkippedRanges?.Any(range => range.Last == tick) != true));
+        return ReferenceEquals(listed, state) ? state : listed with { Uncounted = span with { UpTo = since } };
     }
 
     /// <summary>Drops a backlog in which no tick is left.</summary>
@@ -45,17 +64,17 @@ internal static class ScheduleChange
         expression == plan.Expression && timeZone == plan.TimeZone;
 
     /// <summary>
-    /// Returns since when a replica has had this schedule, and since when its ticks run. They differ after a conflict: the other
-    /// schedule has rightly applied, but its replica may have been gone since the report before the last one.
+    /// Returns since when a replica may have had this schedule, and since when its ticks run. They differ after a conflict: the
+    /// other schedule has rightly applied, but its replica may have been gone since the report before the last one.
     /// </summary>
     private static (long Wanted, long Runs) StartOf(SchedulePlan plan, ScheduleState state, long now)
     {
         long since = plan.SinceAt(now);
         bool returns = state.Change is { } last && Has(plan, last.FormerExpression, last.FormerTimeZone);
-        if (returns) since = Math.Min(since, now - RollbackTime);
-        if (state.Rival is not { } report || !Has(plan, report.Expression, report.TimeZone)) return (since, since);
+        long wanted = returns ? Math.Min(since, now - RollbackTime) : since;
+        if (state.Rival is not { } report || !Has(plan, report.Expression, report.TimeZone)) return (wanted, since);
 
-        long wanted = Math.Min(since, report.Since ?? report.At);
+        wanted = Math.Min(wanted, report.Since ?? report.At);
         if (ScheduleConflict.IsRecent(report.At, now)) since = wanted;
         return (wanted, Math.Clamp(report.At - ScheduleConflict.ReportInterval, since, now));
     }
@@ -76,12 +95,22 @@ internal static class ScheduleChange
     }
 }
 
+/// <summary>A time in which the ticks of the stored schedule have no outcome. It excludes its start.</summary>
+internal sealed record UncountedSpan(long After, long UpTo);
+
 /// <summary>What the record keeps about the last change of its schedule.</summary>
 /// <param name="FormerExpression">The schedule before it.</param>
 /// <param name="FormerTimeZone">The id of that schedule's time zone.</param>
 /// <param name="Repeats">Null unless the change has given one period two ticks.</param>
-/// <param name="Postponed">The first tick that a change has put off, until a planned tick starts.</param>
-internal sealed record LastChange(string FormerExpression, string FormerTimeZone, RepeatedPeriod? Repeats, long? Postponed);
+/// <param name="Expected">Null once a planned tick has started.</param>
+internal sealed record LastChange(string FormerExpression, string FormerTimeZone, RepeatedPeriod? Repeats, ExpectedTicks? Expected);
+
+/// <summary>The rhythm from before a series of changes. Each of them is compared with it, and not with a schedule that never ran.</summary>
+/// <param name="Last">Its last tick; null if it had none.</param>
+/// <param name="Next">The tick that it would have had next.</param>
+/// <param name="TimeZone">The id of their time zone.</param>
+/// <param name="IsLastDropped">Whether the last tick only stands for a dropped period.</param>
+internal sealed record ExpectedTicks(long? Last, long Next, string TimeZone, bool IsLastDropped);
 
 /// <summary>The last tick of the former schedule and the first of the new one, which fall into the same period.</summary>
 internal sealed record RepeatedPeriod(long Earlier, long Later);

@@ -87,6 +87,7 @@ internal static class ScheduleFormat
         && state.NextDelay is >= 0 and <= TimeSpan.MillisecondsPerDay && HasValidSkips(state)
         && IsList(state.Reruns, RunRequests.MaxReruns + 1, IsValid) && (state.Backlog is null || IsValid(state.Backlog))
         && IsList(state.FailedTicks, FailedTicks.MaxCount, tick => IsInstant(tick))
+        && IsInstant(state.Uncounted?.After) && IsInstant(state.Uncounted?.UpTo)
         && IsInstant(state.RemovedAt) && HasValidPauses(state) && (state.Change is null || IsValid(state.Change))
         && IsName(state.Set) && IsName(state.Name) && (state.Rival is null || IsValid(state.Rival));
 
@@ -101,8 +102,9 @@ internal static class ScheduleFormat
             && pauses.Any(pause => pause.To is not null) == state.ResumedAt.HasValue);
 
     private static bool IsValid(LastChange change) =>
-        IsText(change.FormerExpression) && IsText(change.FormerTimeZone) && IsInstant(change.Postponed)
-        && IsInstant(change.Repeats?.Earlier) && IsInstant(change.Repeats?.Later);
+        IsText(change.FormerExpression) && IsText(change.FormerTimeZone)
+        && IsInstant(change.Repeats?.Earlier) && IsInstant(change.Repeats?.Later)
+        && IsInstant(change.Expected?.Last) && IsInstant(change.Expected?.Next) && IsText(change.Expected?.TimeZone ?? "");
 
     private static bool IsValid(SkippedRange? range) =>
         range is { Count: > 0 } && Enum.IsDefined(range.Reason) && IsInstant(range.First) && IsInstant(range.Last);

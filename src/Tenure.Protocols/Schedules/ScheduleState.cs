@@ -69,6 +69,10 @@ internal sealed record ScheduleState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Backlog? Backlog { get; init; }
 
+    /// <summary>The time before the schedule was given to the replica that has stored it. Another one may have had it then.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public UncountedSpan? Uncounted { get; init; }
+
     /// <summary>The last change of the schedule.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public LastChange? Change { get; init; }
@@ -196,9 +200,9 @@ internal sealed record RunState(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long? AliveAt { get; init; }
 
-    /// <summary>When a run that is over has ended, at the latest.</summary>
+    /// <summary>When a run that is over has ended, at the latest; null if it has neither a result nor a heartbeat.</summary>
     [JsonIgnore]
-    public long EndedBy => Ended ?? ((AliveAt ?? Started) + HeartbeatInterval);
+    public long? EndedBy => Ended ?? (AliveAt + HeartbeatInterval);
 
     /// <summary>The <see cref="Stops"/> of the next attempt.</summary>
     [JsonIgnore]

@@ -20,14 +20,16 @@ internal sealed record SkipStreak(long Since, SkipReason Reason, bool FillsRecor
         // After a reset, the ticks that a wrong clock has skipped lie ahead of the cursor.
         SkippedRange[] later = [.. ranges.Where(range => range.Last > end && range.Last <= state.Cursor)];
         SkippedRange[] owed = [.. later.Where(range => range.Reason != SkipReason.Paused)];
-        if (owed.Sum(range => CountAfter(range, end)) < MinTicks) return null;
+
+        // Nobody declared the job while it was removed, so only a repeated removal is a problem.
+        int removals = owed.Count(range => range.Reason == SkipReason.Removed);
+        long ticks = owed.Where(range => range.Reason != SkipReason.Removed).Sum(range => CountAfter(range, end));
+        if (Math.Max(removals, ticks) < MinTicks) return null;
         return new(Math.Max(end, owed.Min(range => range.First)), owed[0].Reason, FillsRecord: later.Length >= Skips.MaxRanges);
     }
 
     private static long CountAfter(SkippedRange range, long end)
     {
-        // Nobody declared the job while it was removed, so only a repeated removal is a problem.
-        if (range.Reason == SkipReason.Removed) return 1;
         if (range.First > end) return range.Count;
 
         // Not every reader can evaluate the schedule, so the ticks of a range are taken to be evenly spaced.

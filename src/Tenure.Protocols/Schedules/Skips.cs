@@ -13,7 +13,7 @@ internal static class Skips
     {
         foreach (PauseSpan pause in Pauses.Of(state).Where(pause => pause.From < upTo))
         {
-            Pass(Math.Min(pause.From, pause.To ?? upTo), reason);
+            Pass(pause.From, reason);
             Pass(Math.Min(pause.To ?? upTo, upTo), SkipReason.Paused);
         }
 
@@ -44,6 +44,17 @@ internal static class Skips
         Dictionary<SkipReason, long> counts = state.SkipCounts?.ToDictionary() ?? [];
         counts[range.Reason] = count;
         return state with { SkipCounts = counts };
+    }
+
+    /// <summary>Takes back the skip that stood for a dropped period, so that no operator runs it.</summary>
+    public static ScheduleState Withdraw(ScheduleState state, long tick)
+    {
+        SkippedRange dropped = new(SkipReason.ScheduleChanged, tick, tick, Count: 1);
+        if (state.SkippedRanges?.Contains(dropped) != true) return state;
+        Dictionary<SkipReason, long> counts = state.SkipCounts?.ToDictionary() ?? [];
+        counts[dropped.Reason] = Math.Max(0, state.CountSkipped(dropped.Reason) - 1);
+        SkippedRange[] others = [.. state.SkippedRanges.Where(range => range != dropped)];
+        return state with { SkipCounts = counts, SkippedRanges = others.Length > 0 ? others : null };
     }
 }
 

@@ -42,8 +42,8 @@ internal sealed class AttemptChecker(RecordWorld world, ScheduleScenario job, Ru
 
     private static int StopsWith(RunState run) => run.Stops + (run.IsStopped ? 1 : 0);
 
-    /// <summary>A run without a result has lasted until its next heartbeat at most.</summary>
-    private static long EndOf(RunState run) => run.Ended ?? ((run.AliveAt ?? run.Started) + HeartbeatInterval);
+    /// <summary>A run without a result has lasted until its next heartbeat at most. An old writer drops that.</summary>
+    private static long EndOf(RunState run) => run.Ended ?? (run.AliveAt + HeartbeatInterval) ?? long.MaxValue;
 
     private bool IsMissed(long due, long now) => job.Missed == MissedTicks.None && now - due >= ScheduleScenario.Grace;
 

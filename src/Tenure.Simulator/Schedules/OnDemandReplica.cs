@@ -67,6 +67,9 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         if (write.Known is not { } known) return;
         bool isCreation = write.State.Token == 0;
         bool keepsSchedule = write.State.Expression == known.Expression || write.State.Expression == Checker.State?.Expression;
+
+        // A run's own writes may rest on an earlier state than the replica has read beside it. The store refuses them.
+        keepsSchedule |= write.State.Token == known.Token && write.State.Last != known.Last;
         if (!_hasSeenOwnSchedule || isCreation || keepsSchedule || write.State.Expression != Cadence.Expression) return;
 
         World.Reach("abandoned schedule replaced");

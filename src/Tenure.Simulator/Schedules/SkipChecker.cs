@@ -56,7 +56,8 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
         Account(before, write, passed, IsTrue);
 
         // No leader takes over the lines about a change that was stored without the lease.
-        if (after.Token == before.Token && after.Expression != before.Expression) _owed.RemoveAll(IsOfChange(before));
+        bool isChange = after.Expression != before.Expression || after.Uncounted != before.Uncounted;
+        if (after.Token == before.Token && isChange) _owed.RemoveAll(IsOfChange(before));
         if (started is { Attempt: 1, IsManual: false }) CheckNotSkipped(before, write, started.Tick);
 
         bool IsTrue(SkipReason reason, long tick) => reason switch
@@ -85,12 +86,13 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
     private static Predicate<SkipLine> IsOfChange(ScheduleState before) =>
         line => before.Token != 0 || line.Reason != SkipReason.RecordLost;
 
-    /// <summary>A change also lists ticks that never waited: its own from a conflict, and one that changes have kept putting off.</summary>
+    /// <summary>A change also lists ticks that never waited: its own from before it was stored, and one that changes have kept putting off.</summary>
     private static bool IsBesideSchedule(ScheduleState? before, ScheduleWrite write, SkippedRange range)
     {
-        if (before is null || before.Expression == write.State.Expression) return false;
+        if (before is null) return false;
+        if (before.Expression == write.State.Expression) return range.First > write.Sender.Began && range.Last <= before.Uncounted?.UpTo;
         bool isOwn = Cadence.Of(write.State.Expression).Has(range.First) && range.First > GivenAt(before, write);
-        return isOwn || (range.Last == before.Change?.Postponed && !Cadence.Waiting(before, write.Now).Contains(range.Last));
+        return isOwn || (range.Last == before.Change?.Expected?.Next && !Cadence.Waiting(before, write.Now).Contains(range.Last));
     }
 
     private void Account(ScheduleState? before, ScheduleWrite write, long[] passed, Func<SkipReason, long, bool> isTrue)

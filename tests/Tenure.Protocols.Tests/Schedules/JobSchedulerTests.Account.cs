@@ -73,6 +73,29 @@ public sealed partial class JobSchedulerTests
     }
 
     [Fact]
+    public void A_pause_by_a_clock_that_is_ahead_does_not_hide_a_later_one()
+    {
+        Create(_plan with { Missed = MissedPolicy.All });
+        _record = _record!.Pause(100 * Hour).Resume(40 * Minute).Pause(50 * Minute).Resume(150 * Minute);
+
+        Work(Leader(), 150 * Minute).ShouldBe(new ScheduleStep.Wait(3 * Hour));
+
+        _record.CountSkipped(SkipReason.Paused).ShouldBe(2);
+    }
+
+    [Fact]
+    public void A_schedule_that_returns_lists_the_tick_of_its_absence_and_does_not_run_it()
+    {
+        Create(_plan);
+        _record = JobScheduler.Adopt(Every(24 * Hour), _record!, 40 * Minute);
+
+        Work(Leader(), Hour + 1000);
+
+        _started.ShouldBeEmpty();
+        _record.SkippedRanges.ShouldBe([new(SkipReason.ScheduleChanged, Hour, Hour, 1)]);
+    }
+
+    [Fact]
     public void A_short_removal_keeps_the_ticks_that_were_waiting()
     {
         Create(_plan with { Missed = MissedPolicy.All });
@@ -94,6 +117,22 @@ public sealed partial class JobSchedulerTests
         StartedHours.ShouldBe([2, 3]);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_replica_lists_the_ticks_that_it_was_owed_before_another_stored_the_same_schedule(bool isNewJob)
+    {
+        SchedulePlan later = _plan with { Set = "shop", Since = 150 * Minute };
+        Create(Every(24 * Hour));
+        _record = isNewJob ? JobScheduler.Initial(later, remembered: null, 3 * Hour) : JobScheduler.Adopt(later, _record!, 3 * Hour);
+        OnDemandRules earlier = new OnDemandRules(later with { Since = 90 * Minute }, "a", HasSource: true).After(_record, 3 * Hour);
+
+        ScheduleState listed = earlier.Correct(_record, isStandby: false, 3 * Hour).ShouldNotBeNull();
+
+        listed.SkippedRanges.ShouldBe([new(SkipReason.ScheduleChanged, 2 * Hour, 2 * Hour, 1)]);
+        earlier.After(listed, 3 * Hour).Correct(listed, isStandby: false, 3 * Hour).ShouldBeNull();
+    }
+
     [Fact]
     public void After_a_canary_the_restored_schedule_runs_its_newest_tick_and_lists_the_older_ones()
     {
@@ -111,7 +150,7 @@ public sealed partial class JobSchedulerTests
     [Fact]
     public void A_permanent_leader_restores_its_schedule()
     {
-        JobScheduler leader = Create(_plan);
+        JobScheduler leader = Create(_plan with { Since = 0 });
         _record = JobScheduler.Adopt(Every(24 * Hour) with { Set = "shop" }, _record!, Hour - 1000);
 
         Work(leader, Hour + 1000);
@@ -119,10 +158,12 @@ public sealed partial class JobSchedulerTests
         StartedHours.ShouldBe([1]);
     }
 
-    /// <param name="heartbeat">The last sign of life of a run that began at minute 60, and has no result.</param>
+    /// <param name="heartbeat">The last sign of life of a run that began at minute 60, and has no result.
+    /// An older version stores none.</param>
     [Theory]
-    [InlineData(null, 61, true)]
-    [InlineData(null, 62, false)]
+    [InlineData(null, 110, true)]
+    [InlineData(60, 61, true)]
+    [InlineData(60, 62, false)]
     [InlineData(100, 101, true)]
     [InlineData(100, 102, false)]
     public void Without_missed_ticks_only_a_retry_that_is_itself_missed_is_dropped(int? heartbeat, int takeover, bool isRetried)
@@ -150,13 +191,14 @@ public sealed partial class JobSchedulerTests
     }
 
     [Theory]
-    [InlineData(1, 1, (int)CrashRetry.None)]
-    [InlineData(2, 1, (int)CrashRetry.Isolated)]
-    [InlineData(3, 1, (int)CrashRetry.Shared)]
-    [InlineData(9, 2, (int)CrashRetry.Isolated)]
-    public void A_retry_is_isolated_after_two_crashes_or_as_the_last_attempt(int attempts, int crashes, int kind)
+    [InlineData(1, 1, (int)MissedPolicy.All, (int)CrashRetry.None)]
+    [InlineData(2, 1, (int)MissedPolicy.All, (int)CrashRetry.Isolated)]
+    [InlineData(2, 1, (int)MissedPolicy.None, (int)CrashRetry.Shared)]
+    [InlineData(3, 1, (int)MissedPolicy.All, (int)CrashRetry.Shared)]
+    [InlineData(9, 2, (int)MissedPolicy.None, (int)CrashRetry.Isolated)]
+    public void A_retry_is_isolated_after_two_crashes_or_as_the_last_attempt(int attempts, int crashes, int policy, int kind)
     {
-        Create(_plan with { Attempts = attempts });
+        Create(_plan with { Attempts = attempts, Missed = (MissedPolicy)policy });
         for (int crash = 0; crash < crashes; crash++) Begin(Leader(), Hour);
 
         Step(Leader(), Hour);

@@ -97,6 +97,7 @@ public sealed class JobVerdictTests
     [InlineData("Paused 2 9, Missed 1 1", false)]
     [InlineData("Missed 9 9, Paused 2 8, Missed 1 1", true)]
     [InlineData("Removed 1 9", false)]
+    [InlineData("ScheduleChanged 9 9, Removed 1 8", false)]
     [InlineData("Removed 5 9, Removed 1 4", true)]
     [InlineData("Missed 1 1, StillRunning -5 -1", false)]
     [InlineData("Missed -5 1", false)]

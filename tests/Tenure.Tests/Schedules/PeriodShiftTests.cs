@@ -7,6 +7,7 @@ namespace Tenure.Tests.Schedules;
 public sealed class PeriodShiftTests
 {
     /// <param name="former">An expression, and after a bar its time zone. Its last tick before the change has run.</param>
+    /// <param name="next">The new schedule, or several that follow each other at once.</param>
     [Theory]
     [InlineData("0 0 15 * *", "0 0 5 * *", "03-10T12:00", "dropped 03-05T00:00")]
     [InlineData("0 0 28 * *", "0 0 1 * *", "03-10T12:00", "dropped 03-01T00:00")]
@@ -28,9 +29,21 @@ public sealed class PeriodShiftTests
     [InlineData("0 2 * * *", "@never", "03-10T01:00", "")]
     [InlineData("0 3,9,15,21 * * *", "0 1,7,13,19 * * *", "03-10T08:00", "dropped 03-10T07:00")]
     [InlineData("0 1,7,13,19 * * *", "0 3,9,15,21 * * *", "03-10T08:00", "repeated 03-10T09:00")]
+    [InlineData("0 0 1 3,6,9,12 *", "0 0 1 2,5,8,11 *", "02-20T08:00", "dropped 02-01T00:00")]
+    [InlineData("0 0 1 1,4,7,10 *", "0 0 1 2,5,8,11 *", "01-20T08:00", "repeated 02-01T00:00")]
+    [InlineData("0 9 * * *", "@every 1d from 2026-03-11T07:00", "03-10T08:00", "dropped 03-10T07:00")]
+    [InlineData("0 23 * * *|America/Los_Angeles", "0 1 * * *|Europe/Berlin", "03-11T01:00", "dropped 03-11T00:00")]
+    [InlineData("7 * * * *|Asia/Kolkata", "41 * * * *|Asia/Kolkata", "03-10T18:56", "repeated 03-10T19:11")]
+    [InlineData("0 0 15 * *", "@never>0 0 5 * *", "03-10T12:00", "dropped 03-05T00:00")]
+    [InlineData("0 0 15 * *", "0 5 * * *>0 0 5 * *", "03-10T12:00", "dropped 03-05T00:00")]
+    [InlineData("0 0 5 * *", "0 5 * * *>0 0 15 * *", "03-10T12:00", "repeated 03-15T00:00")]
+    [InlineData("0 0 15 * *", "0 0 5 * *>0 0 15 * *", "03-10T12:00", "")]
+    [InlineData("0 0 15 * *", "0 0 3 * *>0 0 15 * *>0 0 5 * *>0 0 6 * *", "03-10T12:00", "dropped 03-05T00:00")]
+    [InlineData("0 0 5 * *", "0 0 15 * *>0 0 5 * *", "03-10T12:00", "")]
     public void A_change_says_which_period_it_drops_or_repeats(string former, string next, string time, string expected)
     {
-        ScheduleState changed = JobScheduler.Adopt(Plan(next), AfterLastTick(former, At(time)), At(time));
+        ScheduleState changed = next.Split('>')
+            .Aggregate(AfterLastTick(former, At(time)), (state, schedule) => JobScheduler.Adopt(Plan(schedule), state, At(time)));
 
         IEnumerable<string> dropped = (changed.SkippedRanges ?? []).Select(range => $"dropped {Text(range.First)}");
         string[] repeated = changed.Change!.Repeats is { } period ? [$"repeated {Text(period.Later)}"] : [];
@@ -38,15 +51,23 @@ public sealed class PeriodShiftTests
     }
 
     [Fact]
-    public void Changes_back_and_forth_list_a_dropped_period_once_and_repeat_none()
+    public void A_short_pause_around_a_change_does_not_hide_the_dropped_period()
     {
         long now = At("03-10T12:00");
-        ScheduleState state = AfterLastTick("0 0 15 * *", now);
 
-        foreach (int day in new[] { 5, 15, 5, 6, 15 }) state = JobScheduler.Adopt(Plan($"0 0 {day} * *"), state, now += 1000);
+        ScheduleState state = JobScheduler.Adopt(Plan("0 0 5 * *"), AfterLastTick("0 0 15 * *", now).Pause(now), now);
 
         state.CountSkipped(SkipReason.ScheduleChanged).ShouldBe(1);
-        state.Change!.Repeats.ShouldBeNull();
+    }
+
+    [Fact]
+    public void Each_dropped_month_is_listed()
+    {
+        ScheduleState state = JobScheduler.Adopt(Plan("0 0 5 * *"), AfterLastTick("0 0 15 * *", At("03-10T12:00")), At("03-10T12:00"));
+
+        state = JobScheduler.Adopt(Plan("0 0 3 * *"), state, At("04-04T12:00"));
+
+        state.SkippedRanges!.Select(range => Text(range.First)).ShouldBe(["04-03T00:00", "03-05T00:00"]);
     }
 
     [Fact]

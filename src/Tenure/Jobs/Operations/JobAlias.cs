@@ -37,13 +37,18 @@ internal static class JobAlias
         return await FollowAsync(owner, name, cancellationToken);
     }
 
-    /// <summary>Frees a name that the job had for a while, for another job. Returns false if it is the job's newest name.</summary>
-    public static async Task<bool> TryFreeAsync(LeaderElection owner, string name, CancellationToken cancellationToken)
+    /// <summary>Frees a name that the job had for a while, for another job. Returns false if the job may still have it.</summary>
+    /// <param name="owner">Any election at the job's service.</param>
+    /// <param name="name">The name.</param>
+    /// <param name="isTaken">Whether the caller has the job under another name. Otherwise only an undone rename frees one.</param>
+    /// <param name="cancellationToken">Ends the requests.</param>
+    public static async Task<bool> TryFreeAsync(LeaderElection owner, string name, bool isTaken, CancellationToken cancellationToken)
     {
         using JobHandle alias = await JobHandle.OpenAsync(owner, name, cancellationToken);
         if (alias.State?.AliasOf is null) return true;
         using JobHandle job = await FollowAsync(owner, name, cancellationToken);
-        return job.State is { } state && state.Name != name && await alias.TryWriteAsync(ScheduleState.PointerTo(name), cancellationToken);
+        bool isUnused = job.State is { } state && state.Name != name && (isTaken || state.Name == job.Name);
+        return isUnused && await alias.TryWriteAsync(ScheduleState.PointerTo(name), cancellationToken);
     }
 
     private static async Task JoinAsync(

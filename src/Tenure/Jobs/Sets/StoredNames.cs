@@ -48,8 +48,8 @@ internal sealed class StoredNames(JobDispatcher dispatcher, JobDefinition templa
         string[] prefixes = [.. new[] { template.Name, template.Options.FormerName }.OfType<string>().Select(name => $"{name}:")];
         string[] stored = [.. catalog.Where(name => prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))];
         int lost = stored.Except(dispatcher.GetJobs().Select(job => job.Election ?? job.Definition.FormerName)).Count();
-        bool hasLostMost = 2 * lost > stored.Length;
-        string? problem = hasLostMost
+        bool lacksOverHalf = 2 * lost > stored.Length;
+        string? problem = lacksOverHalf
             ? $"lacks {lost} of the {stored.Length} names whose jobs are stored, so these get no run on this replica. "
                 + "Correct the source, or remove the jobs"
             : null;

@@ -130,8 +130,8 @@ internal sealed class JobDispatcher
     public void Update(IEnumerable<JobDefinition> changed, IReadOnlyCollection<string> dropped, bool keepsRecords = false)
     {
         // The jobs that are due soonest are read first, and replicas that start together create different records.
-        (long Instant, long) given = (Now, Runtime.Time.GetTimestamp());
-        long recently = given.Instant - JobVerdict.MinGrace;
+        long given = Now;
+        long recently = given - JobVerdict.MinGrace;
         JobDefinition[] ordered = [.. changed
             .GroupBy(job => (job.Plan?.Expression, job.Plan?.TimeZone))
             .OrderBy(alike => alike.First().Plan?.NextAfter(recently) ?? long.MaxValue)
@@ -252,7 +252,7 @@ internal sealed class JobDispatcher
         }
     }
 
-    private void Redefine(JobDefinition definition, (long Instant, long Timestamp) given)
+    private void Redefine(JobDefinition definition, long given)
     {
         // Another job has followed an alias to this name, and must find out again whether they are one.
         if (!definition.IsDropped && _renamed.Remove(definition.Name, out string? alias)) Replace(_jobs[alias] with { Election = null });

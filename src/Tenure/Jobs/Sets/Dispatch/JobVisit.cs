@@ -28,7 +28,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     private bool _hasLostRecord;
     private long _idleUntil;
 
-    public JobKnowledge Known => _beside.IsNewest ? _beside.Known! : _record.Known;
+    public JobKnowledge Known => _beside.Refresh(_record.Known);
 
     /// <summary>The job's candidate, while it campaigns or leads.</summary>
     public LeaderElection? Candidate { get; private set; }
@@ -112,7 +112,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
 
         using (CancellationTokenSource over = new())
         {
-            Task reads = _beside.RunAsync(_record.Known, over.Token, stopping);
+            Task reads = _beside.RunAsync(_record, over.Token, stopping);
             try
             {
                 await LeadAsync(leadership, stopping);
@@ -123,7 +123,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
                 ReleaseSlot();
                 over.Cancel();
                 await reads;
-                KeepNewestRules();
+                _record.Known = _beside.End(_record.Known);
             }
         }
 
@@ -254,7 +254,6 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
 
             SetFailure(null);
             _record.Observe(state);
-            _beside.IsNewest = false;
             bool isRunning = state.Last is { Status: RunStatus.Running };
             hasStarted |= isRunning && state.Token == leadership.Token.Number;
             bool mustMakeRoom = dispatcher.HasWaiting || _hasCrashRetry || Runtime.Time.GetElapsedTime(began) > MaxTurn;
@@ -273,14 +272,6 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     {
         if (_hasCrashRetry || NextRetry == CrashRetry.None) return true;
         return _hasCrashRetry = dispatcher.TryBeginRetry(NextRetry);
-    }
-
-    /// <summary>A schedule that was stored during the run is no longer new.</summary>
-    private void KeepNewestRules()
-    {
-        _beside.IsNewest = false;
-        if (_beside.Known is not { } read) return;
-        _record.Known = _record.Known with { Rules = read.Rules, RulesFor = read.RulesFor, Unconfirmed = read.Unconfirmed };
     }
 
     private void ReleaseSlot()

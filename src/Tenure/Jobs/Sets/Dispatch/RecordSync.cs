@@ -11,6 +11,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     private LeaderElection? _candidate;
     private ScheduleDocument? _document;
     private string? _version;
+    private bool _hasLeftAlias;
 
     /// <summary>The candidate of the job's election, after the first read.</summary>
     public LeaderElection Candidate => _candidate!;
@@ -21,6 +22,8 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     public bool NeedsLease => Known is { State: { } state, Rules: { } rules } && rules.NeedsLease(state, dispatcher.Now);
 
     private bool HasSource => _definition.ScheduleName is not null;
+
+    private long Given => _hasLeftAlias ? dispatcher.Now : job.Given;
 
     private LeaderElection Set => dispatcher.Set;
 
@@ -97,20 +100,14 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     /// <summary>A tenant cannot choose another name. If its name was only for a while that of another job, it gets it back.</summary>
     private async Task<bool> TryLeaveAliasAsync(string election, CancellationToken cancellationToken)
     {
-        bool isTaken = HasSource && _definition.FormerName is null && dispatcher.Find(election) is { } other && other.Name != job.Name;
-        bool isFree = election == job.Name || (isTaken && await JobAlias.TryFreeAsync(Set, job.Name, cancellationToken));
+        bool mayFree = HasSource && _definition.FormerName is null;
+        bool isTaken = dispatcher.Find(election) is { } other && other.Name != job.Name;
+        bool isFree = election == job.Name || (mayFree && await JobAlias.TryFreeAsync(Set, job.Name, isTaken, cancellationToken));
 
-        // What it has learnt through the alias is about the other job.
-        if (isFree && Known.Rules?.Plan.Election is { } former && former != job.Name) Known = JobKnowledge.None;
+        // What it has learnt through the alias is about the other job, under whose name its ticks so far have run.
+        _hasLeftAlias = isFree && Known.Rules?.Plan.Election is { } former && former != job.Name;
+        if (_hasLeftAlias) Known = JobKnowledge.None;
         return isFree;
-    }
-
-    /// <summary>The clock of the ticks may have been set forward since, and the ticks that it has jumped over were never owed.</summary>
-    private long GivenAt()
-    {
-        long now = dispatcher.Now;
-        TimeSpan age = Set.Runtime.Time.GetElapsedTime(job.Given.Timestamp);
-        return Math.Max(job.Given.Instant, now - (long)Math.Ceiling(age.TotalMilliseconds));
     }
 
     private ScheduleJournal JournalOf(SchedulePlan plan) =>
@@ -118,7 +115,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
 
     private void CreateRules()
     {
-        SchedulePlan? plan = _definition.PlanIn(Set.Name, Candidate.Name) is { } own ? own with { Since = GivenAt() } : null;
+        SchedulePlan? plan = _definition.PlanIn(Set.Name, Candidate.Name) is { } own ? own with { Since = Given } : null;
         Known = Known with { Rules = plan is null ? null : new(plan, Set.Options.CandidateId, HasSource), RulesFor = _definition };
         if (plan is not null) dispatcher.Catalog.SetListed(Candidate.Name, isListed: true);
     }
@@ -132,15 +129,16 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         dispatcher.Catalog.SetListed(Candidate.Name, isListed: false);
         ScheduleState? removed = null;
         await _document!.UpdateAsync(
-            seen => removed = seen.State is { IsRemoved: false } state ? state with { IsRemoved = true, RemovedAt = dispatcher.Now } : null,
+            seen => removed = seen.State is { IsRemoved: false } state ? state with { IsRemoved = true, RemovedAt = job.Given } : null,
             cancellationToken);
 
-        if (removed?.Last is { Status: RunStatus.Running } run) Set.Context.Log.LeftDuringRun(Set.Name, job.Name, RunText.Instant(run.Tick));
+        if (removed?.Last is { Status: RunStatus.Running } run)
+            Set.Context.Log.LeftDuringRun(Set.Name, job.Name, RunText.Instant(run.Tick));
 
         // The removal could not count a run that was still in progress.
         if (Known.State is { IsRemoved: true, Last: { Status: RunStatus.Failed or RunStatus.Interrupted } last } ended && IsOwn(last))
             removed ??= ended;
-        if (removed is not null && FailedTicks.UndoneAtRemoval(removed, dispatcher.Now) is [var oldest, ..] undone)
+        if (removed is not null && FailedTicks.UndoneAtRemoval(removed, job.Given) is [var oldest, ..] undone)
             Set.Context.Log.TicksAbandoned(Set.Name, job.Name, undone.Length, RunText.Instant(oldest));
     }
 
@@ -179,8 +177,8 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         if (Known.Unconfirmed is { } before)
         {
             Known = Known with { Unconfirmed = null };
-            bool wasAdopted = before.IsRemoved || ScheduleChange.IsNeeded(plan, before);
-            if (wasAdopted && !ScheduleChange.IsNeeded(plan, state)) JournalOf(plan).Changed(before, state);
+            bool mayHaveSkipped = before.IsRemoved || before.Uncounted != state.Uncounted || ScheduleChange.IsNeeded(plan, before);
+            if (mayHaveSkipped && !ScheduleChange.IsNeeded(plan, state)) JournalOf(plan).Changed(before, state);
         }
 
         bool isRetryCancelled = Known.State?.RetryAt is not null && state is { RetryAt: null, Last.IsCancelled: true };

@@ -12,11 +12,8 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
     private volatile TrackedJob _job = job;
     private volatile JobKnowledge? _known;
 
-    /// <summary>What the last read has found; null if there was none.</summary>
-    public JobKnowledge? Known => _known;
-
-    /// <summary>Whether the leader has not seen the record since.</summary>
-    public bool IsNewest { get; set; }
+    /// <summary>What the leader had seen when the last successful read began.</summary>
+    private volatile ScheduleState? _basis;
 
     private LeaderElection Set => dispatcher.Set;
 
@@ -27,20 +24,24 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
         Wake();
     }
 
+    /// <summary>Returns what the last read has found, unless the leader has seen the record since that read began.</summary>
+    public JobKnowledge Refresh(JobKnowledge leader) =>
+        _basis is { } basis && ReferenceEquals(basis, leader.State) ? _known! with { Failure = leader.Failure } : leader;
+
     public void Wake() => _wake.Post(this);
 
     /// <summary>Serves the requests. It never throws.</summary>
-    /// <param name="known">What the visit knew when it won.</param>
+    /// <param name="leader">The first read continues from what the leader knows by then.</param>
     /// <param name="over">The leadership's turn has ended. A read in progress goes on, so that it reports what it has stored.</param>
     /// <param name="stopping">Also ends that read.</param>
-    public async Task RunAsync(JobKnowledge known, CancellationToken over, CancellationToken stopping)
+    public async Task RunAsync(RecordSync leader, CancellationToken over, CancellationToken stopping)
     {
         for (TimeSpan pause = OptionRules.OneDay; ;)
         {
             try
             {
                 await _wake.ReceiveAsync(pause, Set.Runtime.Time, over);
-                await ReadAsync(_known ?? known, stopping);
+                await ReadAsync(leader.Known, stopping);
                 long now = dispatcher.Now;
                 pause = _known!.ObserveAt(now) is { } at
                     ? TimeSpan.FromMilliseconds(Math.Min(at - now, TimeSpan.MillisecondsPerMinute)).AtLeast(MinPause)
@@ -55,9 +56,16 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
         }
     }
 
-    private async Task ReadAsync(JobKnowledge known, CancellationToken stopping)
+    /// <summary>Passes its rules to the leader, for which a schedule that was stored during the run is then no longer new.</summary>
+    public JobKnowledge End(JobKnowledge leader)
     {
-        using RecordSync record = new(dispatcher, _job with { Visit = null, Known = known });
+        _basis = null;
+        return _known is { } read ? leader with { Rules = read.Rules, RulesFor = read.RulesFor, Unconfirmed = read.Unconfirmed } : leader;
+    }
+
+    private async Task ReadAsync(JobKnowledge leader, CancellationToken stopping)
+    {
+        using RecordSync record = new(dispatcher, _job with { Visit = null, Known = _known ?? leader });
         try
         {
             await record.OpenAsync(stopping);
@@ -67,6 +75,6 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
             _known = record.Known;
         }
 
-        IsNewest = true;
+        _basis = leader.State;
     }
 }

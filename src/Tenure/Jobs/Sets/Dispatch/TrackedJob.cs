@@ -7,8 +7,8 @@ namespace Tenure.Jobs;
 /// candidate, task or timer.
 /// </summary>
 /// <param name="Definition">The newest that the application has given.</param>
-/// <param name="Given">When that was, by the clock of the ticks and as a timestamp.</param>
-internal sealed record TrackedJob(JobDefinition Definition, (long Instant, long Timestamp) Given)
+/// <param name="Given">When that was, by the clock of the ticks.</param>
+internal sealed record TrackedJob(JobDefinition Definition, long Given)
 {
     public string Name => Definition.Name;
 

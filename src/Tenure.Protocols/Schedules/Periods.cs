@@ -1,0 +1,48 @@
+namespace Tenure.Protocols.Schedules;
+
+/// <summary>A unit of the calendar in which users count ticks.</summary>
+internal enum PeriodUnit
+{
+    Hour,
+    Day,
+    Week,
+    Month,
+    Year,
+}
+
+/// <summary>The calendar of a time zone.</summary>
+internal static class Periods
+{
+    public const long Day = TimeSpan.MillisecondsPerDay;
+
+    private const long Hour = TimeSpan.MillisecondsPerHour;
+
+    /// <summary>1970 began on a Thursday, and weeks begin on Mondays.</summary>
+    private const int DaysBeforeFirstWeek = 3;
+
+    private static readonly int FirstDay = new DateOnly(1970, 1, 1).DayNumber;
+
+    /// <summary>Whether an interval is one unit. Daylight saving time changes the length of a day by an hour.</summary>
+    public static bool IsUnit(long interval) =>
+        interval == Hour || Math.Abs(interval - Day) <= Hour || Math.Abs(interval - (7 * Day)) <= Hour
+        || ((interval + Hour) / Day) is (>= 28 and <= 31) or 365 or 366;
+
+    /// <summary>Later periods have higher numbers.</summary>
+    /// <param name="unit">The kind of period.</param>
+    /// <param name="instant">An instant in it.</param>
+    /// <param name="local">Its local time, counted like Unix time.</param>
+    public static long NumberOf(PeriodUnit unit, long instant, long local)
+    {
+        long day = local / Day;
+        DateOnly date = DateOnly.FromDayNumber(FirstDay + (int)day);
+        return unit switch
+        {
+            // Hours are not renumbered with their zone, but some zones begin them at another minute.
+            PeriodUnit.Hour => (instant + ((((local - instant) % Hour) + Hour) % Hour)) / Hour,
+            PeriodUnit.Day => day,
+            PeriodUnit.Week => (day + DaysBeforeFirstWeek) / 7,
+            PeriodUnit.Month => (date.Year * 12) + date.Month,
+            _ => date.Year,
+        };
+    }
+}
