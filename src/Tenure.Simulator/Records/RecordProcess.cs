@@ -17,7 +17,7 @@ internal abstract class RecordProcess
 
     protected RecordProcess(
         RecordWorld world, string name, ProcessClock clock, IReadOnlyList<int> pollMilliseconds,
-        string election = ElectionName, ILogger? logger = null)
+        string election = ElectionName, ILogger? logger = null, TimeSpan? retryDelay = null)
     {
         (World, Name, Clock) = (world, name, clock);
         Random = RandomStream.Of(world.Seed, name);
@@ -33,7 +33,7 @@ internal abstract class RecordProcess
         {
             CandidateId = name,
             LeaseDuration = world.Scenario.Lease ?? RecordScenario.DrawLease(Random),
-            RetryDelay = TimeSpan.FromMilliseconds(300),
+            RetryDelay = retryDelay ?? TimeSpan.FromMilliseconds(300),
             DrainTimeout = TimeSpan.FromSeconds(5),
             FastTakeover = Beacon is not null,
         };

@@ -1,0 +1,53 @@
+namespace Tenure.Simulator.Audits;
+
+/// <summary>The only cases in which an owed tick may lack an entry in the account. Each method returns its name, or null.</summary>
+internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
+{
+    /// <summary>A replica that can reach the store for this long has stored a new schedule.</summary>
+    private static readonly TimeSpan StoreTime = TimeSpan.FromSeconds(8);
+
+    /// <summary>The manual's 90 seconds until a schedule applies again, or a standby has taken over.</summary>
+    private static readonly TimeSpan RestoreTime = TimeSpan.FromSeconds(90);
+
+    /// <summary>For a tick whose schedule was not the stored one when it came.</summary>
+    public string? ForUnstored(TimeSpan tick)
+    {
+        if (account.At(tick)?.Schedule.Has(tick) == true) return null;
+        Holding[] able = [.. OwedTicks.Deciders(job, tick).Where(holding => holding.From <= tick && CouldStore(holding, tick))];
+        if (able.Length == 0) return "its replicas lost the schedule before they could store it";
+
+        Reading? stored = account.Readings.Find(reading => reading.At > tick && reading.Schedule.Has(tick));
+        bool isLeftToOld = stored?.IsByOldReplica == true || able.All(holding => holding.Replica.Release.IsOld);
+        return isLeftToOld ? "8227fb2 counts a schedule from when it stores it" : null;
+    }
+
+    /// <summary>For a tick that was still open when the last replica lost the job.</summary>
+    public string? ForAbandoned(TimeSpan tick)
+    {
+        if (job.IsHeld || account.Latest is not { } latest) return null;
+        if (job.IsPaused && tick >= job.Pauses[^1].From) return "the job left during a pause";
+        if (latest.IsListed) return IsShownAsOpen(latest.Status, tick) ? "nobody declares the job, and its status shows the tick" : null;
+        if (job.Removals.Exists(removal => removal.Cause == RemovalCause.Operator && removal.At >= tick)) return "the operator removed the job";
+        return WasRemovedByOld(tick) ? "8227fb2 removed the tenant, and its log is not simulated" : null;
+    }
+
+    /// <summary>Whether a replica of 8227fb2 has marked the job as removed, or ended a run of it, after this tick.</summary>
+    public bool WasRemovedByOld(TimeSpan tick) =>
+        account.Readings.Exists(reading => reading is { IsByOldReplica: true, IsListed: false } && reading.At >= tick);
+
+    private static bool IsShownAsOpen(JobStatus status, TimeSpan tick)
+    {
+        bool isUnfinished = status.Runs is [var last, ..] && JobAccount.TimeOf(last.Tick.Time) == tick
+            && (last.Result == RunResult.Running || status.NextAttempt is not null);
+        return isUnfinished || status.IsPaused || (status.NextTick is { } next && JobAccount.TimeOf(next) <= tick);
+    }
+
+    private bool CouldStore(Holding holding, TimeSpan tick)
+    {
+        Holding[] rivals = [.. job.Holdings.Where(other =>
+            other.Schedule != holding.Schedule && other.Replica != holding.Replica && other.Overlaps(holding.From, tick))];
+        TimeSpan from = rivals.Select(rival => rival.To).Append(holding.From).Max();
+        TimeSpan to = holding.To.AtMost(holding.Replica.Stopped).AtMost(shop.Now);
+        return shop.ReachableTime(from, to) >= (rivals.Length > 0 || !shop.Scenario.IsSet ? RestoreTime : StoreTime);
+    }
+}
