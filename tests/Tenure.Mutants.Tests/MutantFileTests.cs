@@ -34,6 +34,7 @@ public sealed class MutantFileTests
 
     [Theory]
     [InlineData("")]
+    [InlineData("finder: simulator audits\nseed: 3")]
     [InlineData("finder: simulator groups\nseed: 3")]
     public void A_recorded_seed_replaces_the_last(string lines) =>
         MutantFile.Parse("timid", MutantFile.WithSeed($"{Head}\n{lines}\n{Change}", 17)).Seed.ShouldBe(17UL);

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Tenure.Cli;
 using Tenure.Cli.Output;
 using Tenure.Simulator;
+using Tenure.Simulator.Audits;
 using Tenure.Simulator.Groups;
 using Tenure.Simulator.Records;
 using Tenure.Simulator.Schedules;
@@ -16,6 +17,7 @@ internal sealed record RecordStory(string Option, string Subject, Func<ulong, Ac
     [
         new("--records", "an election on a versioned record", RecordSimulation.Run),
         new("--schedules", "the replicas of a scheduled job", ScheduleSimulation.Run),
+        new("--audits", "an audited application with scheduled jobs", AuditSimulation.Run),
         new("--groups", "the members of a group of partitions", GroupSimulation.Run),
         new("--takeovers", "the fast takeover", TakeoverSimulation.Run),
     ];

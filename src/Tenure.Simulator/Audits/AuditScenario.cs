@@ -18,7 +18,7 @@ internal sealed record AuditScenario(
     /// <summary>All wall clocks show the true time, so the first replicas start in the middle of an hour.</summary>
     public static readonly TimeSpan Start = TimeSpan.FromMinutes(10);
 
-    public static readonly TimeSpan Calm = Start + TimeSpan.FromMinutes(9);
+    public static readonly TimeSpan Calm = Start + TimeSpan.FromMinutes(8);
 
     /// <summary>The longest lease with which a tick is missed after a minute.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);

@@ -11,11 +11,11 @@ internal sealed class AuditSimulation
 {
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(30);
 
-    /// <summary>The ticks up to this instant are audited. Some follow the last event.</summary>
-    private static readonly TimeSpan LastTick = AuditScenario.Calm + TimeSpan.FromMinutes(2);
+    /// <summary>The ticks up to this instant are audited. It follows the last event.</summary>
+    private static readonly TimeSpan LastTick = AuditScenario.Calm + TimeSpan.FromMinutes(1);
 
     /// <summary>Long enough for two probes after health must have recovered.</summary>
-    private static readonly TimeSpan MinEnd = AuditScenario.Calm + TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan Recovered = AuditScenario.Calm + TimeSpan.FromMinutes(4);
 
     /// <summary>Longer than the longest delay of a retry.</summary>
     private static readonly TimeSpan MaxEnd = AuditScenario.Calm + TimeSpan.FromMinutes(20);
@@ -56,7 +56,8 @@ internal sealed class AuditSimulation
             {
             }
 
-            if (probe > MaxEnd || (probe > MinEnd && !HasOpenTicks)) break;
+            bool isHealthJudged = probe > Recovered || _events.Platform.Serving.All(_health.IsRightlyHealthy);
+            if (probe > MaxEnd || (probe > LastTick && isHealthJudged && !HasOpenTicks)) break;
             foreach (Replica replica in _events.Platform.Serving) _health.Probe(replica);
         }
 

@@ -9,6 +9,7 @@ internal abstract record Finder
         ["simulator"] => new SimulatorFinder(),
         ["simulator", "records"] => new RecordSimulatorFinder(),
         ["simulator", "schedules"] => new ScheduleSimulatorFinder(),
+        ["simulator", "audits"] => new AuditSimulatorFinder(),
         ["simulator", "groups"] => new GroupSimulatorFinder(),
         ["simulator", "takeovers"] => new TakeoverSimulatorFinder(),
         ["search", var what] when SearchFinder.Searches.Contains(what) => new SearchFinder(what),
@@ -34,6 +35,12 @@ internal sealed record RecordSimulatorFinder : Finder
 internal sealed record ScheduleSimulatorFinder : Finder
 {
     public override string ToString() => "simulator schedules";
+}
+
+/// <summary>The audit of the ticks that an application was owed, with one seed after the other.</summary>
+internal sealed record AuditSimulatorFinder : Finder
+{
+    public override string ToString() => "simulator audits";
 }
 
 /// <summary>The simulator of a group of partitions, with one seed after the other.</summary>

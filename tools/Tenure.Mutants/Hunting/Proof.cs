@@ -12,6 +12,7 @@ internal sealed record Proof(string[] Words)
     private const string Simulation = "Tenure.Simulator.SimulationEntry";
     private const string Records = "Tenure.Simulator.Records.RecordSimulationEntry";
     private const string Schedules = "Tenure.Simulator.Schedules.ScheduleSimulationEntry";
+    private const string Audits = "Tenure.Simulator.Audits.AuditSimulationEntry";
     private const string Groups = "Tenure.Simulator.Groups.GroupSimulationEntry";
     private const string Takeovers = "Tenure.Simulator.Takeovers.TakeoverSimulationEntry";
     private const string CrashPoints = "Tenure.Simulator.CrashPoints.CrashPointsEntry";
@@ -23,6 +24,7 @@ internal sealed record Proof(string[] Words)
         SimulatorFinder => new([Simulation]),
         RecordSimulatorFinder => new([Records]),
         ScheduleSimulatorFinder => new([Schedules]),
+        AuditSimulatorFinder => new([Audits]),
         GroupSimulatorFinder => new([Groups]),
         TakeoverSimulatorFinder => new([Takeovers]),
         SearchFinder search => new([Search, search.What]),
@@ -31,7 +33,7 @@ internal sealed record Proof(string[] Words)
     };
 
     /// <summary>Whether the hunt runs the proof with many seeds.</summary>
-    public bool HasSeeds => Words is [Simulation or Records or Schedules or Groups or Takeovers];
+    public bool HasSeeds => Words is [Simulation or Records or Schedules or Audits or Groups or Takeovers];
 
     /// <summary>Runs the proof once.</summary>
     public string Run(Assembly simulator, ulong seed)

@@ -14,7 +14,7 @@ internal sealed record MinuteSchedule(int Period, int Offset)
     /// <summary>An hourly tick is shortly before, during or after the events of a run.</summary>
     public static MinuteSchedule Draw(RandomStream random, bool isHourly)
     {
-        if (isHourly) return new(Hour, AuditScenario.Start.Minutes - 3 + random.Below(17));
+        if (isHourly) return new(Hour, AuditScenario.Start.Minutes - 3 + random.Below(15));
         int period = random.Pick([1, 2, 2, 3, 3, 4, 5, 6]);
         return new(period, random.Below(period));
     }

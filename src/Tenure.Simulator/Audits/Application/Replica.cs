@@ -12,6 +12,9 @@ internal abstract class Replica : RecordProcess
     /// <summary>Notifications do the work, and each poll costs time.</summary>
     private const int PollMilliseconds = 60_000;
 
+    /// <summary>A work that ends its process first runs for this long, so that others start beside it.</summary>
+    private static readonly TimeSpan TimeToCrash = TimeSpan.FromSeconds(3);
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly Dictionary<string, Holding> _holdings = [];
     private readonly HashSet<string> _tenants = [];
@@ -76,11 +79,12 @@ internal abstract class Replica : RecordProcess
         job.Calls.Add(call);
         _calls.Add(call);
         World.Narrate($"{Name} begins {job.Name} {call.Tick}, attempt {tick.Attempt}");
-        Shop.WorkBegan?.Invoke(job, call);
+        TimeSpan duration = DrawDuration();
+        Shop.WorkBegan?.Invoke(job, duration);
         try
         {
-            await Task.Delay(DrawDuration(), Time, cancellationToken);
             if (job.Calls.Find(first => first.From >= job.PoisonedFrom)?.Tick == call.Tick) await CrashAsync(job);
+            await Task.Delay(duration, Time, cancellationToken);
             call.HasThrown = !World.IsCalm && Random.Chance(Shop.Scenario.FailurePermille);
             if (call.HasThrown) throw new IOException("The work has failed.");
             call.HasSucceeded = true;
@@ -114,6 +118,7 @@ internal abstract class Replica : RecordProcess
     protected NamedSchedule[] ReadTenants()
     {
         bool isEmpty = Release.FindsNoTenants || Shop.Now < Shop.EmptyUntil;
+        RemovalCause cause = isEmpty ? RemovalCause.EmptyListOnOldReplica : RemovalCause.TenantLeft;
         EmptySince = isEmpty ? EmptySince ?? Shop.Now : null;
         foreach (string tenant in AuditScenario.TenantNames)
         {
@@ -126,8 +131,7 @@ internal abstract class Replica : RecordProcess
             }
 
             if (schedule is not null) _tenants.Add(tenant);
-            else if ((!isEmpty || Release.IsOld) && _tenants.Remove(tenant))
-                Shop.Jobs[job].Removals.Add(new(Shop.Now, isEmpty ? RemovalCause.EmptyListOnOldReplica : RemovalCause.TenantLeft));
+            else if ((!isEmpty || Release.IsOld) && _tenants.Remove(tenant)) Shop.Jobs[job].Removals.Add(new(Shop.Now, cause));
         }
 
         return isEmpty ? [] : [.. Shop.Tenants.Select(tenant => new NamedSchedule(tenant.Key, tenant.Value.Expression))];
@@ -143,15 +147,15 @@ internal abstract class Replica : RecordProcess
 
     private TimeSpan DrawDuration()
     {
+        if (Shop.HasPoisonedJob) return TimeToCrash * 2;
         if (World.IsCalm) return TimeSpan.Zero;
         int maxSeconds = Random.Chance(Shop.Scenario.LongPermille) ? 240 : Random.Pick([0, 0, 8]);
         return World.UntilCalm(Random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(maxSeconds)));
     }
 
-    /// <summary>The work runs for a while, so that others start beside it.</summary>
     private async Task CrashAsync(JobFacts job)
     {
-        await Task.Delay(TimeSpan.FromSeconds(1), Time);
+        await Task.Delay(TimeToCrash, Time);
         World.CountFault("work ends its process", Name);
         foreach (WorkCall call in _calls) call.CrashedBy = job;
         Exit();

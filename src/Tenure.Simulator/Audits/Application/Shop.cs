@@ -39,11 +39,13 @@ internal sealed class Shop
     /// <summary>The warnings and errors of all replicas with the present library.</summary>
     public List<LogLine> Log { get; } = [];
 
-    /// <summary>Is called when the work of a tick begins.</summary>
-    public Action<JobFacts, WorkCall>? WorkBegan { get; set; }
+    /// <summary>Is called when the work of a tick begins, with its duration.</summary>
+    public Action<JobFacts, TimeSpan>? WorkBegan { get; set; }
 
     /// <summary>Is called when a work has ended its process.</summary>
     public Action<Replica>? Crashed { get; set; }
+
+    public bool HasPoisonedJob => Jobs.Values.Any(job => job.PoisonedFrom != Interval.Open);
 
     public TimeSpan Now => World.Scheduler.Now;
 

@@ -18,7 +18,8 @@ internal sealed class ShopEvents
         _shop = shop;
         _random = random;
         _operator = new(shop);
-        foreach (string tenant in AuditScenario.TenantNames.Take(Scenario.Tenants)) shop.Tenants[tenant] = DrawSchedule();
+        MinuteSchedule? common = random.Chance(500) ? DrawSchedule() : null;
+        foreach (string tenant in AuditScenario.TenantNames.Take(Scenario.Tenants)) shop.Tenants[tenant] = common ?? DrawSchedule();
         var jobs = AuditScenario.JobNames.Take(Scenario.Jobs)
             .ToImmutableSortedDictionary(job => job, _ => DrawSchedule(), StringComparer.Ordinal);
         Platform = new(shop, random, new Release(jobs, IsOld: Scenario.HasOldReleases));
@@ -41,17 +42,19 @@ internal sealed class ShopEvents
         _shop.Crashed = replica => Platform.End(replica, isGraceful: false);
 
         // At a random time, an event would seldom hit the job that runs, or a replica whose slots are full.
-        _shop.WorkBegan = (job, _) =>
+        _shop.WorkBegan = (job, duration) =>
         {
-            if (_random.Chance(100)) Scheduler.After(Draw(maxSeconds: 4), () => Happen(_random.Chance(700) ? job : DrawJob()));
+            if (!_random.Chance(duration > AuditScenario.Lease ? 600 : 80)) return;
+            Scheduler.After(_random.Between(TimeSpan.Zero, duration / 2), () => Happen(_random.Chance(600) ? job : DrawJob()));
         };
     }
 
     private Action<JobFacts>[] Kinds()
     {
-        Action<JobFacts>[] ofAll = [ChangeSchedule, ChangeSchedule, ChangeSchedule, Pause, Pause, RunNow, EndReplica, ShutDown, CutStore];
+        Action<JobFacts>[] ofAll =
+            [ChangeSchedule, ChangeSchedule, ChangeSchedule, Pause, Pause, RunNow, EndReplica, ShutDown, CutStore];
         Action<JobFacts>[] ofSet = [AddOrRemove, AddOrRemove, Rename, RemoveByHand];
-        Action<JobFacts>[] ofSource = [EmptySource, Poison];
+        Action<JobFacts>[] ofSource = [EmptySource, Poison, Poison];
         return [.. ofAll, .. Scenario.IsSet ? ofSet : [], .. Scenario.Tenants > 0 ? ofSource : []];
     }
 
@@ -115,7 +118,7 @@ internal sealed class ShopEvents
 
     private void Poison(JobFacts job)
     {
-        if (job.IsTenant && _shop.Jobs.Values.All(other => other.PoisonedFrom == Interval.Open)) job.PoisonedFrom = _shop.Now;
+        if (job.IsTenant && !_shop.HasPoisonedJob) job.PoisonedFrom = _shop.Now;
     }
 
     private void Upgrade() => Ship("upgrade", Platform.Release with { IsOld = false });
@@ -187,7 +190,8 @@ internal sealed class ShopEvents
     {
         int spare = Scenario.IsSet && _random.Chance(250) ? 1 : 0;
         IEnumerable<string> tenants = AuditScenario.TenantNames.Take(Scenario.Tenants == 0 ? 0 : Scenario.Tenants + spare);
-        return _shop.Jobs[_random.Pick([.. AuditScenario.JobNames.Take(Scenario.Jobs + spare), .. tenants.Select(AuditScenario.JobOf)])];
+        string[] jobs = [.. AuditScenario.JobNames.Take(Scenario.Jobs + spare), .. tenants.Select(AuditScenario.JobOf)];
+        return _shop.Jobs[_random.Pick(jobs)];
     }
 
     private void Later(int maxSeconds, Action happening) => Scheduler.After(Draw(maxSeconds), () =>

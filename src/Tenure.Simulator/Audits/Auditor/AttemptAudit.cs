@@ -65,7 +65,7 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
             : LastSignOfLife(call);
         bool isMissed = Policy.Missed == MissedTicks.None && listed - due >= JobPolicy.Grace - Margin;
         if (!isMissed && !job.Removals.Exists(removal => removal.At > tick && removal.At < listed))
-            Report("dropped-retry", tick, $"is listed as failed at {listed} after {last.Tick.Attempt} attempts; its retry was due at {due}");
+            Report("dropped-retry", tick, $"is listed as failed at {listed}, but its retry was due at {due}");
     }
 
     /// <summary>The earliest instant at which a run without a stored end may seem to have ended.</summary>

@@ -27,7 +27,8 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
         if (job.IsHeld || account.Latest is not { } latest) return null;
         if (job.IsPaused && tick >= job.Pauses[^1].From) return "the job left during a pause";
         if (latest.IsListed) return IsShownAsOpen(latest.Status, tick) ? "nobody declares the job, and its status shows the tick" : null;
-        if (job.Removals.Exists(removal => removal.Cause == RemovalCause.Operator && removal.At >= tick)) return "the operator removed the job";
+        if (job.Removals.Exists(removal => removal.Cause == RemovalCause.Operator && removal.At >= tick))
+            return "the operator removed the job";
         return WasRemovedByOld(tick) ? "8227fb2 removed the tenant, and its log is not simulated" : null;
     }
 

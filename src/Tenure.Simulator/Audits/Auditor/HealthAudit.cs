@@ -3,6 +3,8 @@ namespace Tenure.Simulator.Audits;
 /// <summary>Compares the health checks of the replicas with what the application knows.</summary>
 internal sealed class HealthAudit(Shop shop, IReadOnlyDictionary<string, JobAccount> accounts)
 {
+    private const string FalseHealthy = "false-healthy";
+
     /// <summary>So many owed ticks in a row without a run must be reported.</summary>
     private const int MaxTicksWithoutRun = 3;
 
@@ -15,16 +17,23 @@ internal sealed class HealthAudit(Shop shop, IReadOnlyDictionary<string, JobAcco
     /// <summary>The replicas whose last response was wrong. A health check may show what it read at the probe before.</summary>
     private readonly HashSet<(Replica Replica, string Checker)> _suspects = [];
 
+    private readonly HashSet<Replica> _unhealthy = [];
+
     /// <summary>Calls the health check in the replica's process, as a probe does.</summary>
     public void Probe(Replica replica) => replica.Tasks.Start(() =>
     {
         if (!replica.IsServing || replica.CheckHealth() is not { } problems) return;
-        if (problems.Count > 0) shop.World.Narrate($"{replica.Name} reports {string.Join("; ", problems)}");
+        if (problems.Count == 0) _unhealthy.Remove(replica);
+        else if (_unhealthy.Add(replica)) shop.World.Narrate($"{replica.Name} reports {string.Join("; ", problems)}");
         string? stall = shop.Now - replica.Started > NoticeTime ? FindStalledJob(replica) ?? FindLostTenant(replica) : null;
         if (stall is not null && problems.Count > 0) shop.World.Reach("health reports what has stopped");
-        Judge(replica, "false-healthy", problems.Count == 0 && stall is not null ? $"is healthy, but {stall}" : null);
+        Judge(replica, FalseHealthy, problems.Count == 0 && stall is not null ? $"is healthy, but {stall}" : null);
         Judge(replica, "false-alarm", problems.Count > 0 && IsSound(replica) ? $"reports {problems[0]}" : null);
     });
+
+    /// <summary>Whether further probes of the replica would add nothing.</summary>
+    public bool IsRightlyHealthy(Replica replica) => replica.EmptySince is null && !_unhealthy.Contains(replica)
+        && !_suspects.Contains((replica, FalseHealthy));
 
     private void Judge(Replica replica, string checker, string? error)
     {
@@ -41,7 +50,7 @@ internal sealed class HealthAudit(Shop shop, IReadOnlyDictionary<string, JobAcco
             {
                 account.Latest?.Status.Runs is [var last, ..] ? JobAccount.TimeOf(last.Started) : TimeSpan.Zero,
                 job.Pauses.LastOrDefault()?.To ?? TimeSpan.Zero,
-                job.Removals.LastOrDefault() is { } removal ? job.Holdings.Find(holding => holding.From > removal.At)?.From ?? removal.At : TimeSpan.Zero,
+                ReturnOf(job),
             }.Max();
             if (shop.Now - NoticeTime - since < TimeSpan.FromMinutes(MaxTicksWithoutRun - 1)) continue;
 
@@ -52,6 +61,11 @@ internal sealed class HealthAudit(Shop shop, IReadOnlyDictionary<string, JobAcco
 
         return null;
     }
+
+    /// <summary>When a replica got the job again after its last removal.</summary>
+    private static TimeSpan ReturnOf(JobFacts job) => job.Removals is [.., var removal]
+        ? job.Holdings.Find(holding => holding.From > removal.At)?.From ?? removal.At
+        : TimeSpan.Zero;
 
     private string? FindLostTenant(Replica replica)
     {

@@ -50,7 +50,8 @@ internal sealed class JobAccount
     {
         (JobStatus status, bool isListed) = Internals.StatusOf(_job, content);
         Reading reading = new(_shop.Now, status, MinuteSchedule.Parse(status.Expression), isListed, _shop.OldWrites.Contains(content));
-        _shop.World.Narrate($"status of {_job}: {Describe(status)}{(isListed ? "" : ", removed")}{(reading.IsByOldReplica ? ", by 8227fb2" : "")}");
+        string notes = (isListed ? "" : ", removed") + (reading.IsByOldReplica ? ", by 8227fb2" : "");
+        _shop.World.Narrate($"status of {_job}: {Describe(status)}{notes}");
         foreach (JobRun run in status.Runs.Reverse()) Runs[TimeOf(run.Tick.Time)] = run;
         foreach (DateTimeOffset tick in isListed ? status.FailedTicks : []) Failures.TryAdd(TimeOf(tick), _shop.Now);
         foreach (JobSkip skip in status.Skips.Where(skip => _ranges.Add((skip.Reason, skip.First, skip.Last))))

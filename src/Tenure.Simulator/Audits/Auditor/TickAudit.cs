@@ -76,7 +76,7 @@ internal sealed class TickAudit(Shop shop, JobFacts job, JobAccount account)
             "8227fb2 does not keep the start of a pause",
         TickSkipReason.Removed when job.Removals.Count > 0 && (skip.After.IsByOldReplica || _excuses.WasRemovedByOld(tick)) =>
             "8227fb2 skips all ticks around a removal",
-        TickSkipReason.Removed when job.Removals.Exists(removal => removal.Cause == RemovalCause.EmptyListOnOldReplica && removal.At <= tick) =>
+        TickSkipReason.Removed when job.Removals.Exists(each => each.Cause == RemovalCause.EmptyListOnOldReplica && each.At <= tick) =>
             "8227fb2 removes the tenants of an empty list",
         _ => null,
     };

@@ -31,7 +31,8 @@ internal sealed class OldConflictRules(OldScheduler scheduler, string runner, bo
         if (!mayReport) return state;
         bool continues = last is not null && (last.Runner == runner || now - last.At < 2 * ReportInterval);
         long? since = continues ? last!.Since ?? last.At : null;
-        return state with { Rival = new(scheduler.Schedule.Expression, "UTC", AuditScenario.Set, runner, now, IsAcknowledged: false, since) };
+        OldRival report = new(scheduler.Schedule.Expression, "UTC", AuditScenario.Set, runner, now, IsAcknowledged: false, since);
+        return state with { Rival = report };
     }
 
     public long? DueAt(OldRecord state, long now)

@@ -97,13 +97,15 @@ internal sealed class OldJob(OldReplica replica, JobFacts facts, LeaderElection 
         if (state.Token != token || !MayWrite(state)) return;
 
         await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(0, rules.DueAt(state, Now)!.Value - Now)), time, stopping);
-        state = (await UpdateAsync(rules, found => MayWrite(found!) && !found!.IsRemoved ? scheduler.Advance(found, Now) ?? found : found))!;
+        state = (await UpdateAsync(rules, found => Advance(found!) ?? found))!;
         if (state.Token != token || !state.IsRunning) return;
         _ended = await RunTickAsync(state.Last!, leadership, stopping);
         await UpdateAsync(rules, StoreResult);
 
         bool MayWrite(OldRecord found) => rules == _rules && !stopping.IsCancellationRequested && leadership.Remaining > TimeSpan.Zero
             && found.Token <= token && rules.NeedsLease(found, Now);
+
+        OldRecord? Advance(OldRecord found) => MayWrite(found) && !found.IsRemoved ? scheduler.Advance(found, Now) : null;
 
         OldRecord? StoreResult(OldRecord? found) =>
             found!.IsRunning && found.Last!.Started == _ended?.Started ? scheduler.Finish(found, _ended, Now) : found;

@@ -33,7 +33,8 @@ internal sealed record OldRecord(
 
     /// <exception cref="JsonException">8227fb2 would refuse the content.</exception>
     public static OldRecord Read(ReadOnlySpan<byte> content) =>
-        content.StartsWith(Format) && JsonSerializer.Deserialize(content[Format.Length..], OldJson.Default.OldRecord) is { IsValid: true } record
+        content.StartsWith(Format)
+        && JsonSerializer.Deserialize(content[Format.Length..], OldJson.Default.OldRecord) is { IsValid: true } record
             ? record
             : throw new JsonException("The record has an unknown format, or breaks a limit.");
 

@@ -37,10 +37,11 @@ internal sealed class OldReplica(Shop shop, Release release, string name) : Repl
 
     protected override Task ServeAsync(CancellationToken stopping)
     {
-        foreach (JobFacts job in Shop.Jobs.Values.Where(job => job.IsTenant ? Shop.Scenario.Tenants > 0 : Release.Jobs.ContainsKey(job.Name)))
-            _jobs.Add(job.Name, new OldJob(this, job, Election, Time));
+        foreach (JobFacts job in Shop.Jobs.Values.Where(MayGet)) _jobs.Add(job.Name, new OldJob(this, job, Election, Time));
         foreach ((string job, MinuteSchedule schedule) in Release.Jobs) _jobs[job].Define(schedule);
         return Task.WhenAll([WatchCatalogAsync(stopping), PollSourceAsync(stopping), .. _jobs.Values.Select(RunJobAsync)]);
+
+        bool MayGet(JobFacts job) => job.IsTenant ? Shop.Scenario.Tenants > 0 : Release.Jobs.ContainsKey(job.Name);
 
         async Task RunJobAsync(OldJob job)
         {
@@ -65,7 +66,8 @@ internal sealed class OldReplica(Shop shop, Release release, string name) : Repl
         {
             Dictionary<string, MinuteSchedule> listed =
                 ReadTenants().ToDictionary(tenant => tenant.Name, tenant => MinuteSchedule.Parse(tenant.Expression));
-            foreach (string tenant in AuditScenario.TenantNames) _jobs[AuditScenario.JobOf(tenant)].Define(listed.GetValueOrDefault(tenant));
+            foreach (string tenant in AuditScenario.TenantNames)
+                _jobs[AuditScenario.JobOf(tenant)].Define(listed.GetValueOrDefault(tenant));
             await _refresh.ReceiveAsync(AuditScenario.SourceInterval, Time, stopping);
         }
     }

@@ -111,7 +111,8 @@ internal sealed class OldScheduler(MinuteSchedule schedule, JobPolicy policy, st
         {
             bool isDue = state.IsRequested || ((!state.IsPaused || last.IsManual) && now >= retryAt);
             int stops = last.Stops + (last.IsStopped ? 1 : 0);
-            return isDue ? Start(state, NewRun(last.Tick, now) with { Attempt = last.Attempt + 1, IsManual = last.IsManual, Stops = stops }) : null;
+            OldRun retry = NewRun(last.Tick, now) with { Attempt = last.Attempt + 1, IsManual = last.IsManual, Stops = stops };
+            return isDue ? Start(state, retry) : null;
         }
 
         if (!state.IsPaused && Waiting(state, now).ToArray() is [_, ..] due) return StartOrSkip(state, due, now);
