@@ -22,6 +22,7 @@ public sealed class SimulateCommandTests
 
     [Theory]
     [InlineData("--schedules", "ends: Succeeded")]
+    [InlineData("--audits", ": success")]
     [InlineData("--groups", "ends: HandedOver")]
     public async Task A_seed_of_a_job_or_a_group_prints_the_same_runs_in_every_process(string option, string ending)
     {

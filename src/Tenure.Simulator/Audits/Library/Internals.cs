@@ -17,13 +17,6 @@ internal static class Internals
         return (new JobStatus(job, state), !state.IsRemoved);
     }
 
-    /// <summary>The problems for which the health check is not healthy.</summary>
-    public static string[] ProblemsOf(LeaderElection election)
-    {
-        election.Monitor.StartPolling();
-        return [.. election.Health.GetStatus().Problems.Select(problem => $"{problem.Kind}: {problem.Message}")];
-    }
-
     /// <summary>Returns a candidate in the election of a job, which may have been renamed.</summary>
     public static async Task<LeaderElection> OpenJobAsync(
         LeaderElection set, string name, string? formerName, CancellationToken cancellationToken) =>

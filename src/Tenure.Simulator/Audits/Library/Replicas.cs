@@ -1,52 +1,60 @@
+using Microsoft.Extensions.Logging;
 using Tenure.Jobs;
 
 namespace Tenure.Simulator.Audits;
 
-/// <summary>A replica with <c>AddJobs</c>: the library's dispatcher, source and health check.</summary>
-internal sealed class SetReplica(Shop shop, Release release, string name) : Replica(shop, release, name, AuditScenario.Set)
+/// <summary>A replica with the present library. Its work has no fence and no services.</summary>
+internal abstract class LibraryReplica(Shop shop, Release release, string name, string election)
+    : Replica(shop, release, name, election), IWorkSite
 {
-    public override IReadOnlyList<string> CheckHealth() => Internals.ProblemsOf(Election);
+    public IReadOnlyList<IFence> Fences => [];
 
+    public IWorkScopeFactory? Scopes => null;
+
+    public ILogger Logger => Election.Logger;
+
+    public override IReadOnlyList<string> CheckHealth()
+    {
+        Election.Monitor.StartPolling();
+        return [.. Election.Health.GetStatus().Problems.Select(problem => $"{problem.Kind}: {problem.Message}")];
+    }
+}
+
+/// <summary>A replica with <c>AddJobs</c>: the library's dispatcher, source and health check.</summary>
+internal sealed class SetReplica(Shop shop, Release release, string name) : LibraryReplica(shop, release, name, AuditScenario.Set)
+{
     protected override Task ServeAsync(CancellationToken stopping)
     {
-        List<ScheduleList> sources = [];
-        JobDispatcher dispatcher = new(Election, new JobSetOptions { MaxConcurrentRuns = Shop.Scenario.Slots }, Time)
-        {
-            SourcesChanged = () => sources.ForEach(source => source.Refresh()),
-        };
+        JobSetOptions options = new() { MaxConcurrentRuns = Shop.Scenario.Slots, SourceInterval = AuditScenario.SourceInterval };
+        JobDispatcher dispatcher = new(Election, site: this, options, Time);
         if (Shop.Scenario.Tenants > 0)
         {
             JobDefinition template = Define(AuditScenario.Source, Shop.SourcePolicy, Schedule.Never);
-            sources.Add(new(
-                dispatcher, template, _ => Task.FromResult<IEnumerable<NamedSchedule>>(ReadTenants()), AuditScenario.SourceInterval));
+            dispatcher.AddSource(template, _ => Task.FromResult<IEnumerable<NamedSchedule>>(ReadTenants()));
         }
 
         dispatcher.Update(Release.Jobs.Select(job => Define(job.Key, Shop.Jobs[job.Key].Policy, job.Value.Expression)), dropped: []);
-        Election.Health.SetMonitor(new JobSetMonitor(dispatcher, sources));
-        sources.ForEach(source => source.Start(stopping));
+        Election.Health.SetMonitor(new JobSetMonitor(dispatcher));
         return dispatcher.RunAsync(stopping);
     }
 
     private JobDefinition Define(string job, JobPolicy policy, string expression)
     {
         ScheduleOptions options = policy.ToOptions(expression, Release.FormerNameOf(job));
-        return new(Release.NameOf(job), options, options.ToPlan(Election.Options), (_, leadership, runner, stopping) =>
-            runner.RunAsync(leadership, (run, tick) => run.ExecuteAsync(token => WorkAsync(JobOf(tick), tick, token)), stopping));
-
-        JobFacts JobOf(Tick tick) => Shop.Jobs[tick.ScheduleName is { } tenant ? AuditScenario.JobOf(tenant) : job];
+        return new(Release.NameOf(job), options, options.ToPlan(Election.Options), (_, tick, _, lost) =>
+            WorkAsync(Shop.Jobs[tick.ScheduleName is { } tenant ? AuditScenario.JobOf(tenant) : job], tick, lost));
     }
 }
 
 /// <summary>A replica with <c>RunOnSchedule</c>, which campaigns all the time.</summary>
-internal sealed class SingleReplica(Shop shop, Release release, string name) : Replica(shop, release, name, release.Jobs.Keys.Single())
+internal sealed class SingleReplica(Shop shop, Release release, string name)
+    : LibraryReplica(shop, release, name, release.Jobs.Keys.Single())
 {
-    public override IReadOnlyList<string> CheckHealth() => Internals.ProblemsOf(Election);
-
     protected override async Task ServeAsync(CancellationToken stopping)
     {
         JobFacts facts = Shop.Jobs[Election.Name];
         ScheduleOptions options = facts.Policy.ToOptions(Release.Jobs[facts.Name].Expression, formerName: null);
-        using SingleJob job = new(Election, options, Time, Election.Logger);
+        using SingleJob job = new(Election, options, Time, Logger);
         await job.TakePartAsync(CampaignAsync, stopping);
 
         async Task CampaignAsync()
@@ -54,7 +62,8 @@ internal sealed class SingleReplica(Shop shop, Release release, string name) : R
             while (true)
             {
                 await using Leadership leadership = await Election.CampaignAsync(stopping);
-                await job.Runner.RunAsync(leadership, (run, tick) => run.ExecuteAsync(token => WorkAsync(facts, tick, token)), stopping);
+                JobTurn turn = new(Election, job.Runner, (_, tick, _, lost) => WorkAsync(facts, tick, lost));
+                await turn.RunAsync(site: this, leadership, stopping);
             }
         }
     }
