@@ -25,7 +25,7 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
     public string? ForAbandoned(TimeSpan tick)
     {
         if (job.IsHeld || account.Latest is not { } latest) return null;
-        if (job.IsPaused && tick >= job.Pauses[^1].From) return "the job left during a pause";
+        if (job.Pauses.Exists(pause => pause.Overlaps(tick, tick))) return "nobody declares the job, and the tick is in a pause";
         if (latest.IsListed) return IsShownAsOpen(latest.Status, tick) ? "nobody declares the job, and its status shows the tick" : null;
         if (job.Removals.Exists(removal => removal.Cause == RemovalCause.Operator && removal.At >= tick))
             return "the operator removed the job";
