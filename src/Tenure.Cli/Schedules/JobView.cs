@@ -21,14 +21,13 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
     /// <summary>No new tick starts at or before this instant.</summary>
     public DateTimeOffset Cursor => DateTimeOffset.FromUnixTimeMilliseconds(Status.State.Cursor);
 
-    /// <summary>The record of a runner that has died shows its run as running, until another replica leads.</summary>
-    public bool IsRunning => Status.Runs is [{ Result: RunResult.Running } last, ..] && last.CandidateId == Leader?.CandidateId;
+    /// <summary>A list reads the leader only of a job that runs.</summary>
+    public KnownLeader? LeaderOfRun { get; init; } = new(Leader?.CandidateId);
 
-    private JobCondition Condition => JobCondition.Of(Status.State, JobCondition.MinGrace);
+    public bool IsRunning => Verdict.IsRunning;
 
-    private bool IsOverdue => Condition.IsOverdue(Now.ToUnixTimeMilliseconds());
-
-    private RivalState? Rival => ScheduleConflict.RivalOf(Status.State, Now.ToUnixTimeMilliseconds());
+    private JobVerdict Verdict =>
+        JobVerdict.Of(Status.State, Now.ToUnixTimeMilliseconds(), JobVerdict.MinGrace) with { Leader = LeaderOfRun };
 
     public IEnumerable<string> Lines()
     {
@@ -42,18 +41,20 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         return [.. lines, "", .. Runs.Count == 0 ? ["no runs yet"] : TextTable.Of([head, .. Runs.Select(RunRow)])];
     }
 
-    /// <summary>The job's line in a list. It does not need the leader.</summary>
+    /// <summary>The job's line in a list.</summary>
     public string[] Row() =>
     [
         Status.Name,
         Set ?? "-",
         Status.TimeZone == Timetable.Utc ? Status.Expression : $"{Status.Expression} in {Status.TimeZone}",
         Status.IsPaused ? "paused" : Format(Status.NextTick) ?? "-",
-        .. Runs is [var last, ..] ? (string[])[Tick.Format(last.Tick.Time), NameOf(last.Result)] : ["-", "-"],
+        .. Runs is [var last, ..]
+            ? (string[])[Tick.Format(last.Tick.Time), IsAbandoned(last) ? "unknown" : NameOf(last.Result)]
+            : ["-", "-"],
         string.Join(", ", Problems().DefaultIfEmpty("-")),
     ];
 
-    /// <summary>The job's object in a list. It does not need the leader.</summary>
+    /// <summary>The job's object in a list.</summary>
     public JsonObject Summary() => new()
     {
         ["job"] = Status.Name,
@@ -72,8 +73,8 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         JsonObject values = Summary();
         values["leader"] = Leader?.CandidateId;
         values["token"] = Leader?.TokenNumber;
-        values["overdue"] = IsOverdue;
-        values["failing"] = Condition.IsFailing;
+        values["overdue"] = Verdict.IsOverdue;
+        values["failing"] = Verdict.IsFailing;
         values["runRequested"] = Status.IsRunRequested;
         values["skippedTicks"] = Status.SkippedTicks;
         values["skippedByReason"] = new JsonObject(
@@ -95,7 +96,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         ["reason"] = NameOf(skip.Reason),
     };
 
-    private static JsonObject Values(JobRun run)
+    private JsonObject Values(JobRun run)
     {
         JsonObject values = new()
         {
@@ -109,6 +110,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
             ["error"] = run.Error,
         };
         if (run.ErrorMessage is not null) values["errorMessage"] = run.ErrorMessage;
+        if (IsAbandoned(run)) values["abandoned"] = true;
         if (run.Tick.IsRerun) values["rerun"] = true;
         return values;
     }
@@ -128,12 +130,14 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
 
     private IEnumerable<string> Problems()
     {
-        if (IsOverdue) yield return "overdue";
-        if (Condition.IsFailing) yield return "failing";
+        if (Verdict.IsOverdue) yield return "overdue";
+        if (Verdict.IsFailing) yield return "failing";
         else if (Status.FailedTicks.Count > 0) yield return "failed-ticks";
-        if (Rival is not null) yield return "conflict";
-        if (Condition.IsInFuture(Now.ToUnixTimeMilliseconds())) yield return "clock";
+        if (Verdict.HasConflict) yield return "conflict";
+        if (Verdict.IsInFuture) yield return "clock";
     }
+
+    private bool IsAbandoned(JobRun run) => run.Result == RunResult.Running && Verdict.IsRunAbandoned;
 
     private IEnumerable<DateTimeOffset> NextTicks() => Status.GetNextTicks().Take(TicksShown);
 
@@ -143,23 +147,34 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         if (Status.IsPaused) states.Add("paused; --resume ends the pause");
         if (IsRunning) states.Add($"running for {Length(Now - Status.Runs[0].Started)}");
         if (IsRunning && Status.Runs[0].IsCancellationRequested) states.Add("the run is cancelled, but has not ended yet");
-        if (IsOverdue && JobStatus.InstantOf(Condition.Due) is { } due)
-            states.Add($"overdue by {Length(Now - due)}{(IsRunning ? ", because runs do not overlap" : "")}");
-        if (Condition.IsFailing) states.Add("failing: the last run that ended has not succeeded");
+        if (Verdict.Lateness is { } late) states.Add(Describe(late));
+        if (Verdict.IsFailing) states.Add("failing: the last run that ended has not succeeded");
         if (JobStatus.InstantOf(Status.State.RetryAt) is { } retry && !Status.IsPaused)
             states.Add($"attempt {Status.Runs[0].Tick.Attempt + 1} of the last tick is due at {Tick.Format(retry)}");
         if (Status.IsRunRequested) states.Add("a run is requested");
         states.AddRange(Status.PendingReruns.Select(tick => $"{Tick.Format(tick)} waits to run again"));
-        if (Rival is { } rival)
+        if (Verdict.HasRival && Status.State.Rival is { } rival)
         {
             string set = rival.Set is null ? "" : $" of the set '{rival.Set}'";
             states.Add($"conflict: '{rival.Runner}'{set} has this job with '{rival.Expression}' in {rival.TimeZone}");
         }
 
-        if (Condition.IsInFuture(Now.ToUnixTimeMilliseconds()))
+        if (Verdict.IsInFuture)
             states.Add($"no tick starts until {Tick.Format(Cursor)}, because a clock was ahead; check the clocks, then use --reset");
         if (states is []) states.Add(Status.NextTick is null ? "runs only by hand, with --run-now" : "waiting for the next tick");
         return states;
+    }
+
+    private string Describe(Lateness late)
+    {
+        string? cause = late.Cause switch
+        {
+            LatenessCause.LongRun => "runs do not overlap",
+            LatenessCause.Retry => $"{late.Explanation} (--retry-delay, --retry-until-next-tick)",
+            _ => late.Explanation,
+        };
+        return $"overdue by {Length(Now - DateTimeOffset.FromUnixTimeMilliseconds(late.Since))}"
+            + (cause is null ? "" : $", because {cause}");
     }
 
     private string[][] TickRows() => TimeZones.OfRecord(Status.TimeZone) is { } zone && zone != TimeZoneInfo.Utc
@@ -173,7 +188,7 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
         Tick.Format(run.Started.AddMilliseconds(-run.Started.Millisecond)),
         run.Duration is { } duration ? Length(duration) : "-",
         run.CandidateId,
-        (run.Result == RunResult.Running && !IsRunning ? "unknown: its leadership has ended" : NameOf(run.Result))
+        (IsAbandoned(run) ? RunText.Abandoned : NameOf(run.Result))
             + (run.Error is null ? "" : $": {run.Error}")
             + (run.ErrorMessage is null ? "" : $": {run.ErrorMessage}")
             + (run.IsManual && !run.Tick.IsRerun ? " (manual)" : "")

@@ -13,7 +13,7 @@ public sealed partial class JobSchedulerTests
     private ScheduleState? _record;
     private long _token;
 
-    private JobCondition Condition => JobCondition.Of(_record!, Minute);
+    private JobVerdict Condition => JobVerdict.Of(_record, now: 0, Minute);
 
     [Theory]
     [InlineData((int)MissedPolicy.Latest, 30 * Minute, new long[] { 4 }, 3)]
@@ -120,7 +120,7 @@ public sealed partial class JobSchedulerTests
     {
         JobScheduler leader = Leader();
         Work(leader, 30 * Minute);
-        _record = _record!.Pause();
+        _record = _record!.Pause(30 * Minute);
         Work(leader, 150 * Minute).ShouldBe(new ScheduleStep.Wait(null));
 
         _record = _record.Resume(100 * Hour);
