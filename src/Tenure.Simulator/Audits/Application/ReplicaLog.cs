@@ -8,6 +8,7 @@ namespace Tenure.Simulator.Audits;
 internal sealed class ReplicaLog(Shop shop, string replica) : ILogger
 {
     private const int JobUnavailable = 341;
+    private const string NoRetry = "will not be retried";
 
     public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
 
@@ -28,12 +29,14 @@ internal sealed class ReplicaLog(Shop shop, string replica) : ILogger
         TimeSpan? tick = fields.GetValueOrDefault("Tick") is string text
             ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture) - SimulatedTime.Origin
             : null;
-        shop.Log.Add(new(shop.Now, eventId.Id, job, tick));
+        bool isFinal = fields.GetValueOrDefault("Outlook") is string outlook && outlook.StartsWith(NoRetry, StringComparison.Ordinal);
+        shop.Log.Add(new(shop.Now, eventId.Id, job, tick, isFinal));
     }
 }
 
 /// <summary>A warning or an error.</summary>
-internal sealed record LogLine(TimeSpan At, int Event, string Job, TimeSpan? Tick)
+/// <param name="IsFinal">Whether it says that its tick gets no further attempt.</param>
+internal sealed record LogLine(TimeSpan At, int Event, string Job, TimeSpan? Tick, bool IsFinal)
 {
     /// <summary>A tenant has left, and its ticks from this one on stay undone.</summary>
     public const int TicksAbandoned = 348;

@@ -36,7 +36,8 @@ internal sealed class ShopEvents
     public void Plan()
     {
         Scheduler.At(AuditScenario.Start + Draw(maxSeconds: 30), Platform.Fill);
-        for (int left = 1 + _random.Below(6); left > 0; left--) Scheduler.At(DrawInstant(), () => Happen(DrawJob()));
+        int storm = RandomStream.Of(_shop.World.Seed, "storm").Chance(100) ? 12 : 0;
+        for (int left = storm + 1 + _random.Below(6); left > 0; left--) Scheduler.At(DrawInstant(), () => Happen(DrawJob()));
         if (Scenario.HasOldReleases) Scheduler.At(DrawInstant(), Upgrade);
         Scheduler.At(AuditScenario.Calm, ResumeAll);
         _shop.Crashed = replica => Platform.End(replica, isGraceful: false);

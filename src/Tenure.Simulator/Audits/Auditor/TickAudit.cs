@@ -27,8 +27,8 @@ internal sealed class TickAudit(Shop shop, JobFacts job, JobAccount account)
 
     private string? ExcuseFor(TimeSpan tick) => _excuses.ForUnstored(tick) ?? _excuses.ForAbandoned(tick);
 
-    private bool IsLoggedAsAbandoned(TimeSpan tick) =>
-        shop.Log.Exists(line => line.Event == LogLine.TicksAbandoned && line.IsAbout(job) && line.Tick <= tick && tick <= line.At);
+    private bool IsLoggedAsAbandoned(TimeSpan tick) => shop.Log.Exists(line => line.IsAbout(job)
+        && (line.Event == LogLine.TicksAbandoned ? line.Tick <= tick && tick <= line.At : line.IsFinal && line.Tick == tick));
 
     private void CheckEntry(TimeSpan tick)
     {
@@ -72,6 +72,7 @@ internal sealed class TickAudit(Shop shop, JobFacts job, JobAccount account)
 
     private string? ExcuseFor(ListedSkip skip, TimeSpan tick) => skip.Reason switch
     {
+        TickSkipReason.ScheduleChanged => _excuses.ForUnstored(tick),
         TickSkipReason.Paused when job.Pauses.Exists(pause => pause.From > tick && account.HasOldWrite(pause.From, skip.After.At)) =>
             "8227fb2 does not keep the start of a pause",
         TickSkipReason.Removed when job.Removals.Count > 0 && (skip.After.IsByOldReplica || _excuses.WasRemovedByOld(tick)) =>
