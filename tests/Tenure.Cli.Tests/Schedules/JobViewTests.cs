@@ -48,8 +48,8 @@ public sealed class JobViewTests
     [Fact]
     public async Task The_ticks_of_a_pause_are_neither_next_nor_overdue()
     {
-        string paused = await LinesAsync(Nightly.Pause(), "04-10 12:00", Leader);
-        string resumed = await LinesAsync(Nightly.Pause().Resume(At("04-10 12:00")), "04-10 12:00", leader: null);
+        string paused = await LinesAsync(Nightly.Pause(now: 0), "04-10 12:00", Leader);
+        string resumed = await LinesAsync(Nightly.Pause(now: 0).Resume(At("04-10 12:00")), "04-10 12:00", leader: null);
 
         paused.ShouldContain("state     paused");
         paused.ShouldNotContain("NEXT TICKS");

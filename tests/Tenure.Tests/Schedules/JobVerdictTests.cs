@@ -28,7 +28,7 @@ public sealed class JobVerdictTests
         ScheduleState state = State(runs, interval) with { RetryAt = isRetried ? 10 * Day + Hour : null };
 
         Verdict(state).IsFailing.ShouldBe(isFailing);
-        Verdict(state.Pause()).IsFailing.ShouldBeFalse();
+        Verdict(state.Pause(now: 0)).IsFailing.ShouldBeFalse();
     }
 
     [Fact]
@@ -38,8 +38,8 @@ public sealed class JobVerdictTests
 
         Verdict(state, 11 * Day + Minute).IsOverdue.ShouldBeFalse();
         Verdict(state, 11 * Day + Minute + 1).IsOverdue.ShouldBeTrue();
-        Verdict(state.Pause(), 20 * Day).IsOverdue.ShouldBeFalse();
-        Verdict(state.Pause().Resume(20 * Day)).Due.ShouldBe(20 * Day);
+        Verdict(state.Pause(now: 0), 20 * Day).IsOverdue.ShouldBeFalse();
+        Verdict(state.Pause(now: 0).Resume(20 * Day)).Due.ShouldBe(20 * Day);
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class JobVerdictTests
         Verdict(retrying, 11 * Day).Lateness.ShouldBe(late);
         Verdict(waiting, 10 * Day + Hour).IsUnattended.ShouldBeFalse();
         Verdict(waiting, 11 * Day).Lateness.ShouldBe(late with { Cause = LatenessCause.Unknown });
-        Verdict(waiting.Pause().Resume(10 * Day + Hour), 10 * Day + Hour).IsOverdue.ShouldBeFalse();
+        Verdict(waiting.Pause(now: 0).Resume(10 * Day + Hour), 10 * Day + Hour).IsOverdue.ShouldBeFalse();
         Verdict(waiting with { Next = 11 * Day }, 10 * Day + Hour).IsOverdue.ShouldBeFalse();
     }
 
@@ -115,7 +115,7 @@ public sealed class JobVerdictTests
         Verdict(state, Now).Lateness?.Cause.ShouldBe(LatenessCause.Skips);
         Verdict(state, Now).IsOverdue.ShouldBe(isOverdue);
         Verdict(state, Now).IsUnattended.ShouldBeFalse();
-        Verdict(state.Pause(), Now).IsOverdue.ShouldBeFalse();
+        Verdict(state.Pause(now: 0), Now).IsOverdue.ShouldBeFalse();
         Verdict(state with { Next = null }, Now).IsOverdue.ShouldBeFalse();
         Verdict(state with { Runs = [Run('R', Now), .. state.Runs] }, Now).IsOverdue.ShouldBeFalse();
 

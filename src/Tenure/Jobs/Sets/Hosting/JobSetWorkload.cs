@@ -31,7 +31,14 @@ internal sealed class JobSetWorkload : IWorkload
 
     public string Description => "a job set";
 
-    public bool LeadsOtherElections => true;
+    public bool HasManyElections => true;
+
+    public string HealthCheckPrefix => "jobs";
+
+    public string? ProblemOf(IFence fence) => fence is IMultiElectionFence
+        ? null
+        : $"{fence.GetType().Name} keeps one token, but each job has its own. Use FenceDbContext or WithSqlFence, "
+            + "or register the job that needs this fence by itself, with AddLeaderElection and RunOnSchedule.";
 
     public IEnumerable<string> StartupProblems(HostedElection hosted)
     {
@@ -43,8 +50,11 @@ internal sealed class JobSetWorkload : IWorkload
         return problems.OfType<string>();
     }
 
-    public Task RunAsync(HostedElection hosted, CancellationToken stopping) =>
-        hosted.GetService<HostedJobSet>().Dispatcher.RunAsync(stopping);
+    public Task RunAsync(HostedElection hosted, CancellationToken stopping) => AccessCheck.RunBesideAsync(
+        hosted.Election,
+        token => JobSetAccess.RequestAsync(hosted.Election, this, token),
+        hosted.GetService<HostedJobSet>().Dispatcher.RunAsync,
+        stopping);
 
     /// <exception cref="BrokenOptionsException">An option breaks a rule.</exception>
     public ScheduleOptions OptionsOf(JobRegistration job)
