@@ -3,7 +3,7 @@ namespace Tenure.Simulator.Audits;
 /// <summary>Checks how often and when the work of one job was called, and that a failed tick had its attempts.</summary>
 internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
 {
-    /// <summary>A run writes so often that it lives. After a crash, nobody knows its end more exactly.</summary>
+    /// <summary>A run writes so often that it lives. If its end is not stored, nobody knows that more exactly.</summary>
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(5);
@@ -41,7 +41,7 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
     {
         foreach ((int index, WorkCall call) in calls.Index())
         {
-            TimeSpan due = index == 0 ? tick : calls[index - 1].To + DelayAfter(calls[..index]);
+            TimeSpan due = index == 0 ? tick : LatestDueAfter(calls[..index]);
 
             // A start whose process died before the call leaves only its entry in the status.
             TimeSpan stored = account.Readings.SelectMany(reading => reading.Status.Runs.Take(1))
@@ -73,7 +73,7 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
     {
         if (call.Replica.Release.IsOld || account.HasOldWrite(call.From, shop.Now)) return call.From;
         Interval? outage = shop.Outages.Find(each => each.Overlaps(call.To - Heartbeat - Heartbeat, call.To));
-        return (call.To.AtMost(outage?.From ?? call.To) - Heartbeat).AtLeast(call.From);
+        return call.To.AtMost(outage?.From ?? call.To);
     }
 
     private void CheckCrashes(TimeSpan tick, WorkCall[] calls)
@@ -86,8 +86,15 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
         else Report("crash-victim", tick, $"has used up its attempts, because {calls[0].CrashedBy!.Name} ends the process");
     }
 
-    private TimeSpan DelayAfter(WorkCall[] calls) =>
-        calls[^1].HasThrown ? Policy.DelayAfter(calls.Length) : TimeSpan.Zero;
+    private TimeSpan LatestDueAfter(WorkCall[] calls)
+    {
+        WorkCall last = calls[^1];
+        TimeSpan delay = last.HasThrown ? Policy.DelayAfter(calls.Length) : TimeSpan.Zero;
+        bool isEndStored = account.At(last.To + Margin)?.Status.Runs.Any(run =>
+            run is { Duration: not null } && run.CandidateId == last.Replica.Name && JobAccount.TimeOf(run.Tick.Time) == last.Tick
+            && JobAccount.TimeOf(run.Started) > last.From - Margin) == true;
+        return last.To + (isEndStored ? delay : delay.AtLeast(Heartbeat));
+    }
 
     private void Report(string checker, TimeSpan tick, string text) => shop.World.Report(checker, $"{job.Name} {tick} {text}");
 }
