@@ -153,7 +153,9 @@ internal sealed record JobView(JobStatus Status, LeaderInfo? Leader, DateTimeOff
             states.Add($"attempt {Status.Runs[0].Tick.Attempt + 1} of the last tick is due at {Tick.Format(retry)}");
         if (Status.IsRunRequested) states.Add("a run is requested");
         states.AddRange(Status.PendingReruns.Select(tick => $"{Tick.Format(tick)} waits to run again"));
-        if (Status.State.Change?.Repeats is var (earlier, later) && later == Status.State.Next)
+        if (Status.State.DroppedTick is { } dropped)
+            states.Add($"the schedule has changed, and left a period without a tick; --run-again {RunText.Instant(dropped)} runs it");
+        if (Status.State.RepeatedTick is { } earlier)
             states.Add($"the schedule has changed, and its next tick repeats the period of {RunText.Instant(earlier)}");
         if (Verdict.HasRival && Status.State.Rival is { } rival)
         {

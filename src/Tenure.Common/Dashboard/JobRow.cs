@@ -5,7 +5,7 @@ namespace Tenure.Dashboard;
 /// <summary>A job as a list shows it. Without a record, it has only its name and its problem.</summary>
 internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
 {
-    /// <summary>More about the problem, or about a conflict that is no problem yet, for people.</summary>
+    /// <summary>More about the problem, or about a conflict or a change of the schedule that is none, for people.</summary>
     public string? Note { get; init; }
 
     public string? Set { get; init; }
@@ -73,6 +73,8 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
         (JobProblem.Overdue, { Lateness.Explanation: { } cause }) => $"the job is overdue, because {cause}",
         (null or JobProblem.Conflict, { HasRival: true }) when state.Rival is { } rival =>
             $"'{rival.Runner}' has the schedule '{rival.Expression}' ({rival.TimeZone})",
+        (null, _) when state.DroppedTick is not null => "the new schedule has left a period without a tick; run the skipped one to make up",
+        (null, _) when state.RepeatedTick is not null => "the new schedule's next tick is in a period that has had one",
         _ => null,
     };
 }

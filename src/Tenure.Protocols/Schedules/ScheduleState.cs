@@ -100,6 +100,15 @@ internal sealed record ScheduleState(
     [JsonIgnore]
     public RunState? Last => Runs.Count > 0 ? Runs[0] : null;
 
+    /// <summary>The tick that stands for a period which a change has dropped, until a planned tick starts or it is run.</summary>
+    [JsonIgnore]
+    public long? DroppedTick =>
+        Change?.Expected is { IsLastDropped: true, Last: { } tick } && !Runs.Any(run => run.Tick == tick) ? tick : null;
+
+    /// <summary>The tick whose period the next one repeats, because of a change.</summary>
+    [JsonIgnore]
+    public long? RepeatedTick => Change?.Repeats is { } period && period.Later == Next ? period.Earlier : null;
+
     /// <summary>Whether a pause holds back a retry, and with it all reruns.</summary>
     [JsonIgnore]
     public bool IsRetryPaused => RetryAt is not null && IsPaused && !IsRequested && Last is { IsManual: false };

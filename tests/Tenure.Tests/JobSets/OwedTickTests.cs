@@ -51,7 +51,7 @@ public sealed class OwedTickTests : IAsyncLifetime
         await _replicas.AdvanceAsync(Hour * 5);
 
         await ListAsync(new NamedSchedule("acme", "0 2 * * *"));
-        await _replicas.LogsAsync("had to skip 1 ticks from 2027-01-01T02:00:00Z");
+        await _replicas.LogsAsync("leaves a period without a tick. To make up for it, run the skipped tick 2027-01-01T02:00:00Z");
         await Acme.RunAgainAsync((await Acme.GetStatusAsync())!.Skips.ShouldHaveSingleItem().First);
         await _replicas.AdvanceAsync(TimeSpan.Zero);
         await ListAsync(new NamedSchedule("acme", "0 9 * * *"));

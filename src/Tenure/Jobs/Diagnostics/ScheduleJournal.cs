@@ -49,6 +49,7 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
     {
         foreach (SkippedRange range in (state.SkippedRanges ?? []).Except(before?.SkippedRanges ?? []).Reverse()) Skipped(range);
         if (before is null) return;
+        if (state.DroppedTick is { } dropped && dropped != before.DroppedTick) _log.PeriodDropped(_job, RunText.Instant(dropped));
         if (ScheduleChange.IsNeeded(plan, before) && state.Change?.Repeats is var (earlier, later))
             _log.PeriodRepeated(_job, RunText.Instant(later), RunText.Instant(earlier));
         if (state.Last is not { } last || before.Last?.IsSameRun(last) != true) return;

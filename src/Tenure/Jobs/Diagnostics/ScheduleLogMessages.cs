@@ -67,8 +67,12 @@ internal static partial class ScheduleLogMessages
     [LoggerMessage(324, LogLevel.Warning, "Job '{Election}': the store has lost its record; the job {Outlook}")]
     public static partial void JobRecordLost(this ILogger logger, string election, string outlook);
 
+    [LoggerMessage(325, LogLevel.Warning,
+        "Job '{Election}': the new schedule leaves a period without a tick. To make up for it, run the skipped tick {Tick} again")]
+    public static partial void PeriodDropped(this ILogger logger, string election, string tick);
+
     [LoggerMessage(326, LogLevel.Warning,
-        "Job '{Election}': the new schedule repeats a period: its tick {Tick} is in the same one as the tick {EarlierTick}. "
+        "Job '{Election}': the new schedule repeats a period: its tick {Tick} is in the same one as the tick {LastTick}. "
         + "To leave it out, pause the job over that instant")]
-    public static partial void PeriodRepeated(this ILogger logger, string election, string tick, string earlierTick);
+    public static partial void PeriodRepeated(this ILogger logger, string election, string tick, string lastTick);
 }

@@ -47,11 +47,12 @@ internal sealed class StoredNames(JobDispatcher dispatcher, JobDefinition templa
     {
         string[] prefixes = [.. new[] { template.Name, template.Options.FormerName }.OfType<string>().Select(name => $"{name}:")];
         string[] stored = [.. catalog.Where(name => prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))];
-        int lost = stored.Except(dispatcher.GetJobs().Select(job => job.Election ?? job.Definition.FormerName)).Count();
-        bool lacksOverHalf = 2 * lost > stored.Length;
+        IEnumerable<string> listed = dispatcher.GetJobs().Select(job => job.Election ?? job.Definition.FormerName!);
+        string[] lost = [.. stored.Except(listed).Order(StringComparer.Ordinal)];
+        bool lacksOverHalf = 2 * lost.Length > stored.Length;
         string? problem = lacksOverHalf
-            ? $"lacks {lost} of the {stored.Length} names whose jobs are stored, so these get no run on this replica. "
-                + "Correct the source, or remove the jobs"
+            ? $"lacks {lost.Length} of the {stored.Length} names whose jobs are stored, such as '{lost[0]}', so these get no run "
+                + "on this replica. Correct the source. Remove a job only if its name has left for good, because that skips its ticks"
             : null;
         if (problem is not null && problem != _problem) Context.Log.SourceSuspect(Context.Name, template.Name, problem);
         _problem = problem;

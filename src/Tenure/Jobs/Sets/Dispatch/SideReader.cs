@@ -1,3 +1,5 @@
+using Tenure.Protocols.Schedules;
+
 namespace Tenure.Jobs;
 
 /// <summary>
