@@ -91,7 +91,8 @@ internal static class ScheduleChange
             else ranges.Add(new SkippedRange(reason, tick, tick, Count: 1));
         }
 
-        return ranges.Aggregate(state, Skips.Add);
+        // A schedule that returns can bring back a tick that is already listed.
+        return ranges.Except(state.SkippedRanges ?? []).Aggregate(state, Skips.Add);
     }
 }
 

@@ -95,6 +95,9 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
         return isOwn || (range.Last == before.Change?.Expected?.Next && !Cadence.Waiting(before, write.Now).Contains(range.Last));
     }
 
+    private static bool WasDropped(SkippedRange range, long tick) =>
+        range.Reason == SkipReason.ScheduleChanged && range.First <= tick && tick <= range.Last;
+
     private void Account(ScheduleState? before, ScheduleWrite write, long[] passed, Func<SkipReason, long, bool> isTrue)
     {
         SkippedRange? newestOld = before?.SkippedRanges?[0];
@@ -117,6 +120,7 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
                 world.Report(isMissed ? "missed-ticks" : "skip-reason", $"{line} is wrong at {Format(write.Now)}");
         }
 
+        passed = [.. passed.Where(tick => before?.SkippedRanges?.Any(range => WasDropped(range, tick)) != true)];
         if (passed.Length > 0) world.Report("lost-tick", $"tick {Format(passed[0])} is neither started nor skipped");
         foreach (SkipReason reason in Enum.GetValues<SkipReason>())
         {

@@ -62,12 +62,21 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
     public JobKnowledge End(JobKnowledge leader)
     {
         _basis = null;
-        return _known is { } read ? leader with { Rules = read.Rules, RulesFor = read.RulesFor, Unconfirmed = read.Unconfirmed } : leader;
+        JobKnowledge read = KnownBeside(leader);
+        return leader with { Rules = read.Rules, RulesFor = read.RulesFor, Unconfirmed = read.Unconfirmed };
     }
+
+    /// <summary>The leader may itself have stored a schedule that was still new at the last read.</summary>
+    private JobKnowledge KnownBeside(JobKnowledge leader) => _known switch
+    {
+        null => leader,
+        { Rules.IsNew: true } read when ReferenceEquals(read.RulesFor, leader.RulesFor) => read with { Rules = leader.Rules },
+        var read => read,
+    };
 
     private async Task ReadAsync(JobKnowledge leader, CancellationToken stopping)
     {
-        using RecordSync record = new(dispatcher, _job with { Visit = null, Known = _known ?? leader });
+        using RecordSync record = new(dispatcher, _job with { Visit = null, Known = KnownBeside(leader) });
         try
         {
             await record.OpenAsync(stopping);
