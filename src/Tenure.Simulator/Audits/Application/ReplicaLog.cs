@@ -8,6 +8,7 @@ namespace Tenure.Simulator.Audits;
 internal sealed class ReplicaLog(Shop shop, string replica) : ILogger
 {
     private const int JobUnavailable = 341;
+    private const int LeftDuringRun = 349;
     private const string NoRetry = "will not be retried";
 
     public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
@@ -29,7 +30,8 @@ internal sealed class ReplicaLog(Shop shop, string replica) : ILogger
         TimeSpan? tick = fields.GetValueOrDefault("Tick") is string text
             ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture) - SimulatedTime.Origin
             : null;
-        bool isFinal = fields.GetValueOrDefault("Outlook") is string outlook && outlook.StartsWith(NoRetry, StringComparison.Ordinal);
+        bool isFinal = eventId.Id == LeftDuringRun
+            || (fields.GetValueOrDefault("Outlook") is string outlook && outlook.StartsWith(NoRetry, StringComparison.Ordinal));
         shop.Log.Add(new(shop.Now, eventId.Id, job, tick, isFinal));
     }
 }
