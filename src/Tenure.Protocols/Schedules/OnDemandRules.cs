@@ -29,9 +29,11 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
     /// <summary>The rules of a replica that has seen this state. Call it with each state, before the other methods.</summary>
     public OnDemandRules After(ScheduleState state, long now)
     {
-        if (!ScheduleConflict.Differs(Plan, state))
-            return this with { IsNew = false, ReplacedAt = null, Uncounted = IsNew ? state.Uncounted : Uncounted };
-        return IsNew ? this : this with { ReplacedAt = Math.Min(ReplacedAt ?? now, now) };
+        if (ScheduleConflict.Differs(Plan, state)) return IsNew ? this : this with { ReplacedAt = Math.Min(ReplacedAt ?? now, now) };
+
+        // By a clock that is behind, this replica only seems to have had the schedule first.
+        UncountedSpan? uncounted = state.Uncounted?.UpTo <= now ? state.Uncounted : null;
+        return this with { IsNew = false, ReplacedAt = null, Uncounted = IsNew ? uncounted : Uncounted };
     }
 
     /// <summary>Returns what to write without the lease, or null.</summary>
@@ -51,7 +53,7 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
 
         ScheduleState corrected = ScheduleConflict.Acknowledge(state);
         if (state.Uncounted?.After == Uncounted?.After && state.Uncounted?.UpTo <= Uncounted?.UpTo)
-            corrected = ScheduleChange.ListUncounted(Plan, corrected, now);
+            corrected = ScheduleChange.ListUncounted(Plan, corrected);
 
         // Version 0.1.535 drops these fields, and would do so again at the end of its run.
         if (state.Last is not { Status: RunStatus.Running }) corrected = corrected with { Set = Plan.Set, Name = state.Name ?? Plan.Name };

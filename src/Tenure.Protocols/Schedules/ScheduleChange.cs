@@ -41,10 +41,10 @@ internal static class ScheduleChange
     /// For a replica that got the stored schedule before the one that has stored it, as during an outage. The cursor has passed its
     /// first ticks, so they can only be listed. Returns the same state if there are none.
     /// </summary>
-    public static ScheduleState ListUncounted(SchedulePlan plan, ScheduleState state, long now)
+    public static ScheduleState ListUncounted(SchedulePlan plan, ScheduleState state)
     {
-        if (state.Uncounted is not { } span || plan.SinceAt(now) >= span.UpTo) return state;
-        long since = Math.Max(span.After, plan.SinceAt(now));
+        if (state.Uncounted is not { } span || plan.Since is not { } given || given >= span.UpTo) return state;
+        long since = Math.Max(span.After, given);
         IEnumerable<long> ticks = new TickSequence(plan.NextAfter).Between(since, span.UpTo);
         if (state.Change is { } last && plan.Parse?.Invoke(last.FormerExpression, last.FormerTimeZone) is { } former)
             ticks = ticks.Where(tick => !new TickSequence(former).Has(tick));

@@ -90,13 +90,14 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
     private static bool IsBesideSchedule(ScheduleState? before, ScheduleWrite write, SkippedRange range)
     {
         if (before is null) return false;
-        if (before.Expression == write.State.Expression) return range.First > write.Sender.Began && range.Last <= before.Uncounted?.UpTo;
+        if (before.Expression == write.State.Expression)
+            return range.First > write.Sender.Began && range.Last <= before.Uncounted?.UpTo;
         bool isOwn = Cadence.Of(write.State.Expression).Has(range.First) && range.First > GivenAt(before, write);
         return isOwn || (range.Last == before.Change?.Expected?.Next && !Cadence.Waiting(before, write.Now).Contains(range.Last));
     }
 
     private static bool WasDropped(SkippedRange range, long tick) =>
-        range.Reason == SkipReason.ScheduleChanged && range.First <= tick && tick <= range.Last;
+        range.Reason is SkipReason.ScheduleChanged or SkipReason.Paused && range.First <= tick && tick <= range.Last;
 
     private void Account(ScheduleState? before, ScheduleWrite write, long[] passed, Func<SkipReason, long, bool> isTrue)
     {
