@@ -3,7 +3,7 @@ namespace Tenure.Protocols.Schedules;
 /// <summary>How the next start of a job is related to a crash.</summary>
 internal enum CrashRetry
 {
-    /// <summary>It is no retry after a crash.</summary>
+    /// <summary>It is no retry after a crash, or cannot wait any longer.</summary>
     None,
 
     /// <summary>It may run beside others of this kind, so that an ordinary crash delays no tick.</summary>
@@ -19,19 +19,21 @@ internal enum CrashRetry
 /// </summary>
 internal sealed class CrashRetries
 {
+    /// <summary>A retry that could be missed stops waiting this long before that.</summary>
+    private const long StartTime = 15 * TimeSpan.MillisecondsPerSecond;
+
     private int _running;
     private bool _isIsolated;
 
     public bool IsEmpty => _running == 0;
 
-    public static CrashRetry KindOf(SchedulePlan plan, ScheduleState state)
+    public static CrashRetry KindOf(SchedulePlan plan, ScheduleState state, long now)
     {
         if (state.Last is not { } last || !HasCrashed(last)) return CrashRetry.None;
         bool retriesRerun = state.Reruns?.Any(rerun => rerun.Tick == last.Tick && rerun.Attempt > 1) == true;
         if (state.RetryAt is null && !retriesRerun) return CrashRetry.None;
-
-        // Retries that wait for each other after an ordinary crash would be missed.
-        bool isLastAttempt = last.UsedAttempts + 1 >= plan.Attempts && plan.Missed != MissedPolicy.None;
+        if (plan.Missed == MissedPolicy.None && now >= last.EndedBy + plan.Grace - StartTime) return CrashRetry.None;
+        bool isLastAttempt = last.UsedAttempts + 1 >= plan.Attempts;
         bool hasCrashedBefore = state.Runs.Skip(1).Any(run => run.Tick == last.Tick && HasCrashed(run));
         return isLastAttempt || hasCrashedBefore ? CrashRetry.Isolated : CrashRetry.Shared;
     }

@@ -6,7 +6,10 @@ internal abstract record VisitResult
     /// <summary>Nothing is to be done until this instant; with null, until the record changes.</summary>
     public sealed record Sleeps(long? WakeAt) : VisitResult;
 
-    /// <summary>Another replica's schedule applies. A read at this instant, which needs no slot, reports or restores this one's.</summary>
+    /// <summary>
+    /// A read at this instant, which needs no slot, decides what follows. It reports or restores a schedule that another has
+    /// replaced, or finds that a retry which is held back would soon be missed.
+    /// </summary>
     public sealed record Observes(long ReadAt) : VisitResult;
 
     /// <summary>The job is late, and has not had its turn. It keeps an earlier place, however often it is read.</summary>

@@ -193,7 +193,7 @@ public sealed partial class JobSchedulerTests
     [Theory]
     [InlineData(1, 1, (int)MissedPolicy.All, (int)CrashRetry.None)]
     [InlineData(2, 1, (int)MissedPolicy.All, (int)CrashRetry.Isolated)]
-    [InlineData(2, 1, (int)MissedPolicy.None, (int)CrashRetry.Shared)]
+    [InlineData(2, 1, (int)MissedPolicy.None, (int)CrashRetry.Isolated)]
     [InlineData(3, 1, (int)MissedPolicy.All, (int)CrashRetry.Shared)]
     [InlineData(9, 2, (int)MissedPolicy.None, (int)CrashRetry.Isolated)]
     public void A_retry_is_isolated_after_two_crashes_or_as_the_last_attempt(int attempts, int crashes, int policy, int kind)
@@ -203,6 +203,8 @@ public sealed partial class JobSchedulerTests
 
         Step(Leader(), Hour);
 
-        CrashRetries.KindOf(_plan, _record!).ShouldBe((CrashRetry)kind);
+        CrashRetries.KindOf(_plan, _record!, Hour).ShouldBe((CrashRetry)kind);
+        CrashRetries.KindOf(_plan, _record!, Hour + 70_000)
+            .ShouldBe(policy == (int)MissedPolicy.None ? CrashRetry.None : (CrashRetry)kind);
     }
 }

@@ -3,6 +3,9 @@ namespace Tenure.Simulator.Audits;
 /// <summary>Checks how often and when the work of one job was called, and that a failed tick had its attempts.</summary>
 internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
 {
+    /// <summary>With <see cref="MissedTicks.None"/>, retries wait for each other at least this long after a crash.</summary>
+    private static readonly TimeSpan LongestHold = TimeSpan.FromSeconds(45);
+
     /// <summary>A run writes so often that it lives. If its end is not stored, nobody knows that more exactly.</summary>
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(20);
 
@@ -83,6 +86,8 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
         if (!isVictim) return;
         if (account.HasOldWrite(calls[0].From - Margin, calls[^1].To) || calls.Any(call => call.Replica.Release.IsOld))
             shop.World.Reach("excused: 8227fb2 repeats crashed runs side by side");
+        else if (Policy.Missed == MissedTicks.None && calls[^1].To - calls[^2].To > LongestHold)
+            shop.World.Reach("excused: a retry that would be missed waits no longer");
         else Report("crash-victim", tick, $"has used up its attempts, because {calls[0].CrashedBy!.Name} ends the process");
     }
 

@@ -43,7 +43,9 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     private bool IsHeldBack => !dispatcher.Admits(NextRetry);
 
     private CrashRetry NextRetry =>
-        _record.Known is { State: { } state, Rules: { } rules } ? CrashRetries.KindOf(rules.Plan, state) : CrashRetry.None;
+        _record.Known is { State: { } state, Rules: { } rules }
+            ? CrashRetries.KindOf(rules.Plan, state, dispatcher.Now)
+            : CrashRetry.None;
 
     /// <summary>Has the record read at once if the visit leads. Another visit follows in any case.</summary>
     public void ReadBeside(TrackedJob current) => _beside.Request(current);
@@ -90,7 +92,9 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
         long now = dispatcher.Now;
         if (Known.ObserveAt(now) is { } readAt) return new VisitResult.Observes(readAt);
         long? wakeAt = Known.State is { } state ? Known.Rules?.WakeAt(state, now) : null;
-        if (_record.NeedsLease && IsHeldBack) return new VisitResult.WaitsForRetries(wakeAt!.Value);
+        if (_record.NeedsLease && IsHeldBack)
+            return Known.Rules!.Plan.NeedsHeartbeat ? new VisitResult.Observes(now) : new VisitResult.WaitsForRetries(wakeAt!.Value);
+
         bool isLate = !_hasLed && _record.NeedsLease && wakeAt + OnDemandRules.LeadTime <= now;
         return isLate ? new VisitResult.WaitsForSlot(wakeAt!.Value) : new VisitResult.Sleeps(wakeAt);
     }
@@ -270,8 +274,9 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     /// <summary>Returns false if the next start is a retry after a crash, and must wait for others of that kind.</summary>
     private bool TryBeginRetry()
     {
-        if (_hasCrashRetry || NextRetry == CrashRetry.None) return true;
-        return _hasCrashRetry = dispatcher.TryBeginRetry(NextRetry);
+        CrashRetry retry = NextRetry;
+        if (_hasCrashRetry || retry == CrashRetry.None) return true;
+        return _hasCrashRetry = dispatcher.TryBeginRetry(retry);
     }
 
     private void ReleaseSlot()
