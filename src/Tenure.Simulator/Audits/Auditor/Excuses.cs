@@ -13,12 +13,23 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
     public string? ForUnstored(TimeSpan tick)
     {
         if (account.At(tick)?.Schedule.Has(tick) == true) return null;
-        Holding[] able = [.. OwedTicks.Deciders(job, tick).Where(holding => holding.From <= tick && CouldStore(holding, tick))];
+        Holding[] able = [.. OwedTicks.Deciders(job, tick).Where(holding => HadBefore(holding) && CouldStore(holding, tick))];
         if (able.Length == 0) return "its replicas lost the schedule before they could store it";
 
         Reading? stored = account.Readings.Find(reading => reading.At > tick && reading.Schedule.Has(tick));
         bool isLeftToOld = stored?.IsByOldReplica == true || able.All(holding => holding.Replica.Release.IsOld);
         return isLeftToOld ? "8227fb2 counts a schedule from when it stores it" : null;
+
+        bool HadBefore(Holding holding) => holding.From <= tick - OwedTicks.Margin;
+    }
+
+    /// <summary>For a tick that is listed instead of run, because the replica that stored its schedule got it after the tick.</summary>
+    public string? ForLateWriter(TimeSpan tick)
+    {
+        if (account.At(tick)?.Schedule.Has(tick) == true) return null;
+        TimeSpan? stored = account.Readings.Find(reading => reading.At > tick && reading.Schedule.Has(tick))?.At;
+        bool hasLateWriter = job.Holdings.Exists(holding => holding.Schedule.Has(tick) && holding.From >= tick && holding.From <= stored);
+        return hasLateWriter ? "a replica that got the schedule later has stored it" : null;
     }
 
     /// <summary>For a tick that was still open when the last replica lost the job.</summary>

@@ -74,6 +74,10 @@ internal sealed record ListedSkip(TickSkipReason Reason, TimeSpan First, TimeSpa
 {
     /// <summary>A range of one schedule says nothing about another schedule's ticks between its ends.</summary>
     public bool Covers(TimeSpan tick) => tick == First || tick == Last
-        || (First < tick && tick < Last && new[] { Before.Schedule, After.Schedule }.Any(
+        || (First < tick && tick < Last && !IsKept(tick) && new[] { Before.Schedule, After.Schedule }.Any(
             schedule => schedule.Has(First) && schedule.Has(tick) && schedule.Has(Last)));
+
+    /// <summary>A change skips no tick that both schedules have, also if that lies within its range.</summary>
+    private bool IsKept(TimeSpan tick) => Reason == TickSkipReason.ScheduleChanged
+        && Before.Schedule != After.Schedule && Before.Schedule.Has(tick) && After.Schedule.Has(tick);
 }

@@ -72,7 +72,7 @@ internal sealed class TickAudit(Shop shop, JobFacts job, JobAccount account)
 
     private string? ExcuseFor(ListedSkip skip, TimeSpan tick) => skip.Reason switch
     {
-        TickSkipReason.ScheduleChanged => _excuses.ForUnstored(tick),
+        TickSkipReason.ScheduleChanged => _excuses.ForUnstored(tick) ?? _excuses.ForLateWriter(tick),
         TickSkipReason.Paused when job.Pauses.Exists(pause => pause.From > tick && account.HasOldWrite(pause.From, skip.After.At)) =>
             "8227fb2 does not keep the start of a pause",
         TickSkipReason.Removed when job.Removals.Count > 0 && (skip.After.IsByOldReplica || _excuses.WasRemovedByOld(tick)) =>
