@@ -319,10 +319,14 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// acknowledged, or its replica would replace the schedule.
     /// </summary>
     private ScheduleStep Idle(ScheduleState state, long now) =>
-        WithNext(ScheduleConflict.Acknowledge(state)) == state ? new ScheduleStep.Wait(state.NextStart) : Write(state, now);
+        WithNext(Acknowledge(state)) == state ? new ScheduleStep.Wait(state.NextStart) : Write(state, now);
 
     private ScheduleStep.Write Write(ScheduleState state, long now) =>
-        new(WithNext(ScheduleConflict.Acknowledge(ScheduleChange.Complete(state, now))));
+        new(WithNext(Acknowledge(ScheduleChange.Complete(state, now))));
+
+    /// <summary>A leader that only ends its run after its schedule was replaced does not speak for the stored one.</summary>
+    private ScheduleState Acknowledge(ScheduleState state) =>
+        ScheduleConflict.Differs(plan, state) ? state : ScheduleConflict.Acknowledge(state);
 
     private ScheduleState WithNext(ScheduleState state)
     {

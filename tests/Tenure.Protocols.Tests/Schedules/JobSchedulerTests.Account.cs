@@ -148,6 +148,20 @@ public sealed partial class JobSchedulerTests
     }
 
     [Fact]
+    public void The_end_of_a_run_does_not_acknowledge_a_report_for_a_schedule_that_has_replaced_its_own()
+    {
+        JobScheduler leader = Create(_plan with { Set = "shop" });
+        RunState run = Begin(leader, Hour);
+        _record = JobScheduler.Adopt(Every(24 * Hour) with { Set = "shop" }, _record!, Hour);
+        _record = ScheduleConflict.Report(_plan, _record, "a", Hour);
+
+        leader.Ended(run, RunStatus.Succeeded, error: null, Hour);
+        Step(leader, Hour);
+
+        _record!.Rival.ShouldNotBeNull().IsAcknowledged.ShouldBeFalse();
+    }
+
+    [Fact]
     public void A_permanent_leader_restores_its_schedule()
     {
         JobScheduler leader = Create(_plan with { Since = 0 });
