@@ -27,8 +27,7 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
     }
 
     /// <summary>Returns what the last read has found, unless the leader has seen the record since that read began.</summary>
-    public JobKnowledge Refresh(JobKnowledge leader) =>
-        _basis is { } basis && ReferenceEquals(basis, leader.State) ? _known! with { Failure = leader.Failure } : leader;
+    public JobKnowledge Refresh(JobKnowledge leader) => IsNewerThan(leader) ? _known! with { Failure = leader.Failure } : leader;
 
     public void Wake() => _wake.Post(this);
 
@@ -62,21 +61,29 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
     public JobKnowledge End(JobKnowledge leader)
     {
         _basis = null;
-        JobKnowledge read = KnownBeside(leader);
-        return leader with { Rules = read.Rules, RulesFor = read.RulesFor, Unconfirmed = read.Unconfirmed };
+        return Merge(leader);
     }
 
-    /// <summary>The leader may itself have stored a schedule that was still new at the last read.</summary>
-    private JobKnowledge KnownBeside(JobKnowledge leader) => _known switch
+    private bool IsNewerThan(JobKnowledge leader) => _basis is { } basis && ReferenceEquals(basis, leader.State);
+
+    /// <summary>The newer state of the two, with the rules of the last read.</summary>
+    private JobKnowledge Merge(JobKnowledge leader)
     {
-        null => leader,
-        { Rules.IsNew: true } read when ReferenceEquals(read.RulesFor, leader.RulesFor) => read with { Rules = leader.Rules },
-        var read => read,
-    };
+        if (_known is not { } read) return leader;
+
+        // The leader may itself have stored a schedule that was still new at that read.
+        bool hasLeadersRules = read.Rules is { IsNew: true } && ReferenceEquals(read.RulesFor, leader.RulesFor);
+        return (IsNewerThan(leader) ? read : leader) with
+        {
+            Rules = hasLeadersRules ? leader.Rules : read.Rules,
+            RulesFor = read.RulesFor,
+            Unconfirmed = read.Unconfirmed,
+        };
+    }
 
     private async Task ReadAsync(JobKnowledge leader, CancellationToken stopping)
     {
-        using RecordSync record = new(dispatcher, _job with { Visit = null, Known = KnownBeside(leader) });
+        using RecordSync record = new(dispatcher, _job with { Visit = null, Known = Merge(leader) });
         try
         {
             await record.OpenAsync(stopping);
