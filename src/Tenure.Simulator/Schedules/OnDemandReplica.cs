@@ -45,6 +45,15 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         _hasSeenOwnSchedule = _hasSeenOwnSchedule || Known?.Expression == Cadence.Expression;
     }
 
+    /// <summary>Replicas that took turns with their schedules would run the ticks of both.</summary>
+    public void CheckChange(ScheduleState before, ScheduleWrite write)
+    {
+        if (!_hasSeenOwnSchedule || write.State.Expression == before.Expression) return;
+        World.Reach("abandoned schedule replaced");
+        if (before.Rival is not { IsAcknowledged: false } report || write.Now < report.At + ResponseTime)
+            World.Report("schedule-conflict", $"{Name} brings its schedule back, but the other may have a replica");
+    }
+
     protected override Task TakePartAsync(CancellationToken stopping)
     {
         ScheduleOptions other = new() { Expression = OtherJobs.Expression };
@@ -58,23 +67,6 @@ internal sealed class OnDemandReplica : ScheduleCandidate
 
         JobDefinition Define(string name, ScheduleOptions options) =>
             new(name, options, options.ToPlan(Election.Options), name == RecordScenario.Election ? WorkAsync : RunOtherAsync);
-    }
-
-    /// <summary>Replicas that took turns with their schedules would run the ticks of both.</summary>
-    protected override void OnWrite(ScheduleWrite write)
-    {
-        base.OnWrite(write);
-        if (write.Known is not { } known) return;
-        bool isCreation = write.State.Token == 0;
-        bool keepsSchedule = write.State.Expression == known.Expression || write.State.Expression == Checker.State?.Expression;
-
-        // A run's own writes may rest on an earlier state than the replica has read beside it. The store refuses them.
-        keepsSchedule |= write.State.Token == known.Token && write.State.Last != known.Last;
-        if (!_hasSeenOwnSchedule || isCreation || keepsSchedule || write.State.Expression != Cadence.Expression) return;
-
-        World.Reach("abandoned schedule replaced");
-        if (known.Rival is not { IsAcknowledged: false } report || write.Now < report.At + ResponseTime)
-            World.Report("schedule-conflict", $"{Name} brings its schedule back, but the other may have a replica");
     }
 
     private async Task UseSlotAsync(Leadership leadership, Task turn)

@@ -139,6 +139,7 @@ internal sealed class ScheduleChecker
         RunState? started = isSameRun ? null : after.Last;
         _pauses = _pauses with { To = Math.Min(_pauses.To, write.Now) };
         CheckLeader(before, write, leader, started);
+        (leader as OnDemandReplica)?.CheckChange(before, write);
         if (started is not null) CheckStart(before, started, write.Now);
         _attempts.Written(before, write, started);
         Skips.Written(before, write, started);
