@@ -7,7 +7,7 @@ namespace Tenure.Protocols.Schedules;
 internal static class Pauses
 {
     /// <summary>Beyond this, the oldest two count as one pause.</summary>
-    public const int MaxCount = 10;
+    public const int MaxCount = 100;
 
     /// <summary>Earlier versions store no start of a pause, and drop it. The pause then covers all ticks that wait.</summary>
     public static IReadOnlyList<PauseSpan> Of(ScheduleState state)

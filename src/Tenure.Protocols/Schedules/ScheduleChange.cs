@@ -72,11 +72,15 @@ internal static class ScheduleChange
         long since = plan.SinceAt(now);
         bool returns = state.Change is { } last && Has(plan, last.FormerExpression, last.FormerTimeZone);
         long wanted = returns ? Math.Min(since, now - RollbackTime) : since;
-        if (state.Rival is not { } report || !Has(plan, report.Expression, report.TimeZone)) return (wanted, since);
+        if (state.Rival is { } report && Has(plan, report.Expression, report.TimeZone))
+        {
+            wanted = Math.Min(wanted, report.Since ?? report.At);
+            if (ScheduleConflict.IsRecent(report.At, now)) since = wanted;
+            since = Math.Clamp(report.At - ScheduleConflict.ReportInterval, since, now);
+        }
 
-        wanted = Math.Min(wanted, report.Since ?? report.At);
-        if (ScheduleConflict.IsRecent(report.At, now)) since = wanted;
-        return (wanted, Math.Clamp(report.At - ScheduleConflict.ReportInterval, since, now));
+        // The schedule of a permanent leader applies for as long as it leads, whatever its standby has had.
+        return (wanted, plan.Set is null ? Math.Max(since, now - RollbackTime) : since);
     }
 
     /// <summary>Lists ticks as skipped, without moving the cursor. Those in a pause have that as their reason.</summary>

@@ -64,12 +64,12 @@ public sealed partial class JobSchedulerTests
     [Fact]
     public void More_pauses_than_the_record_keeps_lose_no_tick()
     {
-        Create(_plan with { Missed = MissedPolicy.All });
-        for (long hour = 1; hour <= 15; hour++) _record = _record!.Pause((hour * Hour) + 1).Resume((hour * Hour) + 2);
+        Create(_plan);
+        for (long hour = 1; hour <= 105; hour++) _record = _record!.Pause((hour * Hour) + 1).Resume((hour * Hour) + 2);
 
-        Work(Leader(), 15 * Hour + Minute);
+        Work(Leader(), (105 * Hour) + Minute);
 
-        (_started.Count, _record!.CountSkipped(SkipReason.Paused)).ShouldBe((10, 5));
+        (_started.Count, _record!.Skipped, _record.CountSkipped(SkipReason.Paused)).ShouldBe((1, 99, 5));
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed partial class JobSchedulerTests
     public void A_schedule_that_is_stored_late_counts_from_when_it_was_given()
     {
         Create(Every(24 * Hour));
-        _plan = Every(Hour) with { Missed = MissedPolicy.All, Since = 90 * Minute };
+        _plan = Every(Hour) with { Set = "shop", Missed = MissedPolicy.All, Since = 90 * Minute };
 
         Work(Leader(), 210 * Minute);
 

@@ -40,8 +40,14 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
         if (latest.IsListed) return IsShownAsOpen(latest.Status, tick) ? "nobody declares the job, and its status shows the tick" : null;
         if (job.Removals.Exists(removal => removal.Cause == RemovalCause.Operator && removal.At >= tick))
             return "the operator removed the job";
-        return WasRemovedByOld(tick) ? "8227fb2 removed the tenant, and its log is not simulated" : null;
+        return WasRemovedByOld(tick) ? "8227fb2 removed the tenant, and its log is not simulated" : ForLateReturn(tick);
     }
+
+    /// <summary>For a tick that came while the job was still marked as removed, although replicas of 8227fb2 had it again.</summary>
+    public string? ForLateReturn(TimeSpan tick) =>
+        account.At(tick) is { IsListed: false } && OwedTicks.Deciders(job, tick).All(holding => holding.Replica.Release.IsOld)
+            ? "8227fb2 adds a job again only when it has a slot"
+            : null;
 
     /// <summary>Whether a replica of 8227fb2 has marked the job as removed, or ended a run of it, after this tick.</summary>
     public bool WasRemovedByOld(TimeSpan tick) =>

@@ -79,10 +79,7 @@ internal sealed class TickAudit(Shop shop, JobFacts job, JobAccount account)
             "8227fb2 skips all ticks around a removal",
         TickSkipReason.Removed when job.Removals.Exists(each => each.Cause == RemovalCause.EmptyListOnOldReplica && each.At <= tick) =>
             "8227fb2 removes the tenants of an empty list",
-        TickSkipReason.Removed when account.At(tick) is { IsListed: false } && IsHeldOnlyByOld(tick) =>
-            "8227fb2 adds a job again only when it has a slot",
+        TickSkipReason.Removed => _excuses.ForLateReturn(tick),
         _ => null,
     };
-
-    private bool IsHeldOnlyByOld(TimeSpan tick) => OwedTicks.Deciders(job, tick).All(holding => holding.Replica.Release.IsOld);
 }
