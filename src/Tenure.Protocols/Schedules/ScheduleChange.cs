@@ -19,6 +19,7 @@ internal static class ScheduleChange
         since = Math.Max(since, Math.Min(state.Cursor, now));
         state = Skip(state, former.Between(state.Cursor, now).Where(tick => !own.Has(tick)));
         state = Skip(state, own.Between(Math.Max(state.Cursor, wantedSince), since).Where(tick => !former.Has(tick)));
+        state = Skip(state, TicksOfRival(plan, state, now).Where(tick => !former.Has(tick) && !(own.Has(tick) && tick > wantedSince)));
 
         long[] shared = [.. former.SharedWith(own, state.Cursor, since).Take(Backlog.MaxTicks + 1)];
         long from = shared.Length > 0 ? shared[0] - 1 : since;
@@ -81,6 +82,15 @@ internal static class ScheduleChange
 
         // The schedule of a permanent leader applies for as long as it leads, whatever its standby has had.
         return (wanted, plan.Set is null ? Math.Max(since, now - RollbackTime) : since);
+    }
+
+    /// <summary>A third schedule ends the report of a replica that was about to restore its own, and would have run these ticks.</summary>
+    private static IEnumerable<long> TicksOfRival(SchedulePlan plan, ScheduleState state, long now)
+    {
+        if (ScheduleConflict.RivalOf(state, now) is not { } report || Has(plan, report.Expression, report.TimeZone)) return [];
+        if (plan.Parse?.Invoke(report.Expression, report.TimeZone) is not { } ticks) return [];
+        long lastResponse = report.IsAcknowledged ? report.At : report.At - ScheduleConflict.ReportInterval;
+        return new TickSequence(ticks).Between(Math.Max(state.Cursor, lastResponse), now);
     }
 
     /// <summary>Lists ticks as skipped, without moving the cursor. Those in a pause have that as their reason.</summary>

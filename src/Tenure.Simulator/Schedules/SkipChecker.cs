@@ -86,14 +86,16 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
     private static Predicate<SkipLine> IsOfChange(ScheduleState before) =>
         line => before.Token != 0 || line.Reason != SkipReason.RecordLost;
 
-    /// <summary>A change also lists ticks that never waited: its own from before it was stored, and one that changes have kept putting off.</summary>
+    /// <summary>A change also lists ticks that never waited: its own earlier ones, a rival's, and one that was put off.</summary>
     private static bool IsBesideSchedule(ScheduleState? before, ScheduleWrite write, SkippedRange range)
     {
         if (before is null) return false;
         if (before.Expression == write.State.Expression)
             return range.First > write.Sender.Began && range.Last <= before.Uncounted?.UpTo;
         bool isOwn = Cadence.Of(write.State.Expression).Has(range.First) && range.First > GivenAt(before, write);
-        return isOwn || (range.Last == before.Change?.Expected?.Next && !Cadence.Waiting(before, write.Now).Contains(range.Last));
+        bool isOfRival = before.Rival is { } rival && Cadence.Of(rival.Expression).Has(range.Last);
+        bool isPutOff = range.Last == before.Change?.Expected?.Next;
+        return isOwn || ((isOfRival || isPutOff) && !Cadence.Waiting(before, write.Now).Contains(range.Last));
     }
 
     private static bool WasDropped(SkippedRange range, long tick) =>

@@ -162,6 +162,17 @@ public sealed partial class JobSchedulerTests
     }
 
     [Fact]
+    public void A_third_schedule_lists_the_tick_of_one_that_was_about_to_be_restored()
+    {
+        Create(Every(24 * Hour));
+        _record = ScheduleConflict.Report(Every(Hour), _record!, "old", Hour + 5000);
+
+        _record = JobScheduler.Adopt(Every(12 * Hour) with { Set = "shop" }, _record!, Hour + 10_000);
+
+        _record.SkippedRanges.ShouldBe([new(SkipReason.ScheduleChanged, Hour, Hour, 1)]);
+    }
+
+    [Fact]
     public void A_permanent_leader_restores_its_schedule()
     {
         JobScheduler leader = Create(_plan with { Since = 0 });
