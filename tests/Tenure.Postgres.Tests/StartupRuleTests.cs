@@ -81,7 +81,10 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
         await SessionsAsync("count(pg_terminate_backend(pid, 60000))");
         await ReportsAsync(host, HealthStatus.Degraded, "not permitted to log in");
         await SqlAsync($"ALTER ROLE {Role} LOGIN");
-        await ReportsAsync(host, HealthStatus.Healthy, "");
+        await UntilAsync("the host connects again", async () => await SessionsAsync("count(*)") is > 0L);
+
+        // An idle member reports only its writes, so a failed read stays in its health for longer than this test waits.
+        if (kind != Kind.Group) await ReportsAsync(host, HealthStatus.Healthy, "");
 
         IsStopping(host).ShouldBeFalse();
         await host.StopAsync();

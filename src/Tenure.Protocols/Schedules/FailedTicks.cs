@@ -29,7 +29,7 @@ internal static class FailedTicks
     {
         HashSet<long> ticks = FailedOrOpen(state);
         if (state.Last is { Status: RunStatus.Running } running) ticks.Remove(running.Tick);
-        if (state is { IsPaused: false, Next: { } next } && next < now) ticks.Add(next);
+        if (state.Next is { } next && next < now && !Pauses.Of(state).Any(pause => pause.Contains(next))) ticks.Add(next);
         return [.. ticks.Order()];
     }
 

@@ -53,7 +53,7 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
             bool isRequested = index > 0 && job.Requests.Exists(request => request > tick && request < call.From);
             if (call.From - due.AtLeast(stored) <= JobPolicy.Grace + Margin || isRequested) continue;
             if (index > 0 && call.Replica.Release.IsOld) shop.World.Reach("excused: 8227fb2 starts a retry however late it is");
-            else if (index > 0 && account.HasOldWrite(calls[index - 1].From - Margin, call.From))
+            else if ((index > 0 || stored != default) && account.HasOldWrite(tick, call.From))
                 shop.World.Reach("excused: 8227fb2 stores no heartbeat");
             else Report("late-start", tick, $"starts at {call.From} with Missed = None, but was due at {due}");
         }

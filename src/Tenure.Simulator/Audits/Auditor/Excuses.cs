@@ -9,6 +9,9 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
     /// <summary>The manual's 90 seconds until a schedule applies again, or a standby has taken over.</summary>
     private static readonly TimeSpan RestoreTime = TimeSpan.FromSeconds(90);
 
+    /// <summary>With <c>RunOnSchedule</c>, a new leader runs only its ticks of this time.</summary>
+    private static readonly TimeSpan StandbyTime = TimeSpan.FromMinutes(2);
+
     /// <summary>For a tick whose schedule was not the stored one when it came.</summary>
     public string? ForUnstored(TimeSpan tick)
     {
@@ -23,11 +26,13 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
         bool HadBefore(Holding holding) => holding.From <= tick - OwedTicks.Margin;
     }
 
-    /// <summary>For a tick that is listed instead of run, because the replica that stored its schedule got it after the tick.</summary>
+    /// <summary>For a tick that is listed instead of run, because its schedule was stored late.</summary>
     public string? ForLateWriter(TimeSpan tick)
     {
         if (account.At(tick)?.Schedule.Has(tick) == true) return null;
         TimeSpan? stored = account.Readings.Find(reading => reading.At > tick && reading.Schedule.Has(tick))?.At;
+        if (!shop.Scenario.IsSet && stored - tick >= StandbyTime - OwedTicks.Margin)
+            return "a new permanent leader lists its older ticks";
         bool hasLateWriter = job.Holdings.Exists(holding => holding.Schedule.Has(tick) && holding.From >= tick && holding.From <= stored);
         return hasLateWriter ? "a replica that got the schedule later has stored it" : null;
     }
