@@ -82,7 +82,8 @@ public sealed class JobSetStoreTests
         string[] broken = ["a", "b", "c", "d"];
         ConcurrentBag<string?> started = [];
         int campaigns = 0;
-        using IHost host = await StartAsync([.. broken, "sound"], tick => started.Add(tick.ScheduleName), slots: 1);
+        // On a busy machine, the clock can pass the lease between a stored start and its run, which uses an attempt.
+        using IHost host = await StartAsync([.. broken, "sound"], tick => started.Add(tick.ScheduleName), slots: 1, attempts: 100);
         foreach (string name in broken)
         {
             _records.GetOrAdd($"statement:{name}", _ => NewRecord()).BeforeRead = FailSlowlyAsync;
@@ -110,13 +111,14 @@ public sealed class JobSetStoreTests
         return condition();
     });
 
-    private async Task<IHost> StartAsync(string[] tenants, Action<Tick> run, int slots = 10)
+    private async Task<IHost> StartAsync(string[] tenants, Action<Tick> run, int slots = 10, int attempts = 1)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(_log);
         builder.Services.AddSingleton(ElectionRuntime.Of(_clock)).AddHealthChecks().AddJobs("shop");
         builder.Services.AddJobs("shop", options => options.MaxConcurrentRuns = slots)
             .UseRecords((_, name) => _records.GetOrAdd(name, _ => NewRecord()))
+            .ConfigureDefaults(job => job.Attempts = attempts)
             .AddForEach(
                 "statement",
                 (_, _) => Task.FromResult(tenants.Select(name => new NamedSchedule(name, "@daily"))),

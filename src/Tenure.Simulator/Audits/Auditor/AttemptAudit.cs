@@ -51,7 +51,7 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
                 .Where(run => JobAccount.TimeOf(run.Tick.Time) == tick && run.CandidateId != call.Replica.Name)
                 .Select(run => JobAccount.TimeOf(run.Started)).LastOrDefault(started => started < call.From);
             bool isRequested = index > 0 && job.Requests.Exists(request => request > tick && request < call.From);
-            if (call.From - due.AtLeast(stored) <= JobPolicy.Grace + Margin || isRequested) continue;
+            if (call.From - due.AtLeast(stored + Heartbeat) <= JobPolicy.Grace + Margin || isRequested) continue;
             if (index > 0 && call.Replica.Release.IsOld) shop.World.Reach("excused: 8227fb2 starts a retry however late it is");
             else if ((index > 0 || stored != default) && account.HasOldWrite(tick, call.From))
                 shop.World.Reach("excused: 8227fb2 stores no heartbeat");

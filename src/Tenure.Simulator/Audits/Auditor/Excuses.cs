@@ -9,8 +9,8 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
     /// <summary>The manual's 90 seconds until a schedule applies again, or a standby has taken over.</summary>
     private static readonly TimeSpan RestoreTime = TimeSpan.FromSeconds(90);
 
-    /// <summary>With <c>RunOnSchedule</c>, a new leader runs only its ticks of this time.</summary>
-    private static readonly TimeSpan StandbyTime = TimeSpan.FromMinutes(2);
+    /// <summary>After a conflict, a schedule runs its ticks of this time at least.</summary>
+    private static readonly TimeSpan ReportTime = TimeSpan.FromMinutes(1);
 
     /// <summary>For a tick whose schedule was not the stored one when it came.</summary>
     public string? ForUnstored(TimeSpan tick)
@@ -31,8 +31,9 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
     {
         if (account.At(tick)?.Schedule.Has(tick) == true) return null;
         TimeSpan? stored = account.Readings.Find(reading => reading.At > tick && reading.Schedule.Has(tick))?.At;
-        if (!shop.Scenario.IsSet && stored - tick >= StandbyTime - OwedTicks.Margin)
-            return "a new permanent leader lists its older ticks";
+        bool hadRival = !shop.Scenario.IsSet
+            || job.Holdings.Exists(other => !other.Schedule.Has(tick) && other.Overlaps(tick - RestoreTime, tick));
+        if (hadRival && stored - tick >= ReportTime) return "a schedule that is stored late after a conflict lists its older ticks";
         bool hasLateWriter = job.Holdings.Exists(holding => holding.Schedule.Has(tick) && holding.From >= tick && holding.From <= stored);
         return hasLateWriter ? "a replica that got the schedule later has stored it" : null;
     }
