@@ -43,6 +43,8 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
     {
         if (job.IsHeld || account.Latest is not { } latest) return null;
         if (job.Pauses.Exists(pause => pause.Overlaps(tick, tick))) return "nobody declares the job, and the tick is in a pause";
+        if (job.Pauses.Exists(pause => pause.From > tick && account.HasOldWrite(pause.From, shop.Now)))
+            return "nobody declares the job, and 8227fb2 has dropped the start of its pause";
         if (latest.IsListed) return IsShownAsOpen(latest.Status, tick) ? "nobody declares the job, and its status shows the tick" : null;
         if (job.Removals.Exists(removal => removal.Cause == RemovalCause.Operator && removal.At >= tick))
             return "the operator removed the job";
