@@ -42,7 +42,7 @@ public sealed class VerdictTests
         await Eventually.IsTrueAsync("the records are read", async token =>
             (await checks.CheckHealthAsync(token)).Entries.Values.All(entry => entry.Data.ContainsKey("lastTick")));
         HealthReport health = await checks.CheckHealthAsync();
-        JsonElement page = await replica.GetAsync("state");
+        JsonElement page = await replica.GetWithoutOutageAsync("state");
         using HttpClient http = new() { BaseAddress = new Uri(cluster.Members[0].ClientUrl) };
         JsonElement server = JsonElement.Parse(await http.GetStringAsync(new Uri("/dashboard/state", UriKind.Relative)));
         CommandOutput list = await TenureCommand.RunAsync("schedule", "--endpoints", cluster.Endpoints, "--json");
@@ -59,7 +59,7 @@ public sealed class VerdictTests
         foreach (JsonElement state in pages) state.GetProperty("jobs").GetProperty("running").GetInt32().ShouldBe(1);
 
         // Each view names the cause, and mentions a conflict that is no problem yet.
-        foreach ((string job, string words) in new[] { ("retrying", "RetryUntilNextTick"), ("skipping", "in time"), ("deploying", Rival) })
+        foreach ((string job, string words) in new[] { ("deploying", Rival), ("retrying", "RetryUntilNextTick"), ("skipping", "in time") })
         {
             health.Entries.Values.Single(entry => job.Equals(entry.Data["election"])).Description!.ShouldContain(words);
             foreach (JsonElement row in pages.Select(state => RowsOf(state).Single(row => $"{row.GetProperty("name")}" == job)))

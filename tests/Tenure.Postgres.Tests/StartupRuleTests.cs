@@ -72,7 +72,9 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
     public async Task An_outage_at_the_startup_and_a_later_refusal_do_not_stop_the_host(Kind kind)
     {
         await SqlAsync($"ALTER ROLE {Role} CONNECTION LIMIT 0");
-        IHost host = await StartAsync(kind, Login);
+
+        // The health check keeps a failure for a lease. No step depends on keeping the lease.
+        IHost host = await StartAsync(kind, Login, options => options.LeaseDuration = TimeSpan.FromSeconds(10));
         await ReportsAsync(host, HealthStatus.Degraded, "too many connections");
         await SqlAsync($"ALTER ROLE {Role} CONNECTION LIMIT -1");
         await RunsAsync();
@@ -82,9 +84,7 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
         await ReportsAsync(host, HealthStatus.Degraded, "not permitted to log in");
         await SqlAsync($"ALTER ROLE {Role} LOGIN");
         await UntilAsync("the host connects again", async () => await SessionsAsync("count(*)") is > 0L);
-
-        // An idle member reports only its writes, so a failed read stays in its health for longer than this test waits.
-        if (kind != Kind.Group) await ReportsAsync(host, HealthStatus.Healthy, "");
+        await ReportsAsync(host, HealthStatus.Healthy, "");
 
         IsStopping(host).ShouldBeFalse();
         await host.StopAsync();
@@ -119,9 +119,10 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
     private static bool IsStopping(IHost host) =>
         host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;
 
-    private static Task ReportsAsync(IHost host, HealthStatus status, string words) => UntilAsync($"it is {status}: {words}", async () =>
+    private static Task ReportsAsync(IHost host, HealthStatus status, string words) => Eventually.IsTrueAsync($"{status}: {words}", async token =>
     {
-        HealthReportEntry health = (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries.Single().Value;
+        HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(token);
+        HealthReportEntry health = report.Entries.Single().Value;
         return health.Status == status && health.Description!.Contains(words, StringComparison.Ordinal);
     });
 
@@ -144,11 +145,11 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
         return (Login, "permission denied");
     }
 
-    private async Task<IHost> StartAsync(Kind kind, string connection)
+    private async Task<IHost> StartAsync(Kind kind, string connection, Action<LeaderElectionOptions>? configure = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         Add(builder.Services, kind)
-            .Configure(Sturdy + (options => options.RetryDelay = TimeSpan.FromMilliseconds(500)))
+            .Configure(Sturdy + (options => options.RetryDelay = TimeSpan.FromMilliseconds(500)) + configure)
             .UsePostgres(postgres =>
             {
                 postgres.ConnectionString = connection;

@@ -32,7 +32,7 @@ public sealed class DisabledJobTests
             builder.Services.AddHealthChecks().AddJobs("shop").AddLeaderElection("backup");
         });
 
-        JsonElement jobs = (await web.GetAsync("state?filter=problems")).GetProperty("jobs");
+        JsonElement jobs = (await web.GetWithoutOutageAsync("state?filter=problems")).GetProperty("jobs");
         jobs.GetProperty("rows").EnumerateArray()
             .Select(row => $"{row.GetProperty("name")} {row.GetProperty("problem")} {row.GetProperty("isEnabled")}")
             .ShouldBe(["backup Overdue False", "report Overdue False", "bill:acme Overdue False"]);
@@ -48,6 +48,7 @@ public sealed class DisabledJobTests
             LeapDay, "UTC", Token: 1, Cursor: 0, Next: 1, Skipped: 0, RetryAt: null, IsPaused: false, ResumedAt: null,
             IsRequested: false, Runs: [])
         {
+            Set = "shop",
             FailedTicks = [0],
         };
         foreach (string name in names) await WriteAsync(name, late);
@@ -58,16 +59,22 @@ public sealed class DisabledJobTests
             builder.Services.AddHealthChecks().AddJobs("shop");
         });
         HealthCheckService health = web.App.Services.GetRequiredService<HealthCheckService>();
-        await Eventually.IsTrueAsync("the set remembers all records", async token =>
-            names.Length.Equals((await health.CheckHealthAsync(token)).Entries.Values.Single().Data.GetValueOrDefault("failedTicks")));
+        await CountsFailedTicksAsync(names.Length);
+
+        // The set reads all jobs once more when its watch starts. An announced change shows that it has.
+        await web.Jobs.GetJob(names[^1]).DismissFailuresAsync();
+        await CountsFailedTicksAsync(names.Length - 1);
 
         // A worker's run is not announced.
         foreach (string name in names) await WriteAsync(name, late with { Next = ScheduleFormat.MaxInstant });
 
         // Each row is read anyway, but a job that the list takes for overdue would come first.
-        JsonElement state = await web.GetAsync("state?limit=100");
+        JsonElement state = await web.GetWithoutOutageAsync("state?limit=100");
         state.GetProperty("jobs").GetProperty("rows").EnumerateArray().Select(row => $"{row.GetProperty("name")}").ShouldBe(names);
         state.GetProperty("problems").GetRawText().ShouldContain("this replica does not run 60 of its jobs");
+
+        Task CountsFailedTicksAsync(int count) => Eventually.IsTrueAsync($"the set knows of {count} failed ticks", async token =>
+            count.Equals((await health.CheckHealthAsync(token)).Entries.Values.Single().Data.GetValueOrDefault("failedTicks")));
     }
 
     private LeaderElectionBuilder Add(WebApplicationBuilder builder, bool isEnabled)

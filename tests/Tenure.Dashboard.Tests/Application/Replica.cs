@@ -74,6 +74,18 @@ internal sealed class Replica : IAsyncDisposable
 
     public async Task<JsonElement> GetAsync(string path) => JsonElement.Parse(await Http.GetStringAsync(new Uri($"{Url}/api/{path}")));
 
+    /// <summary>Polls as the page does, because a read that a busy machine delays for seconds counts as an outage.</summary>
+    public async Task<JsonElement> GetWithoutOutageAsync(string path)
+    {
+        JsonElement state = default;
+        await Eventually.IsTrueAsync("the page has read all jobs", async _ =>
+        {
+            state = await GetAsync(path);
+            return !state.GetRawText().Contains("unreachable", StringComparison.OrdinalIgnoreCase);
+        });
+        return state;
+    }
+
     /// <summary>Returns the status, and after it the line of a refusal.</summary>
     public async Task<string> PostAsync(string path, object body, params (string Name, string Value)[] headers)
     {

@@ -26,12 +26,13 @@ public abstract class RunEndTests(bool isInSet) : IAsyncLifetime
     public async Task Work_that_returns_when_it_is_stopped_survives_more_stops_than_it_has_attempts()
     {
         _replicas.Work = (tick, _, lost) => tick.Attempt < 4 ? ReturnOnAsync(lost) : Task.CompletedTask;
-        IHost host = await StartAsync();
+        IHost host = await StartAsync(DrainBriefly);
         await BeginRunAsync();
 
         for (int starts = 2; starts <= 4; starts++)
         {
-            IHost next = await StartAsync();
+            // The drain timeout also limits the disposal after the last run.
+            IHost next = await StartAsync(starts < 4 ? DrainBriefly : null);
             await host.StopAsync();
             await _replicas.StartsAsync(starts);
             host = next;
@@ -39,7 +40,7 @@ public abstract class RunEndTests(bool isInSet) : IAsyncLifetime
 
         (await EndedAsync()).Result.ShouldBe(RunResult.Succeeded);
 
-        Task<IHost> StartAsync() => _replicas.StartAsync("@hourly", job => job.Attempts = 2, DrainBriefly);
+        Task<IHost> StartAsync(Action<LeaderElectionBuilder>? drain) => _replicas.StartAsync("@hourly", job => job.Attempts = 2, drain);
     }
 
     [Fact]
@@ -97,14 +98,19 @@ public abstract class RunEndTests(bool isInSet) : IAsyncLifetime
     [Fact]
     public async Task Work_that_ignores_its_timeout_is_reported_and_the_job_goes_on_with_a_new_token()
     {
-        _replicas.Work = (_, _, _) => _finish.Task;
+        TaskCompletionSource<long> firstToken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _replicas.Work = (_, leadership, _) =>
+        {
+            firstToken.SetResult(leadership.Token.Number);
+            return _finish.Task;
+        };
         IHost host = await _replicas.StartAsync("@hourly", job => job.Timeout = Moment, election =>
         {
             DrainBriefly(election);
             election.Services.AddHealthChecks().AddLeaderElection(election.Name);
         });
         await BeginRunAsync();
-        long token = (await _replicas.StatusAsync()).State.Token;
+        long token = await firstToken.Task;
 
         (await EndedAsync()).Error.ShouldEndWith("which the work ignored");
         _replicas.Work = (_, _, _) => Task.CompletedTask;
