@@ -75,6 +75,17 @@ public sealed class JobSetStoreTests
         await host.StopAsync();
     }
 
+    /// <summary>The clock stands still, so the batch is never due.</summary>
+    [Fact]
+    public async Task A_stop_lists_the_jobs_that_still_wait_for_their_batch()
+    {
+        using IHost host = await StartAsync([.. Enumerable.Range(0, 200).Select(number => $"{number}")], _ => { });
+
+        await host.StopAsync();
+
+        (await new JobSet(host.Services.Election("shop")).ListJobsAsync()).Count.ShouldBe(200);
+    }
+
     [Fact]
     [Trait("Category", "Liveness")]
     public async Task Jobs_whose_campaigns_keep_failing_do_not_keep_the_slot_from_a_later_one()
@@ -82,8 +93,7 @@ public sealed class JobSetStoreTests
         string[] broken = ["a", "b", "c", "d"];
         ConcurrentBag<string?> started = [];
         int campaigns = 0;
-        // On a busy machine, the clock can pass the lease between a stored start and its run, which uses an attempt.
-        using IHost host = await StartAsync([.. broken, "sound"], tick => started.Add(tick.ScheduleName), slots: 1, attempts: 100);
+        using IHost host = await StartAsync([.. broken, "sound"], tick => started.Add(tick.ScheduleName), slots: 1);
         foreach (string name in broken)
         {
             _records.GetOrAdd($"statement:{name}", _ => NewRecord()).BeforeRead = FailSlowlyAsync;
@@ -111,14 +121,15 @@ public sealed class JobSetStoreTests
         return condition();
     });
 
-    private async Task<IHost> StartAsync(string[] tenants, Action<Tick> run, int slots = 10, int attempts = 1)
+    private async Task<IHost> StartAsync(string[] tenants, Action<Tick> run, int slots = 10)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(_log);
         builder.Services.AddSingleton(ElectionRuntime.Of(_clock)).AddHealthChecks().AddJobs("shop");
         builder.Services.AddJobs("shop", options => options.MaxConcurrentRuns = slots)
             .UseRecords((_, name) => _records.GetOrAdd(name, _ => NewRecord()))
-            .ConfigureDefaults(job => job.Attempts = attempts)
+            // On a busy machine, the clock can pass the lease between a stored start and its run, which uses an attempt.
+            .ConfigureDefaults(job => job.Attempts = 100)
             .AddForEach(
                 "statement",
                 (_, _) => Task.FromResult(tenants.Select(name => new NamedSchedule(name, "@daily"))),

@@ -19,6 +19,9 @@ internal sealed class CatalogChannel(LeaderElection set, JobSetJournal journal)
     /// <summary>Each batch reads the whole catalog, so a large set writes fewer of them.</summary>
     private static readonly TimeSpan LargeBatchTime = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a store that does not respond can delay the stop.</summary>
+    private static readonly TimeSpan FlushTime = TimeSpan.FromSeconds(3);
+
     private readonly JobCatalog _catalog = new(set);
     private readonly Mailbox<object> _wake = new(capacity: 1);
     private readonly Lock _gate = new();
@@ -73,6 +76,13 @@ internal sealed class CatalogChannel(LeaderElection set, JobSetJournal journal)
         }
     }
 
+    /// <summary>Writes what <see cref="WriteAsync"/> has left. No other replica may have these jobs, and list them instead.</summary>
+    public async Task FlushAsync()
+    {
+        Task flush = set.Runtime.WithTimeoutAsync(FlushTime, TryWriteAsync, CancellationToken.None);
+        await flush.SuppressThrowing();
+    }
+
     /// <summary>Each write reads all pages, so it waits while a start keeps adding many names and nothing is urgent.</summary>
     private async Task CollectListingsAsync(CancellationToken stopping)
     {
@@ -103,19 +113,22 @@ internal sealed class CatalogChannel(LeaderElection set, JobSetJournal journal)
             ILookup<bool, string> listed = listings.ToLookup(entry => entry.Value, entry => entry.Key);
             if (listed.Contains(true)) await _catalog.AddAsync(listed[true], stopping);
             if (listed.Contains(false)) await _catalog.RemoveAsync([.. listed[false]], stopping);
+            listings.Clear();
             return true;
         }
         catch (LeaderElectionException exception)
         {
             journal.CatalogFailed(exception);
+            _wake.Post(null);
+            return false;
+        }
+        finally
+        {
             lock (_gate)
             {
                 foreach ((string election, bool isListed) in listings) _listings.TryAdd(election, isListed);
                 _changes.UnionWith(changes);
             }
-
-            _wake.Post(null);
-            return false;
         }
     }
 }

@@ -168,7 +168,7 @@ internal sealed class JobDispatcher
 
         Task[] visits;
         lock (_gate) visits = [.. _visits.Values];
-        await Task.WhenAll(visits);
+        await Task.WhenAll([.. visits, Catalog.FlushAsync()]);
         long ended = Now;
         lock (_gate) _stoppedSince = ended;
         if (!stopping.IsCancellationRequested) await first;

@@ -126,12 +126,13 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
 
         // The job goes on under its new name.
         if (dispatcher.Find(Candidate.Name) is not null) return;
-        dispatcher.Catalog.SetListed(Candidate.Name, isListed: false);
         ScheduleState? removed = null;
         await _document!.UpdateAsync(
             seen => removed = seen.State is { IsRemoved: false } state ? state with { IsRemoved = true, RemovedAt = job.Given } : null,
             cancellationToken);
 
+        // If the mark is never stored, the job must stay listed, so that an operator finds its open ticks.
+        dispatcher.Catalog.SetListed(Candidate.Name, isListed: false);
         if (removed?.Last is { Status: RunStatus.Running } run)
             Set.Context.Log.LeftDuringRun(Set.Name, job.Name, RunText.Instant(run.Tick));
 
