@@ -17,7 +17,8 @@ public sealed class JobSetFaultTests
         SwitchedFence fence = new();
         IHost host = await replicas.StartAsync("a", jobs =>
         {
-            WithDebugLog(jobs).WithFence(_ => fence);
+            // The routine reads of all jobs take a lease, and must not stand in for the retries.
+            WithDebugLog(jobs).WithFence(_ => fence).Configure(options => options.LeaseDuration = Hour);
             foreach (char name in "uvwxyz") jobs.Add($"job-{name}", "@hourly", replicas.RunAsync);
         });
 

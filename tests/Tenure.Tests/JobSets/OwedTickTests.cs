@@ -66,6 +66,7 @@ public sealed class OwedTickTests : IAsyncLifetime
         await (await StartAsync([new("acme", "@hourly")])).StopAsync();
         _replicas.Clock.Advance(Hour * 5);
         await StartAsync([new("acme", "@yearly")]);
+        await _replicas.StatusAsync("bill:acme", status => status.Expression == "@yearly");
 
         await Acme.RunAgainAsync(_replicas.Clock.GetUtcNow() - (Hour * 2));
 
@@ -140,6 +141,24 @@ public sealed class OwedTickTests : IAsyncLifetime
         await _replicas.AdvanceAsync(Hour);
 
         _replicas.Ticks.ShouldBe(["bill:acme 01:00", "bill:globex 01:00"]);
+    }
+
+    [Fact]
+    public async Task A_tenant_that_gets_a_job_of_its_own_does_not_repeat_the_ticks_that_it_had_through_an_alias()
+    {
+        IHost first = await StartAsync([new("acme", "@hourly")]);
+        await Acme.RenameAsync("bill:globex");
+        await first.StopAsync();
+        await StartAsync([new("globex", "@hourly")]);
+        await _replicas.AdvanceAsync(Hour * 1.5);
+
+        await Acme.RenameAsync("bill:acme");
+        await ListAsync(new("acme", "@hourly"), new("globex", "@hourly"));
+        await Eventually.IsTrueAsync("both are listed", async token => (await _replicas.Jobs.ListJobsAsync(token)).Count == 2);
+        await _replicas.AdvanceAsync(Hour);
+
+        _replicas.Started.Select(run => $"{run.Tick.ScheduleName} {run.Tick.Time:HH:mm}")
+            .ShouldBe(["globex 01:00", "globex 02:00", "acme 02:00"], ignoreOrder: true);
     }
 
     [Fact]
