@@ -110,6 +110,61 @@ public sealed class OwedTickTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_removed_job_that_the_catalog_still_lists_is_no_problem()
+    {
+        await (await StartAsync([new("acme", "@daily")])).StopAsync();
+        IHost host = await StartAsync([]);
+        await ReportsAsync(host, "lacks 1 of the 1 names");
+
+        using JobHandle record = await JobHandle.OpenAsync(host.Services.Election("shop"), "bill:acme", CancellationToken.None);
+        await record.ChangeAsync(state => state!.Remove(now: 1), CancellationToken.None);
+        await ListAsync();
+
+        await HealthAsync(host, health => health.Status == HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_source_without_names_is_a_problem_long_after_it_was_renamed()
+    {
+        NamedSchedule[] tenants = [new("acme", "@daily")];
+        await (await StartAsync(tenants)).StopAsync();
+        await (await StartAsync(tenants, job => job.FormerName = "bill", source: "invoice")).StopAsync();
+
+        await ReportsAsync(await StartAsync([], source: "invoice"), "lacks 1 of the 1 names whose jobs are stored, such as 'invoice:acme'");
+    }
+
+    [Fact]
+    public async Task A_source_with_only_other_names_is_a_problem_when_the_stored_ones_are_overdue()
+    {
+        await (await StartAsync([new("acme", "@hourly")])).StopAsync();
+        IHost host = await StartAsync([]);
+        await ReportsAsync(host, "lacks 1 of the 1 names");
+        await ListAsync(new NamedSchedule("other", Schedule.Never));
+        await CatalogHasAsync(host, 2);
+        await HealthAsync(host, health => health.Status == HealthStatus.Healthy);
+
+        _replicas.Clock.Advance(Hour * 2);
+        await ListAsync(_tenants);
+        await ReportsAsync(host, "such as 'bill:acme'");
+
+        await ListAsync([.. _tenants, new("acme", "@hourly")]);
+        await HealthAsync(host, health => health.Status == HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_source_that_is_renamed_back_shares_its_jobs_with_a_replica_that_has_the_other_name()
+    {
+        NamedSchedule[] tenants = [new("acme", "@hourly")];
+        await (await StartAsync(tenants)).StopAsync();
+        await (await StartAsync(tenants, job => job.FormerName = "bill", source: "invoice")).StopAsync();
+        await StartAsync(tenants, job => job.FormerName = "invoice");
+
+        await StartAsync(tenants, source: "invoice");
+
+        (await _replicas.StatusAsync("invoice:acme", _ => true)).Election.ShouldBe("bill:acme");
+    }
+
+    [Fact]
     public async Task A_run_that_fails_after_its_tenant_has_left_is_logged_as_undone()
     {
         _replicas.Work = (_, _) => _finish.Task;
@@ -213,13 +268,14 @@ public sealed class OwedTickTests : IAsyncLifetime
         return _replicas.Jobs.RefreshAsync();
     }
 
-    private async Task<IHost> StartAsync(NamedSchedule[] tenants, Action<ScheduleOptions>? configure = null, int slots = 10)
+    private async Task<IHost> StartAsync(
+        NamedSchedule[] tenants, Action<ScheduleOptions>? configure = null, int slots = 10, string source = "bill")
     {
         _tenants = tenants;
         IHost host = await _replicas.StartAsync(
             $"replica-{Guid.NewGuid():n}",
             jobs => jobs.ConfigureDefaults(job => job.Missed = MissedTicks.All)
-                .AddForEach("bill", (_, _) => Task.FromResult<IEnumerable<NamedSchedule>>(_tenants), _replicas.RunAsync, configure),
+                .AddForEach(source, (_, _) => Task.FromResult<IEnumerable<NamedSchedule>>(_tenants), _replicas.RunAsync, configure),
             slots);
         await HealthAsync(host, health => health.Data["jobs"].Equals(tenants.Length) && health.Data["unread"] is 0);
         return host;

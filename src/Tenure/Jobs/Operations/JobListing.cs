@@ -54,8 +54,12 @@ internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0
         LeaderElection set, IEnumerable<string> registered, CancellationToken cancellationToken)
     {
         HashSet<string> listed = await new JobCatalog(set).ReadNamesAsync(cancellationToken);
-        return new(await ReadAsync(set, listed.Union(registered), readsLeaders: false, cancellationToken));
+        return await OfAsync(set, listed.Union(registered), cancellationToken);
     }
+
+    /// <summary>Reads the jobs of these elections at the owner's service.</summary>
+    public static async Task<JobListing> OfAsync(LeaderElection owner, IEnumerable<string> names, CancellationToken cancellationToken) =>
+        new(await ReadAsync(owner, names, readsLeaders: false, cancellationToken));
 
     /// <summary>Reads each job that runs again, together with its leader.</summary>
     public async Task<JobListing> WithLeadersAsync(LeaderElection owner, CancellationToken cancellationToken)

@@ -30,6 +30,10 @@ internal sealed record JobDefinition(
     public SchedulePlan? PlanIn(string set, string election) =>
         Plan is null ? null : Plan with { Set = set, Election = election, Name = election == Name ? null : Name };
 
+    /// <summary>The parts that <see cref="NameOf"/> has joined. The tenant stays encoded, and the source is empty without a colon.</summary>
+    public static (string Source, string Tenant) Split(string name) =>
+        name.LastIndexOf(':') is >= 0 and var colon ? (name[..colon], name[(colon + 1)..]) : ("", name);
+
     /// <summary>
     /// A slash would make one election part of another on etcd, and a colon would make the name ambiguous. On stores
     /// such as Redis, <c>a.record.schedule</c> is the name of the record of <c>a</c>.

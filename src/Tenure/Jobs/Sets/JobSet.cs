@@ -92,7 +92,7 @@ public sealed class JobSet
         JobOverview?[] unregistered = await Task.WhenAll(others.OrderByDescending(IsDeclared).Select(ReadAsync));
         return [.. unregistered.OfType<JobOverview>()];
 
-        bool IsDeclared(string name) => name.LastIndexOf(':') is > 0 and var colon && disabledSources.Contains(name[..colon]);
+        bool IsDeclared(string name) => disabledSources.Contains(JobDefinition.Split(name).Source);
 
         async Task<JobOverview?> ReadAsync(string name, int index)
         {

@@ -14,7 +14,7 @@ internal sealed class JobSetMonitor(JobDispatcher dispatcher) : IWorkloadMonitor
 
     public IEnumerable<string> ProblemKinds => [.. JobReport.ProblemKinds, Invalid, SourceFailing, CatalogFailing];
 
-    private long Grace => (long)ScheduleRunner.GraceOf(dispatcher.Set.Options).TotalMilliseconds;
+    private long Grace => dispatcher.Grace;
 
     /// <summary>The jobs of a source have no timestamps, because each would be a time series.</summary>
     public IEnumerable<JobReport> Reports() =>

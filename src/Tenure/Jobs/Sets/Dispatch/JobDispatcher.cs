@@ -69,6 +69,9 @@ internal sealed class JobDispatcher
 
     public long Now => Timetable.Now(Clock);
 
+    /// <inheritdoc cref="SchedulePlan.Grace"/>
+    public long Grace => (long)ScheduleRunner.GraceOf(Set.Options).TotalMilliseconds;
+
     /// <summary>Since when it has not started yet, or has ended; null while it runs.</summary>
     public long? StoppedSince
     {

@@ -100,7 +100,9 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     /// <summary>A tenant cannot choose another name. If its name was only for a while that of another job, it gets it back.</summary>
     private async Task<bool> TryLeaveAliasAsync(string election, CancellationToken cancellationToken)
     {
-        bool mayFree = HasSource && _definition.FormerName is null;
+        // An alias for the same tenant is from a rename of the source, and a second job would repeat each tick.
+        bool mayFree = HasSource && _definition.FormerName is null
+            && JobDefinition.Split(election).Tenant != JobDefinition.Split(job.Name).Tenant;
         bool isTaken = dispatcher.Find(election) is { } other && other.Name != job.Name;
         bool isFree = election == job.Name || (mayFree && await JobAlias.TryFreeAsync(Set, job.Name, isTaken, cancellationToken));
 

@@ -52,7 +52,7 @@ internal sealed class HostedJobSet
         foreach (string name in new[] { job.Name, job.FormerName }.OfType<string>().Distinct())
         {
             if (!names.TryAdd(name, $"the job '{job.Name}'")) yield return $"the name '{name}' is also used by {names[name]}.";
-            string prefix = name[..Math.Max(0, name.LastIndexOf(':'))];
+            string prefix = JobDefinition.Split(name).Source;
             if (workload.Jobs.GetValueOrDefault(prefix)?.Source is not null)
                 yield return $"the names that begin with '{prefix}:' belong to the source of that job.";
         }
