@@ -20,6 +20,9 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// <summary>The record as this candidate last saw it, also in an earlier leadership.</summary>
     public ScheduleState? Remembered { get; set; }
 
+    /// <summary>Whether this candidate has found no record as a standby either, so that a missing one was not lost.</summary>
+    public bool IsJobNew { get; init; }
+
     /// <summary>The record of a job that has none. Writing it needs no leadership.</summary>
     /// <param name="plan">This candidate's configuration.</param>
     /// <param name="remembered">The record as this candidate last saw it, if the store has lost it.</param>
@@ -127,6 +130,7 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     private ScheduleState Claim(ScheduleState? stored, long now)
     {
         ScheduleState state = stored ?? Initial(plan, Remembered, now);
+        if (stored is null && Remembered is null && IsJobNew) state = ScheduleChange.ListBeforeCreation(plan, state);
         if (state.Last is { Status: RunStatus.Running } abandoned)
             state = Finish(state, WithStatus(abandoned, RunStatus.Interrupted));
         state = FailedTicks.Recover(Adopt(state, now));
@@ -272,8 +276,12 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
     /// <summary>
     /// A stored delay never shrinks, so that replicas with different jitters agree on the next start.
     /// </summary>
-    private long StartOf(ScheduleState state, long tick) =>
-        tick + Math.Max(plan.JitterOf(tick), tick == state.Next ? state.NextDelay : 0);
+    private long StartOf(ScheduleState state, long tick)
+    {
+        // The jitter of a schedule that was replaced during its run could reach beyond many ticks of the new one.
+        long jitter = ScheduleChange.IsNeeded(plan, state) ? 0 : plan.JitterOf(tick);
+        return tick + Math.Max(jitter, tick == state.Next ? state.NextDelay : 0);
+    }
 
     private RunState NewRun(long tick, long now)
     {

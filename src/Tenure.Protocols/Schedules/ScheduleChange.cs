@@ -9,6 +9,9 @@ internal static class ScheduleChange
     /// <summary>A replica that has kept a schedule restores it within this time after the other one's last replica is gone.</summary>
     private const long RollbackTime = 2 * ScheduleConflict.ReportInterval;
 
+    /// <summary>Within this time after a report, all replicas may have been down, and that schedule may have been the last one.</summary>
+    private const long RestartTime = 15 * TimeSpan.MillisecondsPerMinute;
+
     public static bool IsNeeded(SchedulePlan plan, ScheduleState state) => !Has(plan, state.Expression, state.TimeZone);
 
     public static ScheduleState Apply(SchedulePlan plan, ScheduleState state, long now)
@@ -17,22 +20,29 @@ internal static class ScheduleChange
         TickSequence own = new(plan.NextAfter);
         (long wantedSince, long since) = StartOf(plan, state, now);
         since = Math.Max(since, Math.Min(state.Cursor, now));
-        state = Skip(state, former.Between(state.Cursor, now).Where(tick => !own.Has(tick)));
-        state = Skip(state, own.Between(Math.Max(state.Cursor, wantedSince), since).Where(tick => !former.Has(tick)));
-        state = Skip(state, TicksOfRival(plan, state, now).Where(tick => !former.Has(tick) && !(own.Has(tick) && tick > wantedSince)));
-
+        long[] waited = [.. former.Between(state.Cursor, now).Where(tick => !own.Has(tick))];
+        long[] displaced = [.. own.Between(Math.Max(state.Cursor, wantedSince), since).Where(tick => !former.Has(tick))];
+        long[] ofRival = [.. TicksOfRival(plan, state, now).Where(tick => !former.Has(tick) && !(own.Has(tick) && tick > wantedSince))];
+        long[] skipped = [.. waited, .. displaced, .. ofRival];
         long[] shared = [.. former.SharedWith(own, state.Cursor, since).Take(Backlog.MaxTicks + 1)];
-        long from = shared.Length > 0 ? shared[0] - 1 : since;
-        PeriodShift shift = new(plan, state, since, now, lastKept: shared.Length > 0 ? shared[^1] : null);
+        PeriodShift shift = new(plan, state, since, now, lastKept: shared.Length > 0 ? shared[^1] : null, skipped);
+
         if (shift.Withdrawn is { } withdrawn) state = Skips.Withdraw(state, withdrawn);
-        if (shift.Dropped is { } dropped) state = Skip(state, [dropped]);
+        state = new[] { waited, displaced, ofRival }.Aggregate(state, Skip);
+        if (shift.StandIn is { } standIn) state = Skip(state, [standIn]);
+
+        // An operator can run a skipped tick only when the cursor has passed it.
+        long until = skipped.Append(since).Max();
+        long[] kept = [.. shared, .. own.Between(since, until).Take(Backlog.MaxTicks + 1)];
+        long from = kept.Length > 0 ? kept[0] - 1 : until;
         return state with
         {
             Expression = plan.Expression,
             TimeZone = plan.TimeZone,
             Cursor = Math.Max(state.Cursor, from),
             // If they are too many to store, the new schedule counts from the first of them, so that none is lost.
-            Backlog = shared.Length is > 0 and <= Backlog.MaxTicks ? new Backlog(shared, since) : null,
+            Backlog = kept.Length is > 0 and <= Backlog.MaxTicks ? new Backlog(kept, until) : null,
+            NextDelay = state.Next > now ? 0 : state.NextDelay,
             Uncounted = wantedSince > state.Cursor ? new UncountedSpan(state.Cursor, wantedSince) : null,
             Change = new LastChange(state.Expression, state.TimeZone, shift.Repetition, shift.Expected),
         };
@@ -55,6 +65,16 @@ internal static class ScheduleChange
         return ReferenceEquals(listed, state) ? state : listed with { Uncounted = span with { UpTo = since } };
     }
 
+    /// <summary>
+    /// For a new record: lists the ticks that came while its replica waited for the lease. Each first campaign passes some of a
+    /// frequent job, so those do not count if the next one is still in time for them.
+    /// </summary>
+    public static ScheduleState ListBeforeCreation(SchedulePlan plan, ScheduleState created)
+    {
+        long[] ticks = [.. new TickSequence(plan.NextAfter).Between(plan.SinceAt(created.Cursor), created.Cursor)];
+        return ticks.Length == 0 || created.Next - ticks[0] <= plan.Grace ? created : Skip(created, ticks);
+    }
+
     /// <summary>Drops a backlog in which no tick is left.</summary>
     public static ScheduleState Complete(ScheduleState state, long now) =>
         state.Backlog is { } backlog && backlog.NextAfter(state.Cursor) is null
@@ -75,7 +95,8 @@ internal static class ScheduleChange
         long wanted = returns ? Math.Min(since, now - RollbackTime) : since;
         if (state.Rival is { } report && Has(plan, report.Expression, report.TimeZone))
         {
-            wanted = Math.Min(wanted, report.Since ?? report.At);
+            // Each rolling deployment leaves an acknowledged report behind, which says nothing about the months that follow.
+            if (!report.IsAcknowledged || now - report.At < RestartTime) wanted = Math.Min(wanted, report.Since ?? report.At);
             if (ScheduleConflict.IsRecent(report.At, now)) since = wanted;
             since = Math.Clamp(report.At - ScheduleConflict.ReportInterval, since, now);
         }
@@ -124,13 +145,14 @@ internal sealed record LastChange(string FormerExpression, string FormerTimeZone
 /// <param name="Last">Its last tick; null if it had none.</param>
 /// <param name="Next">The tick that it would have had next.</param>
 /// <param name="TimeZone">The id of their time zone.</param>
-/// <param name="IsLastDropped">Whether the last tick only stands for a dropped period.</param>
-internal sealed record ExpectedTicks(long? Last, long Next, string TimeZone, bool IsLastDropped);
+/// <param name="IsLastDropped">Whether the last tick is skipped, and its period has no other.</param>
+/// <param name="WasLastOwed">Whether that tick has really come, so that its skip is never taken back.</param>
+internal sealed record ExpectedTicks(long? Last, long Next, string TimeZone, bool IsLastDropped, bool WasLastOwed = false);
 
 /// <summary>The last tick of the former schedule and the first of the new one, which fall into the same period.</summary>
 internal sealed record RepeatedPeriod(long Earlier, long Later);
 
-/// <summary>The ticks that were waiting when the schedule changed, and that both schedules have.</summary>
+/// <summary>The ticks that were waiting when the schedule changed, and that remain.</summary>
 /// <param name="Ticks">The job's only ticks up to <paramref name="Until"/>.</param>
 /// <param name="Until">When the schedule changed.</param>
 internal sealed record Backlog(IReadOnlyList<long> Ticks, long Until)

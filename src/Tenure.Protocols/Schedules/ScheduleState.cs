@@ -101,9 +101,13 @@ internal sealed record ScheduleState(
     public RunState? Last => Runs.Count > 0 ? Runs[0] : null;
 
     /// <summary>The tick that stands for a period which a change has dropped, until a planned tick starts or it is run.</summary>
+    /// <remarks>A tick in a pause would not have run anyway.</remarks>
     [JsonIgnore]
     public long? DroppedTick =>
-        Change?.Expected is { IsLastDropped: true, Last: { } tick } && !Runs.Any(run => run.Tick == tick) ? tick : null;
+        Change?.Expected is { IsLastDropped: true, Last: { } tick } && !Runs.Any(run => run.Tick == tick)
+        && SkippedRanges?.Any(range => range.Reason == SkipReason.Paused && range.Last == tick) != true
+            ? tick
+            : null;
 
     /// <summary>The tick whose period the next one repeats, because of a change.</summary>
     [JsonIgnore]

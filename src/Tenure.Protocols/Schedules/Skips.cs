@@ -49,8 +49,7 @@ internal static class Skips
     /// <summary>Takes back the skip that stood for a dropped period, so that no operator runs it.</summary>
     public static ScheduleState Withdraw(ScheduleState state, long tick)
     {
-        SkippedRange dropped = new(SkipReason.ScheduleChanged, tick, tick, Count: 1);
-        if (state.SkippedRanges?.Contains(dropped) != true) return state;
+        if (state.SkippedRanges?.FirstOrDefault(range => range.First == tick && range.Count == 1) is not { } dropped) return state;
         Dictionary<SkipReason, long> counts = state.SkipCounts?.ToDictionary() ?? [];
         counts[dropped.Reason] = Math.Max(0, state.CountSkipped(dropped.Reason) - 1);
         SkippedRange[] others = [.. state.SkippedRanges.Where(range => range != dropped)];

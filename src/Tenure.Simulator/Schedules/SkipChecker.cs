@@ -89,7 +89,7 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
     /// <summary>A change also lists ticks that never waited: its own earlier ones, a rival's, and one that was put off.</summary>
     private static bool IsBesideSchedule(ScheduleState? before, ScheduleWrite write, SkippedRange range)
     {
-        if (before is null) return false;
+        if (before is null) return write.Known is null && range.First > write.Sender.Began && range.Last <= write.State.Cursor;
         if (before.Expression == write.State.Expression)
             return range.First > write.Sender.Began && range.Last <= before.Uncounted?.UpTo;
         bool isOwn = Cadence.Of(write.State.Expression).Has(range.First) && range.First > GivenAt(before, write);

@@ -173,6 +173,44 @@ public sealed partial class JobSchedulerTests
     }
 
     [Fact]
+    public void The_report_of_a_past_deployment_lists_no_ticks_when_its_schedule_returns()
+    {
+        Create(Every(24 * Hour));
+        _record = ScheduleConflict.Acknowledge(ScheduleConflict.Report(Every(Hour), _record!, "old", 40 * Minute)!);
+
+        _record = JobScheduler.Adopt(Every(Hour), _record, 630 * Minute);
+
+        _record.SkippedRanges.ShouldBeNull();
+    }
+
+    [Fact]
+    public void A_new_schedule_does_not_get_the_jitter_of_the_run_during_which_it_was_stored()
+    {
+        JobScheduler leader = Create(_plan with { Set = "shop", Jitter = Hour });
+        RunState run = Begin(leader, Hour + _plan.JitterOf(Hour));
+        _record = JobScheduler.Adopt(Every(1000) with { Set = "shop", Jitter = Hour }, _record!, run.Started);
+
+        leader.Ended(run, RunStatus.Succeeded, error: null, run.Started);
+        Step(leader, run.Started);
+
+        _record!.NextDelay.ShouldBeLessThan(1000);
+    }
+
+    [Theory]
+    [InlineData(Hour, true, 1)]
+    [InlineData(Hour, false, 0)]
+    [InlineData(1000, true, 0)]
+    public void A_new_job_lists_the_tick_that_came_before_its_first_leadership(long interval, bool isNew, int skips)
+    {
+        JobScheduler leader = new(Every(interval) with { Since = Hour - 5000 }, token: 1, "a") { IsJobNew = isNew };
+
+        Work(leader, Hour + 5000);
+
+        _started.ShouldBeEmpty();
+        _record!.CountSkipped(SkipReason.ScheduleChanged).ShouldBe(skips);
+    }
+
+    [Fact]
     public void A_permanent_leader_restores_its_schedule()
     {
         JobScheduler leader = Create(_plan with { Since = 0 });

@@ -40,6 +40,7 @@ public sealed class PeriodShiftTests
     [InlineData("0 0 15 * *", "0 0 5 * *>0 0 15 * *", "03-10T12:00", "")]
     [InlineData("0 0 15 * *", "0 0 3 * *>0 0 15 * *>0 0 5 * *>0 0 6 * *", "03-10T12:00", "dropped 03-05T00:00")]
     [InlineData("0 0 5 * *", "0 0 15 * *>0 0 5 * *", "03-10T12:00", "")]
+    [InlineData("0 0 5 1 *", "0 0 15 * *>0 0 5 * *", "03-10T12:00", "dropped 03-05T00:00")]
     public void A_change_says_which_period_it_drops_or_repeats(string former, string next, string time, string expected)
     {
         ScheduleState changed = next.Split('>')
@@ -48,6 +49,91 @@ public sealed class PeriodShiftTests
         IEnumerable<string> dropped = (changed.SkippedRanges ?? []).Select(range => $"dropped {Text(range.First)}");
         string[] repeated = changed.Change!.Repeats is { } period ? [$"repeated {Text(period.Later)}"] : [];
         string.Join(", ", dropped.Concat(repeated)).ShouldBe(expected);
+    }
+
+    /// <summary>The first change is on 16 February, and no tick runs after it.</summary>
+    [Theory]
+    [InlineData("0 0 * * mon", "0 0 15 * *", "0 0 5 * *", "03-10T12:00", "03-05T00:00")]
+    [InlineData("0 0 17 * *", "0 0 20 * *", "0 2 * * *", "02-19T12:00", "")]
+    [InlineData("0 2 * * *", "@never", "0 2 * * *", "02-17T12:00", "")]
+    public void A_later_change_lists_only_a_period_that_was_expected(string first, string second, string third, string time, string dropped)
+    {
+        ScheduleState state = JobScheduler.Adopt(Plan(second), AfterLastTick(first, At("02-16T12:00")), At("02-16T12:00"));
+
+        state = JobScheduler.Adopt(Plan(third), state, At(time));
+
+        string.Concat((state.SkippedRanges ?? []).Select(range => Text(range.First))).ShouldBe(dropped);
+    }
+
+    /// <summary>
+    /// A daily job gets other hours, some of them stored late or while a tick waits. The calendar alone says what to expect.
+    /// </summary>
+    [Fact]
+    public void After_any_series_of_changes_each_day_has_one_run_or_a_warning()
+    {
+        for (int seed = 0; seed < TestRun.Choose(300, inLongRun: 5_000); seed++)
+        {
+            DailyJob job = new(new Random(seed));
+            for (long day = DailyJob.FirstDay; day < DailyJob.LastDay; day++)
+            {
+                string context = $"seed {seed}, {Text(day * Periods.Day)}:{job.Story}";
+                int runs = job.Runs.Count(IsToday);
+                if (runs == 0) job.Skips.Any(IsToday).ShouldBeTrue($"no skip; {context}");
+                if (runs > 1) job.Repeated.Any(IsToday).ShouldBeTrue($"no warning; {context}");
+                if (runs > 0) job.StandIns.Any(IsToday).ShouldBeFalse($"a false skip; {context}");
+
+                bool IsToday(long tick) => tick / Periods.Day == day;
+            }
+        }
+    }
+
+    /// <param name="given">When the replica got the new schedule.</param>
+    [Theory]
+    [InlineData("02:30")]
+    [InlineData("01:59")]
+    public void A_waiting_tick_whose_day_gets_no_other_is_the_dropped_one_and_can_be_run(string given)
+    {
+        SchedulePlan plan = Plan("0 1 * * *") with { Set = "shop", Since = At($"03-10T{given}") };
+
+        ScheduleState state = JobScheduler.Adopt(plan, AfterLastTick("0 2 * * *", At("03-10T00:00")), At("03-10T02:30"));
+
+        state.DroppedTick.ShouldBe(At("03-10T02:00"));
+        state.CountSkipped(SkipReason.ScheduleChanged).ShouldBe(1);
+        RunRequests.RerunProblem(state, At("03-10T02:00"), isKnown: false).ShouldBeNull();
+    }
+
+    [Theory]
+    [InlineData("0 1 * * *")]
+    [InlineData("0 3 * * *")]
+    public void A_canary_that_takes_the_days_tick_leaves_one_skip_to_run(string canary)
+    {
+        ScheduleState state = JobScheduler.Adopt(Plan(canary), AfterLastTick("0 2 * * *", At("03-10T00:00")), At("03-10T01:30"));
+
+        state = JobScheduler.Adopt(Plan("0 2 * * *") with { Since = At("03-01T00:00") }, state, At("03-10T02:30"));
+
+        state.SkippedRanges.ShouldHaveSingleItem().First.ShouldBe(At("03-10T02:00"));
+        state.DroppedTick.ShouldBe(At("03-10T02:00"));
+    }
+
+    [Fact]
+    public void A_period_that_is_dropped_in_a_pause_needs_no_run_and_returns_with_its_schedule()
+    {
+        ScheduleState paused = AfterLastTick("0 0 15 * *", At("03-01T00:00")).Pause(At("03-01T00:00"));
+
+        ScheduleState state = JobScheduler.Adopt(Plan("0 0 5 * *"), paused, At("03-10T12:00"));
+
+        state.DroppedTick.ShouldBeNull();
+        JobScheduler.Adopt(Plan("0 0 15 * *"), state, At("03-10T12:00")).SkippedRanges.ShouldBeNull();
+    }
+
+    [Fact]
+    public void Requested_runs_do_not_hide_a_repeated_period()
+    {
+        ScheduleState state = AfterLastTick("0 0 5 * *", At("03-10T12:00"));
+        RunState requested = state.Last! with { Tick = At("03-06T00:00"), IsManual = true };
+        state = state with { Runs = [.. Enumerable.Repeat(requested, ScheduleState.MaxRuns)] };
+
+        JobScheduler.Adopt(Plan("0 0 15 * *"), state, At("03-10T12:00")).RepeatedTick.ShouldBe(At("03-05T00:00"));
     }
 
     [Fact]
@@ -101,5 +187,72 @@ public sealed class PeriodShiftTests
         long tick = new TickSequence(plan.NextAfter).Previous(now).ShouldNotBeNull();
         RunState run = new(tick, Attempt: 1, IsManual: false, "a", tick, tick, RunStatus.Succeeded, Error: null);
         return JobScheduler.Initial(plan, remembered: null, tick) with { Runs = [run] };
+    }
+
+    /// <summary>Lives through four days, and notes what an operator would see.</summary>
+    private sealed class DailyJob
+    {
+        public const long FirstDay = 20_500;
+        public const long LastDay = FirstDay + 4;
+
+        private const long Hour = TimeSpan.MillisecondsPerHour;
+
+        private static readonly SchedulePlan[] Plans =
+            [.. Enumerable.Range(0, 24).Select(hour => Plan($"0 {hour} * * *") with { Set = "shop", Missed = MissedPolicy.All })];
+
+        private readonly HashSet<long> _owed = [];
+        private SchedulePlan _plan;
+        private ScheduleState _state;
+
+        public DailyJob(Random random)
+        {
+            long start = FirstDay * Periods.Day;
+            _plan = Plans[random.Next(Plans.Length)];
+            _state = AfterLastTick(_plan.Expression, start - 1);
+            Story = $" {_plan.Expression}";
+            for (long hour = start; hour < LastDay * Periods.Day; hour += Hour)
+            {
+                long now = hour + (Hour / 2);
+                if (_plan.NextAfter(hour - 1) == hour) _owed.Add(hour);
+                if (random.Next(10) == 0) Change(Plans[random.Next(Plans.Length)], now - (random.Next(2) * Hour), now);
+                if (random.Next(3) == 0) Work(now);
+            }
+
+            Work(LastDay * Periods.Day);
+        }
+
+        public List<long> Runs { get; } = [];
+
+        public List<long> Repeated { get; } = [];
+
+        public string Story { get; private set; }
+
+        public IEnumerable<long> Skips => (_state.SkippedRanges ?? []).SelectMany(range => new[] { range.First, range.Last });
+
+        public IEnumerable<long> StandIns => Skips.Except(_owed);
+
+        private void Change(SchedulePlan plan, long given, long now)
+        {
+            Story += $"\n{Text(now)} stores {plan.Expression} of {Text(given)}";
+            _plan = plan with { Since = given };
+            _owed.UnionWith(new TickSequence(plan.NextAfter).Between(given, now));
+            _state = JobScheduler.Adopt(_plan, _state, now);
+            if (_state.Change?.Repeats is { } period) Repeated.Add(period.Later);
+        }
+
+        private void Work(long now)
+        {
+            JobScheduler leader = new(_plan, _state.Token + 1, "a");
+            while (leader.Decide(_state, now, LeadershipPhase.Leading) is not ScheduleStep.Wait and var step)
+            {
+                if (step is ScheduleStep.Write write) _state = write.State;
+                if (step is not ScheduleStep.Run(RunState run)) continue;
+                leader.Ended(run, RunStatus.Succeeded, error: null, now);
+                Runs.Add(run.Tick);
+                Story += $"\n{Text(now)} runs {Text(run.Tick)}";
+            }
+
+            Skips.ShouldAllBe(tick => tick <= _state.Cursor, $"a skip cannot be run:{Story}");
+        }
     }
 }

@@ -54,6 +54,9 @@ internal sealed class ScheduleRunner
     /// <summary>Called during a run if the record gets another schedule, or a report of one. It must not block.</summary>
     public Action? ConflictFound { get; init; }
 
+    /// <inheritdoc cref="JobScheduler.IsJobNew"/>
+    public Func<bool> IsJobNew { get; init; } = () => false;
+
     /// <summary>Makes the runner return before its next start. Unlike a stop, it never limits a run.</summary>
     public CancellationToken Yielding { get; init; }
 
@@ -92,6 +95,7 @@ internal sealed class ScheduleRunner
         JobScheduler scheduler = new(_plan, leadership.Token.Number, leadership.Token.Holder, LastEnded)
         {
             Remembered = Remembered,
+            IsJobNew = IsJobNew(),
         };
         Versioned<ScheduleState?>? seen = null;
         Exception? refusal = null;

@@ -22,6 +22,10 @@ internal sealed class ConflictWatch(LeaderElection election, SchedulePlan plan, 
     /// <summary>The other schedule of the last warning, while that conflict lasts.</summary>
     private string? _logged;
 
+    private volatile bool _hasSeenRecord;
+
+    public bool HasSeenRecord => _hasSeenRecord;
+
     private long Now => Timetable.Now(clock);
 
     /// <summary>Returns when the token is cancelled.</summary>
@@ -42,6 +46,7 @@ internal sealed class ConflictWatch(LeaderElection election, SchedulePlan plan, 
     /// <summary>This replica has read the record. Another schedule is ignored, because a new leader replaces it.</summary>
     public void Observed(ScheduleState state)
     {
+        _hasSeenRecord = true;
         if (ScheduleConflict.Differs(plan, state)) return;
         Volatile.Write(ref _agreedToken, state.Token);
         if (ScheduleConflict.RivalOf(state, Now) is { } rival) LogOnce(rival.Expression, rival.TimeZone, state);

@@ -128,6 +128,7 @@ internal sealed class SingleJob : IDisposable
     private ScheduleRunner CreateRunner() => new(Candidate, _options, _clock, _logger, PlanIn(Candidate.Name))
     {
         Observed = Observed,
+        IsJobNew = () => !_conflicts.HasSeenRecord,
         Health = _election.Health,
         RunsCommands = _runsCommands,
     };
