@@ -61,11 +61,14 @@ internal enum RemovalCause
 }
 
 /// <summary>One call of a job's work. It ends when the work or its process does.</summary>
-internal sealed class WorkCall(Replica replica, TimeSpan tick, bool isManual, TimeSpan from) : Interval(from)
+internal sealed class WorkCall(Replica replica, TimeSpan tick, int attempt, bool isManual, TimeSpan from) : Interval(from)
 {
     public Replica Replica => replica;
 
     public TimeSpan Tick => tick;
+
+    /// <summary>It also counts a start whose process died before the call.</summary>
+    public int Attempt => attempt;
 
     public bool IsManual => isManual;
 

@@ -75,7 +75,7 @@ internal abstract class Replica : RecordProcess
     /// <summary>The work of each job.</summary>
     public async Task WorkAsync(JobFacts job, Tick tick, CancellationToken cancellationToken)
     {
-        WorkCall call = new(this, tick.Time - SimulatedTime.Origin, tick.IsManual, Shop.Now);
+        WorkCall call = new(this, tick.Time - SimulatedTime.Origin, tick.Attempt, tick.IsManual, Shop.Now);
         job.Calls.Add(call);
         _calls.Add(call);
         World.Narrate($"{Name} begins {job.Name} {call.Tick}, attempt {tick.Attempt}");

@@ -96,7 +96,7 @@ internal sealed class AttemptAudit(Shop shop, JobFacts job, JobAccount account)
     private TimeSpan LatestDueAfter(WorkCall[] calls)
     {
         WorkCall last = calls[^1];
-        TimeSpan delay = last.HasThrown ? Policy.DelayAfter(calls.Length) : TimeSpan.Zero;
+        TimeSpan delay = last.HasThrown ? Policy.DelayAfter(last.Attempt) : TimeSpan.Zero;
         bool isEndStored = account.At(last.To + Margin)?.Status.Runs.Any(run =>
             run is { Duration: not null } && run.CandidateId == last.Replica.Name && JobAccount.TimeOf(run.Tick.Time) == last.Tick
             && JobAccount.TimeOf(run.Started) > last.From - Margin) == true;

@@ -75,8 +75,15 @@ internal sealed class HealthAudit(Shop shop, IReadOnlyDictionary<string, JobAcco
         return lost is null ? null : $"its source has lost all tenants, such as {lost.Name}";
     }
 
-    private bool IsSound(Replica replica) =>
-        shop.Now > AuditScenario.Calm + RecoveryTime && replica.EmptySince is null && replica.Jobs.All(IsSound);
+    private bool IsSound(Replica replica) => shop.Now > AuditScenario.Calm + RecoveryTime
+        && replica.EmptySince is null && !HasOnlyOtherTenants(replica) && replica.Jobs.All(IsSound);
+
+    /// <summary>Whether a stored tenant has no replica, and this one lists only tenants that were stored after its start.</summary>
+    private bool HasOnlyOtherTenants(Replica replica) =>
+        shop.Jobs.Values.Any(job => job is { IsTenant: true, IsHeld: false } && accounts[job.Name].Latest is { IsListed: true })
+        && replica.Jobs.Where(job => job.IsTenant).Select(job => accounts[job.Name]).All(account =>
+            account.At(replica.Started - OwedTicks.Margin) is not { IsListed: true }
+            || account.Readings.Exists(reading => !reading.IsListed && reading.At >= replica.Started));
 
     /// <summary>Whether the job's last run has succeeded, and no tick has been left out or has waited since.</summary>
     private bool IsSound(JobFacts job)
