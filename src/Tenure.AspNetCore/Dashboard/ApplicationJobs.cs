@@ -145,13 +145,13 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
             return set.GetOverview().Select(job => ToJob(job).Unknown(JobProblem.Unreachable, outage));
         }
 
-        // Each action changes that record's version, also one on another replica.
+        // Each action changes that record's version, also one on another replica. A source that drops names does not.
+        JobOverview[] own = [.. set.GetOverview()];
         var others = await cache.GetAsync(
-            (owner, probe.Value?.Version), ReadCache.Lasting, timeout => set.ReadUnregisteredAsync(disabledSources, timeout));
+            (owner, probe.Value?.Version, own.Length), ReadCache.Lasting, timeout => set.ReadUnregisteredAsync(disabledSources, timeout));
         if (others.Error is not null)
             report(new ProblemRow(set.Name, JobSetMonitor.CatalogFailing, others.Error.Message));
 
-        JobOverview[] own = [.. set.GetOverview()];
         int unread = own.Count(job => job is { State: null, IsEnabled: true, Finding: null });
         if (unread > 0) report(new ProblemRow(set.Name, Unread, $"{unread} of its jobs have not been read yet"));
 

@@ -31,8 +31,9 @@ internal sealed class ScheduleList(
     {
         get
         {
-            string? problem = _isSlow ? "does not respond" : _problem ?? Stored.Problem;
-            return problem is null ? null : new(JobSetMonitor.SourceFailing, $"the source of '{template.Name}' {problem}");
+            string?[] problems = [_isSlow ? "does not respond" : _problem, Stored.Problem];
+            string text = string.Join("; it also ", problems.OfType<string>());
+            return text.Length == 0 ? null : new(JobSetMonitor.SourceFailing, $"the source of '{template.Name}' {text}");
         }
     }
 
@@ -97,7 +98,8 @@ internal sealed class ScheduleList(
         if (!Hold.IsHolding) _countBeforeDoubt = _jobs.Count;
         int room = JobSetOptions.MaxJobs - dispatcher.GetJobs().Length;
         Apply(listed, Hold.Apply(_jobs.Keys, listed.Keys, maxCount: _jobs.Count + room, Now));
-        if (Hold.IsHolding) problem = $"has lost over half of its {_countBeforeDoubt} names; {RemovalHold.Outlook}";
+        string outlook = listed.Count > 0 ? RemovalHold.Outlook : "if the list stays empty, their jobs stop, but remain stored";
+        if (Hold.IsHolding) problem = $"has lost over half of its {_countBeforeDoubt} names; {outlook}";
 
         if (problem is not null && problem != _problem) Context.Log.SourceSuspect(Context.Name, template.Name, problem);
         Stored.Listed(_jobs.Count);
