@@ -25,6 +25,13 @@ internal sealed class PostgresLeaseStore(ElectionContext context, ElectionClient
 
     public AdmissionQueue Admission => client.Admission;
 
+    /// <summary>It renews a lease that nobody has.</summary>
+    public Func<CancellationToken, Task> CheckLeasesAsync => async cancellationToken =>
+    {
+        await Locator.LocateAsync(cancellationToken);
+        await CreateLease().RenewAsync(cancellationToken);
+    };
+
     /// <summary>The take checks the row itself. So even a standby finds out at once if it may not write.</summary>
     public Task<ElectionRow> BeginAttemptAsync(CancellationToken cancellationToken)
     {

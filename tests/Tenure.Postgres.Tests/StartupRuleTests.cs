@@ -14,7 +14,7 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
 
     public enum Kind { Leader, Job, Set, Group, SetOfDisabledJobs, SetWithEmptySource, GroupWithFailingSource }
 
-    public enum Mistake { WrongPassword, MissingDatabase, MayNotCreateTables, MayNotRead, MayOnlyRead }
+    public enum Mistake { WrongPassword, MissingDatabase, MayNotCreateTables, MayNotRead, MayOnlyRead, MayOnlyReadLeases }
 
     public static TheoryData<Kind> WorkingKinds => [Kind.Leader, Kind.Job, Kind.Set, Kind.Group];
 
@@ -67,14 +67,49 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
         await ReportsAsync(host, HealthStatus.Unhealthy, reason);
     }
 
+    /// <summary>As in a rolling deployment, a replica with all permissions is already at work.</summary>
+    [SkippableTheory]
+    [InlineData(Kind.Job, "ALL")]
+    [InlineData(Kind.Job, "INSERT, UPDATE")]
+    [InlineData(Kind.Set, "INSERT, UPDATE")]
+    [InlineData(Kind.Group, "INSERT, UPDATE")]
+    public async Task A_refusal_of_only_the_records_stops_the_host(Kind kind, string revoked)
+    {
+        IHost other = await StartAsync(kind, ConnectionString);
+        await RunsAsync();
+        await SqlAsync($"GRANT ALL ON ALL TABLES IN SCHEMA public TO {Role}; REVOKE {revoked} ON tenure_election_record FROM {Role}");
+
+        IHost host = await StartAsync(kind, Login);
+
+        await UntilAsync("the host stops", () => Task.FromResult(IsStopping(host)));
+        await ReportsAsync(host, HealthStatus.Unhealthy, "permission denied");
+        await other.StopAsync();
+    }
+
+    [SkippableFact]
+    public async Task An_idle_set_reports_a_database_that_is_read_only_at_the_startup()
+    {
+        IHost other = await StartAsync(Kind.Set, Login);
+        await RunsAsync();
+        await other.StopAsync();
+        await SqlAsync($"ALTER ROLE {Role} SET default_transaction_read_only = on");
+
+        // With another connection string, it does not share the open sessions.
+        IHost host = await StartAsync(Kind.SetWithEmptySource, $"{Login};Timeout=59", ForgetsSoon);
+
+        await ReportsAsync(host, HealthStatus.Degraded, "read-only");
+        await SqlAsync($"ALTER ROLE {Role} RESET default_transaction_read_only");
+        await SessionsAsync("count(pg_terminate_backend(pid, 60000))");
+        await ReportsAsync(host, HealthStatus.Healthy, "");
+        await host.StopAsync();
+    }
+
     [SkippableTheory]
     [MemberData(nameof(WorkingKinds))]
     public async Task An_outage_at_the_startup_and_a_later_refusal_do_not_stop_the_host(Kind kind)
     {
         await SqlAsync($"ALTER ROLE {Role} CONNECTION LIMIT 0");
-
-        // The health check keeps a failure for a lease. No step depends on keeping the lease.
-        IHost host = await StartAsync(kind, Login, options => options.LeaseDuration = TimeSpan.FromSeconds(10));
+        IHost host = await StartAsync(kind, Login, ForgetsSoon);
         await ReportsAsync(host, HealthStatus.Degraded, "too many connections");
         await SqlAsync($"ALTER ROLE {Role} CONNECTION LIMIT -1");
         await RunsAsync();
@@ -116,6 +151,9 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
         await host.StopAsync();
     }
 
+    /// <summary>The health check keeps a failure for a lease. The test must not depend on keeping that lease.</summary>
+    private static void ForgetsSoon(LeaderElectionOptions options) => options.LeaseDuration = TimeSpan.FromSeconds(10);
+
     private static bool IsStopping(IHost host) =>
         host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;
 
@@ -141,7 +179,8 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
         IHost other = await StartAsync(Kind.Set, ConnectionString);
         await RunsAsync();
         await other.StopAsync();
-        if (mistake == Mistake.MayOnlyRead) await SqlAsync($"GRANT SELECT ON ALL TABLES IN SCHEMA public TO {Role}");
+        if (mistake != Mistake.MayNotRead) await SqlAsync($"GRANT SELECT ON ALL TABLES IN SCHEMA public TO {Role}");
+        if (mistake == Mistake.MayOnlyReadLeases) await SqlAsync($"GRANT ALL ON tenure_election_record TO {Role}");
         return (Login, "permission denied");
     }
 

@@ -2,13 +2,13 @@ namespace Tenure;
 
 /// <summary>
 /// The rule of a host's startup: a backend that refuses the first requests stops the host, and an outage or a later refusal does
-/// not. A leader's first request is its campaign. This class applies the rule to a workload that may not campaign for a long time.
+/// not. A leader's first request is its campaign. This class applies the rule to requests that a workload may need much later.
 /// </summary>
 internal static class AccessCheck
 {
     /// <summary>Runs the workload beside its first requests, so that an outage of what only they need delays no work.</summary>
     /// <param name="election">The candidate with the workload's name.</param>
-    /// <param name="request">Sends the first requests. It is repeated during an outage, which the workload reports.</param>
+    /// <param name="request">Sends the first requests. It is repeated until it succeeds, and this class reports no outage.</param>
     /// <param name="run">Runs the workload until its token is cancelled.</param>
     /// <param name="stopping">Ends both.</param>
     /// <exception cref="LeaderElectionException">The backend has refused the requests, and the workload has ended.</exception>
@@ -26,24 +26,41 @@ internal static class AccessCheck
         if (refusal is null) await running.SuppressThrowing();
         await election.Runtime.CancelAsync(over).SuppressThrowing();
         await running.SuppressThrowing();
-        await (refusal is null || stopping.IsCancellationRequested ? running : check);
+
+        // A campaign that was refused too has logged that.
+        bool isRefused = refusal is not null && !stopping.IsCancellationRequested && !running.IsFaulted;
+        if (isRefused) election.Logger.CampaignGivenUp(election.Name, refusal!.Message);
+        await (isRefused ? check : running);
+    }
+
+    /// <summary>Returns false if the backend refuses the read.</summary>
+    public static async Task<bool> CanReadAsync(IVersionedObject record, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await record.ReadAsync(cancellationToken);
+            return true;
+        }
+        catch (LeaderElectionException exception) when (!exception.IsTransient)
+        {
+            return false;
+        }
     }
 
     private static async Task RequestAsync(LeaderElection election, Func<CancellationToken, Task> request, CancellationToken ended)
     {
         Backoff backoff = new(election.Options.RetryDelay, election.Runtime);
-        do
+        for (bool isFirst = true; ; isFirst = !election.Health.HasReachedService)
         {
             try
             {
                 await request(ended);
                 return;
             }
-            catch (LeaderElectionException exception) when (exception.IsTransient)
+            catch (LeaderElectionException exception) when (exception.IsTransient || !isFirst)
             {
                 await backoff.PauseAsync(ended);
             }
         }
-        while (!election.Health.HasReachedService);
     }
 }

@@ -9,5 +9,5 @@ internal record LeaderWork(Func<WorkScope, Leadership, CancellationToken, Task> 
     public bool Drains { get; init; }
 
     /// <summary>Wraps the host's campaigns, for a work that also acts on a standby. An election has one such work at most.</summary>
-    public Func<HostedElection, Func<Task>, CancellationToken, Task>? TakePartAsync { get; init; }
+    public Func<HostedElection, Func<CancellationToken, Task>, CancellationToken, Task>? TakePartAsync { get; init; }
 }

@@ -12,7 +12,7 @@ internal sealed class LeaderWorkload(IReadOnlyList<LeaderWork> works) : IWorkloa
 
     public Task RunAsync(HostedElection hosted, CancellationToken stopping) =>
         Works.SingleOrDefault(work => work.TakePartAsync is not null) is { TakePartAsync: { } takePart }
-            ? takePart(hosted, () => CampaignAsync(hosted, stopping), stopping)
+            ? takePart(hosted, ended => CampaignAsync(hosted, ended), stopping)
             : CampaignAsync(hosted, stopping);
 
     private Task CampaignAsync(HostedElection hosted, CancellationToken stopping) => CampaignLoop.RunAsync(

@@ -41,6 +41,11 @@ internal sealed record BackendCapabilities
     /// </summary>
     public Func<Task>? WarmUpAsync { get; init; }
 
+    /// <summary>
+    /// Throws if the login may not write leases, and takes none. Null unless all leases share a permission that records do not need.
+    /// </summary>
+    public Func<CancellationToken, Task>? CheckLeasesAsync { get; init; }
+
     /// <summary>Returns what is wrong with a service in this process, even while its requests succeed. It must not wait.</summary>
     public Func<string?>? FindFault { get; init; }
 

@@ -16,6 +16,9 @@ internal interface ILeaseStore<T> : IDisposable
     /// <inheritdoc cref="BackendCapabilities.BatchesRequests"/>
     bool BatchesRequests => false;
 
+    /// <inheritdoc cref="BackendCapabilities.CheckLeasesAsync"/>
+    Func<CancellationToken, Task>? CheckLeasesAsync => null;
+
     /// <summary>Limits the attempts of all elections that share this store's connections; null if there is no limit.</summary>
     AdmissionQueue? Admission => null;
 

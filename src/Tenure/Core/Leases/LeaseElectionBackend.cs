@@ -12,6 +12,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
     BackendCapabilities IElectionBackend.Capabilities => field ??= new()
     {
         BatchesRequests = store.BatchesRequests,
+        CheckLeasesAsync = store.CheckLeasesAsync,
         MissingLease = store as IMissingLeaseWait,
         DeposeAsync = DeposeAsync,
     };

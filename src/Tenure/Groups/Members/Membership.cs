@@ -25,6 +25,9 @@ internal sealed class Membership
     private string[]? _names;
     private volatile NameOverview _overview = NameOverview.Empty;
 
+    /// <summary>Why the service has refused the first join of this process.</summary>
+    private volatile LeaderElectionException? _refusal;
+
     /// <summary>When a leaving member stops trying to remove itself. Its neighbours then do so, as soon as its seat is free.</summary>
     private MonotonicTime _giveUpAt = MonotonicTime.Never;
 
@@ -51,7 +54,7 @@ internal sealed class Membership
     public void Wake() => _wakeups.Post(null);
 
     /// <summary>Returns when the membership is over, and all of its work has ended or is past its deadline.</summary>
-    /// <exception cref="LeaderElectionException">The group has another layout.</exception>
+    /// <exception cref="LeaderElectionException">The group has another layout, or the service refuses the first join.</exception>
     public async Task RunAsync(CancellationToken stopping)
     {
         // Rule 2: the partitions' deadline is the seat's. Their work is cancelled without waiting for this loop.
@@ -82,6 +85,7 @@ internal sealed class Membership
             await withdrawn;
         }
 
+        if (_refusal is not null) throw _refusal;
         if (_core.End == MemberEnd.Refused)
             throw GroupRefusedException.Mismatch(_runner.Election.Name, _core.State!.Layout, _runner.Settings.Layout);
     }
@@ -129,6 +133,7 @@ internal sealed class Membership
     private void OnResponse(Exception? failure)
     {
         if (failure is null) _journal.Reached();
+        else if (failure is LeaderElectionException { IsTransient: false } refusal && !_journal.HasJoined) _refusal = refusal;
         else _journal.RequestFailed(failure);
     }
 
@@ -161,6 +166,7 @@ internal sealed class Membership
         MemberEnd.Removed => "the record no longer lists it",
         MemberEnd.Restored => "the record was deleted, or restored to an earlier version",
         MemberEnd.Refused => "the group has another layout",
+        _ when _refusal is not null => "the service refuses it",
         _ when _seat.Remaining <= TimeSpan.Zero => "it has lost the lease of its seat",
         _ when now >= silenceEnd => $"it could not read the record for {MaxSilentLeases} lease durations",
         _ when HasLostNamesRecord(now) => $"it cannot use the record '{NamesFormat.Key}'",

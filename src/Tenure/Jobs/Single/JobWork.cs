@@ -47,11 +47,13 @@ internal sealed record JobWork : LeaderWork
             + "Keep the job's first name, or use FenceDbContext or WithSqlFence."
         : null;
 
-    private static Task CampaignAsync(HostedElection hosted, Func<Task> campaigns, CancellationToken stopping)
+    private static Task CampaignAsync(HostedElection hosted, Func<CancellationToken, Task> campaigns, CancellationToken stopping)
     {
         SingleJob job = hosted.GetService<SingleJob>();
         if (FindSingleTokenFence(hosted) is not null) job.ForbidRename();
-        return job.TakePartAsync(campaigns, stopping);
+        return job.TakePartAsync(() => AccessCheck.RunBesideAsync(hosted.Election, RequestAsync, campaigns, stopping), stopping);
+
+        Task RequestAsync(CancellationToken ended) => SingleJobAccess.RequestAsync(hosted.Election, ended);
     }
 
     private static string? ProblemOfOptions(HostedElection hosted)

@@ -20,27 +20,25 @@ internal static class JobSetAccess
             // A store may refuse a single record, as Redis does for a key of another type. The jobs can run without the catalog.
             foreach (string job in workload.Jobs.Keys.Take(MaxConfirmations))
             {
-                if (await CanReadAsync(set, job, cancellationToken)) return;
+                using LeaderElection candidate = set.OpenJob(job);
+                if (await AccessCheck.CanReadAsync(candidate.OpenRecord(ScheduleFormat.Key), cancellationToken)) return;
             }
 
             throw;
         }
 
         // A replica that only shows the jobs needs no permission to write.
-        if (workload.Jobs.Values.Any(job => workload.OptionsOf(job).Enabled)) await new JobCatalog(set).TryCreateAsync(cancellationToken);
-    }
-
-    private static async Task<bool> CanReadAsync(LeaderElection set, string job, CancellationToken cancellationToken)
-    {
+        if (!workload.Jobs.Values.Any(job => workload.OptionsOf(job).Enabled)) return;
         try
         {
-            using LeaderElection candidate = set.OpenJob(job);
-            await candidate.OpenRecord(ScheduleFormat.Key).ReadAsync(cancellationToken);
-            return true;
+            await new JobCatalog(set).TryCreateAsync(cancellationToken);
+            if (set.Backend.Capabilities.CheckLeasesAsync is { } checkLeases) await checkLeases(cancellationToken);
         }
-        catch (LeaderElectionException exception) when (!exception.IsTransient)
+        catch (LeaderElectionException exception) when (exception.IsTransient)
         {
-            return false;
+            // An idle set writes nothing else, so nothing else shows a store that only serves reads.
+            new JobSetJournal(set).CatalogFailed(exception);
+            throw;
         }
     }
 }

@@ -1,0 +1,30 @@
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Jobs;
+
+/// <summary>
+/// The first requests for the record of <c>RunOnSchedule</c>: see <see cref="AccessCheck"/>. Without them, a standby would find
+/// out only after the last replica with the permission has stopped.
+/// </summary>
+internal static class SingleJobAccess
+{
+    /// <exception cref="LeaderElectionException">A request has failed, but not because the record is damaged.</exception>
+    public static async Task RequestAsync(LeaderElection election, CancellationToken cancellationToken)
+    {
+        IVersionedObject record = election.OpenRecord(ScheduleFormat.Key);
+        VersionedContent? found;
+        try
+        {
+            found = await record.ReadAsync(cancellationToken);
+        }
+        catch (LeaderElectionException exception) when (!exception.IsTransient)
+        {
+            // A store may refuse a single record, as Redis does for a key of another type.
+            if (await AccessCheck.CanReadAsync(election.OpenRecord(HistoryFormat.HeadKey), cancellationToken)) return;
+            throw;
+        }
+
+        // The content stays the same, so the leader only has to read it again.
+        if (found is not null) await record.TryWriteAsync(found.Content, found.Version, cancellationToken);
+    }
+}
