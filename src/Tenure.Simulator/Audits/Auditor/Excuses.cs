@@ -48,6 +48,8 @@ internal sealed class Excuses(Shop shop, JobFacts job, JobAccount account)
         if (latest.IsListed) return IsShownAsOpen(latest.Status, tick) ? "nobody declares the job, and its status shows the tick" : null;
         if (job.Removals.Exists(removal => removal.Cause == RemovalCause.Operator && removal.At >= tick))
             return "the operator removed the job";
+        if (job.Removals.Exists(left => left.Cause == RemovalCause.TenantLeft && job.Holdings[^1].From < left.At && left.At < tick))
+            return "the tenant had left for good, and only an old list still had it";
         return WasRemovedByOld(tick) ? "8227fb2 removed the tenant, and its log is not simulated" : ForLateReturn(tick);
     }
 
