@@ -157,12 +157,13 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
     private static bool IsStopping(IHost host) =>
         host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested;
 
-    private static Task ReportsAsync(IHost host, HealthStatus status, string words) => Eventually.IsTrueAsync($"{status}: {words}", async token =>
-    {
-        HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(token);
-        HealthReportEntry health = report.Entries.Single().Value;
-        return health.Status == status && health.Description!.Contains(words, StringComparison.Ordinal);
-    });
+    private static Task ReportsAsync(IHost host, HealthStatus status, string words) =>
+        Eventually.IsTrueAsync($"it is {status}: {words}", async token =>
+        {
+            HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(token);
+            HealthReportEntry health = report.Entries.Single().Value;
+            return health.Status == status && health.Description!.Contains(words, StringComparison.Ordinal);
+        });
 
     private Task RunsAsync() => UntilAsync("the work runs", () => Task.FromResult(Volatile.Read(ref _runs) > 0));
 

@@ -46,12 +46,12 @@ internal sealed class PeriodShift
         // A job that was switched off over its tick has not lost that.
         bool hasExpired = now - earlier?.Next >= (former is null ? 0 : _period);
         Expected = hasExpired ? former : earlier ?? former;
-        if (hasExpired && IsPutOff(earlier!, former, now)) StandIn = earlier!.Next;
+        if (hasExpired && IsPutOff(earlier!, former, now)) Dropped = earlier!.Next;
         if (Expected is { } expected && _next is { } next) Compare(expected, former, next);
     }
 
     /// <summary>A past tick that stands for a period which has neither a tick nor a skip. An operator can run it.</summary>
-    public long? StandIn { get; private set; }
+    public long? Dropped { get; private set; }
 
     /// <summary>Such a tick of an earlier change, whose period has a tick again.</summary>
     public long? Withdrawn { get; private set; }
@@ -91,7 +91,7 @@ internal sealed class PeriodShift
     private void Drop(long tick, long next)
     {
         bool wasOwed = _skipped.Contains(tick);
-        if (!wasOwed) StandIn = tick;
+        if (!wasOwed) Dropped = tick;
         Expected = new ExpectedTicks(tick, next, _plan.TimeZone, IsLastDropped: true, wasOwed);
     }
 

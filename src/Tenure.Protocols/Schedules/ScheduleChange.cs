@@ -29,10 +29,10 @@ internal static class ScheduleChange
 
         if (shift.Withdrawn is { } withdrawn) state = Skips.Withdraw(state, withdrawn);
         state = new[] { waited, displaced, ofRival }.Aggregate(state, Skip);
-        if (shift.StandIn is { } standIn) state = Skip(state, [standIn]);
+        if (shift.Dropped is { } dropped) state = Skip(state, [dropped]);
 
-        // An operator can run a skipped tick only when the cursor has passed it.
-        long until = skipped.Append(since).Max();
+        // An operator can run a skipped tick only when the cursor has passed it. That includes those of the change before.
+        long until = skipped.Append(since).Append(Math.Min(state.Backlog?.Until ?? 0, now)).Max();
         long[] kept = [.. shared, .. own.Between(since, until).Take(Backlog.MaxTicks + 1)];
         long from = kept.Length > 0 ? kept[0] - 1 : until;
         return state with

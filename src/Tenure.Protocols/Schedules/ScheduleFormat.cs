@@ -20,7 +20,7 @@ internal static class ScheduleFormat
     private const int MaxRunnerLength = 512;
 
     /// <summary>The limit of a record's content.</summary>
-    private const int MaxLength = 128 * 1024;
+    public const int MaxLength = 128 * 1024;
 
     /// <summary>
     /// Added to the stored attempt of a rerun. Version 0.1.535 then finds no attempt left. Otherwise it would repeat an

@@ -18,4 +18,7 @@ public class LeaderElectionException : Exception
     /// <see cref="FailureLog"/> compares it, to log an outage once and not for each record.
     /// </summary>
     internal string? SharedCause { get; init; }
+
+    /// <summary>Whether the service has returned a record that cannot be used, and so has not refused the request.</summary>
+    internal bool IsDamage { get; init; }
 }

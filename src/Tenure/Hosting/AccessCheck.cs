@@ -43,7 +43,7 @@ internal static class AccessCheck
         }
         catch (LeaderElectionException exception) when (!exception.IsTransient)
         {
-            return false;
+            return exception.IsDamage;
         }
     }
 
@@ -59,8 +59,17 @@ internal static class AccessCheck
             }
             catch (LeaderElectionException exception) when (exception.IsTransient || !isFirst)
             {
+                if (!exception.IsTransient) ReportLateRefusal(election, exception);
                 await backoff.PauseAsync(ended);
             }
         }
+    }
+
+    /// <summary>Other requests have succeeded since the outage, so the login may have been changed under a working host.</summary>
+    private static void ReportLateRefusal(LeaderElection election, LeaderElectionException refusal)
+    {
+        election.Context.Failures.For(refusal).CampaignFailed(election.Name, refusal.Message);
+        ElectionProblem problem = new(ElectionProblem.WorkFailing, $"the backend refuses a request that the work needs: {refusal.Message}");
+        election.Health.Problems.Raise(problem, 2 * election.Options.RetryDelay);
     }
 }

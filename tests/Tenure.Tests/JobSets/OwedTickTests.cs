@@ -134,6 +134,20 @@ public sealed class OwedTickTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_source_without_names_is_a_problem_although_one_of_its_jobs_runs_under_another_name()
+    {
+        await (await StartAsync([new("acme", "@daily"), new("other", "@daily")])).StopAsync();
+        await Acme.RenameAsync("special");
+
+        IHost host = await _replicas.StartAsync("b", jobs => jobs
+            .Add("special", "@daily", _replicas.RunAsync)
+            .AddForEach("bill", (_, _) => Task.FromResult<IEnumerable<NamedSchedule>>([]), _replicas.RunAsync));
+        await ListAsync();
+
+        await ReportsAsync(host, "lacks 1 of the 1 names whose jobs are stored, such as 'bill:other'");
+    }
+
+    [Fact]
     public async Task A_source_with_only_other_names_is_a_problem_when_the_stored_ones_are_overdue()
     {
         await (await StartAsync([new("acme", "@hourly")])).StopAsync();

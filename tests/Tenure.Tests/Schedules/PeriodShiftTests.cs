@@ -80,7 +80,7 @@ public sealed class PeriodShiftTests
                 int runs = job.Runs.Count(IsToday);
                 if (runs == 0) job.Skips.Any(IsToday).ShouldBeTrue($"no skip; {context}");
                 if (runs > 1) job.Repeated.Any(IsToday).ShouldBeTrue($"no warning; {context}");
-                if (runs > 0) job.StandIns.Any(IsToday).ShouldBeFalse($"a false skip; {context}");
+                if (runs > 0) job.NeverOwed.Any(IsToday).ShouldBeFalse($"a false skip; {context}");
 
                 bool IsToday(long tick) => tick / Periods.Day == day;
             }
@@ -113,6 +113,17 @@ public sealed class PeriodShiftTests
 
         state.SkippedRanges.ShouldHaveSingleItem().First.ShouldBe(At("03-10T02:00"));
         state.DroppedTick.ShouldBe(At("03-10T02:00"));
+    }
+
+    [Fact]
+    public void A_skip_can_be_run_after_a_second_change_that_was_given_before_it()
+    {
+        ScheduleState state = AfterLastTick("0 2 * * *", At("03-10T00:00"));
+
+        foreach (string schedule in new[] { "30 1 * * *", "@never" })
+            state = JobScheduler.Adopt(Plan(schedule) with { Set = "shop", Since = At("03-10T01:00") }, state, At("03-10T02:30"));
+
+        RunRequests.RerunProblem(state, At("03-10T02:00"), isKnown: false).ShouldBeNull();
     }
 
     [Fact]
@@ -229,7 +240,7 @@ public sealed class PeriodShiftTests
 
         public IEnumerable<long> Skips => (_state.SkippedRanges ?? []).SelectMany(range => new[] { range.First, range.Last });
 
-        public IEnumerable<long> StandIns => Skips.Except(_owed);
+        public IEnumerable<long> NeverOwed => Skips.Except(_owed);
 
         private void Change(SchedulePlan plan, long given, long now)
         {

@@ -17,17 +17,13 @@ internal static class RecordEnvelope
     {
         if (!stored.Span.StartsWith(RecordHeader.AnyFormat)) throw NotARecord(name);
         if (!stored.Span.StartsWith(RecordHeader.ThisFormat))
-        {
-            throw new LeaderElectionException(
-                $"{name} has a format that this version of Tenure does not know, and was not changed; upgrade Tenure",
-                isTransient: false);
-        }
+            throw Damage($"{name} has a format that this version of Tenure does not know, and was not changed; upgrade Tenure");
 
         return stored[(RecordHeader.Length(stored.Span) ?? throw NotARecord(name))..];
     }
 
-    public static LeaderElectionException NotARecord(string name) => new(
-        $"{name} is damaged or is not a record of Tenure, and was not changed; "
-        + "use another key, or restore or delete it",
-        isTransient: false);
+    public static LeaderElectionException NotARecord(string name) =>
+        Damage($"{name} is damaged or is not a record of Tenure, and was not changed; use another key, or restore or delete it");
+
+    private static LeaderElectionException Damage(string message) => new(message, isTransient: false) { IsDamage = true };
 }

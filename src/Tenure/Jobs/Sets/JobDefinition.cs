@@ -30,7 +30,7 @@ internal sealed record JobDefinition(
     public SchedulePlan? PlanIn(string set, string election) =>
         Plan is null ? null : Plan with { Set = set, Election = election, Name = election == Name ? null : Name };
 
-    /// <summary>The parts that <see cref="NameOf"/> has joined. The tenant stays encoded, and the source is empty without a colon.</summary>
+    /// <summary>The parts that <see cref="NameOf"/> has joined. The tenant stays encoded. Without a colon, the source is empty.</summary>
     public static (string Source, string Tenant) Split(string name) =>
         name.LastIndexOf(':') is >= 0 and var colon ? (name[..colon], name[(colon + 1)..]) : ("", name);
 

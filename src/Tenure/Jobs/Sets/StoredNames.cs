@@ -53,15 +53,19 @@ internal sealed class StoredNames(JobDispatcher dispatcher, JobDefinition templa
 
     private static string SourceOf(string job) => JobDefinition.Split(job).Source;
 
+    /// <summary>A job that this replica has may have been renamed into the source, or out of it.</summary>
+    private bool IsOfSource(string job) =>
+        dispatcher.Find(job) is { } declared ? SourceOf(declared.Name) == template.Name : _sources.Contains(SourceOf(job));
+
     private bool IsListed(string job) =>
         (dispatcher.Find(job) ?? dispatcher.Find($"{template.Name}:{JobDefinition.Split(job).Tenant}")) is not null;
 
     private async Task CompareAsync(bool isListEmpty, CancellationToken stopping)
     {
         HashSet<string> catalog = await _catalog.ReadNamesAsync(stopping);
-        if (isListEmpty) await FindFormerSourcesAsync(catalog, stopping);
-        else if (_missing is not null) catalog.IntersectWith(_missing);
-        string[] stored = [.. catalog.Where(job => _sources.Contains(SourceOf(job))).Order(StringComparer.Ordinal)];
+        if (!isListEmpty && _missing is not null) catalog.IntersectWith(_missing);
+        await FindFormerSourcesAsync(catalog, stopping);
+        string[] stored = [.. catalog.Where(IsOfSource).Order(StringComparer.Ordinal)];
         string[] lost = [.. stored.Where(job => !IsListed(job))];
         bool lacksAll = lost.Length == stored.Length;
 

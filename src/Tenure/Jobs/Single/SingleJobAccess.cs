@@ -20,11 +20,13 @@ internal static class SingleJobAccess
         catch (LeaderElectionException exception) when (!exception.IsTransient)
         {
             // A store may refuse a single record, as Redis does for a key of another type.
-            if (await AccessCheck.CanReadAsync(election.OpenRecord(HistoryFormat.HeadKey), cancellationToken)) return;
+            if (exception.IsDamage || await AccessCheck.CanReadAsync(election.OpenRecord(HistoryFormat.HeadKey), cancellationToken)) return;
             throw;
         }
 
         // The content stays the same, so the leader only has to read it again.
-        if (found is not null) await record.TryWriteAsync(found.Content, found.Version, cancellationToken);
+        bool isSound = found is { Content.Length: <= ScheduleFormat.MaxLength }
+            && ScheduleFormat.Read(found.Content.Span, out _) is not null;
+        if (isSound) await record.TryWriteAsync(found!.Content, found.Version, cancellationToken);
     }
 }
