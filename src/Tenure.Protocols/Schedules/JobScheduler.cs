@@ -87,7 +87,8 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         if (stored?.Token > token && stored.Token != _outlasted) return new ScheduleStep.Yield(stored.Token);
 
         // A replica of a set stores its schedule without the lease, but that of a permanent leader applies.
-        bool isReplaced = plan.Set is null && stored is not null && ScheduleChange.IsNeeded(plan, stored);
+        bool isReplaced = stored is not null && ScheduleChange.IsNeeded(plan, stored);
+        if (stored?.Token == token && isReplaced && plan.Set is not null) return new ScheduleStep.Stop();
         if (stored?.Token == token && !stored.IsRemoved && !isReplaced) return Advance(stored, now);
 
         // A set claims a job for each tick, so a routine claim shares its write with a start that is due.

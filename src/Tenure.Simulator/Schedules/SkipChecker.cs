@@ -90,12 +90,13 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
     private static bool IsBesideSchedule(ScheduleState? before, ScheduleWrite write, SkippedRange range)
     {
         if (before is null) return write.Known is null && range.First > write.Sender.Began && range.Last <= write.State.Cursor;
+        bool hasWaited = Cadence.Waiting(before, write.Now).Contains(range.Last);
         if (before.Expression == write.State.Expression)
-            return range.First > write.Sender.Began && range.Last <= before.Uncounted?.UpTo;
+            return !hasWaited && range.First > write.Sender.Began && range.Last <= before.Uncounted?.UpTo;
         bool isOwn = Cadence.Of(write.State.Expression).Has(range.First) && range.First > GivenAt(before, write);
         bool isOfRival = before.Rival is { } rival && Cadence.Of(rival.Expression).Has(range.Last);
         bool isPutOff = range.Last == before.Change?.Expected?.Next;
-        return isOwn || ((isOfRival || isPutOff) && !Cadence.Waiting(before, write.Now).Contains(range.Last));
+        return isOwn || ((isOfRival || isPutOff) && !hasWaited);
     }
 
     private static bool WasDropped(SkippedRange range, long tick) =>

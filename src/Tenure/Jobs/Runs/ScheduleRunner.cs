@@ -94,7 +94,6 @@ internal sealed class ScheduleRunner
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(stopping, leadership.Lost);
         JobScheduler scheduler = new(_plan, leadership.Token.Number, leadership.Token.Holder, LastEnded)
         {
-            Remembered = Remembered,
             IsJobNew = IsJobNew(),
         };
         Versioned<ScheduleState?>? seen = null;
@@ -163,6 +162,8 @@ internal sealed class ScheduleRunner
                 {
                     seen ??= await _record.ReadAsync(givenUp.Token);
                     Observe(seen.State, leadership);
+                    // The watch of a pause may have seen its end before this loop has.
+                    scheduler.Remembered = Remembered;
                     ScheduleStep step = scheduler.Decide(seen.State, Now, PhaseOf(leadership, stop));
                     if (step is not ScheduleStep.Write(ScheduleState state))
                     {
