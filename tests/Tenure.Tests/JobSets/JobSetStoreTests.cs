@@ -75,7 +75,7 @@ public sealed class JobSetStoreTests
         await host.StopAsync();
     }
 
-    /// <summary>The clock stands still, so the batch is never due.</summary>
+    /// <summary>The clock does not advance, so the batch is never due.</summary>
     [Fact]
     public async Task A_stop_lists_the_jobs_that_still_wait_for_their_batch()
     {
