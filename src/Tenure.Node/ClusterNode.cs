@@ -216,11 +216,12 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
         return await question.WaitAsync(cancellationToken);
     }
 
-    public ValueTask<LeaseResponse?> KeepAliveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        QueryLeaseAsync(LeaseQuestionKind.KeepAlive, lease, cancellationToken);
-
-    public ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        QueryLeaseAsync(LeaseQuestionKind.TimeToLive, lease, cancellationToken);
+    public async ValueTask<LeaseQueryResult> QueryLeaseAsync(LeaseQuery query, CancellationToken cancellationToken)
+    {
+        var question = new ClientLeaseQuestion(NextNumber(), query);
+        await PostAsync(question, cancellationToken);
+        return await question.WaitAsync(cancellationToken);
+    }
 
     public ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken) =>
         MoveLeaderAsync(target, term: null, cancellationToken);
@@ -405,13 +406,6 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
             Observer.ProposalFailed();
             throw;
         }
-    }
-
-    private async ValueTask<LeaseResponse?> QueryLeaseAsync(LeaseQuestionKind kind, LeaseId lease, CancellationToken cancellationToken)
-    {
-        var question = new ClientLeaseQuestion(NextNumber(), kind, lease);
-        await PostAsync(question, cancellationToken);
-        return await question.WaitAsync(cancellationToken);
     }
 
     private ulong NextNumber()

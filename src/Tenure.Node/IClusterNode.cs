@@ -45,11 +45,11 @@ internal interface IClusterNode
     /// </summary>
     ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken);
 
-    /// <summary>Renews a lease for its full time. Returns null if the lease does not exist.</summary>
-    ValueTask<LeaseResponse?> KeepAliveAsync(LeaseId lease, CancellationToken cancellationToken);
-
-    /// <summary>Returns the remaining time of a lease, or null if it does not exist.</summary>
-    ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken);
+    /// <summary>
+    /// Renews a lease, or returns its time. It fails with <see cref="NodeFailure.PermissionDenied"/> if the leader refuses the
+    /// query's caller, and with <see cref="NodeFailure.MembersTooOld"/> if the leader cannot check a caller or a key.
+    /// </summary>
+    ValueTask<LeaseQueryResult> QueryLeaseAsync(LeaseQuery query, CancellationToken cancellationToken);
 
     /// <summary>Moves the leadership to another member. It completes when this member sees that the other one leads.</summary>
     ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken);

@@ -18,5 +18,14 @@ internal sealed record NodeStatus(
     /// <summary>Whether clients must use another member, because this one has stopped or the cluster continues without it.</summary>
     public bool IsUnavailable { get; init; }
 
+    /// <summary>Whether this member knows of committed entries that it has not applied. A linearizable read waits for them.</summary>
+    public bool IsBehind { get; init; }
+
+    /// <inheritdoc cref="Loop.LagMonitor.Lag"/>
+    public TimeSpan Lag { get; init; }
+
+    /// <summary>How long the oldest write of this member's clients has waited because of an overload; zero without one.</summary>
+    public TimeSpan WriteDelay { get; init; }
+
     public bool ServesData => !IsUnavailable && !Condition.HasFlag(MemberCondition.DataDiffers);
 }

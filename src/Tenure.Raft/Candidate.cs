@@ -40,7 +40,7 @@ internal sealed class Candidate : RoleState
     public override RoleState Step(RaftState state, Message message, Turn turn) => message switch
     {
         VoteResponse { Granted: true } response => Count(state, response.From, turn),
-        AppendRequest or InstallSnapshot => Follower.EnterAndStep(state, message, turn),
+        AppendRequest or Heartbeat or InstallSnapshot => Follower.EnterAndStep(state, message, turn),
         _ => this,
     };
 

@@ -74,6 +74,10 @@ internal sealed class Follower : RoleState
                 Follow(state, request.From, turn);
                 FollowerLog.Handle(state, request, turn);
                 return this;
+            case Heartbeat heartbeat:
+                Follow(state, heartbeat.From, turn);
+                FollowerLog.Handle(state, heartbeat, turn);
+                return this;
             case InstallSnapshot request:
                 Follow(state, request.From, turn);
                 FollowerLog.Handle(state, request, turn);
@@ -90,7 +94,7 @@ internal sealed class Follower : RoleState
 
     public override RoleState Tick(RaftState state, Turn turn)
     {
-        _reads.FailOverdue(turn);
+        _reads.RepeatOverdue(state, _leader, turn);
         if (turn.Now < _electionDeadline) return this;
         if (state.MayCampaign) return Voting.Campaign(state, IsFastTakeover ? RoleCause.LeaderPortRefuses : state.CauseOfTimeout, turn);
 

@@ -24,6 +24,13 @@ internal static class FollowerLog
         Accept(state, request, match, request.Round, turn);
     }
 
+    public static void Handle(RaftState state, Heartbeat heartbeat, Turn turn)
+    {
+        // A log that went back lacks what it has acknowledged. The next AppendEntries reports that.
+        if (state.Log.Agrees(heartbeat.Match)) state.CommitTo(LogIndex.Smaller(heartbeat.Commit, heartbeat.Match.Index), turn.Now);
+        turn.Send(new HeartbeatResponse(state.Id, heartbeat.From, state.Term, heartbeat.Round), state.Journal.AfterHardState);
+    }
+
     /// <summary>
     /// Handles a snapshot from the leader. If the log contains the snapshot's last entry, it keeps that entry and all
     /// later ones, because this node may have acknowledged them. The snapshot then only proves what is committed.

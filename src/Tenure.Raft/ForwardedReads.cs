@@ -49,19 +49,26 @@ internal sealed class ForwardedReads
         }
     }
 
-    public void FailOverdue(Turn turn)
+    /// <summary>
+    /// Sends the reads again whose response is late. They keep their ids, so a response that is only slow still counts.
+    /// </summary>
+    public void RepeatOverdue(RaftState state, NodeId leader, Turn turn)
     {
         int overdue = 0;
         while (overdue < _reads.Count && _reads[overdue].Deadline <= turn.Now) overdue++;
-        Fail(overdue, turn);
+        for (int i = 0; i < overdue; i++)
+        {
+            turn.Send(new ReadIndexRequest(state.Id, leader, state.Term, _reads[i].Read));
+            _reads.Add(_reads[i] with { Deadline = turn.Now + state.ReadTimeout });
+        }
+
+        _reads.RemoveRange(0, overdue);
     }
 
-    public void FailAll(Turn turn) => Fail(_reads.Count, turn);
-
-    private void Fail(int count, Turn turn)
+    public void FailAll(Turn turn)
     {
-        for (int i = 0; i < count; i++) turn.Effects.Reads.Add(new ReadOutcome(_reads[i].Read, null));
-        _reads.RemoveRange(0, count);
+        foreach (ForwardedRead read in _reads) turn.Effects.Reads.Add(new ReadOutcome(read.Read, null));
+        _reads.Clear();
     }
 
     private readonly record struct ForwardedRead(ReadId Read, MonotonicTime Deadline);

@@ -49,6 +49,11 @@ internal sealed class Leader : RoleState
     public override MonotonicTime Deadline =>
         MonotonicTime.Earlier(_heartbeatDue, MonotonicTime.Earlier(_quorumDue, _transfer.Due));
 
+    /// <inheritdoc cref="Replication.Round"/>
+    public ulong Round => _replication.Round;
+
+    public bool IsHandingOver => _transfer.IsUnderWay;
+
     public override Leader Copy() => new(this);
 
     public override void Describe(ref StateHash hash)
@@ -81,13 +86,18 @@ internal sealed class Leader : RoleState
             case AppendRejected rejected when _replication.Find(rejected.From) is { } follower:
                 Rejected(state, follower, rejected, turn);
                 break;
+            case HeartbeatResponse response when _replication.Find(response.From) is { } follower:
+                follower.AcknowledgeHeartbeat(response.Round, turn.Now);
+                NoteQuorum(state, turn.Now);
+                ServeReads(state, turn);
+                break;
             case ReadIndexRequest request:
-                // If there is no room for the read, its sender notices that by its own timeout.
+                // If there is no room for the read, its sender repeats it.
                 if (_reads.TryAdd(request.From, request.Read)) ServeReads(state, turn);
                 break;
             default:
                 // Such a message could only come from a second leader of this term.
-                Invariant.Holds(message is not (AppendRequest or InstallSnapshot));
+                Invariant.Holds(message is not (AppendRequest or Heartbeat or InstallSnapshot));
                 break;
         }
 

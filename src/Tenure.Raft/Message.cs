@@ -59,6 +59,19 @@ internal sealed record AppendRejected(NodeId From, NodeId To, Term Term, LogInde
 /// <param name="Round">As in <see cref="AppendRequest"/>.</param>
 internal sealed record InstallSnapshot(NodeId From, NodeId To, Term Term, LogBase Snapshot, ulong Round) : Message(From, To, Term);
 
+/// <summary>
+/// A heartbeat that may overtake entries, for a follower whose <see cref="AppendRequest"/>s wait in a queue (ADR 73). It
+/// checks nothing, so it cannot make the leader send entries again that are still on their way.
+/// </summary>
+/// <param name="Match">An entry of the leader's log that the follower has acknowledged.</param>
+/// <param name="Commit">The leader's commit index.</param>
+/// <param name="Round">As in <see cref="AppendRequest"/>.</param>
+internal sealed record Heartbeat(NodeId From, NodeId To, Term Term, LogPosition Match, LogIndex Commit, ulong Round)
+    : Message(From, To, Term);
+
+/// <summary>Acknowledges a round, and says nothing about the follower's log.</summary>
+internal sealed record HeartbeatResponse(NodeId From, NodeId To, Term Term, ulong Round) : Message(From, To, Term);
+
 /// <summary>A follower forwards a linearizable read to its leader (dissertation §6.4).</summary>
 internal sealed record ReadIndexRequest(NodeId From, NodeId To, Term Term, ReadId Read) : Message(From, To, Term);
 

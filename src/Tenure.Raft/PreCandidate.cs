@@ -61,7 +61,7 @@ internal sealed class PreCandidate : RoleState
             case PreVoteResponse { Granted: true } response when response.Term == state.Term.Next:
                 _granted = _granted.With(state.Configuration.IndexOf(response.From));
                 return state.Configuration.IsQuorum(_granted) ? Candidate.Enter(state, _cause, turn) : this;
-            case AppendRequest or InstallSnapshot:
+            case AppendRequest or Heartbeat or InstallSnapshot:
                 return Follower.EnterAndStep(state, message, turn);
             case TimeoutNow:
                 return Candidate.Enter(state, RoleCause.Transfer, turn);

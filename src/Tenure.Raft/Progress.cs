@@ -7,6 +7,9 @@ namespace Tenure.Raft;
 /// </summary>
 internal sealed class Progress
 {
+    /// <summary>So many unacknowledged bytes can delay a heartbeat noticeably: they take 65 ms at 2 Mbit/s.</summary>
+    private const int BacklogBytes = 16 << 10;
+
     /// <summary>
     /// The last index and the memory of each unacknowledged request with entries, at most
     /// <see cref="RaftOptions.MaxInflightAppends"/>.
@@ -20,12 +23,16 @@ internal sealed class Progress
     /// <summary>The leader's heartbeat round when <see cref="Match"/> last rose.</summary>
     private ulong _matchRound;
 
+    /// <summary>When the follower last responded to a request that travels in order with the entries.</summary>
+    private MonotonicTime _lastAppendResponse;
+
     public Progress(NodeId id, LogIndex next, MonotonicTime lastContact)
     {
         _inflight = [];
         Id = id;
         Next = next;
         LastContact = lastContact;
+        _lastAppendResponse = lastContact;
     }
 
     private Progress(Progress other)
@@ -35,6 +42,8 @@ internal sealed class Progress
         _replicates = other._replicates;
         _probeSent = other._probeSent;
         _matchRound = other._matchRound;
+        _lastAppendResponse = other._lastAppendResponse;
+        HeartbeatDue = other.HeartbeatDue;
         Id = other.Id;
         Match = other.Match;
         Next = other.Next;
@@ -56,6 +65,9 @@ internal sealed class Progress
 
     /// <summary>When a snapshot may be sent, or sent again. Until then, one is on its way.</summary>
     public MonotonicTime SnapshotDue { get; private set; } = MonotonicTime.LongAgo;
+
+    /// <summary>When a follower with a backlog gets the next round, even if it has not responded to earlier ones.</summary>
+    public MonotonicTime HeartbeatDue { get; set; } = MonotonicTime.LongAgo;
 
     /// <summary>The highest commit index that was sent to the follower.</summary>
     public LogIndex SentCommit { get; private set; } = LogIndex.Zero;
@@ -82,6 +94,8 @@ internal sealed class Progress
         hash.Add(_replicates);
         hash.Add(_probeSent);
         hash.Add(_matchRound);
+        hash.Add(_lastAppendResponse);
+        hash.Add(HeartbeatDue);
         hash.Add(Id.Value);
         hash.Add(Match.Value);
         hash.Add(Next.Value);
@@ -96,6 +110,16 @@ internal sealed class Progress
     public bool LagsBehind(RaftLog log) => Next <= log.Base.Index;
 
     public bool IsSilent(RaftState state, MonotonicTime now) => now >= LastContact + state.QuorumTimeout;
+
+    /// <summary>
+    /// Whether a request may have to wait on its way: behind entries, behind a probe or a snapshot of any size, or, if the
+    /// follower's responses are late, behind something that this leader does not know of.
+    /// </summary>
+    public bool HasBacklog(RaftState state, MonotonicTime now) =>
+        _inflightBytes >= BacklogBytes
+        || !_replicates
+        || LagsBehind(state.Log)
+        || now > _lastAppendResponse + (state.Options.EffectiveHeartbeatInterval * 3 / 2);
 
     public bool MaySend(RaftOptions options) =>
         _replicates ? _inflight.Count < options.MaxInflightAppends && _inflightBytes < options.MaxInflightBytes : !_probeSent;
@@ -122,6 +146,12 @@ internal sealed class Progress
     }
 
     public void Acknowledge(ulong round, MonotonicTime now)
+    {
+        AcknowledgeHeartbeat(round, now);
+        _lastAppendResponse = now;
+    }
+
+    public void AcknowledgeHeartbeat(ulong round, MonotonicTime now)
     {
         AcknowledgedRound = Math.Max(AcknowledgedRound, round);
         LastContact = now;

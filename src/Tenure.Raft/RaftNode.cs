@@ -117,6 +117,12 @@ internal sealed class RaftNode
     /// <summary>The newest heartbeat round that a quorum has confirmed; none if this node does not lead.</summary>
     public ulong ConfirmedRound => _role is Leader leader ? leader.ConfirmedRound(_state) : Replication.NoRound;
 
+    /// <summary>The newest heartbeat round that this node has begun; none if it does not lead.</summary>
+    public ulong Round => _role is Leader leader ? leader.Round : Replication.NoRound;
+
+    /// <summary>Whether this node leads, but accepts no proposals, because a successor is catching up.</summary>
+    public bool IsHandingOver => _role is Leader { IsHandingOver: true };
+
     public LogIndex CommitIndex => _state.Commit;
 
     /// <inheritdoc cref="Journal.DurableIndex"/>
@@ -298,7 +304,7 @@ internal sealed class RaftNode
     /// could depose a leader with its own term.
     /// </summary>
     private bool IsForeignResponse(Message message) =>
-        message is PreVoteResponse or VoteResponse or AppendAccepted or AppendRejected && !_state.Knows(message.From);
+        message is PreVoteResponse or VoteResponse or AppendAccepted or AppendRejected or HeartbeatResponse && !_state.Knows(message.From);
 
     private void Receive(Message message, Turn turn)
     {
@@ -364,6 +370,9 @@ internal sealed class RaftNode
                 break;
             case InstallSnapshot request:
                 FollowerLog.Reject(_state, request, request.Snapshot.Last, Replication.NoRound, turn);
+                break;
+            case Heartbeat:
+                turn.Send(new HeartbeatResponse(Id, message.From, Term, Replication.NoRound), _state.Journal.AfterHardState);
                 break;
             case VoteRequest request:
                 turn.Send(new VoteResponse(Id, request.From, Term, Granted: false), _state.Journal.AfterHardState);

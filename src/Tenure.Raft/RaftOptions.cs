@@ -28,6 +28,9 @@ internal sealed record RaftOptions
 
     public bool PreVote { get; init; } = true;
 
+    /// <summary>Whether a follower whose requests may wait in a queue also gets <see cref="Heartbeat"/>s.</summary>
+    public bool HeartbeatsOvertake { get; init; } = true;
+
     /// <summary>
     /// Whether a peer counts as dead before its timeout if its connection has closed and its port refuses new ones.
     /// This must be off if safety depends on followers that hold back their votes. That is the case with lease reads,

@@ -102,7 +102,7 @@ internal sealed class RaftState
     /// <summary>For how long after the last responses of a quorum a leader refuses candidates.</summary>
     public TimeSpan LeaderStickiness => _options.Tuning is null ? TimeoutMin : QuorumTimeout * 3 / 5;
 
-    /// <summary>How long a follower waits for the response to a forwarded read.</summary>
+    /// <summary>How long a follower waits for the response to a forwarded read before it repeats the request.</summary>
     public TimeSpan ReadTimeout => Longer(TimeoutMax, _options.ElectionTimeoutMax);
 
     /// <summary>The newest configuration in the log, committed or not (§6).</summary>

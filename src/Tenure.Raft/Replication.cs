@@ -10,6 +10,12 @@ internal sealed class Replication
     public const ulong NoRound = 0;
 
     /// <summary>
+    /// A follower with a backlog that is more rounds behind gets only the rounds that keep it from campaigning. The quorum
+    /// does without it, and the rounds of many reads would fill its link.
+    /// </summary>
+    private const ulong MaxRoundsBehind = 8;
+
+    /// <summary>
     /// All members of the newest and of the committed configuration, except this node, in the order of their ids. A
     /// removed member still gets messages until the removal is committed, so that it learns of it.
     /// </summary>
@@ -69,6 +75,12 @@ internal sealed class Replication
         Round++;
         foreach (Progress progress in _followers)
         {
+            if (state.Options.HeartbeatsOvertake && progress.HasBacklog(state, turn.Now))
+            {
+                if (Round > progress.AcknowledgedRound + MaxRoundsBehind && turn.Now < progress.HeartbeatDue) continue;
+                SendHeartbeat(state, progress, turn);
+            }
+
             Send(state, progress, [], turn);
             if (progress.LagsBehind(state.Log)) SendSnapshot(state, progress, turn);
         }
@@ -86,11 +98,16 @@ internal sealed class Replication
         SendEntries(state, progress, ref batch, turn);
     }
 
-    /// <summary>Sends the commit index to followers that no other message has informed.</summary>
+    /// <summary>
+    /// Sends the commit index to followers that no other message has informed. A follower can commit only what it was sent.
+    /// </summary>
     public void SendCommit(RaftState state, Turn turn)
     {
         foreach (Progress progress in _followers)
-            if (progress.Replicates && progress.SentCommit < state.Commit) Send(state, progress, [], turn);
+        {
+            LogIndex committable = LogIndex.Smaller(state.Commit, progress.Next.Previous);
+            if (progress.Replicates && progress.SentCommit < committable) Send(state, progress, [], turn);
+        }
     }
 
     /// <summary>
@@ -138,6 +155,13 @@ internal sealed class Replication
         }
 
         return best;
+    }
+
+    private void SendHeartbeat(RaftState state, Progress progress, Turn turn)
+    {
+        LogPosition match = progress.Match < state.Log.Base.Index ? LogPosition.Start : state.Log.PositionAt(progress.Match);
+        turn.Send(new Heartbeat(state.Id, progress.Id, state.Term, match, state.Commit, Round));
+        progress.HeartbeatDue = turn.Now + (state.Options.EffectiveHeartbeatInterval / 2);
     }
 
     /// <summary>Sends entries. Followers at the same position, which is the usual case, share one array.</summary>

@@ -86,6 +86,17 @@ internal sealed class Grantor
 
     public void Remove(LeaseId lease) => _leases.Remove(lease);
 
+    /// <summary>
+    /// A renewal has arrived since the last <see cref="Observe"/>. If the lease was alive then, it lasts for its full time,
+    /// however long the loop was busy and the quorum will take. This promises nothing to the holder, so it needs no quorum.
+    /// </summary>
+    public void RenewalArrived(LeaseId lease)
+    {
+        if (TimeToLive(lease, _lastSeen) is null) return;
+        Granted granted = _leases[lease];
+        granted.Deadline = MonotonicTime.Later(granted.Deadline, _lastSeen + granted.TimeToLive);
+    }
+
     /// <summary>Renews a lease for its full time. Returns null if it does not exist or is already being revoked.</summary>
     public LeaseResponse? KeepAlive(LeaseId lease, MonotonicTime now)
     {

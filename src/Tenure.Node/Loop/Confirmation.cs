@@ -13,6 +13,12 @@ internal abstract class Confirmation
 
     public abstract void Confirmed(MonotonicTime now);
 
+    /// <summary>
+    /// Called if the quorum has confirmed the leader, but committed entries are not applied yet. Returns true if the action
+    /// does not depend on them, and is done.
+    /// </summary>
+    public virtual bool TryFinishEarly(MonotonicTime now) => false;
+
     /// <summary>Called if there was no confirmation in time, or if the node stops.</summary>
     public abstract void Failed(NodeFailure failure);
 }

@@ -16,6 +16,7 @@ internal sealed class LeaseHandler(
     RaftNode raft,
     Effects effects,
     AppliedState applied,
+    ApplyQueue unapplied,
     ReadHandler reads,
     Outbox outbox)
 {
@@ -47,6 +48,9 @@ internal sealed class LeaseHandler(
 
     public Grantor Grantor { get; } = new(options.ElectionTimeoutMax);
 
+    /// <inheritdoc cref="NodeCore.PeerKnows"/>
+    public Func<NodeId, ushort, bool> PeerKnows { private get; set; } = (_, _) => true;
+
     public MonotonicTime NextDeadline => Grantor.NextDeadline;
 
     private bool IsLeader => raft.Role == Role.Leader;
@@ -61,6 +65,8 @@ internal sealed class LeaseHandler(
             return;
         }
 
+        question.BegunAt = applied.PublishedRoot.Revision;
+        NoteArrival(question.Query);
         _open.Add(question.Number, question);
         _unrouted.Enqueue(question);
     }
@@ -127,12 +133,18 @@ internal sealed class LeaseHandler(
     /// <summary>A request of another member. If this member no longer leads when it could respond, it does not respond.</summary>
     public void HandleRequest(NodeId member, LeaseQuestionFrame question)
     {
+        NoteArrival(question.Query);
         if (IsLeader) reads.Add(new PendingResponse(this, member, question));
     }
 
     /// <summary>The leader has responded. A second response to the same question has no effect.</summary>
-    public void HandleResponse(LeaseResponseFrame frame) =>
-        Close(frame.Question)?.Succeed(frame.Remaining < 0 ? null : new LeaseResponse(frame.Granted, frame.Remaining));
+    public void HandleResponse(LeaseResponseFrame frame)
+    {
+        if (Close(frame.Question) is not { } question) return;
+        LeaseResponse? found = frame.Remaining < 0 ? null : new LeaseResponse(frame.Granted, frame.Remaining);
+        if (frame.IsRefused) question.Fail(NodeFailure.PermissionDenied);
+        else question.Succeed(new LeaseQueryResult(found, frame.Revision ?? question.BegunAt));
+    }
 
     /// <summary>Fails the questions whose time is over, and forwards those again whose response is late.</summary>
     public void Expire(MonotonicTime now)
@@ -166,10 +178,16 @@ internal sealed class LeaseHandler(
 
     private void Route(ClientLeaseQuestion question, MonotonicTime now)
     {
-        LeaseQuestionFrame frame = new(question.Number, question.Kind, question.Lease.Value);
+        LeaseQuestionFrame frame = new(question.Number, question.Query);
         if (IsLeader)
         {
-            HandleRequest(raft.Id, frame);
+            reads.Add(new PendingResponse(this, raft.Id, frame));
+            return;
+        }
+
+        if (!frame.IsPlain && !PeerKnows(raft.Leader, frame.MinVersion))
+        {
+            Close(question.Number)?.Fail(NodeFailure.MembersTooOld);
             return;
         }
 
@@ -183,12 +201,42 @@ internal sealed class LeaseHandler(
         return _open.Remove(number, out ClientLeaseQuestion? question) ? question : null;
     }
 
+    private bool IsAllowed(LeaseQuery query) => query.Caller is not { } caller || query.RefusalBy(applied.Root.For(caller)) is null;
+
+    private void NoteArrival(LeaseQuery query)
+    {
+        if (Grantor.IsActive && query.Kind == LeaseQuestionKind.KeepAlive && IsAllowed(query)) Grantor.RenewalArrived(query.Lease);
+    }
+
+    /// <summary>Responds to a renewal that the entries which are not applied yet cannot affect.</summary>
+    private bool TryRespondEarly(PendingResponse pending, MonotonicTime now)
+    {
+        LeaseQuery query = pending.Frame.Query;
+        if (!Grantor.IsActive || query.Kind != LeaseQuestionKind.KeepAlive) return false;
+        if (unapplied.ChangesRules() || unapplied.GrantsOrRevokes(query.Lease) || !IsAllowed(query)) return false;
+        Respond(pending, now);
+        return true;
+    }
+
     private void Respond(PendingResponse pending, MonotonicTime now)
     {
         // This member has lost the leadership. The question goes to the new leader.
         if (_checkpointer is null) return;
-        LeaseId lease = new(pending.Frame.Lease);
-        bool isRenewal = pending.Frame.Kind == LeaseQuestionKind.KeepAlive;
+        LeaseQuery query = pending.Frame.Query;
+        if (!IsAllowed(query))
+        {
+            Send(pending, found: null, isRefused: true);
+            return;
+        }
+
+        if (query.Kind == LeaseQuestionKind.KeyExists)
+        {
+            Send(pending, applied.Root.Find(query.Key) is null ? null : default(LeaseResponse));
+            return;
+        }
+
+        LeaseId lease = query.Lease;
+        bool isRenewal = query.Kind == LeaseQuestionKind.KeepAlive;
         LeaseResponse? time = isRenewal ? Grantor.KeepAlive(lease, now) : Grantor.TimeToLive(lease, now);
         if (isRenewal && time is not null)
         {
@@ -200,7 +248,16 @@ internal sealed class LeaseHandler(
             }
         }
 
-        LeaseResponseFrame response = new(pending.Frame.Question, time?.GrantedSeconds ?? 0, time?.RemainingSeconds ?? -1);
+        Send(pending, time);
+    }
+
+    private void Send(PendingResponse pending, LeaseResponse? found, bool isRefused = false)
+    {
+        LeaseResponseFrame response = new(pending.Frame.Question, found?.GrantedSeconds ?? 0, found?.RemainingSeconds ?? -1)
+        {
+            Revision = applied.Root.Revision,
+            IsRefused = isRefused,
+        };
         if (pending.Member == raft.Id) HandleResponse(response);
         else outbox.Send(pending.Member, response);
     }
@@ -213,6 +270,8 @@ internal sealed class LeaseHandler(
         public LeaseQuestionFrame Frame => frame;
 
         public override void Confirmed(MonotonicTime now) => handler.Respond(this, now);
+
+        public override bool TryFinishEarly(MonotonicTime now) => handler.TryRespondEarly(this, now);
 
         /// <summary>Nothing to do, because the requesting member has its own deadline.</summary>
         public override void Failed(NodeFailure failure)

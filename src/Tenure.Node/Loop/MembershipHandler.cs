@@ -13,7 +13,8 @@ namespace Tenure.Node.Loop;
 /// checks the caller's rights and etcd's rules, and begins the change. The requesting member sees in its own applied
 /// configuration when the change is complete, and repeats its request until then.
 /// </summary>
-internal sealed class MembershipHandler(RaftNode raft, Effects effects, Grantor grantor, AppliedState applied, Outbox outbox)
+internal sealed class MembershipHandler(
+    RaftNode raft, Effects effects, Grantor grantor, AppliedState applied, ApplyQueue unapplied, Outbox outbox)
 {
     /// <summary>
     /// The maximum number of pending requests. A further one is refused, and the client is notified that there are too many requests.
@@ -129,7 +130,7 @@ internal sealed class MembershipHandler(RaftNode raft, Effects effects, Grantor 
         MemberTable members = applied.Members;
         (ulong number, ConfigurationChange change, _, Caller? caller) = question;
         if (_decided.TryGetValue((requester, number), out Verdict decided)) return decided;
-        if (!grantor.IsActive || raft.Role != Role.Leader) return null;
+        if (!grantor.IsActive || raft.Role != Role.Leader || unapplied.ChangesRules()) return null;
         if (IsOwnWork(question, raft.Configuration, members)) return new Verdict(null, raft.LastPosition.Index);
         if ((Refusal(caller) ?? Refusal(change, raft.Configuration, members)) is { } refusal) return new Verdict(refusal, LogIndex.Zero);
         if (AreEnoughAlive(requester, question, now) is not { } areAlive) return null;

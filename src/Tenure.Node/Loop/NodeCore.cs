@@ -29,12 +29,14 @@ internal sealed class NodeCore
     private readonly RaftNode _raft;
     private readonly Effects _effects = new();
     private readonly AppliedState _applied;
+    private readonly ApplyQueue _unapplied = new();
     private readonly ProposalHandler _proposals;
     private readonly ReadHandler _reads;
     private readonly ReadFallback _fallback;
     private readonly LeaseHandler _leases;
     private readonly TransferHandler _transfers;
     private readonly DiskMonitor _disk;
+    private readonly LagMonitor _lag;
     private readonly MembershipHandler _membership;
     private readonly SnapshotHandler _snapshots;
     private readonly DefragmentHandler _defragments;
@@ -43,6 +45,10 @@ internal sealed class NodeCore
     private readonly TimeoutHandler? _timeouts;
     private readonly LogIndex _lastRecovered;
     private MonotonicTime _handlersDue = MonotonicTime.Never;
+    private MonotonicTime _settledAt;
+
+    /// <summary>Whether the present batch has used its time for applying entries.</summary>
+    private bool _isBatchOver;
 
     /// <summary>Where the log ended when proposals were last handed over.</summary>
     private LogIndex _handedThrough;
@@ -69,17 +75,18 @@ internal sealed class NodeCore
         Invariant.Holds(recovered.Base == snapshot.Last);
         _options = options;
         _lastRecovered = recovered.Next.Previous;
-        _proposals = new ProposalHandler(maxProposalBytes);
+        _proposals = new ProposalHandler(maxProposalBytes, Outbox.Incidents.Add);
         _forwarded = new ForwardedProposals(maxProposalBytes);
         _applied = new AppliedState(snapshot);
         var start = new LogBase(snapshot.Last, Members.Configuration);
         _raft = new RaftNode(options, recovered.State, start, recovered.Entries, seed, now);
         _reads = new ReadHandler(new SplitMix64(seed).Next());
         _fallback = new ReadFallback(_reads, _applied, options.ElectionTimeoutMax, now);
-        _leases = new LeaseHandler(options, checkpoints, _raft, _effects, _applied, _reads, Outbox);
-        _membership = new MembershipHandler(_raft, _effects, _leases.Grantor, _applied, Outbox);
+        _leases = new LeaseHandler(options, checkpoints, _raft, _effects, _applied, _unapplied, _reads, Outbox);
+        _membership = new MembershipHandler(_raft, _effects, _leases.Grantor, _applied, _unapplied, Outbox);
         _transfers = new TransferHandler(_raft, _effects, new LiveVoterCheck(_raft, _effects, Outbox), Outbox, options.ElectionTimeoutMax);
         _disk = new DiskMonitor(_raft, options.ElectionTimeoutMax, now);
+        _lag = new LagMonitor(_raft, Outbox);
         _snapshots = new SnapshotHandler(policy, snapshot.Last.Index, Outbox, timeout: options.ElectionTimeoutMax);
         _defragments = new DefragmentHandler(_snapshots);
         _integrity = new IntegrityChecks(hashChecks ?? HashCheckOptions.Off, options, _raft, _applied, _reads, Outbox, now);
@@ -93,6 +100,18 @@ internal sealed class NodeCore
 
     /// <inheritdoc cref="NodeOptions.ChecksReconfiguration"/>
     public bool ChecksReconfiguration { init => _membership.IsStrict = value; }
+
+    /// <summary>Returns whether a peer reads the frames of a version. By default, all do.</summary>
+    public Func<NodeId, ushort, bool> PeerKnows { init => _leases.PeerKnows = value; }
+
+    /// <summary>
+    /// Called after each applied entry. If it returns true, the rest waits for the next batch, so that heartbeats and renewals
+    /// get their turn.
+    /// </summary>
+    public Func<bool> IsBatchOver { private get; init; } = () => false;
+
+    /// <summary>Whether committed entries wait for the next batch. That batch should get only urgent events.</summary>
+    public bool IsApplying => !_unapplied.IsEmpty;
 
     /// <summary>Changes of the role, the term or the leader since the driver last cleared this list.</summary>
     public List<RoleChange> RoleChanges { get; } = [];
@@ -133,7 +152,7 @@ internal sealed class NodeCore
     public bool IsRemoved => Members.Removed.Contains(_raft.Id);
 
     /// <summary>The time at which <see cref="Settle"/> must be called even without events.</summary>
-    public MonotonicTime NextDeadline => MonotonicTime.Earlier(
+    public MonotonicTime NextDeadline => IsApplying ? _settledAt : MonotonicTime.Earlier(
         MonotonicTime.Earlier(MonotonicTime.Earlier(_handlersDue, _defragments.NextDeadline), _snapshots.NextDeadline),
         MonotonicTime.Earlier(_raft.NextDeadline, _leases.NextDeadline));
 
@@ -146,6 +165,9 @@ internal sealed class NodeCore
     {
         Condition = _disk.Condition | (Leader == NodeId.None ? MemberCondition.NoLeader : 0),
         IsUnavailable = _disk.IsLeftBehind,
+        IsBehind = _lag.IsBehind,
+        Lag = _lag.Lag,
+        WriteDelay = _proposals.OverloadDeadline is var due && due != MonotonicTime.Never ? _settledAt + RequestTimeout - due : default,
     };
 
     /// <inheritdoc cref="IClusterNode.IsRootRecent"/>
@@ -247,11 +269,12 @@ internal sealed class NodeCore
     /// </summary>
     public void Settle(MonotonicTime now)
     {
+        (_settledAt, _isBatchOver) = (now, false);
         _leases.Advance(now);
         _timeouts?.Tune(now);
         if (_raft.NextDeadline <= now) _raft.Tick(now, _effects);
         if (_handlersDue <= now) ExpireOverdue(now);
-        if (_snapshots.NextDeadline <= now) _snapshots.ExpireOverdue(now);
+        if (_snapshots.NextDeadline <= now) _snapshots.ExpireOverdue(_raft, now);
         CheckDisk(now);
         _membership.Advance(now);
         do
@@ -265,6 +288,7 @@ internal sealed class NodeCore
         _defragments.Advance(_applied, now);
         _snapshots.TakeIfDue(_applied);
         _integrity.Advance(now);
+        _lag.Advance(Applied, now);
         _timeouts?.Announce(now);
         _disk.Issued(Outbox, Root.Size);
         ScheduleHandlers(now);
@@ -308,6 +332,8 @@ internal sealed class NodeCore
                 if (MayReceive(from, message)) _raft.Step(message, now, _effects);
                 _timeouts?.Received(message, now);
                 _disk.Received(message);
+                _lag.Received(message);
+                if (message.Term == _raft.Term) _snapshots.Received(message, now);
                 break;
             case TimingFrame timing:
                 _timeouts?.Received(from, timing);
@@ -381,13 +407,11 @@ internal sealed class NodeCore
         // the revocations of leases may follow each other without a pause.
         if (IsLeader && _raft.IsInFlight(_handedThrough)) return;
         _forwarded.Propose(_raft, now, _effects);
-        if (_proposals.HasReady && _raft.Leader != NodeId.None) _proposals.DropCancelled();
-        while (_proposals.HasReady && _raft.Leader != NodeId.None)
+        if (_raft.Leader == NodeId.None || _raft.IsHandingOver) return;
+        while (_proposals.HandOver(_raft.Term, now) is { Length: > 0 } envelopes)
         {
-            ReadOnlyMemory<byte>[] envelopes = _proposals.Ready();
-            if (!IsLeader) Outbox.Send(_raft.Leader, new ProposalFrame(_raft.Term, envelopes));
-            else if (!_raft.TryPropose(envelopes, now, _effects)) return;
-            _proposals.HandedOver(envelopes.Length, _raft.Term);
+            if (IsLeader) Invariant.Holds(_raft.TryPropose(envelopes, now, _effects));
+            else Outbox.Send(_raft.Leader, new ProposalFrame(_raft.Term, envelopes));
         }
 
         _handedThrough = _raft.LastPosition.Index;
@@ -397,21 +421,27 @@ internal sealed class NodeCore
     private bool CarryOut(MonotonicTime now)
     {
         bool isNews = _effects.RoleChanges.Count > 0 || _effects.Committed.Count > 0 || _effects.Reads.Count > 0
-            || _effects.Restore is not null;
+            || _effects.Restore is not null || (IsApplying && !_isBatchOver);
         Outbox.Writes.AddRange(_effects.Writes);
         foreach (Send send in _effects.Sends) Send(send, now);
         foreach (LostLog lost in _effects.LostLogs) _integrity.Report(lost);
         Outbox.Peers = _effects.Peers ?? Outbox.Peers;
         LogBase? restore = _effects.Restore;
         RoleChange[] changes = [.. _effects.RoleChanges];
-        Entry[] committed = [.. _effects.Committed];
+        if (restore is not null) _unapplied.Clear();
+        _unapplied.Add(_effects.Committed);
         ReadOutcome[] outcomes = [.. _effects.Reads];
         _effects.Clear();
 
         foreach (RoleChange change in changes) Became(change, now);
         if (restore is not null) Restore(restore);
-        Apply(committed, now);
-        foreach (ReadOutcome outcome in outcomes) _reads.Decided(outcome);
+        Apply(now);
+        foreach (ReadOutcome outcome in outcomes)
+        {
+            if (outcome.Index > Applied) _reads.FinishEarly(outcome.Read, now);
+            _reads.Decided(outcome);
+        }
+
         _reads.Applied(Applied, now);
         return isNews;
     }
@@ -449,10 +479,10 @@ internal sealed class NodeCore
         Outbox.Restored = installed.Last;
     }
 
-    private void Apply(Entry[] committed, MonotonicTime now)
+    private void Apply(MonotonicTime now)
     {
-        if (committed.Length == 0) return;
-        foreach (ref readonly Entry entry in committed.AsSpan())
+        if (!IsApplying || _isBatchOver) return;
+        while (!_isBatchOver && _unapplied.TryTake(out Entry entry))
         {
             _proposals.EntryApplied(entry.Term);
             if (_applied.Apply(entry) is { } command) NoteApplied(command, now);
@@ -461,11 +491,12 @@ internal sealed class NodeCore
             _integrity.Applied();
             // Before the restart, the sweep had time between these entries. Without it they may not fit into memory.
             if (entry.Index <= _lastRecovered) _applied.Sweep(int.MaxValue);
+            else _isBatchOver = IsBatchOver();
         }
 
         // The whole batch shares one root. It is published first, because a client may read its write as soon as it has the response.
         StoreRoot root = _applied.Root;
-        _proposals.Respond();
+        _proposals.Respond(_raft.SyncTime, now);
         _applied.Watchers.Wake(root);
     }
 

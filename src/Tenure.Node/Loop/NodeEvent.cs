@@ -1,3 +1,4 @@
+using Tenure.Node.Leases;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Watches;
@@ -8,7 +9,11 @@ using Tenure.Store;
 namespace Tenure.Node.Loop;
 
 /// <summary>An event for a node. The passing of time and completed writes are not among them.</summary>
-internal abstract record NodeEvent;
+internal abstract record NodeEvent
+{
+    /// <summary>Whether the event overtakes the others in the <see cref="NodeInbox"/>. It must be quick to handle.</summary>
+    public bool IsUrgent => this is FrameReceived { Frame.IsUrgent: true } or ClientLeaseQuestion or ClientLeadership or SnapshotResult;
+}
 
 /// <summary>A frame from another member has arrived.</summary>
 internal sealed record FrameReceived(NodeId From, PeerFrame Frame) : NodeEvent;
@@ -91,6 +96,9 @@ internal sealed record ClientProposal(ulong Number, ReadOnlyMemory<byte> Envelop
     /// lost and may be proposed again.
     /// </summary>
     public Term HandedIn { get; set; }
+
+    /// <summary>The batch in which a leader got it, if it is the last of that batch.</summary>
+    public SendWindow.Batch? Batch { get; set; }
 }
 
 /// <summary>Requests a root that is at least as new as the request.</summary>
@@ -106,8 +114,11 @@ internal sealed record ClientRead : ClientRequest<StoreRoot>
 /// </summary>
 internal sealed record ClientLeadership : ClientRequest<Term?>;
 
-/// <summary>Queries a lease. The response is null if the lease does not exist.</summary>
-internal sealed record ClientLeaseQuestion(ulong Number, LeaseQuestionKind Kind, LeaseId Lease) : ClientRequest<Leases.LeaseResponse?>;
+internal sealed record ClientLeaseQuestion(ulong Number, LeaseQuery Query) : ClientRequest<LeaseQueryResult>
+{
+    /// <summary>This member's revision when the question began, for a leader that does not return its own.</summary>
+    public Revision BegunAt { get; set; }
+}
 
 /// <summary>Asks to move the leadership to this member. With a term, it fails in any other term.</summary>
 /// <param name="Target">Null for the voter that is furthest along.</param>

@@ -25,15 +25,15 @@ namespace Tenure.Node.Loop;
 /// </remarks>
 internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
 {
-    /// <summary>The most events in one batch, so that many events cannot delay the heartbeats.</summary>
-    private const int MaxEventsInBatch = 1024;
-
     /// <summary>
     /// After this many batches, a borrowed thread returns to its own work, and the loop's own thread continues.
     /// </summary>
     private const int MaxBatchesBorrowed = 4;
 
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMilliseconds(1);
+
+    /// <summary>A batch that has run for this long applies no further entries.</summary>
+    private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(10);
 
     private readonly ulong _clusterId;
     private readonly NodeId _self;
@@ -93,6 +93,8 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
                 : null)
         {
             ChecksReconfiguration = options.ChecksReconfiguration,
+            PeerKnows = (peer, version) => _network?.Knows(peer, version) ?? false,
+            IsBatchOver = () => Now() - _lastBatch >= BatchTime,
         };
         Observer = new NodeObserver(options, time, logger);
         storage.Log.Synced = Observer.Synced;
@@ -261,8 +263,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
 
     private void RunBatch()
     {
-        while (_batch.Count < MaxEventsInBatch && _inbox.TryTake(out NodeEvent? happened)) _batch.Add(happened!);
-        if (_batch.Count == MaxEventsInBatch) Volatile.Write(ref _isNews, 1);
+        if (_inbox.Take(_batch, onlyUrgent: Core.IsApplying)) Volatile.Write(ref _isNews, 1);
         WriteId durable = _inbox.Durable;
 
         // Read the clock after taking the events. If this thread were paused in between with an older time, a renewal
@@ -400,8 +401,7 @@ internal sealed class NodeLoop : IPeerSink, IAsyncDisposable
         MemberCondition cause = FullDisk.IsReasonOf(_failure) ? MemberCondition.DiskFull : MemberCondition.Stopped;
         NodeStatus last = _status with { Condition = _status.Condition | cause | MemberCondition.NoLeader, IsUnavailable = true };
         Publish(last with { Role = Role.Follower, Leader = NodeId.None }, isOtherRole: true);
-        _inbox.Close();
-        while (_inbox.TryTake(out NodeEvent? late)) _batch.Add(late!);
+        _batch.AddRange(_inbox.Close());
         // An interrupted batch has left events that it had already taken.
         foreach (ClientRequest pending in _batch.OfType<ClientRequest>()) pending.Fail(NodeFailure.Stopped);
         Core.FailAll(NodeFailure.Stopped);

@@ -1,3 +1,4 @@
+using Tenure.Node.Observation;
 using Tenure.Protocols;
 using Tenure.Raft;
 using Tenure.Store;
@@ -12,7 +13,7 @@ namespace Tenure.Node.Loop;
 /// </summary>
 /// <param name="maxBytes">When the pending proposals take so much memory, further large ones are refused. Without a quorum
 /// they stay until their time is up, also if their clients have left.</param>
-internal sealed class ProposalHandler(long maxBytes)
+internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report)
 {
     /// <summary>
     /// The maximum number of pending proposals. A further one is refused, and the client is notified that there are too many
@@ -26,10 +27,11 @@ internal sealed class ProposalHandler(long maxBytes)
     /// </summary>
     private const int MaxBytesAtOnce = 4 << 20;
 
-    /// <summary>Only <see cref="Capacity"/> limits proposals up to this length, so elections go on beside a bulk of writes.</summary>
+    /// <summary>Proposals up to this length have their own queue, and no limit in bytes. So elections go on beside an import.</summary>
     private const int Small = 1024;
 
-    private readonly Queue<ClientProposal> _ready = new();
+    private readonly ProposalQueue _small = new();
+    private readonly ProposalQueue _large = new();
     private readonly Dictionary<ulong, ClientProposal> _handed = [];
 
     /// <summary>All pending proposals, by their numbers.</summary>
@@ -45,6 +47,7 @@ internal sealed class ProposalHandler(long maxBytes)
     private readonly List<(ClientProposal Proposal, CommandResult? Result)> _applied = [];
 
     private Term _appliedTerm;
+    private Term _handedTerm;
 
     /// <summary>The length of all pending proposals.</summary>
     private long _bytes;
@@ -52,10 +55,10 @@ internal sealed class ProposalHandler(long maxBytes)
     /// <summary>The length of those that a leader got.</summary>
     private long _handedBytes;
 
-    /// <summary>Whether there is something to send. The leader must hold what all members send, so each sends only a part.</summary>
-    public bool HasReady => _ready.Count > 0 && _handedBytes < maxBytes / 6;
+    public int Count => _open.Count;
 
-    public int Count => _ready.Count + _handed.Count;
+    /// <inheritdoc cref="ProposalQueue.OverloadDeadline"/>
+    public MonotonicTime OverloadDeadline => MonotonicTime.Earlier(_small.OverloadDeadline, _large.OverloadDeadline);
 
     /// <summary>Whether <see cref="Expire"/> may find something.</summary>
     public bool HasOpen => _byAge.Count > 0;
@@ -64,43 +67,25 @@ internal sealed class ProposalHandler(long maxBytes)
     {
         if (Count >= Capacity || (_bytes >= maxBytes && proposal.Envelope.Length > Small))
         {
-            proposal.Fail(NodeFailure.TooManyRequests);
+            Refuse(proposal);
             return;
         }
 
-        _ready.Enqueue(proposal);
+        QueueOf(proposal).Add(proposal);
         _open.Add(proposal.Number, proposal);
         _byAge.Enqueue(proposal.Number);
         _bytes += proposal.Envelope.Length;
     }
 
-    /// <summary>Returns the next envelopes to send. They stay in the list until <see cref="HandedOver"/>.</summary>
-    public ReadOnlyMemory<byte>[] Ready()
-    {
-        List<ReadOnlyMemory<byte>> envelopes = [];
-        long bytes = 0;
-        foreach (ClientProposal proposal in _ready)
-        {
-            bytes += proposal.Envelope.Length;
-            if (envelopes.Count > 0 && bytes > MaxBytesAtOnce) break;
-            envelopes.Add(proposal.Envelope);
-        }
-
-        return [.. envelopes];
-    }
-
     /// <summary>
-    /// The first envelopes of the list were sent to a leader of this term. They either arrive there or are lost.
+    /// Returns the next envelopes for a leader of this term, where they either arrive or are lost. Call it until it returns none.
     /// </summary>
-    public void HandedOver(int count, Term term)
+    public ReadOnlyMemory<byte>[] HandOver(Term term, MonotonicTime now)
     {
-        for (; count > 0; count--)
-        {
-            ClientProposal proposal = _ready.Dequeue();
-            proposal.HandedIn = term;
-            _handed.Add(proposal.Number, proposal);
-            _handedBytes += proposal.Envelope.Length;
-        }
+        ReadOnlyMemory<byte>[] envelopes = HandOver(_small, term, now);
+
+        // The leader must hold what all members send, so each sends only a part.
+        return envelopes.Length > 0 || _handedBytes >= maxBytes / 6 ? envelopes : HandOver(_large, term, now);
     }
 
     /// <summary>
@@ -115,7 +100,7 @@ internal sealed class ProposalHandler(long maxBytes)
         {
             _handed.Remove(lost.Number);
             _handedBytes -= lost.Envelope.Length;
-            _ready.Enqueue(lost);
+            QueueOf(lost).Add(lost);
         }
     }
 
@@ -129,6 +114,7 @@ internal sealed class ProposalHandler(long maxBytes)
         foreach (ClientProposal unknown in _handed.Values.Where(proposal => proposal.HandedIn <= term)
             .OrderBy(proposal => proposal.Number).ToArray())
             GiveUp(unknown);
+        RestartQueues();
     }
 
     /// <summary>
@@ -143,9 +129,15 @@ internal sealed class ProposalHandler(long maxBytes)
     }
 
     /// <summary>Responds to the clients of the applied proposals. Call it when readers see their effects.</summary>
-    public void Respond()
+    /// <inheritdoc cref="SendWindow.Completed" path="/param"/>
+    public void Respond(TimeSpan syncTime, MonotonicTime now)
     {
-        foreach ((ClientProposal proposal, CommandResult? result) in _applied) proposal.Succeed(result);
+        foreach ((ClientProposal proposal, CommandResult? result) in _applied)
+        {
+            if (proposal.Batch is { } batch) QueueOf(proposal).Completed(batch, syncTime, now);
+            proposal.Succeed(result);
+        }
+
         _applied.Clear();
     }
 
@@ -157,30 +149,16 @@ internal sealed class ProposalHandler(long maxBytes)
             if (oldest is not null) GiveUp(oldest);
         }
 
-        // A proposal that timed out before any leader got it must not be sent. It may be anywhere in the list,
-        // because a proposal that was lost with its leader comes after younger ones.
-        if (_ready.Any(proposal => proposal.IsCompleted)) DropCompleted();
-    }
-
-    /// <summary>
-    /// Drops the proposals that no leader has and whose callers have given up. Such a client may have continued through
-    /// another member, and its old command would undo what it did there.
-    /// </summary>
-    public void DropCancelled()
-    {
-        int open = _open.Count;
-        foreach (ClientProposal proposal in _ready)
-        {
-            if (proposal.Response.IsCanceled) GiveUp(proposal);
-        }
-
-        if (_open.Count < open) DropCompleted();
+        // A proposal that timed out before any leader got it must not be sent.
+        _small.DropCompleted();
+        _large.DropCompleted();
+        if (OverloadDeadline != MonotonicTime.Never) report(new CoreIncident(IncidentKind.WritesSlowed, NodeId.None));
     }
 
     /// <summary>Refuses the proposals that no leader has. Their clients may repeat them at another member.</summary>
     public void RefuseUnsent()
     {
-        while (_ready.TryDequeue(out ClientProposal? proposal))
+        foreach (ClientProposal proposal in _small.TakeAll().Concat(_large.TakeAll()))
         {
             Forget(proposal);
             proposal.Fail(NodeFailure.Unavailable);
@@ -194,16 +172,46 @@ internal sealed class ProposalHandler(long maxBytes)
         _applied.Clear();
         _open.Clear();
         _byAge.Clear();
-        _ready.Clear();
+        _small.TakeAll();
+        _large.TakeAll();
         _handed.Clear();
         (_bytes, _handedBytes) = (0, 0);
     }
 
-    private void DropCompleted()
+    private ProposalQueue QueueOf(ClientProposal proposal) => proposal.Envelope.Length <= Small ? _small : _large;
+
+    private ReadOnlyMemory<byte>[] HandOver(ProposalQueue queue, Term term, MonotonicTime now)
     {
-        ClientProposal[] open = [.. _ready.Where(proposal => !proposal.IsCompleted)];
-        _ready.Clear();
-        foreach (ClientProposal proposal in open) _ready.Enqueue(proposal);
+        while (queue.TakeLate(now) is { } late)
+        {
+            Forget(late);
+            Refuse(late);
+        }
+
+        if (queue.Count == 0) return [];
+        if (term != _handedTerm) RestartQueues();
+        _handedTerm = term;
+        List<ClientProposal> batch = queue.Take(MaxBytesAtOnce, GiveUp, now);
+        foreach (ClientProposal proposal in batch)
+        {
+            proposal.HandedIn = term;
+            _handed.Add(proposal.Number, proposal);
+            _handedBytes += proposal.Envelope.Length;
+        }
+
+        return [.. batch.Select(proposal => proposal.Envelope)];
+    }
+
+    private void RestartQueues()
+    {
+        _small.Restart();
+        _large.Restart();
+    }
+
+    private void Refuse(ClientProposal proposal)
+    {
+        proposal.Fail(NodeFailure.TooManyRequests);
+        report(new CoreIncident(IncidentKind.WritesRefused, NodeId.None));
     }
 
     private void GiveUp(ClientProposal proposal)

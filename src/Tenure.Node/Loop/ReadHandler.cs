@@ -77,6 +77,12 @@ internal sealed class ReadHandler(ulong lastRound)
         (_inRound, _gathering) = (_gathering, _inRound);
     }
 
+    /// <summary>Call it before <see cref="Decided"/>, if the round's entries are not applied yet.</summary>
+    public void FinishEarly(ReadId round, MonotonicTime now)
+    {
+        if (_isRoundUnderWay && round.Value == _lastRound) _inRound.RemoveAll(confirmation => confirmation.TryFinishEarly(now));
+    }
+
     /// <summary>Allows the next round, because time has passed or the leader has changed.</summary>
     public void Release() => _isHeldBack = false;
 
@@ -97,6 +103,9 @@ internal sealed class ReadHandler(ulong lastRound)
         // These were confirmed, but this member has not applied the entries yet. If it has been cut off since, it may
         // never get them.
         foreach ((_, _, List<Confirmation> waiting) in _confirmed) Expire(waiting, now);
+
+        // While this member lags, rounds for which nobody waits must not pile up. The newest one shows that it is behind.
+        while (_confirmed.Count > 1 && _confirmed.Peek().Waiting.Count == 0) _confirmed.Dequeue();
     }
 
     public void FailAll(NodeFailure failure)

@@ -107,7 +107,7 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
                 Saved(saved, raft);
                 break;
             case SnapshotPartRead read:
-                _sending.Read(read);
+                _sending.Read(read, raft.Round);
                 break;
             case SnapshotPartReceived received:
                 _receiving.Received(received);
@@ -134,7 +134,14 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
         return snapshot;
     }
 
-    public void ExpireOverdue(MonotonicTime now) => _sending.ExpireOverdue(now);
+    /// <summary>Sees every message of the present term.</summary>
+    public void Received(Message message, MonotonicTime now)
+    {
+        if (message is AppendRejected rejected) _sending.RoundArrived(message.From, rejected.Round, now);
+        if (message is AppendAccepted accepted) _sending.RoundArrived(message.From, accepted.Round, now);
+    }
+
+    public void ExpireOverdue(RaftNode raft, MonotonicTime now) => _sending.ExpireOverdue(raft, now);
 
     /// <summary>Stops sending snapshots, because this member no longer leads.</summary>
     public void StopSending() => _sending.Stop();

@@ -50,7 +50,8 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         RequestParts(stream);
     }
 
-    public void Read(SnapshotPartRead part)
+    /// <param name="round">The leader's present heartbeat round.</param>
+    public void Read(SnapshotPartRead part, ulong round)
     {
         _reads--;
         if (!_streams.TryGetValue(part.To, out Stream? stream) || stream.Snapshot != part.Snapshot) return;
@@ -58,6 +59,7 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         if (part.Total == 0) _streams.Remove(part.To);
         else outbox.Send(part.To, new SnapshotPartFrame(part.Snapshot, part.Offset, part.Total, part.Bytes));
         stream.Total = part.Total;
+        stream.OnLinkSince = round;
     }
 
     /// <summary>The receiver says how much it has. If this is less than before, it has lost the data.</summary>
@@ -89,15 +91,36 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         RequestParts(stream);
     }
 
-    /// <summary>Parts or responses were lost. Continues with what the receiver certainly has.</summary>
-    public void ExpireOverdue(MonotonicTime now)
+    /// <summary>
+    /// A follower has responded to an AppendEntries of this round. That request travels behind the parts of earlier rounds, so
+    /// these have arrived or are lost, however slow the link is.
+    /// </summary>
+    public void RoundArrived(NodeId from, ulong round, MonotonicTime now)
+    {
+        if (!_streams.TryGetValue(from, out Stream? stream) || !(round > stream.OnLinkSince)) return;
+        stream.OnLinkSince = null;
+
+        // The receiver has yet to store them.
+        stream.Deadline = now + timeout;
+    }
+
+    /// <summary>If parts or responses were lost, continues with what the receiver certainly has.</summary>
+    public void ExpireOverdue(RaftNode raft, MonotonicTime now)
     {
         foreach (Stream stream in _streams.Values.Where(stream => stream.Deadline <= now).ToArray())
         {
             stream.Deadline = now + timeout;
-            stream.Requested = stream.Acknowledged;
-            if (++stream.Stalls <= MaxStalls) RequestParts(stream);
-            else Abandon(stream, _reads > 0 ? "this leader's disk does not deliver it" : "the member does not acknowledge its parts");
+            bool isOnLink = stream.OnLinkSince is not null;
+            if (isOnLink && !raft.IsSilent(stream.Message.To, now)) continue;
+            if (++stream.Stalls > MaxStalls)
+            {
+                Abandon(stream, _reads > 0 ? "this leader's disk does not deliver it" : "the member does not acknowledge its parts");
+            }
+            else if (!isOnLink && _reads == 0)
+            {
+                stream.Requested = stream.Acknowledged;
+                RequestParts(stream);
+            }
         }
     }
 
@@ -135,8 +158,10 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
 
     private void RequestParts(Stream stream)
     {
+        // After a timeout, one part finds out what is missing. The receiver may only be waiting for its disk.
+        long end = stream.Acknowledged + ((stream.Stalls == 0 ? PartsUnderWay : 1) * SnapshotTask.MaxPartBytes);
+
         // The length of the file is known after the first part.
-        long end = stream.Acknowledged + (PartsUnderWay * SnapshotTask.MaxPartBytes);
         if (stream.Total == 0) end = SnapshotTask.MaxPartBytes;
         else end = Math.Min(end, stream.Total);
         for (; stream.Requested < end && _reads < MaxReads; stream.Requested += SnapshotTask.MaxPartBytes, _reads++)
@@ -157,6 +182,9 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
 
         /// <summary>The position from which nothing was sent yet.</summary>
         public long Requested { get; set; }
+
+        /// <summary>The round in which the last part was sent; null if no part can still be on its way.</summary>
+        public ulong? OnLinkSince { get; set; }
 
         public MonotonicTime Deadline { get; set; }
 

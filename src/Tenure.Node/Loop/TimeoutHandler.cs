@@ -40,7 +40,7 @@ internal sealed class TimeoutHandler(RaftNode raft, RaftOptions options, Timeout
     /// <summary>The protocol has handled this message.</summary>
     public void Received(Message message, MonotonicTime now)
     {
-        if (message is not AppendRequest || message.Term != raft.Term) return;
+        if (message is not (AppendRequest or Heartbeat) || message.Term != raft.Term) return;
         if (_announced?.Term != message.Term) _announced = null;
         if (_received is { } last && last.Term == message.Term)
             _tuner.Observe(now - last.At - (_announced?.HeartbeatInterval ?? options.HeartbeatInterval));

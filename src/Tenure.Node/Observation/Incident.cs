@@ -53,4 +53,13 @@ internal enum IncidentKind : byte
 
     /// <summary>The leader writes no checkpoints of leases, because a member may be unable to read them.</summary>
     CheckpointsSkipped,
+
+    /// <summary>Writes of this member's clients wait, because they arrive faster than the cluster completes them.</summary>
+    WritesSlowed,
+
+    /// <summary>A write was refused, because too many were waiting.</summary>
+    WritesRefused,
+
+    /// <summary>This member takes seconds to get and apply what is committed.</summary>
+    MemberLags,
 }

@@ -52,4 +52,18 @@ internal static partial class IncidentLog
     [LoggerMessage(1252, LogLevel.Error,
         "No majority stores this leader's entries, so no write succeeds and no lease expires. Check the disks of the other members.")]
     public static partial void NoCommit(ILogger logger);
+
+    [LoggerMessage(1253, LogLevel.Warning,
+        "Writes arrive faster than the cluster completes them, so they wait at this member. Renewals of leases do not wait. "
+        + "Use fewer writers, or check the links, disks and CPUs of the members.")]
+    public static partial void WritesSlowed(ILogger logger);
+
+    [LoggerMessage(1254, LogLevel.Warning,
+        "Refused writes with 'too many requests', because too many are waiting. They had no effect, so their clients can retry.")]
+    public static partial void WritesRefused(ILogger logger);
+
+    [LoggerMessage(1255, LogLevel.Warning,
+        "This member is more than 2 s behind the cluster, so reads and writes through it are slow. Renewals of leases are not. "
+        + "Unless it has just started, check its link, disk and CPU.")]
+    public static partial void MemberLags(ILogger logger);
 }

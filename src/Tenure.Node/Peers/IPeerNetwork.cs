@@ -17,6 +17,9 @@ internal interface IPeerNetwork
     /// <summary>Sends the accepted frames.</summary>
     void Flush();
 
+    /// <summary>Whether the peer was last seen with this version or a newer one.</summary>
+    bool Knows(NodeId peer, ushort version);
+
     /// <summary>Returns a peer that has not been seen with this version or a newer one, or null if there is none.</summary>
     NodeId? FindPeerWithout(ushort version);
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Channels;
-using Microsoft.Extensions.Logging;
+using Tenure.Raft;
 
 namespace Tenure.Node.Peers;
 
@@ -11,7 +11,8 @@ namespace Tenure.Node.Peers;
 /// direction carries only responses to keep-alives, and shows when the connection closes.
 /// </summary>
 /// <param name="remote">The address to which the peer's name was resolved.</param>
-internal sealed class OutgoingConnection(PeerAddress peer, IPEndPoint remote, Socket socket, Stream stream, ushort version, ILogger logger)
+internal sealed class OutgoingConnection(
+    PeerAddress peer, IPEndPoint remote, Socket socket, Stream stream, ushort version, PeerContext context)
     : PeerLink(socket, stream, version)
 {
     /// <summary>
@@ -21,6 +22,9 @@ internal sealed class OutgoingConnection(PeerAddress peer, IPEndPoint remote, So
     private const int QueueLength = 4096;
 
     private const int BatchBytes = 256 << 10;
+
+    /// <summary>After this many batches, another thread continues, because the one that flushes usually runs the node's loop.</summary>
+    private const int MaxBatchesBorrowed = 4;
 
     private readonly Channel<PeerFrame> _queue = Channel.CreateBounded<PeerFrame>(
         new BoundedChannelOptions(QueueLength) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -46,7 +50,14 @@ internal sealed class OutgoingConnection(PeerAddress peer, IPEndPoint remote, So
     /// </summary>
     public bool IsBusy => _isBusy;
 
-    public void Send(PeerFrame frame) => _queue.Writer.TryWrite(frame);
+    public void Send(PeerFrame frame)
+    {
+        if (frame.MinVersion > Version) return;
+
+        // The next of these frames replaces a dropped one. If they displaced entries, all later entries would be sent again.
+        bool isPeriodic = frame is KeepAliveFrame or TimingFrame or RaftFrame { Message: AppendRequest { Entries.Length: 0 } };
+        if (!isPeriodic || _queue.Reader.Count < QueueLength / 2) _queue.Writer.TryWrite(frame);
+    }
 
     /// <summary>
     /// Sends the queued frames. Usually the connection accepts them at once, and the calling thread sends them.
@@ -54,7 +65,7 @@ internal sealed class OutgoingConnection(PeerAddress peer, IPEndPoint remote, So
     /// </summary>
     public void Flush()
     {
-        if (_queue.Reader.TryPeek(out _) && Interlocked.Exchange(ref _isSending, 1) == 0) _ = DrainAsync();
+        if (_queue.Reader.TryPeek(out _) && Interlocked.Exchange(ref _isSending, 1) == 0) _ = DrainAsync(MaxBatchesBorrowed);
     }
 
     /// <summary>Reads the responses to keep-alives until the connection ends.</summary>
@@ -71,20 +82,30 @@ internal sealed class OutgoingConnection(PeerAddress peer, IPEndPoint remote, So
         }
     }
 
-    private async Task DrainAsync()
+    private async Task DrainAsync(long batches)
     {
         try
         {
             do
             {
-                while (_queue.Reader.TryPeek(out _)) await SendBatchAsync();
+                while (_queue.Reader.TryPeek(out _))
+                {
+                    if (batches-- == 0)
+                    {
+                        _ = context.Sockets.Start(() => DrainAsync(long.MaxValue));
+                        return;
+                    }
+
+                    await SendBatchAsync();
+                }
+
                 Interlocked.Exchange(ref _isSending, 0);
             }
             while (_queue.Reader.TryPeek(out _) && Interlocked.Exchange(ref _isSending, 1) == 0);
         }
         catch (Exception exception)
         {
-            if (!IsEnd(exception)) LogMessages.PeerSendFailed(logger, peer.Id, exception);
+            if (!IsEnd(exception)) LogMessages.PeerSendFailed(context.Logger, peer.Id, exception);
             NoteTimeout(exception);
 
             // A part of a frame may already be sent, so nothing may follow it: _isSending stays set.

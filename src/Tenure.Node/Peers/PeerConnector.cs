@@ -137,7 +137,7 @@ internal sealed class PeerConnector(
             (Socket socket, IPEndPoint remote) = await connect();
             (Stream stream, ushort newest, HandshakeVerdict verdict) =
                 await HandshakeAsync(url, socket, remote, version, cancellationToken);
-            if (verdict == HandshakeVerdict.Welcome) return new OutgoingConnection(url, remote, socket, stream, version, context.Logger);
+            if (verdict == HandshakeVerdict.Welcome) return new OutgoingConnection(url, remote, socket, stream, version, context);
             await stream.DisposeAsync();
             if (verdict != HandshakeVerdict.OtherVersion || context.Versions.InCommonWith(newest) is not { } common || common >= version)
                 throw Declined(url, remote, verdict);

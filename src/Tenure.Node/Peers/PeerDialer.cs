@@ -20,7 +20,8 @@ internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector 
     private long _earlierSentBytes;
     private int _isHinted;
 
-    public IReadOnlyList<PeerAddress> Urls => urls;
+    /// <summary>Raised with the version of each new connection.</summary>
+    public event Action<ushort>? Connected;
 
     /// <summary>The version that both sides have last agreed on; null if there was no connection yet.</summary>
     public ushort? Agreed { get; private set; }
@@ -115,6 +116,7 @@ internal sealed class PeerDialer(IReadOnlyList<PeerAddress> urls, PeerConnector 
         (Agreed, _connection) = (connection.Version, connection);
         LogMessages.PeerConnected(context.Logger, connection.Peer.Id, connection.Peer.Host, connection.Peer.Port);
         log.Reached(connection);
+        Connected?.Invoke(connection.Version);
         Task reading = context.Sockets.Start(connection.ReadAsync);
         if (connection.HasKeepAlives)
         {

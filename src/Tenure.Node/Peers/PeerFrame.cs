@@ -1,3 +1,4 @@
+using Tenure.Node.Leases;
 using Tenure.Raft;
 using Tenure.Store;
 
@@ -8,10 +9,22 @@ internal abstract record PeerFrame
 {
     /// <summary>The first version of the members' protocol with this frame. It is not sent to older members.</summary>
     public virtual ushort MinVersion => 0;
+
+    /// <summary>
+    /// Whether the frame overtakes the others, on the link and in the receiver's inbox (ADR 73). Such a frame must be short,
+    /// and must not rely on any other frame having arrived.
+    /// </summary>
+    public virtual bool IsUrgent => false;
 }
 
 /// <summary>A message of the Raft protocol.</summary>
-internal sealed record RaftFrame(Message Message) : PeerFrame;
+internal sealed record RaftFrame(Message Message) : PeerFrame
+{
+    public override ushort MinVersion => Message is Heartbeat or HeartbeatResponse ? PeerVersions.WithUrgentFrames : base.MinVersion;
+
+    /// <summary>Even an empty AppendEntries stays behind the entries, because it checks that they have arrived.</summary>
+    public override bool IsUrgent => Message is not (AppendRequest or InstallSnapshot);
+}
 
 /// <summary>Shows that the connection is alive. It belongs to the connection, and the node never sees it.</summary>
 internal sealed record KeepAliveFrame : PeerFrame
@@ -36,11 +49,28 @@ internal sealed record TimingFrame(Term Term, TimeSpan HeartbeatInterval, TimeSp
 internal sealed record ProposalFrame(Term Term, ReadOnlyMemory<byte>[] Envelopes) : PeerFrame;
 
 /// <summary>A question about a lease. Only the leader can respond to it, because only the leader's clock counts for leases.</summary>
-internal sealed record LeaseQuestionFrame(ulong Question, LeaseQuestionKind Kind, long Lease) : PeerFrame;
+internal sealed record LeaseQuestionFrame(ulong Question, LeaseQuery Query) : PeerFrame
+{
+    /// <summary>Whether members before <see cref="PeerVersions.WithLeaseCallers"/> can read the question.</summary>
+    public bool IsPlain => Query is { Caller: null, Kind: not LeaseQuestionKind.KeyExists };
+
+    public override ushort MinVersion => IsPlain ? base.MinVersion : PeerVersions.WithLeaseCallers;
+
+    public override bool IsUrgent => true;
+}
 
 /// <param name="Remaining">The remaining time of the lease in whole seconds, rounded down; -1 if the lease does not
 /// exist.</param>
-internal sealed record LeaseResponseFrame(ulong Question, long Granted, long Remaining) : PeerFrame;
+internal sealed record LeaseResponseFrame(ulong Question, long Granted, long Remaining) : PeerFrame
+{
+    /// <summary>The leader's revision; null from a leader before <see cref="PeerVersions.WithLeaseCallers"/>.</summary>
+    public Revision? Revision { get; init; }
+
+    /// <summary>Whether the leader's rules refuse the caller. The response then says nothing about the lease.</summary>
+    public bool IsRefused { get; init; }
+
+    public override bool IsUrgent => true;
+}
 
 /// <summary>A part of a snapshot's file, from a leader to a follower that is too far behind for the log.</summary>
 /// <param name="Snapshot">The last entry in the snapshot.</param>
@@ -49,7 +79,10 @@ internal sealed record SnapshotPartFrame(LogPosition Snapshot, long Offset, long
 
 /// <param name="Next">How much of the file the receiver has. It is the whole length when the snapshot is durable there,
 /// or not needed.</param>
-internal sealed record SnapshotPartResponseFrame(LogPosition Snapshot, long Next) : PeerFrame;
+internal sealed record SnapshotPartResponseFrame(LogPosition Snapshot, long Next) : PeerFrame
+{
+    public override bool IsUrgent => true;
+}
 
 /// <summary>A request to the leader to change the membership.</summary>
 /// <param name="IsRepeated">Whether a leader got the request before.</param>
@@ -67,4 +100,7 @@ internal enum LeaseQuestionKind : byte
 
     /// <summary>Return only the remaining time.</summary>
     TimeToLive = 2,
+
+    /// <summary>Return only whether a key exists. A candidate checks its key with each renewal.</summary>
+    KeyExists = 3,
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Tenure.Node.Integrity;
+using Tenure.Node.Leases;
 using Tenure.Raft;
 using Tenure.Store;
 
@@ -37,6 +38,8 @@ internal static class PeerFrameCodec
         Timing = 14,
 
         // 16 must not be given again: commit 94212a2 reads another frame under it.
+        LeaseQuestionWithCaller = 17,
+        LeaseResponseWithRevision = 18,
     }
 
     /// <summary>Appends a whole frame, including its length.</summary>
@@ -61,16 +64,10 @@ internal static class PeerFrameCodec
                 foreach (ReadOnlyMemory<byte> envelope in f.Envelopes) into.Bytes(envelope.Span);
                 break;
             case LeaseQuestionFrame f:
-                into.Byte((byte)Kind.LeaseQuestion);
-                into.UInt64(f.Question);
-                into.Byte((byte)f.Kind);
-                into.Int64(f.Lease);
+                WriteLeaseQuestion(into, f);
                 break;
             case LeaseResponseFrame f:
-                into.Byte((byte)Kind.LeaseResponse);
-                into.UInt64(f.Question);
-                into.Int64(f.Granted);
-                into.Int64(f.Remaining);
+                WriteLeaseResponse(into, f, version >= PeerVersions.WithLeaseCallers ? f.Revision : null);
                 break;
             case SnapshotPartFrame f:
                 into.Byte((byte)Kind.SnapshotPart);
@@ -118,12 +115,15 @@ internal static class PeerFrameCodec
             Kind.Raft => RaftMessageCodec.TryRead(ref from) is { } message ? new RaftFrame(message) : null,
             Kind.KeepAlive => KeepAliveFrame.Instance,
             Kind.Proposal => new ProposalFrame(new Term(from.UInt64()), Envelopes(ref from)),
-            Kind.LeaseQuestion => new LeaseQuestionFrame(from.UInt64(), (LeaseQuestionKind)from.Byte(), from.Int64()),
-            Kind.LeaseResponse => new LeaseResponseFrame(from.UInt64(), from.Int64(), from.Int64()),
+            Kind.LeaseQuestion => new LeaseQuestionFrame(from.UInt64(), Query(ref from)),
+            Kind.LeaseQuestionWithCaller => new LeaseQuestionFrame(
+                from.UInt64(), Query(ref from) with { Caller = ReadCaller(ref from), Key = new Bytes(from.Bytes()) }),
+            Kind.LeaseResponse => LeaseResponse(ref from),
+            Kind.LeaseResponseWithRevision => LeaseResponse(ref from) with { Revision = new(from.Int64()), IsRefused = from.Bool() },
             Kind.SnapshotPart => new SnapshotPartFrame(RaftMessageCodec.Position(ref from), from.Int64(), from.Int64(), from.Bytes()),
             Kind.SnapshotPartResponse => new SnapshotPartResponseFrame(RaftMessageCodec.Position(ref from), from.Int64()),
             Kind.Membership => MembershipChange(ref from, caller: null),
-            Kind.MembershipWithCaller => MembershipChange(ref from, new Caller(new Bytes(from.Bytes()), from.Int64())),
+            Kind.MembershipWithCaller => MembershipChange(ref from, ReadCaller(ref from)),
             Kind.MembershipResponse => new MembershipResponseFrame(from.UInt64(), Refusal(from.Byte()), new LogIndex(from.UInt64())),
             Kind.Integrity => IntegrityFrameCodec.TryRead(ref from),
             Kind.Timing => Timing(ref from),
@@ -132,15 +132,44 @@ internal static class PeerFrameCodec
         return from.Complete ? frame : null;
     }
 
+    private static void WriteLeaseQuestion(ArrayBufferWriter<byte> into, LeaseQuestionFrame frame)
+    {
+        into.Byte((byte)(frame.IsPlain ? Kind.LeaseQuestion : Kind.LeaseQuestionWithCaller));
+        into.UInt64(frame.Question);
+        into.Byte((byte)frame.Query.Kind);
+        into.Int64(frame.Query.Lease.Value);
+        if (frame.IsPlain) return;
+        WriteCaller(into, frame.Query.Caller ?? Caller.Server);
+        into.Bytes(frame.Query.Key.Span);
+    }
+
+    private static LeaseQuery Query(ref ByteReader from) => new((LeaseQuestionKind)from.Byte(), new LeaseId(from.Int64()));
+
+    private static void WriteLeaseResponse(ArrayBufferWriter<byte> into, LeaseResponseFrame frame, Revision? revision)
+    {
+        into.Byte((byte)(revision is null ? Kind.LeaseResponse : Kind.LeaseResponseWithRevision));
+        into.UInt64(frame.Question);
+        into.Int64(frame.Granted);
+        into.Int64(frame.Remaining);
+        if (revision is not { } decidedAt) return;
+        into.Int64(decidedAt.Value);
+        into.Bool(frame.IsRefused);
+    }
+
+    private static LeaseResponseFrame LeaseResponse(ref ByteReader from) => new(from.UInt64(), from.Int64(), from.Int64());
+
+    private static void WriteCaller(ArrayBufferWriter<byte> into, Caller caller)
+    {
+        into.Bytes(caller.User.Span);
+        into.Int64(caller.KnownAt);
+    }
+
+    private static Caller ReadCaller(ref ByteReader from) => new(new Bytes(from.Bytes()), from.Int64());
+
     private static void WriteMembership(ArrayBufferWriter<byte> into, MembershipFrame frame, Caller? caller)
     {
         into.Byte((byte)(caller is null ? Kind.Membership : Kind.MembershipWithCaller));
-        if (caller is not null)
-        {
-            into.Bytes(caller.User.Span);
-            into.Int64(caller.KnownAt);
-        }
-
+        if (caller is not null) WriteCaller(into, caller);
         into.UInt64(frame.Number);
         into.Bool(frame.IsRepeated);
         ConfigurationChangeCodec.Write(into, frame.Change);

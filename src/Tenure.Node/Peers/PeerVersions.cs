@@ -11,7 +11,7 @@ internal readonly record struct PeerVersions(ushort Oldest, ushort Newest)
     /// continue to send older members only what they know. Raise the oldest version only when nobody may upgrade
     /// directly from a release that needs it.
     /// </summary>
-    public static readonly PeerVersions Known = new(2, 6);
+    public static readonly PeerVersions Known = new(2, 7);
 
     /// <summary>
     /// From this version on, members read commands and snapshots with alarms, users and roles. The frames between them are those of
@@ -36,6 +36,12 @@ internal readonly record struct PeerVersions(ushort Oldest, ushort Newest)
 
     /// <summary>From this version on, members know <see cref="NodeFailure.Unhealthy"/>.</summary>
     public const ushort WithLiveVoterChecks = 6;
+
+    /// <summary>From this version on, urgent frames have a connection of their own, and heartbeats can overtake entries.</summary>
+    public const ushort WithUrgentFrames = 7;
+
+    /// <summary>From this version on, a leader checks the caller of a <see cref="LeaseQuestionFrame"/>, and returns its revision.</summary>
+    public const ushort WithLeaseCallers = 7;
 
     public bool Contains(ushort version) => version >= Oldest && version <= Newest;
 

@@ -24,6 +24,8 @@ internal static class RaftMessageCodec
         ReadIndexResponse = 9,
         TimeoutNow = 10,
         InstallSnapshot = 11,
+        Heartbeat = 12,
+        HeartbeatResponse = 13,
     }
 
     public static void Write(IBufferWriter<byte> into, Message message)
@@ -63,6 +65,16 @@ internal static class RaftMessageCodec
                 Head(into, Kind.AppendRejected, m);
                 into.UInt64(m.Rejected.Value);
                 Position(into, m.Hint);
+                into.UInt64(m.Round);
+                break;
+            case Heartbeat m:
+                Head(into, Kind.Heartbeat, m);
+                Position(into, m.Match);
+                into.UInt64(m.Commit.Value);
+                into.UInt64(m.Round);
+                break;
+            case HeartbeatResponse m:
+                Head(into, Kind.HeartbeatResponse, m);
                 into.UInt64(m.Round);
                 break;
             case ReadIndexRequest m:
@@ -108,6 +120,8 @@ internal static class RaftMessageCodec
             Kind.AppendAccepted => new AppendAccepted(sender, receiver, term, new LogIndex(from.UInt64()), from.UInt64()),
             Kind.AppendRejected => new AppendRejected(
                 sender, receiver, term, new LogIndex(from.UInt64()), Position(ref from), from.UInt64()),
+            Kind.Heartbeat => new Heartbeat(sender, receiver, term, Position(ref from), new LogIndex(from.UInt64()), from.UInt64()),
+            Kind.HeartbeatResponse => new HeartbeatResponse(sender, receiver, term, from.UInt64()),
             Kind.ReadIndexRequest => new ReadIndexRequest(sender, receiver, term, new ReadId(from.UInt64())),
             Kind.ReadIndexResponse => new ReadIndexResponse(
                 sender, receiver, term, new ReadId(from.UInt64()), new LogIndex(from.UInt64())),

@@ -27,17 +27,17 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     private readonly PeerContext _context;
     private readonly Func<MemberTable> _members;
 
-    /// <summary>Guards the changes of the dialers and guests, and the incoming connections.</summary>
+    /// <summary>Guards the changes of the senders and guests, and the incoming connections.</summary>
     private readonly Lock _gate = new();
 
-    /// <summary>A peer may have several: one that has died and is not closed yet, and its replacement.</summary>
+    /// <summary>A peer has one or two, and also those that have died and are not closed yet.</summary>
     private readonly List<IncomingConnection> _incoming = [];
 
     /// <summary>
     /// Members that have connected to this one, but that it does not know, or does not know yet. They may belong to a
     /// newer configuration. They get responses as long as they stay connected.
     /// </summary>
-    private readonly ConcurrentDictionary<NodeId, PeerDialer> _guests = [];
+    private readonly ConcurrentDictionary<NodeId, PeerSender> _guests = [];
 
     /// <summary>How many bytes came from each peer.</summary>
     private readonly ConcurrentDictionary<NodeId, StrongBox<long>> _received = [];
@@ -50,7 +50,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     private readonly Task _accepting;
 
     /// <summary>The connections to known members. <see cref="ConnectTo"/> replaces the whole dictionary.</summary>
-    private volatile IReadOnlyDictionary<NodeId, PeerDialer> _dialers = new Dictionary<NodeId, PeerDialer>();
+    private volatile IReadOnlyDictionary<NodeId, PeerSender> _senders = new Dictionary<NodeId, PeerSender>();
 
     private volatile bool _isCut;
 
@@ -72,21 +72,20 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     }
 
     /// <summary>The peers to which this member is connected now.</summary>
-    public IEnumerable<NodeId> Connected => _dialers.Where(dialer => dialer.Value.IsConnected).Select(dialer => dialer.Key);
+    public IEnumerable<NodeId> Connected => _senders.Where(sender => sender.Value.IsConnected).Select(sender => sender.Key);
 
     public NodeId? FindPeerWithout(ushort version) =>
-        _dialers.Keys.Where(peer => !Knows(peer, version)).Cast<NodeId?>().FirstOrDefault();
+        _senders.Keys.Where(peer => !Knows(peer, version)).Cast<NodeId?>().FirstOrDefault();
 
     /// <summary>Whether a peer was last seen with an older version.</summary>
-    public bool AnyIsOlderThan(ushort version) => _dialers.Values.Any(dialer => dialer.Agreed < version);
+    public bool AnyIsOlderThan(ushort version) => _senders.Values.Any(sender => sender.Agreed < version);
 
-    /// <summary>Whether the peer was last seen with this version or a newer one.</summary>
     public bool Knows(NodeId peer, ushort version) =>
-        (_dialers.GetValueOrDefault(peer) ?? _guests.GetValueOrDefault(peer))?.Agreed >= version;
+        (_senders.GetValueOrDefault(peer) ?? _guests.GetValueOrDefault(peer))?.Agreed >= version;
 
     /// <summary>How much was sent to and received from each peer since this member has started.</summary>
-    public IEnumerable<PeerTraffic> Traffic => _dialers.Select(dialer => new PeerTraffic(
-        dialer.Key, dialer.Value.SentBytes, _received.GetValueOrDefault(dialer.Key)?.Value ?? 0, dialer.Value.Failures));
+    public IEnumerable<PeerTraffic> Traffic => _senders.Select(sender => new PeerTraffic(
+        sender.Key, sender.Value.SentBytes, _received.GetValueOrDefault(sender.Key)?.Value ?? 0, sender.Value.Failures));
 
     /// <summary>Opens the port first, so that a port that is in use is noticed before anything else begins.</summary>
     /// <exception cref="NodeStartException">The node cannot listen on the address.</exception>
@@ -138,28 +137,28 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
 
     public void Send(NodeId to, PeerFrame frame)
     {
-        if (_isCut || (frame.MinVersion > 0 && !Knows(to, frame.MinVersion))) return;
-        if (_dialers.TryGetValue(to, out PeerDialer? dialer) || _guests.TryGetValue(to, out dialer)) dialer.Send(frame);
+        if (_isCut) return;
+        if (_senders.TryGetValue(to, out PeerSender? sender) || _guests.TryGetValue(to, out sender)) sender.Send(frame);
     }
 
     public void Flush()
     {
-        foreach (PeerDialer dialer in _dialers.Values) dialer.Flush();
-        foreach ((_, PeerDialer guest) in _guests) guest.Flush();
+        foreach (PeerSender sender in _senders.Values) sender.Flush();
+        foreach ((_, PeerSender guest) in _guests) guest.Flush();
     }
 
     public void ConnectTo(IReadOnlyList<PeerAddress> peers)
     {
         lock (_gate)
         {
-            IReadOnlyDictionary<NodeId, PeerDialer> before = _dialers;
-            _dialers = peers.GroupBy(peer => peer.Id).ToDictionary(
+            IReadOnlyDictionary<NodeId, PeerSender> before = _senders;
+            _senders = peers.GroupBy(peer => peer.Id).ToDictionary(
                 urls => urls.Key,
                 urls => (before.GetValueOrDefault(urls.Key) ?? _guests.GetValueOrDefault(urls.Key)) is { } known
                     && known.Urls.SequenceEqual(urls) ? known : Dial([.. urls]));
-            foreach (PeerDialer dialer in before.Values.Except(_dialers.Values)) dialer.Stop();
-            foreach ((NodeId peer, PeerDialer dialer) in _dialers)
-                if (_guests.TryRemove(peer, out PeerDialer? guest) && guest != dialer) guest.Stop();
+            foreach (PeerSender sender in before.Values.Except(_senders.Values)) sender.Stop();
+            foreach ((NodeId peer, PeerSender sender) in _senders)
+                if (_guests.TryRemove(peer, out PeerSender? guest) && guest != sender) guest.Stop();
 
             // A removed member learns of its removal when it connects again.
             foreach (IncomingConnection connection in _incoming.FindAll(connection => _members().Removed.Contains(connection.Peer)))
@@ -176,13 +175,12 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         _stop.Dispose();
     }
 
-    private PeerDialer Dial(IReadOnlyList<PeerAddress> urls)
+    private PeerSender Dial(IReadOnlyList<PeerAddress> urls)
     {
         NodeId peer = urls[0].Id;
         var log = new ReachabilityLog(peer, () => NameOf(peer), _context.Time, _logger);
-        var dialer = new PeerDialer(urls, new PeerConnector(urls, _context, log, () => RefusedAsync(peer), _sink.Removed), log, _context);
-        dialer.Start();
-        return dialer;
+        var main = new PeerDialer(urls, new PeerConnector(urls, _context, log, () => RefusedAsync(peer), _sink.Removed), log, _context);
+        return new PeerSender(urls, main, _context);
     }
 
     private string NameOf(NodeId peer) =>
@@ -270,15 +268,15 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
 
     private void Register(PeerAddress peer, IncomingConnection connection)
     {
-        PeerDialer? dialer;
+        PeerSender? sender;
         lock (_gate)
         {
             _incoming.Add(connection);
-            if (!_dialers.TryGetValue(peer.Id, out dialer) && !_guests.TryGetValue(peer.Id, out dialer) && peer.Host.Length > 0)
+            if (!_senders.TryGetValue(peer.Id, out sender) && !_guests.TryGetValue(peer.Id, out sender) && peer.Host.Length > 0)
                 _guests[peer.Id] = Dial([peer]);
         }
 
-        dialer?.Hint(peer);
+        sender?.Hint(peer);
     }
 
     private void Unregister(IncomingConnection connection)
@@ -286,7 +284,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
         lock (_gate)
         {
             _incoming.Remove(connection);
-            if (!_incoming.Exists(other => other.Peer == connection.Peer) && _guests.TryRemove(connection.Peer, out PeerDialer? guest))
+            if (!_incoming.Exists(other => other.Peer == connection.Peer) && _guests.TryRemove(connection.Peer, out PeerSender? guest))
                 guest.Stop();
         }
     }

@@ -22,6 +22,9 @@ internal sealed class SnapshotFolder : IDisposable
     private IDiskFile? _received;
     private LogPosition _receiving;
 
+    /// <summary>The files of two members may differ, even if they end with the same entry.</summary>
+    private (NodeId Sender, long Total) _source;
+
     /// <summary>The end of the newest durable snapshot; null if there is none.</summary>
     private LogIndex? _newest;
 
@@ -96,17 +99,23 @@ internal sealed class SnapshotFolder : IDisposable
     }
 
     /// <summary>
-    /// Stores a part from another member. A part at the very beginning starts a new file. Any other part must continue
-    /// where the last one ended, or it is ignored.
+    /// Stores a part from another member. The first part of another file starts that file. Any other part must continue
+    /// where the last one ended, or it is ignored. So a sender that starts again after an outage learns where to resume.
     /// </summary>
     /// <returns>How much of the file is here, and the snapshot when all of it is here and durable.</returns>
     /// <exception cref="IOException">The disk has failed.</exception>
     /// <exception cref="SnapshotTooLargeException">The snapshot is durable, but was not loaded.</exception>
-    public (long Next, NodeSnapshot? Whole) ReceivePart(LogPosition snapshot, long offset, ReadOnlyMemory<byte> bytes, long total)
+    public (long Next, NodeSnapshot? Whole) ReceivePart(
+        LogPosition snapshot, long offset, ReadOnlyMemory<byte> bytes, long total, NodeId sender = default)
     {
         ReceivedFault = null;
-        if (offset == 0) BeginReceiving(snapshot);
-        if (_received is null || _receiving != snapshot) return (0, null);
+        if (_received is null || _receiving != snapshot || _source != (sender, total))
+        {
+            if (offset != 0) return (0, null);
+            BeginReceiving(snapshot);
+            _source = (sender, total);
+        }
+
         if (offset != _received.Length) return (_received.Length, null);
 
         _received.Append(bytes.Span);
@@ -141,6 +150,7 @@ internal sealed class SnapshotFolder : IDisposable
         foreach (string name in _disk.Files().Where(name => name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal))) _disk.Delete(name);
     }
 
+    [MemberNotNull(nameof(_received))]
     private void BeginReceiving(LogPosition snapshot)
     {
         _received?.Dispose();

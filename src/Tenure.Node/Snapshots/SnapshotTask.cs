@@ -43,7 +43,7 @@ internal sealed record ReceiveSnapshotPart(NodeId From, LogPosition Snapshot, lo
 {
     public override NodeEvent CarryOut(SnapshotFolder folder)
     {
-        (long next, NodeSnapshot? whole) = folder.ReceivePart(Snapshot, Offset, Bytes, Total);
+        (long next, NodeSnapshot? whole) = folder.ReceivePart(Snapshot, Offset, Bytes, Total, From);
         return new SnapshotPartReceived(From, Snapshot, next, whole, folder.ReceivedFault);
     }
 }

@@ -48,16 +48,23 @@ internal sealed class AuthorizingNode(IClusterNode node) : IClusterNode
     public async ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken) =>
         For(await node.ReadOrFallBackAsync(cancellationToken));
 
-    public async ValueTask<LeaseResponse?> KeepAliveAsync(LeaseId lease, CancellationToken cancellationToken)
+    /// <summary>The leader checks the caller, because this member's own rules become current only with its whole log.</summary>
+    public async ValueTask<LeaseQueryResult> QueryLeaseAsync(LeaseQuery query, CancellationToken cancellationToken)
     {
-        await DemandAsync(root => root.RefuseLease(lease), cancellationToken);
-        return await node.KeepAliveAsync(lease, cancellationToken);
-    }
-
-    public async ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken)
-    {
-        await DemandAsync(root => root.Rights.RefuseUnauthenticated(), cancellationToken);
-        return await node.TimeToLiveAsync(lease, cancellationToken);
+        try
+        {
+            AccessRules rules = node.Root.Access;
+            Caller caller = rules.IsEnabled ? CallIdentity.CallerBy(rules) : Caller.Anonymous;
+            return await node.QueryLeaseAsync(query with { Caller = caller }, cancellationToken);
+        }
+        catch (NodeException exception) when (exception.Failure is NodeFailure.PermissionDenied or NodeFailure.MembersTooOld)
+        {
+            // This member may have failed to recognize the caller by its old rules, or the leader checks no callers.
+            bool isRefused = exception.Failure == NodeFailure.PermissionDenied;
+            bool isAllowed = !isRefused && IsRootRecent && query.RefusalBy(Root) is null;
+            if (!isAllowed && query.RefusalBy(await ReadAsync(cancellationToken)) is { } refusal) throw new AccessException(refusal);
+            return await node.QueryLeaseAsync(query, cancellationToken);
+        }
     }
 
     /// <summary>Only the leader moves the leadership, so the rules that it confirms are the current ones.</summary>
@@ -91,12 +98,5 @@ internal sealed class AuthorizingNode(IClusterNode node) : IClusterNode
     private static void DemandRoot(StoreRoot root)
     {
         if (root.Rights.RefuseAdministration() is { } refusal) throw new AccessException(refusal);
-    }
-
-    /// <summary>Recent rules may allow something. Only the newest ones may refuse it.</summary>
-    private async ValueTask DemandAsync(Func<StoreRoot, StoreError?> refuse, CancellationToken cancellationToken)
-    {
-        if (IsRootRecent && refuse(Root) is null) return;
-        if (refuse(await ReadAsync(cancellationToken)) is { } refusal) throw new AccessException(refusal);
     }
 }

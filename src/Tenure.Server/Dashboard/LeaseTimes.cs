@@ -1,5 +1,6 @@
 using Tenure.Node;
 using Tenure.Node.Leases;
+using Tenure.Node.Peers;
 using Tenure.Raft;
 using Tenure.Store;
 
@@ -50,7 +51,7 @@ internal sealed class LeaseTimes(ClusterNode node, TimeProvider time)
     {
         try
         {
-            return await node.TimeToLiveAsync(lease, CancellationToken.None);
+            return (await node.QueryLeaseAsync(new(LeaseQuestionKind.TimeToLive, lease), CancellationToken.None)).Found;
         }
         catch (NodeException)
         {

@@ -73,6 +73,11 @@ internal sealed class NodeMetrics(ClusterNode node, SpaceQuota quota, bool compa
             "How many linearizable reads of this member's clients have failed.",
             node.Observer.FailedReads);
         text.Counter("etcd_server_slow_apply_total", "How often applying entries took longer than 100 ms.", node.Observer.SlowApplies);
+        text.Gauge(
+            "tenure_write_delay_seconds",
+            "How long the oldest write has waited at this member because of an overload.",
+            status.WriteDelay.TotalSeconds);
+        text.Gauge("tenure_member_lag_seconds", "How long this member takes to get and apply what is committed.", status.Lag.TotalSeconds);
     }
 
     private void WriteStore(MetricsText text)

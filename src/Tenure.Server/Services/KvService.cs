@@ -1,5 +1,7 @@
 using Google.Protobuf;
 using Tenure.Node;
+using Tenure.Node.Leases;
+using Tenure.Node.Peers;
 using Tenure.Server.Access;
 using Tenure.Server.Grpc;
 using Tenure.Server.Mapping;
@@ -22,6 +24,9 @@ internal sealed class KvService(IClusterNode node, Proposals proposals, Response
 
     public async ValueTask<GrpcReply<IMessage>> RangeAsync(RangeRequest request, ServerCall call)
     {
+        if (IsKeyCheck(request) && node.Status.IsBehind && await TryCheckAtLeaderAsync(request, call.Cancellation) is { } count)
+            return count;
+
         GrpcReply<DeferredRange> read = await ReadAsync(request, call.Cancellation);
         return read.Value is { } range ? await results.OfReadAsync(range, headers.At(range.Revision), call) : read.Status;
     }
@@ -84,6 +89,26 @@ internal sealed class KvService(IClusterNode node, Proposals proposals, Response
         CompactCommand command = new(new Revision(request.Revision));
         return (await proposals.RunAsync<CompactResult>(command, cancellationToken))
             .As(result => new CompactionResponse { Header = headers.At(result.Revision) });
+    }
+
+    /// <summary>Whether the request only counts one key. The library confirms each renewal with such a read.</summary>
+    private static bool IsKeyCheck(RangeRequest request) =>
+        request is { CountOnly: true, Key.Length: > 0 and <= LeaseQuery.MaxKeyLength }
+        && request.Equals(new RangeRequest { Key = request.Key, CountOnly = true });
+
+    /// <summary>Returns null if the leader's version is too old for that.</summary>
+    private async ValueTask<RangeResponse?> TryCheckAtLeaderAsync(RangeRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            LeaseQuery query = new(LeaseQuestionKind.KeyExists, LeaseId.None) { Key = new Bytes(request.Key.Memory) };
+            LeaseQueryResult result = await node.QueryLeaseAsync(query, cancellationToken);
+            return new RangeResponse { Header = headers.At(result.Revision), Count = result.Found is null ? 0 : 1 };
+        }
+        catch (NodeException exception) when (exception.Failure == NodeFailure.MembersTooOld)
+        {
+            return null;
+        }
     }
 
     private async ValueTask<GrpcReply<DeferredRange>> ReadAsync(RangeRequest request, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Tenure.Node;
 using Tenure.Node.Leases;
+using Tenure.Node.Peers;
 using Tenure.Server.Grpc;
 using Tenure.Server.Mapping;
 using Tenure.Server.Responses;
@@ -51,22 +52,26 @@ internal sealed class LeaseService(IClusterNode node, Proposals proposals, Respo
 
     private async ValueTask<LeaseKeepAliveResponse> RenewAsync(LeaseKeepAliveRequest request, CancellationToken cancellationToken)
     {
-        // Create the header first. Otherwise a renewal could have a later revision than the end of the lease.
-        ResponseHeader header = headers.Now();
-        LeaseResponse? renewed = await node.KeepAliveAsync(new LeaseId(request.ID), cancellationToken);
-        return new() { Header = header, ID = request.ID, TTL = renewed?.GrantedSeconds ?? 0 };
+        // The term is that from before the renewal. A client compares it with a later one, to notice a change of the leader.
+        ResponseHeader header = headers.WithoutRevision();
+        LeaseQueryResult renewed = await node.QueryLeaseAsync(new(LeaseQuestionKind.KeepAlive, new LeaseId(request.ID)), cancellationToken);
+        header.Revision = renewed.Revision.Value;
+        return new() { Header = header, ID = request.ID, TTL = renewed.Found?.GrantedSeconds ?? 0 };
     }
 
     public async ValueTask<GrpcReply<IMessage>> TimeToLiveAsync(LeaseTimeToLiveRequest request, CancellationToken cancellationToken)
     {
         LeaseId lease = new(request.ID);
-        if (await node.TimeToLiveAsync(lease, cancellationToken) is not { } response)
-            return new LeaseTimeToLiveResponse { Header = headers.Now(), ID = request.ID, TTL = -1 };
+        LeaseQueryResult result = await node.QueryLeaseAsync(new(LeaseQuestionKind.TimeToLive, lease), cancellationToken);
+        StoreRoot? root = request.Keys && result.Found is not null ? await node.ReadAsync(cancellationToken) : null;
+        ResponseHeader header = headers.At(root?.Revision ?? result.Revision);
+        bool hasEndedSince = root is not null && root.FindLease(lease) is null;
+        if (result.Found is not { } response || hasEndedSince)
+            return new LeaseTimeToLiveResponse { Header = header, ID = request.ID, TTL = -1 };
 
-        StoreRoot? root = request.Keys ? await node.ReadAsync(cancellationToken) : null;
         LeaseTimeToLiveResponse rest = new()
         {
-            Header = headers.Now(),
+            Header = header,
             ID = request.ID,
             TTL = response.RemainingSeconds,
             GrantedTTL = response.GrantedSeconds,

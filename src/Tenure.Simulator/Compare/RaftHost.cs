@@ -57,6 +57,8 @@ internal abstract class RaftHost(
         _isSyncing = false;
         _durable = WriteId.None;
         RaftOptions options = timings is null ? new RaftOptions { Id = IdOf(Number) } : timings with { Id = IdOf(Number) };
+        // These links have no queues, so there is nothing to overtake.
+        options = options with { HeartbeatsOvertake = false };
         Node = new RaftNode(options, _saved, LogBase.Bootstrap(voters), _log, Random.Next(), Now);
     }
 

@@ -43,12 +43,12 @@ internal sealed class RequestTable(NodeId self, ulong firstNumber, Func<StoreRoo
                 return null;
             case KeepAliveCall keep:
                 return Open(
-                    new ClientLeaseQuestion(NextNumber(), LeaseQuestionKind.KeepAlive, keep.Lease), response =>
-                        new LeaseReply(response), onReply);
+                    new ClientLeaseQuestion(NextNumber(), new(LeaseQuestionKind.KeepAlive, keep.Lease)), response =>
+                        new LeaseReply(response.Found), onReply);
             case TimeToLiveCall query:
                 return Open(
-                    new ClientLeaseQuestion(NextNumber(), LeaseQuestionKind.TimeToLive, query.Lease), response =>
-                        new LeaseReply(response), onReply);
+                    new ClientLeaseQuestion(NextNumber(), new(LeaseQuestionKind.TimeToLive, query.Lease)), response =>
+                        new LeaseReply(response.Found), onReply);
             case TransferCall transfer:
                 return Open(new ClientTransfer(transfer.Target), _ => new TransferReply(), onReply);
             case MembershipCall change:

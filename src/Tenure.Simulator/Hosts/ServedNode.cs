@@ -1,7 +1,6 @@
 using Tenure.Node;
 using Tenure.Node.Leases;
 using Tenure.Node.Loop;
-using Tenure.Node.Peers;
 using Tenure.Node.Watches;
 using Tenure.Raft;
 using Tenure.Store;
@@ -36,11 +35,8 @@ internal sealed class ServedNode(NodeProcess process, NodeSettings settings) : I
     public async ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken) =>
         await RequestAsync(new ClientRead { MayFallBack = true }, cancellationToken);
 
-    public async ValueTask<LeaseResponse?> KeepAliveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        await RequestAsync(new ClientLeaseQuestion(process.NextNumber(), LeaseQuestionKind.KeepAlive, lease), cancellationToken);
-
-    public async ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        await RequestAsync(new ClientLeaseQuestion(process.NextNumber(), LeaseQuestionKind.TimeToLive, lease), cancellationToken);
+    public async ValueTask<LeaseQueryResult> QueryLeaseAsync(LeaseQuery query, CancellationToken cancellationToken) =>
+        await RequestAsync(new ClientLeaseQuestion(process.NextNumber(), query), cancellationToken);
 
     public async ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken) =>
         await RequestAsync(new ClientTransfer(target), cancellationToken);

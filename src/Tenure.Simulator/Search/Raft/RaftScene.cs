@@ -19,6 +19,7 @@ internal sealed record RaftScene(
         ElectionTimeoutMin = TimeSpan.Zero,
         ElectionTimeoutMax = TimeSpan.Zero,
         CheckQuorum = false,
+        HeartbeatsOvertake = false,
         ActOnRefusedConnections = false,
     };
 

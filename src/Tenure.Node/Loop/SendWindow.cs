@@ -1,0 +1,63 @@
+using Tenure.Protocols;
+
+namespace Tenure.Node.Loop;
+
+/// <summary>
+/// Limits the bytes between this member and its applied state to what the cluster completes in about
+/// <see cref="QueueTime"/>, whether a link, a disk or a processor is the limit (ADR 73). More would only wait in the log,
+/// where nothing can overtake or refuse them.
+/// </summary>
+internal sealed class SendWindow
+{
+    public const int MinBytes = 64 << 10;
+    public const int InitialBytes = 256 << 10;
+    private const int MaxGrowth = 4;
+
+    private static readonly TimeSpan QueueTime = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MinProbePause = TimeSpan.FromSeconds(1);
+
+    private long _size = InitialBytes;
+    private long _sent;
+    private long _completed;
+    private TimeSpan _minLatency = TimeSpan.MaxValue;
+    private MonotonicTime _lastProgress;
+
+    /// <summary>How long the last completed batch took.</summary>
+    public TimeSpan Latency { get; private set; }
+
+    /// <summary>
+    /// Returns how many bytes may be sent; the last item may exceed that. A connection may have lost all that fills the window,
+    /// so one item passes after each pause without progress. Its completion frees the room of all earlier ones.
+    /// </summary>
+    public long Room(MonotonicTime now) =>
+        Math.Max(_size - (_sent - _completed), now >= _lastProgress + MinProbePause + (2 * Latency) ? 1 : 0);
+
+    public Batch Sent(long bytes, MonotonicTime now)
+    {
+        _sent += bytes;
+        _lastProgress = now;
+        return new Batch(_sent, _sent - _completed, now);
+    }
+
+    /// <summary>The last item of a batch was applied.</summary>
+    /// <param name="syncTime">How long this member's disk takes for a sync. A smaller window would not shorten that.</param>
+    public void Completed(Batch batch, TimeSpan syncTime, MonotonicTime now)
+    {
+        if (batch.End <= _completed) return;
+        _completed = batch.End;
+        _lastProgress = now;
+        Latency = new TimeSpan(Math.Max((now - batch.SentAt).Ticks, 1));
+        if (Latency < _minLatency) _minLatency = Latency;
+
+        TimeSpan target = QueueTime + _minLatency + (3 * syncTime);
+        long fitting = (long)(batch.InFlight * Math.Min(target / Latency, MaxGrowth));
+        _size = Math.Max(Latency <= target ? _size : MinBytes, fitting);
+    }
+
+    /// <summary>Nothing that was sent will complete, and the way to the next leader may be longer.</summary>
+    public void Restart() => (_completed, _minLatency, Latency) = (_sent, TimeSpan.MaxValue, TimeSpan.Zero);
+
+    /// <param name="End">How many bytes were sent in all, including this batch.</param>
+    /// <param name="InFlight">How many of them were not completed then.</param>
+    public readonly record struct Batch(long End, long InFlight, MonotonicTime SentAt);
+}

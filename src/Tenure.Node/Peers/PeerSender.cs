@@ -1,0 +1,91 @@
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Tenure.Node.Peers;
+
+/// <summary>
+/// Sends frames to one peer. Urgent frames have a second connection, so that they wait neither in a queue nor in a socket's
+/// buffer behind entries and snapshots (ADR 73). While there is no second connection, they use the first.
+/// </summary>
+internal sealed class PeerSender
+{
+    private readonly PeerContext _context;
+    private readonly PeerDialer _main;
+
+    /// <summary>Guards the start and the stop of the second dialer.</summary>
+    private readonly Lock _gate = new();
+    private volatile PeerDialer? _urgent;
+    private long _earlierUrgentBytes;
+    private bool _isStopped;
+
+    /// <param name="main">A dialer that has not been started. It alone reports what happens to the peer.</param>
+    public PeerSender(IReadOnlyList<PeerAddress> urls, PeerDialer main, PeerContext context)
+    {
+        (Urls, _main, _context) = (urls, main, context);
+        main.Connected += version => DialUrgentIf(version >= PeerVersions.WithUrgentFrames);
+        main.Start();
+    }
+
+    public IReadOnlyList<PeerAddress> Urls { get; }
+
+    /// <inheritdoc cref="PeerDialer.Agreed"/>
+    public ushort? Agreed => _main.Agreed;
+
+    /// <inheritdoc cref="PeerDialer.IsConnected"/>
+    public bool IsConnected => _main.IsConnected;
+
+    /// <inheritdoc cref="PeerDialer.Failures"/>
+    public long Failures => _main.Failures;
+
+    public long SentBytes
+    {
+        get
+        {
+            lock (_gate) return _main.SentBytes + _earlierUrgentBytes + (_urgent?.SentBytes ?? 0);
+        }
+    }
+
+    public void Send(PeerFrame frame) => (frame.IsUrgent && _urgent is { IsConnected: true } urgent ? urgent : _main).Send(frame);
+
+    public void Flush()
+    {
+        _urgent?.Flush();
+        _main.Flush();
+    }
+
+    /// <inheritdoc cref="PeerDialer.Hint"/>
+    public void Hint(PeerAddress announced)
+    {
+        _main.Hint(announced);
+        _urgent?.Hint(announced);
+    }
+
+    public void Stop()
+    {
+        lock (_gate) _isStopped = true;
+        _main.Stop();
+        DialUrgentIf(false);
+    }
+
+    private void DialUrgentIf(bool isWanted)
+    {
+        PeerDialer? needless = null;
+        lock (_gate)
+        {
+            if (isWanted && !_isStopped) _urgent ??= DialUrgent();
+            else (needless, _urgent) = (_urgent, null);
+            _earlierUrgentBytes += needless?.SentBytes ?? 0;
+        }
+
+        needless?.Stop();
+    }
+
+    private PeerDialer DialUrgent()
+    {
+        PeerContext quiet = _context with { Logger = NullLogger.Instance };
+        var log = new ReachabilityLog(Urls[0].Id, () => "", quiet.Time, quiet.Logger);
+        var connector = new PeerConnector(Urls, quiet, log, refused: () => Task.CompletedTask, removed: () => { });
+        var dialer = new PeerDialer(Urls, connector, log, quiet);
+        dialer.Start();
+        return dialer;
+    }
+}
