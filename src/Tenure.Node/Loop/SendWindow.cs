@@ -9,28 +9,36 @@ namespace Tenure.Node.Loop;
 /// </summary>
 internal sealed class SendWindow
 {
-    public const int MinBytes = 64 << 10;
-    public const int InitialBytes = 256 << 10;
+    private const int MinBytes = 64 << 10;
+    private const int InitialBytes = 256 << 10;
     private const int MaxGrowth = 4;
+
+    /// <summary>A full window has this many batches, so that the links and the disks work at the same time.</summary>
+    private const int Batches = 4;
 
     private static readonly TimeSpan QueueTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MinProbePause = TimeSpan.FromSeconds(1);
 
+    /// <summary>Members that share a queue take each other's part of it for distance. This ends their competition.</summary>
+    private static readonly TimeSpan MaxAllowance = TimeSpan.FromMilliseconds(400);
+
     private long _size = InitialBytes;
     private long _sent;
     private long _completed;
-    private TimeSpan _minLatency = TimeSpan.MaxValue;
     private MonotonicTime _lastProgress;
+
+    /// <summary>The latency without a queue.</summary>
+    private TimeSpan _baseLatency = TimeSpan.MaxValue;
 
     /// <summary>How long the last completed batch took.</summary>
     public TimeSpan Latency { get; private set; }
 
     /// <summary>
-    /// Returns how many bytes may be sent; the last item may exceed that. A connection may have lost all that fills the window,
+    /// Returns the bytes of the next batch; the last item may exceed that. A connection may have lost all that fills the window,
     /// so one item passes after each pause without progress. Its completion frees the room of all earlier ones.
     /// </summary>
     public long Room(MonotonicTime now) =>
-        Math.Max(_size - (_sent - _completed), now >= _lastProgress + MinProbePause + (2 * Latency) ? 1 : 0);
+        Math.Clamp(_size - (_sent - _completed), now >= _lastProgress + MinProbePause + (2 * Latency) ? 1 : 0, _size / Batches);
 
     public Batch Sent(long bytes, MonotonicTime now)
     {
@@ -47,15 +55,22 @@ internal sealed class SendWindow
         _completed = batch.End;
         _lastProgress = now;
         Latency = new TimeSpan(Math.Max((now - batch.SentAt).Ticks, 1));
-        if (Latency < _minLatency) _minLatency = Latency;
+        _baseLatency = Shorter(_baseLatency, Latency);
 
-        TimeSpan target = QueueTime + _minLatency + (3 * syncTime);
+        // If even the smallest window is slow, the way has become longer: the quorum may need a more distant member now.
+        bool isSmallest = _size == MinBytes && batch.InFlight <= 2 * MinBytes;
+        if (isSmallest && _baseLatency < MaxAllowance) _baseLatency = Shorter(Latency, MaxAllowance);
+
+        // The allowance lets the window double in each round trip between distant members, too.
+        TimeSpan target = QueueTime + _baseLatency + Shorter(_baseLatency, MaxAllowance) + (3 * syncTime);
         long fitting = (long)(batch.InFlight * Math.Min(target / Latency, MaxGrowth));
         _size = Math.Max(Latency <= target ? _size : MinBytes, fitting);
     }
 
     /// <summary>Nothing that was sent will complete, and the way to the next leader may be longer.</summary>
-    public void Restart() => (_completed, _minLatency, Latency) = (_sent, TimeSpan.MaxValue, TimeSpan.Zero);
+    public void Restart() => (_completed, _baseLatency, Latency) = (_sent, TimeSpan.MaxValue, TimeSpan.Zero);
+
+    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     /// <param name="End">How many bytes were sent in all, including this batch.</param>
     /// <param name="InFlight">How many of them were not completed then.</param>

@@ -33,6 +33,19 @@ public sealed class CheckTests
             .Problems()
             .ShouldBe([$"{severity} members: n2 does not respond: Connection refused"]);
 
+    [Theory]
+    [InlineData(0.5, 0, 0.5)]
+    [InlineData(3, 0, 0, "Danger overload: writes wait 3 s at n2")]
+    [InlineData(0, 12, 0, "Note overload: n2 has refused 12 writes since its start")]
+    [InlineData(0, 0, 8, "Danger overload: n2 gets and applies writes 8 s after they are committed")]
+    public void A_member_does_not_keep_up_with_the_writes(double delay, int refused, double lag, params string[] problems) =>
+        Cluster(Member(1), Member(3), Member(2, metrics: FormattableString.Invariant($$"""
+            tenure_write_delay_seconds {{delay}}
+            tenure_member_lag_seconds {{lag}}
+            tenure_troubles_total{kind="writes_refused"} {{refused}}
+            tenure_troubles_total{kind="disk_slow"} 5
+            """))).Problems().ShouldBe(problems);
+
     [Fact]
     public void Nobody_leads() => Cluster(Member(1, leader: 0), Member(2, problem: "gone"), Member(3, problem: "gone")).Problems()[0]
         .ShouldBe("Broken leader: nobody leads: 1 of 3 voters respond");

@@ -27,6 +27,7 @@ public sealed partial class AdviceListTests
         ["keep counters, heartbeats and progress elsewhere"] = Application,
         ["if these are counters or heartbeats"] = Application,
         ["let each process have one lease"] = Application,
+        ["use fewer writers at once"] = Application,
         ["request longer leases"] = Application,
     };
 

@@ -49,7 +49,7 @@ public sealed class CheckpointTests
         _cluster.RunUntil(() => Stored!.HasCheckpoint, "the first checkpoint");
         if (!isNextInFlight) _cluster.Run(Interval / 2);
 
-        _cluster.Finish(_cluster.Ask(_cluster.Follower, LeaseQuestionKind.KeepAlive, Id)).ShouldBe(new LeaseResponse(60, 60));
+        _cluster.Finish(_cluster.Ask(_cluster.Follower, LeaseQuestionKind.KeepAlive, Id)).Found.ShouldBe(new LeaseResponse(60, 60));
 
         Stored!.HasCheckpoint.ShouldBeFalse();
         RestartAll();
@@ -110,7 +110,8 @@ public sealed class CheckpointTests
         Stored!.HasCheckpoint.ShouldBeFalse();
     }
 
-    private long Remaining() => _cluster.Finish(_cluster.Ask(_cluster.Leader, LeaseQuestionKind.TimeToLive, Id))!.Value.RemainingSeconds;
+    private long Remaining() =>
+        _cluster.Finish(_cluster.Ask(_cluster.Leader, LeaseQuestionKind.TimeToLive, Id)).Found!.Value.RemainingSeconds;
 
     private void RestartAll()
     {

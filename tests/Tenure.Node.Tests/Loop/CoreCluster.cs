@@ -1,3 +1,4 @@
+using System.Buffers;
 using Tenure.Node.Integrity;
 using Tenure.Node.Leases;
 using Tenure.Node.Log;
@@ -27,7 +28,8 @@ internal sealed class CoreCluster
     private readonly SnapshotPolicy _policy;
     private readonly long _maxInflightBytes;
     private readonly Func<NodeId, TimeoutTuning?>? _tuning;
-    private readonly List<(NodeId From, NodeId To, PeerFrame Frame)> _underWay = [];
+    private readonly List<(NodeId From, NodeId To, PeerFrame Frame, MonotonicTime Due)> _underWay = [];
+    private readonly Dictionary<(NodeId From, NodeId To), MonotonicTime> _linkBusyUntil = [];
     private readonly HashSet<NodeId> _cutOff = [];
     private readonly HashSet<NodeId> _dead = [];
 
@@ -67,6 +69,18 @@ internal sealed class CoreCluster
 
     /// <summary>Members that never get to what is to be done to their snapshots.</summary>
     public HashSet<NodeId> StuckSnapshots { get; } = [];
+
+    /// <summary>Members that apply only one entry in each step.</summary>
+    public HashSet<NodeId> SlowAppliers { get; } = [];
+
+    /// <summary>The bytes per second of each link to a member. Urgent frames are not limited.</summary>
+    public Dictionary<NodeId, int> SlowLinks { get; } = [];
+
+    /// <summary>How much was sent over these links.</summary>
+    public long SlowBytes { get; private set; }
+
+    /// <summary>How much longer than usual a frame takes.</summary>
+    public Func<PeerFrame, TimeSpan> Delays { get; set; } = _ => TimeSpan.Zero;
 
     /// <summary>A recovery applies committed entries if the log takes more memory than this.</summary>
     public long MaxRecoveredBytes { get; set; } = long.MaxValue;
@@ -113,7 +127,10 @@ internal sealed class CoreCluster
             seed: id.Value,
             Now,
             hashChecks: HashChecks,
-            checkpoints: Checkpoints);
+            checkpoints: Checkpoints)
+        {
+            IsBatchOver = () => SlowAppliers.Contains(id),
+        };
     }
 
     public MemoryDisk DiskOf(NodeCore core) => _disks[core.Id];
@@ -172,9 +189,11 @@ internal sealed class CoreCluster
         return request;
     }
 
-    public ClientLeaseQuestion Ask(NodeCore at, LeaseQuestionKind kind, LeaseId lease)
+    public ClientLeaseQuestion Ask(NodeCore at, LeaseQuestionKind kind, LeaseId lease) => Ask(at, new LeaseQuery(kind, lease));
+
+    public ClientLeaseQuestion Ask(NodeCore at, LeaseQuery query)
     {
-        var question = new ClientLeaseQuestion(++_lastNumber, kind, lease);
+        var question = new ClientLeaseQuestion(++_lastNumber, query);
         at.Handle(question, Now);
         return question;
     }
@@ -212,9 +231,9 @@ internal sealed class CoreCluster
     {
         Now += Step;
         foreach (NodeCore core in Alive) Settle(core);
-        (NodeId From, NodeId To, PeerFrame Frame)[] delivered = [.. _underWay];
-        _underWay.Clear();
-        foreach ((NodeId from, NodeId to, PeerFrame frame) in delivered)
+        List<(NodeId, NodeId, PeerFrame, MonotonicTime)> delivered = _underWay.FindAll(frame => frame.Due <= Now);
+        _underWay.RemoveAll(frame => frame.Due <= Now);
+        foreach ((NodeId from, NodeId to, PeerFrame frame, _) in delivered)
             if (!Loses(to, frame) && !_dead.Contains(to) && !_cutOff.Contains(from) && !_cutOff.Contains(to))
                 _cores.GetValueOrDefault(to)?.Handle(new FrameReceived(from, Alters(to, frame)), Now);
     }
@@ -223,7 +242,8 @@ internal sealed class CoreCluster
     {
         core.Settle(Now);
         if (core.Outbox.Peers is { } peers) Connect(core.Id, peers);
-        _underWay.AddRange(core.Outbox.Frames.Where(frame => Reaches(core.Id, frame.To)).Select(frame => (core.Id, frame.To, frame.Frame)));
+        foreach ((NodeId to, PeerFrame frame) in core.Outbox.Frames.Where(frame => Reaches(core.Id, frame.To)))
+            _underWay.Add((core.Id, to, frame, Transmit(core.Id, to, frame) + Delays(frame)));
         NodeStorage storage = _storages[core.Id];
         SnapshotTask[] tasks = [.. core.Outbox.SnapshotTasks];
         Write[] writes = [.. core.Outbox.Writes];
@@ -253,6 +273,17 @@ internal sealed class CoreCluster
         if (firstNeeded is { } first) storage.Log.ReleaseBefore(first);
         if (StuckSnapshots.Contains(core.Id)) return;
         foreach (SnapshotTask task in tasks) core.Handle(task.CarryOut(storage.Snapshots), Now);
+    }
+
+    /// <summary>Returns when the frame's last byte has left.</summary>
+    private MonotonicTime Transmit(NodeId from, NodeId to, PeerFrame frame)
+    {
+        if (frame.IsUrgent || !SlowLinks.TryGetValue(to, out int rate)) return Now;
+        ArrayBufferWriter<byte> bytes = new();
+        PeerFrameCodec.Write(bytes, frame);
+        SlowBytes += bytes.WrittenCount;
+        MonotonicTime free = MonotonicTime.Later(Now, _linkBusyUntil.GetValueOrDefault((from, to)));
+        return _linkBusyUntil[(from, to)] = free + TimeSpan.FromSeconds((double)bytes.WrittenCount / rate);
     }
 
     private bool Reaches(NodeId from, NodeId to) => _links.Contains((from, to)) || _guests.Contains((from, to));

@@ -187,7 +187,7 @@ public sealed class NodeCoreTests
         for (int i = 0; i < 10; i++)
         {
             _cluster.Run(TimeSpan.FromSeconds(1));
-            _cluster.Finish(_cluster.Ask(_cluster.Follower, LeaseQuestionKind.KeepAlive, Lease)).ShouldBe(new LeaseResponse(2, 2));
+            _cluster.Finish(_cluster.Ask(_cluster.Follower, LeaseQuestionKind.KeepAlive, Lease)).Found.ShouldBe(new LeaseResponse(2, 2));
         }
 
         leader.Root.Leases().ShouldContain(granted => granted.Id == Lease);
@@ -200,7 +200,7 @@ public sealed class NodeCoreTests
         GrantWithKey(old, ttlSeconds: 60);
         _cluster.CutOff(old);
         _cluster.Run(TimeSpan.FromSeconds(20));
-        _cluster.Finish(_cluster.Ask(_cluster.Leader, LeaseQuestionKind.KeepAlive, Lease)).ShouldBe(new LeaseResponse(60, 60));
+        _cluster.Finish(_cluster.Ask(_cluster.Leader, LeaseQuestionKind.KeepAlive, Lease)).Found.ShouldBe(new LeaseResponse(60, 60));
         _cluster.Run(TimeSpan.FromSeconds(20));
 
         ClientLeaseQuestion question = _cluster.Ask(old, LeaseQuestionKind.TimeToLive, Lease);
@@ -209,7 +209,7 @@ public sealed class NodeCoreTests
         _cluster.Heal();
 
         // By its own clock, which nobody renewed, there would be 17 seconds left.
-        _cluster.Finish(question)!.Value.RemainingSeconds.ShouldBeInRange(34, 37);
+        _cluster.Finish(question).Found!.Value.RemainingSeconds.ShouldBeInRange(34, 37);
     }
 
     [Fact]
@@ -224,8 +224,8 @@ public sealed class NodeCoreTests
         renewal.Response.IsCompleted.ShouldBeFalse("it reaches no quorum");
         _cluster.Heal();
 
-        _cluster.Finish(renewal).ShouldBe(new LeaseResponse(60, 60));
-        _cluster.Finish(_cluster.Ask(_cluster.Leader, LeaseQuestionKind.TimeToLive, Lease))!.Value.RemainingSeconds
+        _cluster.Finish(renewal).Found.ShouldBe(new LeaseResponse(60, 60));
+        _cluster.Finish(_cluster.Ask(_cluster.Leader, LeaseQuestionKind.TimeToLive, Lease)).Found!.Value.RemainingSeconds
             .ShouldBe(59, "it was the new leader that extended the lease");
     }
 
@@ -263,8 +263,8 @@ public sealed class NodeCoreTests
     {
         _cluster.ElectLeader();
 
-        _cluster.Finish(_cluster.Ask(_cluster.Follower, LeaseQuestionKind.TimeToLive, new LeaseId(99))).ShouldBeNull();
-        _cluster.Finish(_cluster.Ask(_cluster.Leader, LeaseQuestionKind.KeepAlive, new LeaseId(99))).ShouldBeNull();
+        _cluster.Finish(_cluster.Ask(_cluster.Follower, LeaseQuestionKind.TimeToLive, new LeaseId(99))).Found.ShouldBeNull();
+        _cluster.Finish(_cluster.Ask(_cluster.Leader, LeaseQuestionKind.KeepAlive, new LeaseId(99))).Found.ShouldBeNull();
     }
 
     [Fact]
@@ -390,7 +390,7 @@ public sealed class NodeCoreTests
         _cluster.Run(TimeSpan.FromSeconds(2));
         LoseOnce<LeaseQuestionFrame>();
 
-        _cluster.Finish(_cluster.Ask(follower, LeaseQuestionKind.KeepAlive, Lease)).ShouldNotBeNull();
+        _cluster.Finish(_cluster.Ask(follower, LeaseQuestionKind.KeepAlive, Lease)).Found.ShouldNotBeNull();
     }
 
     [Fact]

@@ -90,6 +90,8 @@ public sealed class NodeLoopTests
         {
         }
 
+        public bool Knows(NodeId peer, ushort version) => true;
+
         public NodeId? FindPeerWithout(ushort version) => null;
 
         public void Flush()

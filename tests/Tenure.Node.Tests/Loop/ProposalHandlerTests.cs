@@ -9,19 +9,19 @@ public sealed class ProposalHandlerTests
     [Fact]
     public void A_proposal_that_was_lost_and_timed_out_is_not_proposed_behind_younger_ones()
     {
-        ProposalHandler handler = new(long.MaxValue);
+        ProposalHandler handler = new(long.MaxValue, _ => { });
         ClientProposal lost = new(1, new byte[] { 1 }) { Deadline = new MonotonicTime(10) };
         ClientProposal younger = new(2, new byte[] { 2 }) { Deadline = new MonotonicTime(20) };
         handler.Add(lost);
-        handler.HandedOver(1, new Term(1));
+        handler.HandOver(new Term(1), MonotonicTime.Zero);
         handler.Add(younger);
         handler.EntryApplied(new Term(2));
-        handler.Ready().Length.ShouldBe(2, "the lost one is to be proposed again");
+        handler.Count.ShouldBe(2, "the lost one is to be proposed again");
 
         handler.Expire(new MonotonicTime(15));
 
         lost.Response.IsFaulted.ShouldBeTrue();
-        handler.Ready().ShouldHaveSingleItem().ToArray().ShouldBe([2]);
+        handler.HandOver(new Term(2), MonotonicTime.Zero).ShouldHaveSingleItem().ToArray().ShouldBe([2]);
     }
 
     [Theory]
@@ -30,12 +30,12 @@ public sealed class ProposalHandlerTests
     [InlineData("inside a snapshot")]
     public void Large_proposals_are_refused_until_those_before_them_are_over(string how)
     {
-        ProposalHandler handler = new(maxBytes: 5000);
+        ProposalHandler handler = new(maxBytes: 5000, _ => { });
         ClientProposal[] large =
             [new(1, new byte[5000]) { Deadline = new MonotonicTime(1) }, new(2, new byte[5000]), new(3, new byte[5000])];
         ClientProposal small = new(4, new byte[100]);
         handler.Add(large[0]);
-        handler.HandedOver(1, new Term(1));
+        handler.HandOver(new Term(1), MonotonicTime.Zero);
 
         handler.Add(large[1]);
         handler.Add(small);
@@ -45,6 +45,7 @@ public sealed class ProposalHandlerTests
         handler.Add(large[2]);
 
         large[1].Response.Exception!.InnerException.ShouldBeOfType<NodeException>().Failure.ShouldBe(NodeFailure.TooManyRequests);
-        handler.Ready().Select(envelope => envelope.Length).ShouldBe([100, 5000]);
+        handler.HandOver(new Term(1), MonotonicTime.Zero).ShouldHaveSingleItem().Length.ShouldBe(100);
+        handler.HandOver(new Term(1), MonotonicTime.Zero).ShouldHaveSingleItem().Length.ShouldBe(5000);
     }
 }

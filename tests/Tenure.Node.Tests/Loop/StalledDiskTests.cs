@@ -66,7 +66,7 @@ public sealed class StalledDiskTests
         foreach (NodeCore core in _cluster.Alive)
         {
             StatusOf(core).Condition.ShouldBe(MemberCondition.DiskStalled);
-            _cluster.Finish(_cluster.Ask(core, LeaseQuestionKind.KeepAlive, new LeaseId(7))).ShouldNotBeNull();
+            _cluster.Finish(_cluster.Ask(core, LeaseQuestionKind.KeepAlive, new LeaseId(7))).Found.ShouldNotBeNull();
         }
     }
 

@@ -28,6 +28,7 @@ public abstract class DeadConnectionSuite : IAsyncLifetime
         _acceptor.Network.ConnectTo([new PeerAddress(_dialer.Id, $"{IPAddress.Loopback}", 0)]);
         _dialer.Network.ConnectTo([new PeerAddress(_acceptor.Id, $"{IPAddress.Loopback}", _link.Port, _isSecure)]);
         await _dialer.LoggedAsync(Connected);
+        await TestPeer.UntilAsync("both connections are open", () => _link.Flows.Count(flow => flow.Backward.Bytes > 0) >= 2);
     }
 
     public virtual async Task DisposeAsync()
@@ -50,6 +51,27 @@ public abstract class DeadConnectionSuite : IAsyncLifetime
         await _acceptor.ReceivedAsync(1);
         _dialer.Logged("PeerSilent")[0].ShouldContain($"127.0.0.1:{_link.Port}");
         _dialer.Logged("PeerLost").ShouldBeEmpty();
+    }
+
+    [Fact]
+    public async Task Urgent_frames_pass_a_connection_that_is_full_and_heartbeats_displace_no_data()
+    {
+        TaskCompletionSource room = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _acceptor.Room = room.Task;
+        RaftFrame check = new(new AppendRequest(_dialer.Id, _acceptor.Id, new Term(1), LogPosition.Start, [], LogIndex.Zero, 1));
+        for (int i = 0; i < 8; i++) _dialer.Send(_acceptor, 256 << 10);
+        for (int i = 0; i < 10_000; i++) _dialer.Network.Send(_acceptor.Id, check);
+        _dialer.Send(_acceptor);
+
+        await TestPeer.UntilAsync("an urgent frame arrives", () =>
+        {
+            _dialer.Network.Send(_acceptor.Id, new LeaseResponseFrame(1, 10, 10));
+            _dialer.Network.Flush();
+            return !_acceptor.Frames.IsEmpty;
+        });
+
+        room.SetResult();
+        await TestPeer.UntilAsync("all data arrives", () => _acceptor.Frames.Count(frame => frame is SnapshotPartFrame) == 9);
     }
 
     [Fact]

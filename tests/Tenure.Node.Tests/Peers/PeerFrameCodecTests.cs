@@ -56,6 +56,8 @@ public sealed class PeerFrameCodecTests
             (nameof(MembershipResponseFrame), 8),
             (nameof(MembershipFrame), 9),
             (nameof(TimingFrame), 14),
+            (nameof(LeaseQuestionFrame), 17),
+            (nameof(LeaseResponseFrame), 18),
         ]);
     }
 
@@ -109,7 +111,7 @@ public sealed class PeerFrameCodecTests
         new RaftFrame(new TimeoutNow(From, To, Term)),
         new RaftFrame(new InstallSnapshot(From, To, Term, new LogBase(Position, Members), 77)),
         new ProposalFrame(Term, [new byte[] { 1, 2, 3 }, Array.Empty<byte>()]),
-        new LeaseQuestionFrame(7, LeaseQuestionKind.TimeToLive, -5),
+        new LeaseQuestionFrame(7, new(LeaseQuestionKind.TimeToLive, new(-5))),
         new LeaseResponseFrame(7, 10, -1),
         new SnapshotPartFrame(Position, 256, 1000, new byte[] { 1, 2, 3 }),
         new SnapshotPartResponseFrame(Position, 259),
@@ -122,6 +124,11 @@ public sealed class PeerFrameCodecTests
         new MembershipResponseFrame(7, null, new LogIndex(9)),
         new MembershipFrame(7, new RemoveMember(From), IsRepeated: false, new Store.Caller(Store.Bytes.Utf8("root"), 5)),
         new TimingFrame(Term, TimeSpan.FromMilliseconds(25), TimeSpan.FromMilliseconds(125)),
+        new RaftFrame(new Heartbeat(From, To, Term, Position, new LogIndex(12), 77)),
+        new RaftFrame(new HeartbeatResponse(From, To, Term, 77)),
+        new LeaseQuestionFrame(
+            7, new(LeaseQuestionKind.KeyExists, default) { Caller = Store.Caller.Anonymous, Key = Store.Bytes.Utf8("k") }),
+        new LeaseResponseFrame(7, 10, 9) { Revision = new(5), IsRefused = true },
     ];
 
     private static Entry Entry(ulong index, string text) =>

@@ -38,7 +38,7 @@ internal sealed class TestPeer : IPeerSink, ILogger, IAsyncDisposable
 
     public ConcurrentQueue<PeerFrame> Frames { get; } = [];
 
-    /// <summary>Frames are accepted when this completes.</summary>
+    /// <summary>Frames that are not urgent are accepted when this completes.</summary>
     public Task Room { get; set; } = Task.CompletedTask;
 
     public bool HasSeenRefusal { get; private set; }
@@ -73,7 +73,7 @@ internal sealed class TestPeer : IPeerSink, ILogger, IAsyncDisposable
 
     public async ValueTask FrameArrivedAsync(NodeId from, PeerFrame frame, CancellationToken cancellationToken)
     {
-        await Room.WaitAsync(cancellationToken);
+        if (!frame.IsUrgent) await Room.WaitAsync(cancellationToken);
         Frames.Enqueue(frame);
     }
 

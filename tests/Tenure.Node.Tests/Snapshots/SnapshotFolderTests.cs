@@ -148,6 +148,8 @@ public sealed class SnapshotFolderTests
         receiver.ReceivePart(At(5), 20, file.AsMemory(20, 10), file.Length).ShouldBe((10, null));
         receiver.ReceivePart(At(6), 10, file.AsMemory(10, 10), file.Length).ShouldBe((0, null));
         receiver.ReceivePart(At(5), 10, file.AsMemory(10, 10), file.Length).ShouldBe((20, null));
+        receiver.ReceivePart(At(5), 0, file.AsMemory(0, 10), file.Length).ShouldBe((20, null), "its sender resumes");
+        receiver.ReceivePart(At(5), 0, file.AsMemory(0, 15), file.Length, new NodeId(2)).ShouldBe((15, null), "another's file may differ");
         receiver.ReceivePart(At(5), 0, file.AsMemory(0, 10), file.Length).ShouldBe((10, null));
         (long next, NodeSnapshot? whole) = receiver.ReceivePart(At(5), 10, file.AsMemory(10), file.Length);
         next.ShouldBe(file.Length);

@@ -65,10 +65,7 @@ internal sealed class StandInNode : IClusterNode
 
     public ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public ValueTask<LeaseResponse?> KeepAliveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
-    public ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken) =>
+    public ValueTask<LeaseQueryResult> QueryLeaseAsync(LeaseQuery query, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
     public ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken) => throw new NotSupportedException();

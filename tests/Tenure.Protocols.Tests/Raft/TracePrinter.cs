@@ -9,7 +9,7 @@ internal sealed class TracePrinter : IClusterObserver
     public static readonly HashSet<string> Kinds =
     [
         "PreVote", "PreVoteGranted", "PreVoteRefused", "Vote", "VoteGranted", "VoteRefused", "Append", "Accepted", "Rejected",
-        "ReadIndex", "ReadAt", "TimeoutNow", "InstallSnapshot",
+        "ReadIndex", "ReadAt", "TimeoutNow", "InstallSnapshot", "Heartbeat", "HeartbeatResponse",
     ];
 
     public List<string> Lines { get; } = [];
@@ -63,6 +63,8 @@ internal sealed class TracePrinter : IClusterObserver
         ReadIndexRequest => "ReadIndex",
         ReadIndexResponse => "ReadAt",
         TimeoutNow => "TimeoutNow",
+        Heartbeat => "Heartbeat",
+        HeartbeatResponse => "HeartbeatResponse",
         InstallSnapshot => "InstallSnapshot",
         _ => throw new InvalidOperationException($"{message} has no name."),
     };
@@ -86,6 +88,8 @@ internal sealed class TracePrinter : IClusterObserver
         AppendAccepted accepted => $" match={accepted.Match} round={accepted.Round}",
         AppendRejected rejected => $" previous={rejected.Rejected} hint={rejected.Hint} round={rejected.Round}",
         InstallSnapshot request => $" last={request.Snapshot.Last} {Describe(request.Snapshot.Configuration)} round={request.Round}",
+        Heartbeat heartbeat => $" match={heartbeat.Match} commit={heartbeat.Commit} round={heartbeat.Round}",
+        HeartbeatResponse response => $" round={response.Round}",
         ReadIndexRequest request => $" read={request.Read.Value}",
         ReadIndexResponse response => $" read={response.Read.Value} index={response.Index}",
         _ => "",

@@ -15,7 +15,8 @@ internal static class TraceSetup
             .Select(setting => TraceCommand.ReadNumber(setting.Value)).Sum();
         cluster = new Cluster(command.Number(0), spares, Configure, seed, observer);
 
-        RaftOptions Configure(RaftOptions options) => settings.Aggregate(options, Set);
+        // A trace has only the paper's messages, unless it is about the others.
+        RaftOptions Configure(RaftOptions options) => settings.Aggregate(options with { HeartbeatsOvertake = false }, Set);
     }
 
     public static void Restore(Member member, TraceCommand command)
@@ -57,6 +58,7 @@ internal static class TraceSetup
     {
         "pre-vote" => options with { PreVote = TraceCommand.ReadSwitch(setting.Value) },
         "check-quorum" => options with { CheckQuorum = TraceCommand.ReadSwitch(setting.Value) },
+        "heartbeats-overtake" => options with { HeartbeatsOvertake = TraceCommand.ReadSwitch(setting.Value) },
         "lease-reads" => options with { LeaseReads = TraceCommand.ReadSwitch(setting.Value), ActOnRefusedConnections = false },
         "fast-takeover" => options with { ActOnRefusedConnections = TraceCommand.ReadSwitch(setting.Value) },
         "max-append-bytes" => options with { MaxAppendBytes = TraceCommand.ReadNumber(setting.Value) },

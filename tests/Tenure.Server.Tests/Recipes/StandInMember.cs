@@ -69,10 +69,8 @@ internal sealed class StandInMember(SharedStore store) : IClusterNode
 
     public ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken) => ReadAsync(cancellationToken);
 
-    public ValueTask<LeaseResponse?> KeepAliveAsync(LeaseId lease, CancellationToken cancellationToken) => new(new LeaseResponse(60, 60));
-
-    public ValueTask<LeaseResponse?> TimeToLiveAsync(LeaseId lease, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+    public ValueTask<LeaseQueryResult> QueryLeaseAsync(LeaseQuery query, CancellationToken cancellationToken) =>
+        new(new LeaseQueryResult(new LeaseResponse(60, 60), Root.Revision));
 
     public ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken) =>
         throw new NotSupportedException();

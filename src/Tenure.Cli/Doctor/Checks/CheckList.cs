@@ -18,6 +18,7 @@ internal static class CheckList
         ("voters", MemberChecks.Voters),
         ("learners", MemberChecks.Learners),
         ("lag", MemberChecks.Lag),
+        ("overload", LoadChecks.Overload),
         ("quota", SpaceChecks.Quota),
         ("jobs", JobChecks.History),
         ("round-trips", TimingChecks.RoundTrips),

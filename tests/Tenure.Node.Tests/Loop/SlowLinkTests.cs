@@ -1,0 +1,118 @@
+using Tenure.Node.Loop;
+using Tenure.Node.Observation;
+using Tenure.Node.Peers;
+using Tenure.Node.Snapshots;
+using Tenure.Protocols;
+using Tenure.Raft;
+using Tenure.Store;
+
+namespace Tenure.Node.Tests.Loop;
+
+/// <summary>Writes and snapshots on links with a bandwidth. All times are simulated.</summary>
+public sealed class SlowLinkTests
+{
+    private const int ValueBytes = 50_000;
+    private static readonly Bytes Value = new(new byte[ValueBytes]);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_import_beyond_the_links_is_refused_without_effect_and_small_writes_overtake_it(bool isAtLeader)
+    {
+        CoreCluster cluster = new(3);
+        NodeCore leader = cluster.ElectLeader();
+        NodeCore member = isAtLeader ? leader : cluster.Follower;
+        foreach (NodeCore core in cluster.Alive) cluster.SlowLinks[core.Id] = 20 * ValueBytes;
+
+        ClientProposal[] import = Import(cluster, member, 400);
+        cluster.Run(TimeSpan.FromSeconds(2));
+        ClientProposal grant = cluster.Propose(member, new LeaseGrantCommand(new LeaseId(7), 60));
+        cluster.Run(TimeSpan.FromSeconds(1));
+
+        grant.Response.IsCompletedSuccessfully.ShouldBeTrue();
+        member.ToStatus(0, 0).WriteDelay.ShouldBe(TimeSpan.FromSeconds(3));
+        cluster.Run(TimeSpan.FromSeconds(30));
+        int written = import.Count(put => put.Response.IsCompletedSuccessfully);
+        written.ShouldBeGreaterThan(40);
+        leader.Root.Revision.Value.ShouldBe(1 + written);
+        import.Count(put => put.Response.Exception?.InnerException is NodeException { Failure: NodeFailure.TooManyRequests })
+            .ShouldBe(import.Length - written);
+        cluster.Incidents.Distinct().ShouldBe([(member.Id, IncidentKind.WritesSlowed), (member.Id, IncidentKind.WritesRefused)]);
+        member.ToStatus(0, 0).WriteDelay.ShouldBe(TimeSpan.Zero);
+    }
+
+    [Theory]
+    [InlineData(120, 0)]
+    [InlineData(0, 400)]
+    public void Distance_and_slow_syncs_do_not_keep_the_window_small(int delay, int syncTime)
+    {
+        CoreCluster cluster = new(3);
+        cluster.ElectLeader();
+        cluster.Finish(Import(cluster, cluster.Follower, 1)[0]);
+        (cluster.Delays, cluster.SyncTime) = (_ => TimeSpan.FromMilliseconds(delay), TimeSpan.FromMilliseconds(syncTime));
+
+        foreach (ClientProposal put in Import(cluster, cluster.Follower, 100)) cluster.Finish(put).ShouldBeOfType<PutResult>();
+    }
+
+    [Fact]
+    public void Writes_continue_after_a_connection_has_lost_a_whole_window()
+    {
+        CoreCluster cluster = new(3);
+        cluster.ElectLeader();
+        cluster.Loses = (_, frame) => frame is ProposalFrame;
+        ClientProposal[] import = Import(cluster, cluster.Follower, 20);
+        cluster.Run(TimeSpan.FromMilliseconds(100));
+
+        cluster.Loses = (_, _) => false;
+        cluster.Run(TimeSpan.FromSeconds(2));
+
+        import[^1].Response.IsCompletedSuccessfully.ShouldBeTrue();
+    }
+
+    [Fact]
+    public void The_rounds_of_many_reads_do_not_fill_the_link_of_a_follower_that_is_behind()
+    {
+        CoreCluster cluster = new(3);
+        NodeCore leader = cluster.ElectLeader();
+        NodeCore slow = cluster.Follower;
+        cluster.Delays = frame => TimeSpan.FromSeconds(frame is RaftFrame { Message.From: var from } && from == slow.Id ? 10 : 0);
+        cluster.Run(TimeSpan.FromSeconds(1));
+        int heartbeats = 0;
+        cluster.Loses = (to, frame) => to == slow.Id && frame is RaftFrame { Message: Heartbeat } && ++heartbeats == 0;
+
+        for (int i = 0; i < 100; i++) cluster.Finish(cluster.Read(leader));
+
+        heartbeats.ShouldBeInRange(30, 60);
+        slow.Leader.ShouldBe(leader.Id);
+    }
+
+    [Theory]
+    [InlineData(250_000, 0)]
+    [InlineData(20_000, 0)]
+    [InlineData(250_000, 20)]
+    public void A_snapshot_takes_the_time_of_its_link_and_resumes_after_an_outage(int bytesPerSecond, int outage)
+    {
+        const int Values = 60;
+        CoreCluster cluster = new(3, new SnapshotPolicy(Entries: Values, Bytes: 1 << 30));
+        NodeCore leader = cluster.ElectLeader();
+        NodeCore behind = cluster.Follower;
+        cluster.CutOff(behind);
+        cluster.Finish(Import(cluster, leader, Values)[^1]);
+        cluster.Run(TimeSpan.FromSeconds(1));
+        cluster.SlowLinks[behind.Id] = bytesPerSecond;
+        TimeSpan linkTime = TimeSpan.FromSeconds(Values * ValueBytes / bytesPerSecond);
+        MonotonicTime began = cluster.Now;
+
+        cluster.Heal();
+        cluster.Run(linkTime * 0.8);
+        cluster.CutOff(behind);
+        cluster.Run(TimeSpan.FromSeconds(outage));
+        cluster.Heal();
+        cluster.RunUntil(() => behind.Root.Revision == leader.Root.Revision, "the snapshot");
+
+        (cluster.Now - began - TimeSpan.FromSeconds(outage)).ShouldBeLessThan(linkTime * (outage == 0 ? 1.15 : 1.4));
+    }
+
+    private static ClientProposal[] Import(CoreCluster cluster, NodeCore at, int count) =>
+        [.. Enumerable.Range(0, count).Select(i => cluster.Propose(at, new PutCommand(Bytes.Utf8($"{i}"), Value)))];
+}
