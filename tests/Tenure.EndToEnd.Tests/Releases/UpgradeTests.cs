@@ -19,7 +19,7 @@ public sealed class UpgradeTests
     private const int LongElectionMs = 5000;
 
     [SkippableFact]
-    public async Task A_cluster_is_upgraded_member_by_member_under_load_and_one_goes_back_and_nothing_is_lost()
+    public async Task A_cluster_is_upgraded_and_rolled_back_member_by_member_under_writes_and_renewals_and_nothing_is_lost()
     {
         string released = Released.Previous.Command;
         await using TenureCluster cluster = await TenureCluster.StartAsync(
@@ -27,11 +27,20 @@ public sealed class UpgradeTests
         await using var writer = new Writer(cluster);
         await writer.MakesProgressAsync(2 * SnapshotCount);
         ClusterMember leader = await cluster.LeaderAsync();
+        LeaseGrantRequest lease = new() { ID = 7, TTL = 30 };
+        (await AskAsync(leader, EtcdMethods.LeaseGrant, lease, CancellationToken.None)).ShouldNotBeNull();
+        await using var renewer = new Renewer(cluster, lease.ID);
 
-        // The old leader goes on with new followers for as long as it can.
-        foreach (ClusterMember member in cluster.Members.OrderBy(member => member == leader))
-            await ChangeAsync(cluster, writer, member, TenureCommand.File);
-        await ChangeAsync(cluster, writer, leader, released);
+        foreach (string version in (string[])[TenureCommand.File, released])
+        {
+            // The leader goes on with followers of the other version for as long as it can.
+            leader = await cluster.LeaderAsync();
+            foreach (ClusterMember member in cluster.Members.OrderBy(member => member == leader))
+            {
+                await ChangeAsync(cluster, writer, member, version);
+                await renewer.KeepsTheLeaseAsync();
+            }
+        }
 
         await writer.LostNothingAsync();
     }
