@@ -49,11 +49,11 @@ internal sealed class ContestKeys(IClusterNode node, Proposals proposals)
         RewriteAsync(place, new(place.Key, value) { Lease = lease }, EtcdErrors.ElectionNotLeader, cancellationToken);
 
     /// <summary>Adopts a place that another call has written. That call came later, so its value stays.</summary>
-    public async ValueTask<GrpcStatus> AdoptAgainAsync(
+    public ValueTask<GrpcReply<TransactionResult>> AdoptAgainAsync(
         Place place, GrpcStatus lost, CancellationToken cancellationToken)
     {
         PutCommand put = new(place.Key, Bytes.Empty) { IgnoreValue = true, IgnoreLease = true };
-        return (await RewriteAsync(place, put, lost, cancellationToken)).Status;
+        return RewriteAsync(place, put, lost, cancellationToken);
     }
 
     /// <summary>Removes the place if it is still valid.</summary>
@@ -141,6 +141,6 @@ internal sealed class ContestKeys(IClusterNode node, Proposals proposals)
 }
 
 /// <summary>The place that a call has taken or adopted.</summary>
-/// <param name="Revision">The revision of the response.</param>
+/// <param name="Revision">The revision at which the call took or found it. As in etcd, a Campaign responds with it.</param>
 /// <param name="Written">The revision at which the call wrote the key.</param>
 internal sealed record Entry(Place Place, Revision Revision, Revision Written);

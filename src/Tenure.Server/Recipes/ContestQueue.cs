@@ -17,7 +17,7 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
     /// </summary>
     /// <param name="lost">The error for a client that loses its place while it waits, usually because its lease has
     /// ended.</param>
-    public async ValueTask<GrpcReply<Entry>> ContendAsync(
+    public async ValueTask<GrpcReply<Win>> ContendAsync(
         Contest contest, LeaseId lease, Bytes value, GrpcStatus lost, CancellationToken cancellationToken)
     {
         Bytes key = contest.KeyOf(lease);
@@ -26,15 +26,15 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
         try
         {
             GrpcReply<Entry> entered = await keys.EnterAsync(contest, lease, value, cancellationToken);
-            if (entered.Value is not { } entry) return entered;
+            if (entered.Value is not { } entry) return entered.Status;
 
             // This member has already applied the write. If the place still waits, nobody has won with it before that
             // write. Otherwise it may have a holder, and must stay.
             if (contest.Predecessor(node.Root, entry.Place) is not null) withdrawable = entry.Written;
-            GrpcStatus turn = await WaitForTurnAsync(contest, entry, lost, cancellationToken);
-            if (!turn.IsOk) return turn;
+            GrpcReply<Win> turn = await WaitForTurnAsync(contest, entry, lost, cancellationToken);
+            if (turn.Value is null) return turn;
             withdrawable = Revision.None;
-            return entered;
+            return turn;
         }
         finally
         {
@@ -65,10 +65,10 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
     }
 
     /// <summary>
-    /// Waits until the place is the first. Ok means that this is so, that the place was still valid at the last response
+    /// Waits until the place is the first. A win means that this is so, that the place was still valid at the last response
     /// of the cluster, and that no other call can withdraw it.
     /// </summary>
-    private async ValueTask<GrpcStatus> WaitForTurnAsync(
+    private async ValueTask<GrpcReply<Win>> WaitForTurnAsync(
         Contest contest, Entry entry, GrpcStatus lost, CancellationToken cancellationToken)
     {
         Place place = entry.Place;
@@ -89,8 +89,8 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
         cancellationToken.ThrowIfCancellationRequested();
         // Another call may withdraw its own write. One more write voids that, and all later ones find the place first.
         return root.Find(place.Key)?.ModRevision == entry.Written
-            ? GrpcStatus.Ok
-            : await keys.AdoptAgainAsync(place, lost, cancellationToken);
+            ? new Win(entry, root.Revision)
+            : (await keys.AdoptAgainAsync(place, lost, cancellationToken)).As(adopted => new Win(entry, adopted.Revision));
     }
 
     private async ValueTask WaitForEndAsync(Place predecessor, Place own, CancellationToken cancellationToken)
@@ -102,3 +102,8 @@ internal sealed class ContestQueue(IClusterNode node, ContestKeys keys)
             await changed.WaitAsync(cancellationToken);
     }
 }
+
+/// <summary>A place that has become the first.</summary>
+/// <param name="HeldAt">A revision at which it was the first. So it is above that of each earlier holder, and below that
+/// of each later one.</param>
+internal sealed record Win(Entry Entry, Revision HeldAt);

@@ -26,12 +26,12 @@ internal sealed class ElectionService(
         return (await queue.ContendAsync(contest, session.Id, request.Value.ToBytes(), EtcdErrors.LeaseNotFound, cancellationToken))
             .As(won => new CampaignResponse
             {
-                Header = headers.At(won.Revision),
+                Header = headers.At(won.Entry.Revision),
                 Leader = new()
                 {
                     Name = request.Name,
-                    Key = won.Place.Key.ToByteString(),
-                    Rev = won.Place.Created.Value,
+                    Key = won.Entry.Place.Key.ToByteString(),
+                    Rev = won.Entry.Place.Created.Value,
                     Lease = session.Id.Value,
                 },
             });

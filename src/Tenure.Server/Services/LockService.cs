@@ -17,7 +17,7 @@ internal sealed class LockService(ContestKeys keys, ContestQueue queue, SessionL
 
         Contest contest = Contest.Named(request.Name.ToBytes());
         return (await queue.ContendAsync(contest, session.Id, Bytes.Empty, EtcdErrors.LockSessionExpired, cancellationToken))
-            .As(won => new LockResponse { Header = headers.Now(), Key = won.Place.Key.ToByteString() });
+            .As(won => new LockResponse { Header = headers.At(won.HeldAt), Key = won.Entry.Place.Key.ToByteString() });
     }
 
     /// <summary>

@@ -31,12 +31,14 @@ internal sealed class MaintenanceService(
         if (!Enum.IsDefined(request.Alarm)) return UnknownAlarm;
         AlarmKind kind = (AlarmKind)request.Alarm;
         if (request.Action is not (AlarmRequest.Types.AlarmAction.Activate or AlarmRequest.Types.AlarmAction.Deactivate))
-            return CreateResponse(
-                (await node.ReadAsync(cancellationToken)).Alarms.All.Where(alarm => kind is AlarmKind.None || alarm.Kind == kind));
+        {
+            StoreRoot root = await node.ReadAsync(cancellationToken);
+            return CreateResponse(root.Revision, root.Alarms.All.Where(alarm => kind is AlarmKind.None || alarm.Kind == kind));
+        }
 
         AlarmCommand command = new(new Alarm(request.MemberID, kind), Raises: request.Action == AlarmRequest.Types.AlarmAction.Activate);
         return (await proposals.RunAsync<AlarmResult>(command, cancellationToken))
-            .As(result => CreateResponse(result.Changed is { } changed ? [changed] : []));
+            .As(result => CreateResponse(result.Revision, result.Changed is { } changed ? [changed] : []));
     }
 
     public ValueTask<GrpcReply<StatusResponse>> StatusAsync(StatusRequest request, CancellationToken cancellationToken)
@@ -45,7 +47,7 @@ internal sealed class MaintenanceService(
         StoreRoot root = node.Root;
         StatusResponse response = new()
         {
-            Header = headers.Now(),
+            Header = headers.At(root.Revision),
             Version = ApiVersion.Server,
             StorageVersion = ApiVersion.Cluster,
             // etcdctl 3.6 divides by the size.
@@ -135,14 +137,14 @@ internal sealed class MaintenanceService(
     {
         if (request.Action == DowngradeRequest.Types.DowngradeAction.Cancel)
             return ValueTask.FromResult<GrpcReply<DowngradeResponse>>(
-                new DowngradeResponse { Header = headers.Now(), Version = ApiVersion.Cluster[..^2] });
+                new DowngradeResponse { Header = headers.At(node.Root.Revision), Version = ApiVersion.Cluster[..^2] });
         return ValueTask.FromResult<GrpcReply<DowngradeResponse>>(
             Version.TryParse(request.Version, out _) ? EtcdErrors.InvalidDowngradeTarget : EtcdErrors.WrongDowngradeVersion);
     }
 
-    private AlarmResponse CreateResponse(IEnumerable<Alarm> alarms) => new()
+    private AlarmResponse CreateResponse(Revision revision, IEnumerable<Alarm> alarms) => new()
     {
-        Header = headers.Now(),
+        Header = headers.At(revision),
         Alarms = { alarms.Select(alarm => new AlarmMember { MemberID = alarm.Member, Alarm = (AlarmType)alarm.Kind }) },
     };
 }

@@ -7,6 +7,8 @@ namespace Tenure.Server.Services;
 /// <summary>Creates the header of every response.</summary>
 internal sealed class ResponseHeaders(IClusterNode node)
 {
+    /// <param name="revision">The revision of the root or the command's result that decided the response. Clients fence
+    /// with it, and watch from it.</param>
     public ResponseHeader At(Revision revision)
     {
         ResponseHeader header = WithoutRevision();
@@ -15,7 +17,7 @@ internal sealed class ResponseHeaders(IClusterNode node)
     }
 
     /// <summary>
-    /// Returns the header for a response that does not depend on the store, with this member's present revision.
+    /// Returns the header for a renewal, which no root decides. It must be taken before the renewal is requested.
     /// </summary>
     public ResponseHeader Now() => At(node.Root.Revision);
 

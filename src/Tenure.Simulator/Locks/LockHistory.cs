@@ -8,6 +8,7 @@ namespace Tenure.Simulator.Locks;
 internal sealed class LockHistory(bool keepsPlaces) : IChecker
 {
     private LockAcquired? _holder;
+    private LockAcquired? _lastWithRevision;
 
     public Violation? Observe(TimeSpan at, Observation observation)
     {
@@ -17,6 +18,9 @@ internal sealed class LockHistory(bool keepsPlaces) : IChecker
             case LockAcquired acquired when at < acquired.LeaseEnd:
                 if (_holder is { } holder && holder.Client != acquired.Client)
                     return new Violation("one-holder", $"{acquired.Client} got the lock that {holder.Client} holds");
+                if (_lastWithRevision is { } last && last.Client != acquired.Client && acquired.Revision <= last.Revision)
+                    return new Violation("rising-revisions", $"{acquired.Client} locked at {acquired.Revision}, after {last.Revision}");
+                if (acquired.Revision is not null) _lastWithRevision = acquired;
                 _holder = acquired;
                 return null;
             case ReleaseSent release when release.Client == _holder?.Client:
@@ -36,7 +40,8 @@ internal sealed class LockHistory(bool keepsPlaces) : IChecker
 
 /// <summary>A client has received the response that it holds the lock, or leads.</summary>
 /// <param name="LeaseEnd">The earliest time at which its lease can expire.</param>
-internal sealed record LockAcquired(string Client, TimeSpan LeaseEnd) : Observation;
+/// <param name="Revision">The revision in the response to a Lock; null for a Campaign.</param>
+internal sealed record LockAcquired(string Client, TimeSpan LeaseEnd, long? Revision = null) : Observation;
 
 /// <summary>A client begins to unlock, to resign, or to revoke its lease.</summary>
 internal sealed record ReleaseSent(string Client) : Observation;

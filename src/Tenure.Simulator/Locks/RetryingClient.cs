@@ -18,6 +18,7 @@ internal sealed class RetryingClient(
     private long _lease;
     private TimeSpan _leaseEnd;
     private LeaderKey? _leader;
+    private long? _lockRevision;
     private int _value;
 
     /// <summary>Whether a request of this client may still take effect.</summary>
@@ -56,13 +57,14 @@ internal sealed class RetryingClient(
         void Won(byte[] response)
         {
             if (campaigns) _leader = CampaignResponse.Parser.ParseFrom(response).Leader;
+            else _lockRevision = LockResponse.Parser.ParseFrom(response).Header.Revision;
             won();
         }
     }
 
     private void Hold()
     {
-        world.Observations.Publish(new LockAcquired(name, _leaseEnd));
+        world.Observations.Publish(new LockAcquired(name, _leaseEnd, _lockRevision));
         if (!random.Chance(300)) Work(knowsValue: campaigns);
         else if (campaigns && random.Chance(700)) Proclaim();
         else Contend(Hold, () => Work(knowsValue: false));

@@ -23,7 +23,13 @@ internal sealed class StandInMember(SharedStore store) : IClusterNode
     /// <summary>Reads wait for this, and succeed even if they are cancelled meanwhile, as they may in a race.</summary>
     public Task Quorum { get; set; } = Task.CompletedTask;
 
-    public StoreRoot Root => store.Root;
+    /// <summary>Runs whenever a service has got a root or a result, and before it can use that.</summary>
+    public Action? Meanwhile { get; set; }
+
+    /// <summary>The root of a member that lags, until its next read with a quorum.</summary>
+    public StoreRoot? Stale { get; set; }
+
+    public StoreRoot Root => Overtaken(Stale ?? store.Root);
 
     public bool IsRootRecent { get; init; } = true;
 
@@ -53,7 +59,7 @@ internal sealed class StandInMember(SharedStore store) : IClusterNode
 
     public async ValueTask<CommandResult> ProposeAsync(Command command, CancellationToken cancellationToken)
     {
-        if (!DelaysCommands) return store.Apply(command);
+        if (!DelaysCommands) return Overtaken(store.Apply(command));
         DelayedCommand delayed = new(store, command);
         _delayed.Writer.TryWrite(delayed);
         return await delayed.Result.WaitAsync(cancellationToken);
@@ -62,6 +68,7 @@ internal sealed class StandInMember(SharedStore store) : IClusterNode
     public async ValueTask<StoreRoot> ReadAsync(CancellationToken cancellationToken)
     {
         await Quorum;
+        Stale = null;
         return Root;
     }
 
@@ -70,7 +77,7 @@ internal sealed class StandInMember(SharedStore store) : IClusterNode
     public ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken) => ReadAsync(cancellationToken);
 
     public ValueTask<LeaseQueryResult> QueryLeaseAsync(LeaseQuery query, CancellationToken cancellationToken) =>
-        new(new LeaseQueryResult(new LeaseResponse(60, 60), Root.Revision));
+        new(new LeaseQueryResult(store.Root.FindLease(query.Lease) is null ? null : new LeaseResponse(60, 60), store.Root.Revision));
 
     public ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
@@ -79,6 +86,12 @@ internal sealed class StandInMember(SharedStore store) : IClusterNode
 
     public ValueTask<IReadOnlyList<Member>> ChangeMembersAsync(
         MemberChange request, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    private T Overtaken<T>(T decided)
+    {
+        Meanwhile?.Invoke();
+        return decided;
+    }
 }
 
 /// <summary>A command on its way to the leader.</summary>

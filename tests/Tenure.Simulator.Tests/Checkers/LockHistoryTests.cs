@@ -22,6 +22,13 @@ public sealed class LockHistoryTests
     public void A_lost_place_and_an_old_value_are_found() =>
         Violations(new PlaceLost("c1", Never), new OwnValueRead("c1", "1", "2")).ShouldBe(["place-kept", "last-value"]);
 
+    [Fact]
+    public void The_next_holder_has_a_higher_revision()
+    {
+        Violations(First with { Revision = 5 }, new ReleaseSent("c1"), Second with { Revision = 5 }).ShouldBe(["rising-revisions"]);
+        Violations(First with { Revision = 5 }, new ReleaseSent("c1"), Second with { Revision = 6 }).ShouldBeEmpty();
+    }
+
     /// <summary>Checks a history with one event in each second.</summary>
     private static string[] Violations(params Observation[] history)
     {
