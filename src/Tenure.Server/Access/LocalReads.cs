@@ -14,4 +14,11 @@ internal static class LocalReads
         node.IsRootRecent && node.Root is var root && root.Rights.RefuseRead(range) is null
             ? ValueTask.FromResult(root)
             : node.ReadOrFallBackAsync(cancellationToken);
+
+    /// <summary>Does the same for all reads and comparisons of a transaction.</summary>
+    public static ValueTask<StoreRoot> ReadLocalAsync(
+        this IClusterNode node, TransactionCommand transaction, CancellationToken cancellationToken) =>
+        node.IsRootRecent && node.Root is var root && root.Refuse(transaction) is null
+            ? ValueTask.FromResult(root)
+            : node.ReadOrFallBackAsync(cancellationToken);
 }

@@ -70,6 +70,21 @@ internal static class KvRequests
         return null;
     }
 
+    /// <summary>
+    /// Whether all reads of a transaction may be stale, on all levels and in both branches. One that only compares has not
+    /// allowed that: clients use it to check that they still hold a lock.
+    /// </summary>
+    public static bool IsSerializable(Proto.TxnRequest request) =>
+        ReadsOf(request).Any() && ReadsOf(request).All(read => read.Serializable);
+
+    private static IEnumerable<Proto.RangeRequest> ReadsOf(Proto.TxnRequest request) =>
+        request.Success.Concat(request.Failure).SelectMany(operation => operation switch
+        {
+            { RequestTxn: { } nested } => ReadsOf(nested),
+            { RequestRange: { } read } => [read],
+            _ => [],
+        });
+
     private static GrpcStatus? Refuse(Proto.RequestOp operation) => operation.RequestCase switch
     {
         Proto.RequestOp.RequestOneofCase.RequestRange => Refuse(operation.RequestRange),

@@ -72,11 +72,13 @@ internal sealed class KvService(IClusterNode node, Proposals proposals, Response
 
         TransactionCommand command = KvRequests.ToCommand(request);
         if (command.CountReads() > FewReads) call.HoldRoot();
-        GrpcReply<TransactionResult> reply =
-            await proposals.RunAsync<TransactionResult>(command, request.CalculateSize(), call.Cancellation);
+        bool onlyReads = command.OnlyReads();
+        GrpcReply<TransactionResult> reply = onlyReads
+            ? await proposals.ReadAsync(command, request.CalculateSize(), KvRequests.IsSerializable(request), call.Cancellation)
+            : await proposals.RunAsync<TransactionResult>(command, request.CalculateSize(), call.Cancellation);
         if (reply.Value is not { } result) return reply.Status;
         ResponseHeader header = headers.At(result.Revision);
-        return await (command.OnlyReads() ? results.OfReadAsync(result, header, call) : results.OfWriteAsync(result, header, call));
+        return await (onlyReads ? results.OfReadAsync(result, header, call) : results.OfWriteAsync(result, header, call));
     }
 
     /// <summary>

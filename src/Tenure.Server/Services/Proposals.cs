@@ -1,10 +1,12 @@
 using Tenure.Node;
+using Tenure.Server.Access;
 using Tenure.Server.Grpc;
 using Tenure.Server.Mapping;
 using Tenure.Server.Responses;
 using Tenure.Server.Maintenance;
 using Tenure.Store;
 using Tenure.Wire.Etcd;
+using Tenure.Wire.Grpc;
 
 namespace Tenure.Server.Services;
 
@@ -27,16 +29,9 @@ internal sealed class Proposals(IClusterNode node, SpaceQuota? quota = null, Ser
     public async ValueTask<GrpcReply<TResult>> RunAsync<TResult>(Command command, int length, CancellationToken cancellationToken)
         where TResult : CommandResult
     {
-        if (CommandRules.Check(command, _limits.Operations) is { } error) return Failures.ToStatus(error);
-        if (length > _limits.RequestLength) return EtcdErrors.RequestTooLarge;
-        if (command is TransactionCommand transaction)
-        {
-            if (transaction.CountReads() > _limits.Reads) return EtcdErrors.TooManyOperations;
-            // In the log, it would hold up the loop of every member, and again after each restart.
-            if (transaction.OnlyReads()) return Expect<TResult>(await ReadAsync(transaction, cancellationToken));
-            if (responses is not null && transaction.CountReads() > 1
-                && await responses.RefuseAsync(node.Root, transaction, cancellationToken) is { } tooLong) return tooLong;
-        }
+        if (Refuse(command, length) is { } refusal) return refusal;
+        if (responses is not null && command is TransactionCommand transaction && transaction.CountReads() > 1
+            && await responses.RefuseAsync(node.Root, transaction, cancellationToken) is { } tooLong) return tooLong;
 
         using SpaceQuota.Reservation? space = quota is null
             ? default(SpaceQuota.Reservation)
@@ -71,10 +66,24 @@ internal sealed class Proposals(IClusterNode node, SpaceQuota? quota = null, Ser
             _ => throw new InvariantException($"The store returned a {result.GetType().Name}, but a {typeof(TResult).Name} was expected."),
         };
 
-    private async ValueTask<CommandResult> ReadAsync(TransactionCommand transaction, CancellationToken cancellationToken)
+    /// <summary>
+    /// Executes a transaction that only reads. In the log, it would hold up the loop of every member, and again after each
+    /// restart.
+    /// </summary>
+    public async ValueTask<GrpcReply<TransactionResult>> ReadAsync(
+        TransactionCommand transaction, int length, bool isSerializable, CancellationToken cancellationToken)
     {
-        StoreRoot root = await node.ReadAsync(cancellationToken);
+        if (Refuse(transaction, length) is { } refusal) return refusal;
+        StoreRoot root = await (isSerializable ? node.ReadLocalAsync(transaction, cancellationToken) : node.ReadAsync(cancellationToken));
         bool isCostly = root.ApplyCost(transaction, MaxCheapCost) > MaxCheapCost;
-        return await (responses?.Scans ?? ScanRunner.Inline).RunAsync(isCostly, () => root.Read(transaction), cancellationToken);
+        return Expect<TransactionResult>(
+            await (responses?.Scans ?? ScanRunner.Inline).RunAsync(isCostly, () => root.Read(transaction), cancellationToken));
+    }
+
+    private GrpcStatus? Refuse(Command command, int length)
+    {
+        if (CommandRules.Check(command, _limits.Operations) is { } error) return Failures.ToStatus(error);
+        if (length > _limits.RequestLength) return EtcdErrors.RequestTooLarge;
+        return command is TransactionCommand transaction && transaction.CountReads() > _limits.Reads ? EtcdErrors.TooManyOperations : null;
     }
 }
