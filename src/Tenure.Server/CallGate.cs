@@ -62,7 +62,7 @@ internal sealed class CallGate : IDisposable
         if (_time.GetElapsedTime(since) >= ReconnectAfter)
             call.Client.Socket.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
 
-        if ($"{call.Request.Headers.UserAgent}".Contains("grpc-go/", StringComparison.Ordinal)) return NoConnection;
+        if (call.IsFromGo) return NoConnection;
         if (status.Condition.HasFlag(MemberCondition.Stopped)) return EtcdErrors.Stopped;
         return ConditionText.Of(status.Condition).FirstOrDefault() is { } cause
             ? EtcdErrors.MemberUnavailable with { Message = $"{EtcdErrors.MemberUnavailable.Message}, because it {cause.Predicate}" }

@@ -15,6 +15,9 @@ internal static class RevisionClock
 
     private static readonly DateTimeOffset Beginning = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
+    /// <summary>Whether a store was restored or forced to be a new cluster. Writes alone would take years to get so far.</summary>
+    public static bool IsRecovered(StoreRoot store) => store.Alarms.AwaitsRise || store.Revision.Value >= MinRise;
+
     public static Revision After(Revision restored, DateTimeOffset now)
     {
         long byDate = Math.Max((long)((now - Beginning).TotalSeconds * RevisionsInSecond), MinRise);

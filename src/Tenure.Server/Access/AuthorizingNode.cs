@@ -93,7 +93,7 @@ internal sealed class AuthorizingNode(IClusterNode node) : IClusterNode
     /// <summary>Wakes anybody. What the watcher then reads from <see cref="Root"/> is checked.</summary>
     public IDisposable Watch(KeyRange range, IWatcher watcher, bool seesPast = false) => node.Watch(range, watcher, seesPast);
 
-    private static StoreRoot For(StoreRoot root) => root.Access.IsEnabled ? root.For(CallIdentity.CallerBy(root.Access)) : root;
+    private static StoreRoot For(StoreRoot root) => root.Access.IsEnabled ? root.For(CallIdentity.AcceptBy(root.Access)) : root;
 
     private static void DemandRoot(StoreRoot root)
     {

@@ -1,4 +1,5 @@
 using Tenure.Node;
+using Tenure.Node.Snapshots;
 using Tenure.Server.Grpc;
 using Tenure.Store;
 
@@ -18,7 +19,7 @@ internal sealed class Callers(IClusterNode node, LoginTokens tokens, bool trusts
 
         CallIdentity identity = new(call.Client.Address, present =>
             token is not null
-                ? tokens.Recognise(token, present)
+                ? tokens.Recognise(token, present, RevisionClock.IsRecovered(node.Root))
                 : Caller.Certified((trustsCertificates ? call.CertifiedName : null) ?? ""));
         identity.Enter();
         // The first request of a stream may come after the end of its token.

@@ -50,10 +50,13 @@ internal sealed class Passwords
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(HashLength);
 
     /// <summary>Returns what to store of a password; null if too many logins are waiting.</summary>
-    public ValueTask<Secret?> HashAsync(string password, CancellationToken cancellationToken)
+    /// <param name="present">What is stored now. It stays if the password is the same, so that open calls can see that.</param>
+    public ValueTask<Secret?> HashAsync(string password, Secret? present, CancellationToken cancellationToken)
     {
         byte[] salt = RandomNumberGenerator.GetBytes(SaltLength);
-        return InTurnAsync(() => Format(salt, Compute(password, salt, Rounds)), cancellationToken);
+        return InTurnAsync(
+            () => present is { } stored && Matches(stored, password) ? stored : Format(salt, Compute(password, salt, Rounds)),
+            cancellationToken);
     }
 
     /// <summary>Returns whether the password is right; null if too many logins are waiting.</summary>

@@ -23,6 +23,9 @@ internal abstract class HttpCall(IFeatureCollection features) : ServerCall
     /// <summary>The token that says which user calls, or null.</summary>
     public string? Token => Metadata(EtcdMetadata.Token) ?? WithoutScheme(Metadata(EtcdMetadata.Authorization));
 
+    /// <summary>Whether the client is written in Go, and so probably is etcd's own.</summary>
+    public bool IsFromGo => $"{Request.Headers.UserAgent}".Contains("grpc-go/", StringComparison.Ordinal);
+
     /// <summary>The common name in the client's certificate, or null.</summary>
     public virtual string? CertifiedName => null;
 

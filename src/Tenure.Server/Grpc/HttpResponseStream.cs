@@ -6,6 +6,8 @@ namespace Tenure.Server.Grpc;
 internal sealed class HttpResponseStream<T>(HttpCall call) : ResponseStream<T>
     where T : class, IMessage
 {
+    public override bool IsForGo => call.IsFromGo;
+
     public override ValueTask WriteAsync(T message, CancellationToken cancellationToken) =>
         call.SendAsync(message, isOnly: false, cancellationToken);
 

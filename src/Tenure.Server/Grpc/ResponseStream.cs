@@ -7,6 +7,9 @@ namespace Tenure.Server.Grpc;
 internal abstract class ResponseStream<T>
     where T : class
 {
+    /// <inheritdoc cref="HttpCall.IsFromGo"/>
+    public virtual bool IsForGo => false;
+
     public abstract ValueTask WriteAsync(T message, CancellationToken cancellationToken);
 
     /// <summary>Does the same, but a short message may wait for <see cref="FlushAsync"/>, and share a packet with the next.</summary>

@@ -1,4 +1,5 @@
 using Tenure.Node;
+using Tenure.Server.Grpc;
 using Tenure.Server.Responses;
 using Tenure.Store;
 using Tenure.Wire.Etcd;
@@ -48,6 +49,7 @@ internal static class Failures
         NodeException node => ToStatus(node.Failure),
         MessageTooLongException tooLong => new(GrpcStatusCode.ResourceExhausted, tooLong.Message),
         AccessException access => ToStatus(access.Error),
+        CallEndedException ended => ended.Status,
         _ => null,
     };
 

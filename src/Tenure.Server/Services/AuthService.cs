@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Tenure.Node;
+using Tenure.Node.Snapshots;
 using Tenure.Server.Access;
 using Tenure.Server.Grpc;
 using Tenure.Server.Mapping;
@@ -69,7 +70,7 @@ internal sealed class AuthService(IClusterNode node, Proposals proposals, LoginT
         if (isRight is null) return EtcdErrors.TooManyRequests;
         if (isRight == false) return UnlessOutdated(EtcdErrors.AuthFailed);
         // If the password has changed in the meantime, the token is not valid from the start.
-        return tokens.Issue(name, root.Access) is { } token
+        return tokens.Issue(name, root.Access, RevisionClock.IsRecovered(root)) is { } token
             ? new AuthenticateResponse { Header = headers.At(root.Revision), Token = token }
             : EtcdErrors.VerifyOnly;
 
@@ -216,7 +217,8 @@ internal sealed class AuthService(IClusterNode node, Proposals proposals, LoginT
         AccessRules rules = root.Access;
         if ((CommandRules.Check(command) ?? root.Refuse(command) ?? AccessChanges.Apply(command, ref rules)) is { } refusal)
             return Failures.ToStatus(refusal);
-        return await _passwords.HashAsync(password, cancellationToken) is { } secret
+        Secret? present = root.Access.Users.GetValueOrDefault(command.User)?.Password;
+        return await _passwords.HashAsync(password, present, cancellationToken) is { } secret
             ? command with { Secret = secret }
             : EtcdErrors.TooManyRequests;
     }

@@ -106,8 +106,17 @@ internal sealed class WatchSession(
     {
         await responses.BeginSeriesAsync(0, ended);
         foreach (WatchResult result in results)
+        {
+            if (result is WatchForbidden { Watch: not null } forbidden)
+            {
+                await ForbiddenWatch.EndAsync(forbidden, responses, headers, ended);
+                continue;
+            }
+
             foreach (IMessage message in await WatchMessages.ToMessagesAsync(result, headers, ended))
                 await responses.BufferAsync(message, ended);
+        }
+
         await responses.FlushAsync(ended);
         responses.EndSeries();
     }

@@ -20,7 +20,7 @@ public sealed class PasswordTests : IDisposable
     [Fact]
     public async Task A_password_that_was_wrong_before_is_refused_without_a_turn()
     {
-        Secret? stored = await _passwords.HashAsync("new", default);
+        Secret? stored = await _passwords.HashAsync("new", present: null, default);
         (await _passwords.VerifyAsync(stored, "ann", "old", default)).ShouldBe(false);
         TakeAllTurns(_others.Token);
 
@@ -30,7 +30,7 @@ public sealed class PasswordTests : IDisposable
     [Fact]
     public async Task Whoever_guesses_cannot_recognise_the_right_password_by_a_quick_response()
     {
-        Secret? stored = await _passwords.HashAsync("right", default);
+        Secret? stored = await _passwords.HashAsync("right", present: null, default);
         await _passwords.VerifyAsync(stored, "ann", "right", default);
         TakeAllTurns(_others.Token);
 
@@ -44,7 +44,7 @@ public sealed class PasswordTests : IDisposable
     [Fact]
     public async Task After_one_slow_login_the_right_password_is_quick_again()
     {
-        Secret? stored = await _passwords.HashAsync("right", default);
+        Secret? stored = await _passwords.HashAsync("right", present: null, default);
         await _passwords.VerifyAsync(stored, "ann", "right", default);
         using CancellationTokenSource earlier = new();
         TakeAllTurns(earlier.Token);
@@ -59,9 +59,9 @@ public sealed class PasswordTests : IDisposable
     [Fact]
     public async Task A_password_that_was_wrong_is_right_after_the_user_has_got_it()
     {
-        (await _passwords.VerifyAsync(await _passwords.HashAsync("old", default), "ann", "new", default)).ShouldBe(false);
+        (await _passwords.VerifyAsync(await _passwords.HashAsync("old", present: null, default), "ann", "new", default)).ShouldBe(false);
 
-        (await _passwords.VerifyAsync(await _passwords.HashAsync("new", default), "ann", "new", default)).ShouldBe(true);
+        (await _passwords.VerifyAsync(await _passwords.HashAsync("new", present: null, default), "ann", "new", default)).ShouldBe(true);
     }
 
     private void TakeAllTurns(CancellationToken until)

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using Tenure.Server.Access;
@@ -17,36 +18,37 @@ public sealed class TokenTests
     public void A_simple_token_is_valid_on_all_members_and_ends_when_nobody_uses_it()
     {
         SimpleTokens one = new(_clock, TimeSpan.FromMinutes(5)), other = new(_clock, TimeSpan.FromMinutes(5));
-        string token = one.Issue(Ann, Rules);
+        string token = one.Issue(Ann, Rules, isRecovered: false);
         Caller ann = new(Ann, Rules.Revision);
         for (int minutes = 0; minutes < 12; minutes += 4)
         {
-            one.Recognise(token, Rules).ShouldBe(ann);
+            one.Recognise(token, Rules, isRecovered: false).ShouldBe(ann);
             _clock.Advance(TimeSpan.FromMinutes(4));
         }
 
-        other.Recognise(token, Rules).ShouldBe(Caller.Unproven, "this member has never seen it, and the login is too long ago");
-        other.Recognise(one.Issue(Ann, Rules), Rules).ShouldBe(ann);
+        other.Recognise(token, Rules, isRecovered: false)
+            .ShouldBe(Caller.Unproven, "this member has never seen it, and the login is too long ago");
+        other.Recognise(one.Issue(Ann, Rules, isRecovered: false), Rules, isRecovered: false).ShouldBe(ann);
         _clock.Advance(TimeSpan.FromMinutes(5));
-        one.Recognise(token, Rules).ShouldBe(Caller.Unproven);
+        one.Recognise(token, Rules, isRecovered: false).ShouldBe(Caller.Unproven);
     }
 
     [Fact]
     public void A_simple_token_with_another_letter_or_of_another_key_is_not_valid()
     {
         SimpleTokens tokens = new(_clock, TimeSpan.FromMinutes(5));
-        string token = tokens.Issue(Ann, Rules);
+        string token = tokens.Issue(Ann, Rules, isRecovered: false);
         for (int i = 0; i < token.Length; i++)
         {
             string changed = $"{token[..i]}{(token[i] == 'A' ? 'B' : 'A')}{token[(i + 1)..]}";
             // The last letter has bits that belong to no byte.
-            if (i < token.Length - 1) tokens.Recognise(changed, Rules).ShouldBe(Caller.Unproven);
+            if (i < token.Length - 1) tokens.Recognise(changed, Rules, isRecovered: false).ShouldBe(Caller.Unproven);
         }
 
-        tokens.Recognise(token, Rules).User.ShouldBe(Ann);
-        tokens.Recognise(token, Enabled("another key")).ShouldBe(Caller.Unproven);
-        tokens.Recognise("", Rules).ShouldBe(Caller.Unproven);
-        tokens.Recognise(new string('A', 100_000), Rules).ShouldBe(Caller.Unproven);
+        tokens.Recognise(token, Rules, isRecovered: false).User.ShouldBe(Ann);
+        tokens.Recognise(token, Enabled("another key"), isRecovered: false).ShouldBe(Caller.Unproven);
+        tokens.Recognise("", Rules, isRecovered: false).ShouldBe(Caller.Unproven);
+        tokens.Recognise(new string('A', 100_000), Rules, isRecovered: false).ShouldBe(Caller.Unproven);
     }
 
     [Theory]
@@ -60,28 +62,29 @@ public sealed class TokenTests
     public void A_signed_token_is_valid_until_its_time(string method)
     {
         LoginTokens tokens = Read($"jwt,sign-method={method},{Keys(method)},ttl=1m30s");
-        string token = tokens.Issue(Ann, Rules)!;
+        string token = tokens.Issue(Ann, Rules, isRecovered: false)!;
         token.Split('.').Length.ShouldBe(3);
 
-        tokens.Recognise(token, Rules).ShouldBe(new Caller(Ann, Rules.Revision));
+        tokens.Recognise(token, Rules, isRecovered: false).ShouldBe(new Caller(Ann, Rules.Revision));
         _clock.Advance(TimeSpan.FromSeconds(89));
-        Read($"jwt,sign-method={method},{Keys(method)}").Recognise(token, Rules).User.ShouldBe(Ann, "another member has the same keys");
+        Read($"jwt,sign-method={method},{Keys(method)}").Recognise(token, Rules, isRecovered: false).User
+            .ShouldBe(Ann, "another member has the same keys");
         _clock.Advance(TimeSpan.FromSeconds(2));
-        tokens.Recognise(token, Rules).ShouldBe(Caller.Unproven);
+        tokens.Recognise(token, Rules, isRecovered: false).ShouldBe(Caller.Unproven);
     }
 
     [Fact]
     public void A_signed_token_must_be_of_the_servers_own_method()
     {
         LoginTokens tokens = Read($"jwt,sign-method=RS256,{Keys("RS256")}");
-        string claims = tokens.Issue(Ann, Rules)!.Split('.')[1];
+        string claims = tokens.Issue(Ann, Rules, isRecovered: false)!.Split('.')[1];
         string none = Encode("""{"alg":"none","typ":"JWT"}""");
         string symmetric = Encode("""{"alg":"HS256","typ":"JWT"}""");
         byte[] publicKey = File.ReadAllBytes(Path.Combine(_keys.FullName, "RS.pub"));
         string forged = Encode(HMACSHA256.HashData(publicKey, Encoding.ASCII.GetBytes($"{symmetric}.{claims}")));
 
-        tokens.Recognise($"{none}.{claims}.", Rules).ShouldBe(Caller.Unproven);
-        tokens.Recognise($"{symmetric}.{claims}.{forged}", Rules).ShouldBe(Caller.Unproven);
+        tokens.Recognise($"{none}.{claims}.", Rules, isRecovered: false).ShouldBe(Caller.Unproven);
+        tokens.Recognise($"{symmetric}.{claims}.{forged}", Rules, isRecovered: false).ShouldBe(Caller.Unproven);
 
         static string Encode(object what) =>
             Convert.ToBase64String(what as byte[] ?? Encoding.UTF8.GetBytes((string)what)).TrimEnd('=').Replace('+', '-').Replace('/', '_');
@@ -90,11 +93,11 @@ public sealed class TokenTests
     [Fact]
     public void A_server_with_the_public_key_only_gives_no_tokens()
     {
-        string token = Read($"jwt,sign-method=RS256,{Keys("RS256")}").Issue(Ann, Rules)!;
+        string token = Read($"jwt,sign-method=RS256,{Keys("RS256")}").Issue(Ann, Rules, isRecovered: false)!;
         LoginTokens checking = Read($"jwt,sign-method=RS256,pub-key={_keys}/RS.pub");
 
-        checking.Issue(Ann, Rules).ShouldBeNull();
-        checking.Recognise(token, Rules).User.ShouldBe(Ann);
+        checking.Issue(Ann, Rules, isRecovered: false).ShouldBeNull();
+        checking.Recognise(token, Rules, isRecovered: false).User.ShouldBe(Ann);
     }
 
     [Theory]
@@ -124,7 +127,69 @@ public sealed class TokenTests
             .Message.ShouldContain("do not belong together");
     }
 
-    private static AccessRules Enabled(string key) => new() { IsEnabled = true, Revision = 7, TokenKey = new(Bytes.Utf8(key)) };
+    /// <summary>The lost history had more changes than the recovered one, or just as many.</summary>
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void After_a_recovery_a_token_proves_only_the_password_of_its_login(bool isSigned, bool wasRecoveredBefore)
+    {
+        string flag = isSigned ? $"jwt,sign-method=HS256,{Keys("HS256")}" : "simple";
+        string old = Read(flag).Issue(Ann, Rules with { Revision = 20 }, wasRecoveredBefore)!;
+        string lost = Read(flag).Issue(Ann, Changed(Rules, AccessAction.SetPassword, "lost"), wasRecoveredBefore)!;
+        AccessRules[] later =
+        [
+            Changed(Rules, AccessAction.SetPassword, "new"),
+            Changed(Rules, AccessAction.SetPassword, "old"),
+            Changed(Changed(Rules, AccessAction.DeleteUser, ""), AccessAction.AddUser, "new"),
+        ];
+        LoginTokens remembering = Read(flag);
+        remembering.Recognise(old, Rules, isRecovered: true);
+
+        Accepts(Read(flag), lost, Rules).ShouldBeFalse();
+        foreach (AccessRules rules in later)
+        {
+            Accepts(Read(flag), old, rules).ShouldBeFalse();
+            Accepts(Read(flag), lost, rules).ShouldBeFalse();
+            Accepts(remembering, old, rules).ShouldBeFalse();
+            Accepts(remembering, Read(flag).Issue(Ann, rules, isRecovered: true)!, rules).ShouldBeTrue();
+        }
+
+        static bool Accepts(LoginTokens tokens, string token, AccessRules rules) =>
+            AccessRights.Of(tokens.Recognise(token, rules, isRecovered: true), rules).IsUser(Ann);
+    }
+
+    [Fact]
+    public void A_simple_token_has_the_signature_that_earlier_versions_check()
+    {
+        byte[] token = Base64Url.DecodeFromChars(Read("simple").Issue(Ann, Rules, isRecovered: false));
+
+        token[16..].ShouldBe([.. "ann"u8, .. HMACSHA256.HashData("a key"u8, token.AsSpan(0, 19))]);
+    }
+
+    [Fact]
+    public void A_signed_token_without_a_stamp_is_refused_only_by_a_recovered_cluster_that_issues_its_own()
+    {
+        string flag = $"jwt,sign-method=ES256,{Keys("ES256")}";
+        string signed = Base64Url.EncodeToString("""{"alg":"ES256"}"""u8) + "."
+            + Base64Url.EncodeToString("""{"username":"ann","revision":7}"""u8);
+        JwtSigner issuer = JwtSigner.Create("ES256", null, File.ReadAllBytes($"{_keys}/ES256.key"));
+        string token = $"{signed}.{Base64Url.EncodeToString(issuer.Sign(Encoding.ASCII.GetBytes(signed)))}";
+
+        Read(flag).Recognise(token, Rules, isRecovered: false).User.ShouldBe(Ann);
+        Read(flag).Recognise(token, Rules, isRecovered: true).ShouldBe(Caller.Unproven);
+        Read($"jwt,sign-method=ES256,pub-key={_keys}/ES256.pub").Recognise(token, Rules, isRecovered: true).User.ShouldBe(Ann);
+    }
+
+    private static AccessRules Enabled(string key) =>
+        Changed(new() { IsEnabled = true, Revision = 6, TokenKey = new(Bytes.Utf8(key)) }, AccessAction.AddUser, "old");
+
+    private static AccessRules Changed(AccessRules rules, AccessAction action, string password)
+    {
+        AccessChanges.Apply(new AccessCommand(action) { User = Ann, Secret = new(Bytes.Utf8(password)) }, ref rules).ShouldBeNull();
+        return rules;
+    }
 
     private LoginTokens Read(string flag) => TokenFlag.Read(flag, LoginTokens.DefaultLifetime, _clock);
 
