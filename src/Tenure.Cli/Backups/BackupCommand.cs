@@ -31,11 +31,14 @@ internal static class BackupCommand
             With the data directory of a stopped member it needs no login either, and does not change the directory.
 
             tenure backup verify FILE checks a backup as tenure restore does, and writes nothing. FILE - is standard input.
+            tenure backup choose FILE... compares backups of the data directories of survivors, and names the one to recover from.
             """) { where, allowsLoss, json };
         command.SetAction(async (parsed, cancellationToken) =>
         {
             string[] words = parsed.GetValue(where)!;
-            if (words[0] == BackupVerification.Word)
+            if (IsCommand(words, SurvivorChoice.Word))
+                return await SurvivorChoice.RunAsync(words[1..], parsed.GetValue(json), cancellationToken);
+            if (IsCommand(words, BackupVerification.Word))
                 return await BackupVerification.RunAsync(words[1..], parsed.GetValue(json), cancellationToken);
             (string[]? endpoints, string file) = BackupArguments.Split(words);
             if (BackupOutput.IsStandard(file))
@@ -65,12 +68,26 @@ internal static class BackupCommand
         return command;
     }
 
+    private static bool IsCommand(string[] words, string word)
+    {
+        if (words[0] != word) return false;
+        // A wrong guess would either replace the backup, or report success without having saved one.
+        if (words.Length == 2 && FileKinds.IsDataDirectory(word))
+            throw new CommandFailedException(
+                $"'{word}' is also a data directory here; write ./{word} to save it, or {word} the file from another working directory",
+                ExitCode.WrongUsage);
+        return true;
+    }
+
     private static (string Source, long Revision, long Length) SaveDirectory(
         string directory, bool allowsLoss, string file, CancellationToken cancellationToken)
     {
         StoppedMember member = SourceDirectory.Read(directory, allowsLoss);
         using var target = new BackupOutput(file);
-        foreach (byte[] part in BackupFile.Parts(new BackupHeader(member.ClusterId, member.Store.Revision, IsFinal: false), member.Store))
+        BackupHeader header = new(member.ClusterId, member.Store.Revision, IsFinal: false);
+        string name = member.Members.Members.FirstOrDefault(each => each.Id == member.Id)?.Name ?? "";
+        BackupSource source = new(name, member.Last, IsPartial: member.Loss is not null);
+        foreach (byte[] part in BackupFile.Parts(header, member.Store, source))
         {
             cancellationToken.ThrowIfCancellationRequested();
             target.Add(part);

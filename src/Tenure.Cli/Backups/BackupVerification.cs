@@ -20,11 +20,6 @@ internal static class BackupVerification
         if (files is not [var file])
             throw new CommandFailedException(
                 $"'{Name}' needs one FILE, or - for standard input; to save to a file named {Word}, write ./{Word}", ExitCode.WrongUsage);
-        // A wrong guess would either replace the backup, or report success without having saved one.
-        if (FileKinds.IsDataDirectory(Word))
-            throw new CommandFailedException(
-                $"'{Word}' is also a data directory here; write ./{Word} to save it, or verify the file from another working directory",
-                ExitCode.WrongUsage);
 
         Backup backup = await BackupInput.ReadAsync(file, Name, cancellationToken);
         StoreRoot store = backup.Store;
@@ -35,7 +30,8 @@ internal static class BackupVerification
             json,
             $"{BackupInput.NameOf(file)} is intact ({Figures.Size(backup.Length)}): revision {store.Revision}, "
             + $"{Figures.Count(keys, "key")}, {Figures.Count(leases, "lease")}, {Figures.Count(users, "user")}; "
-            + $"{Figures.Size(store.Size)} count for the quota",
+            + $"{Figures.Size(store.Size)} count for the quota"
+            + (backup.Source is { } source ? $"; {SurvivorChoice.Describe(source)}" : ""),
             new JsonObject
             {
                 ["file"] = file,
@@ -46,6 +42,10 @@ internal static class BackupVerification
                 ["users"] = users,
                 ["dbSize"] = store.Size,
                 ["clusterId"] = $"{backup.Header.ClusterId:x}",
+                ["member"] = backup.Source?.Name,
+                ["lastTerm"] = backup.Source?.Last.Term.Value,
+                ["lastIndex"] = backup.Source?.Last.Index.Value,
+                ["partial"] = backup.Source?.IsPartial,
             });
         return ExitCode.Done;
     }

@@ -34,7 +34,9 @@ internal sealed class SourceMember(MemberClient client) : IDisposable
         (int index, MemberResponse best) = responses.Index().MaxBy(each => (
             each.Item.Status?.IsLearner == false && each.Item.Conditions.All(text => text.Condition != MemberCondition.DataDiffers),
             each.Item.Status?.Header.Revision ?? -1,
-            !each.Item.Conditions.Any()));
+            !each.Item.Conditions.Any(),
+            // Changes of users and leases do not raise the revision.
+            each.Item.Status?.RaftAppliedIndex));
         if (best.Conditions.FirstOrDefault() is { } cause)
             Warning.Say($"{best.Url} {cause.Predicate}, so its data may be older than the cluster's; name a healthy member if you can");
         foreach (MemberClient other in members.Where((_, i) => i != index || best.Status is null)) other.Dispose();

@@ -6,14 +6,14 @@ namespace Tenure.Node.Snapshots;
 /// <summary>
 /// The format of a backup: a header, the store in pieces as in a snapshot, and a SHA-256 of all that. Zeros in the last
 /// piece make the length before the digest a multiple of 512, because etcd's client checks the length to see whether there
-/// is a digest.
+/// is a digest. A <see cref="BackupSource"/> may precede the zeros, where earlier versions ignore it.
 /// </summary>
 internal static class BackupFile
 {
     private const int Sector = 512;
     private const string CutShort = "it is truncated";
 
-    /// <summary>Returns the length of the whole file without its digest. It takes as long as writing it.</summary>
+    /// <summary>Returns the length of a file without a source, up to its digest. It takes as long as writing it.</summary>
     public static long LengthOf(StoreRoot store)
     {
         long length = SnapshotHeader.Size + SnapshotChunk.HeaderSize;
@@ -22,15 +22,16 @@ internal static class BackupFile
     }
 
     /// <summary>Returns the file in parts, and the digest as the last one. Each part is a new array.</summary>
-    public static IEnumerable<byte[]> Parts(BackupHeader header, StoreRoot store)
+    public static IEnumerable<byte[]> Parts(BackupHeader header, StoreRoot store, BackupSource? source = null)
     {
         using IncrementalHash digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         uint checksum = 0;
         long length = 0;
         yield return Noted(header.ToBytes());
         foreach (ReadOnlyMemory<byte> chunk in store.Chunks()) yield return Noted(Piece(SnapshotChunkKind.Store, chunk.Span));
-        int padding = (int)((Sector - ((length + SnapshotChunk.HeaderSize) % Sector)) % Sector);
-        yield return Noted(Piece(SnapshotChunkKind.End, new byte[padding]));
+        byte[] end = source?.ToBytes() ?? [];
+        int padding = (int)((Sector - ((length + SnapshotChunk.HeaderSize + end.Length) % Sector)) % Sector);
+        yield return Noted(Piece(SnapshotChunkKind.End, [.. end, .. new byte[padding]]));
         yield return digest.GetHashAndReset();
 
         byte[] Piece(SnapshotChunkKind kind, ReadOnlySpan<byte> payload)
@@ -61,7 +62,8 @@ internal static class BackupFile
         long length = start.Length;
         try
         {
-            StoreRoot? store = ReadStore(new PieceReader(ReadAndHash, length: null), out fault);
+            PieceReader pieces = new(ReadAndHash, length: null);
+            StoreRoot? store = ReadStore(pieces, out fault);
             fault = store is null ? $"it is damaged: {fault}" : null;
             if (store is null) return null;
 
@@ -69,7 +71,9 @@ internal static class BackupFile
             rest.ReadExactly(digest);
             if (!digest.AsSpan().SequenceEqual(hash.GetHashAndReset())) fault = "it is damaged: its content does not match its digest";
             else if (rest.ReadByte() >= 0) fault = "there is more data after its end";
-            return fault is null ? new Backup(header, store, digest) { Length = length + digest.Length } : null;
+            return fault is null
+                ? new Backup(header, store, digest) { Length = length + digest.Length, Source = BackupSource.Read(pieces.End.Span) }
+                : null;
         }
         catch (EndOfStreamException)
         {
@@ -103,4 +107,7 @@ internal sealed record Backup(BackupHeader Header, StoreRoot Store, ReadOnlyMemo
 {
     /// <summary>The size of its file in bytes.</summary>
     public long Length { get; init; }
+
+    /// <summary>Null if the file does not say where a member's log ended.</summary>
+    public BackupSource? Source { get; init; }
 }

@@ -18,6 +18,9 @@ internal sealed class PieceReader(Action<long, Span<byte>> read, long? length)
     /// <summary>Whether the last piece was read, which says that the file is complete.</summary>
     public bool IsAtEnd { get; private set; }
 
+    /// <summary>The payload of that last piece.</summary>
+    public ReadOnlyMemory<byte> End { get; private set; }
+
     /// <summary>Returns the payload of the next piece. It is valid until the next call.</summary>
     public ReadOnlyMemory<byte> Next(SnapshotChunkKind expected)
     {
@@ -35,7 +38,12 @@ internal sealed class PieceReader(Action<long, Span<byte>> read, long? length)
         _at += SnapshotChunk.HeaderSize + payload.Length;
         IsAtEnd = chunk.Kind == SnapshotChunkKind.End;
         if (IsAtEnd && _at < length) return Stop("there is more data after its end");
-        if (IsAtEnd) return default;
+        if (IsAtEnd)
+        {
+            End = payload;
+            return default;
+        }
+
         return chunk.Kind == expected ? payload : Stop($"a piece of kind {(uint)chunk.Kind} is out of place");
     }
 

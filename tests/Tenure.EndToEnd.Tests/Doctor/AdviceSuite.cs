@@ -225,6 +225,29 @@ public abstract class AdviceSuite
     public sealed class OnTenure : AdviceSuite
     {
         [SkippableFact]
+        [FollowsAdvice("tenure backup choose")]
+        public async Task The_backups_of_several_survivors_decide_which_one_is_forced()
+        {
+            await using EtcdCompatibleCluster cluster = await StartAsync(Three with { Members = 4 });
+            using TempFolder folder = new();
+            ClusterMember[] survivors = [.. cluster.Members.Take(2)];
+            await new Testing.Elections.Etcdctl(survivors[0].ClientUrl).RunAsync("put", "kept", "yes");
+            foreach (ClusterMember lost in cluster.Members.Skip(2).ToArray()) await cluster.ForgetAsync(lost);
+
+            Advice advice = (await Findings.UntilAsync(cluster.Endpoints, "leader", "nobody leads: 2 of 4")).AdviceOf("leader");
+            foreach (ClusterMember each in survivors) await each.StopAsync();
+            foreach (ClusterMember each in survivors)
+                await advice.RunAsync(..1, ("DATA-DIR", each.DataFolder), ("FILE", folder[each.Name]));
+            await advice.RunAsync(1.., ("FILES", $"'{folder.FullName}'/n? >'{folder["choice"]}'"));
+            string choice = await File.ReadAllTextAsync(folder["choice"]);
+            ClusterMember chosen = survivors.Single(each => choice.Contains($"choose member {each.Name} ", StringComparison.Ordinal));
+            await cluster.RestartAsync(chosen, advice.Flags);
+
+            await Findings.UntilAsync(chosen.ClientUrl, "leader", $"ok: {chosen.Name} leads");
+            (await new Testing.Elections.Etcdctl(chosen.ClientUrl).RunAsync("get", "kept")).ShouldBe(["kept", "yes"]);
+        }
+
+        [SkippableFact]
         [FollowsAdvice("or give them more memory")]
         public async Task A_database_that_is_too_large_for_the_memory_loses_its_history()
         {

@@ -85,6 +85,7 @@ public sealed partial class BackupAndRestoreTests : IDisposable
         string said = await RefusedAsync("tenure backup data saved");
 
         (await RunAsync($"cmp saved before; tenure backup data saved {said.Split(' ')[^1]} 2>&1")).ShouldContain("may be missing");
+        (await RunAsync("tenure backup choose saved 2>&1")).ShouldContain("comes from a damaged directory");
         (await RunAsync("tenure restore saved")).ShouldContain(Ready);
     }
 
@@ -95,6 +96,17 @@ public sealed partial class BackupAndRestoreTests : IDisposable
             + "printf damage | dd of=data/0000000000000001.wal bs=1 seek=200 conv=notrunc status=none");
 
         (await RunAsync("tenure backup data saved 2>&1; cmp whole saved")).ShouldContain("all writes that this member had stored are kept");
+    }
+
+    [Fact]
+    public async Task Survivors_are_compared_only_within_their_cluster()
+    {
+        await RunAsync($"tenure backup '{Released.Previous["cluster/n0"]}' old; cp old equal; "
+            + "tenure restore old --data-dir data; tenure backup data new");
+
+        (await RunAsync("tenure backup choose old equal --json")).ShouldStartWith("""{"file":"old","member":"n0","lastTerm":""");
+        (await RunAsync("tenure backup verify new --json")).ShouldContain("\"lastTerm\":1,\"lastIndex\":1,\"partial\":false");
+        (await RefusedAsync("tenure backup choose old new")).ShouldContain("the cluster that clients used last");
     }
 
     [Fact]
@@ -157,6 +169,9 @@ public sealed partial class BackupAndRestoreTests : IDisposable
     [InlineData(@"printf '\377\376T\0E\0N\0' | tenure restore -", "it was converted to UTF-16 text")]
     [InlineData("script -qec 'tenure restore -' /dev/null >&2", "it is a terminal; pipe the backup into this command, or name its file")]
     [InlineData("script -qec 'tenure backup ./data -' /dev/null >&2", "standard output is a terminal; redirect it, or name a file")]
+    [InlineData("tenure backup choose", "needs one FILE for each survivor")]
+    [InlineData("tenure backup choose saved", "does not say where its member's log ends")]
+    [InlineData("head -c 100 saved | tenure backup choose -", "it is truncated")]
     [InlineData("tenure backup verify <saved", "needs one FILE")]
     [InlineData("tenure backup verify saved saved", "needs one FILE")]
     [InlineData("gzip <saved | tenure backup verify -", "`gzip -dc FILE | tenure backup verify -`")]

@@ -73,6 +73,56 @@ public sealed class RecoveryPageTests
         (await site.TryAsync("n1", "unset ETCDCTL_USER; etcdctl get a")).ErrorText.ShouldContain("user name is empty");
     }
 
+    /// <summary>Two copies of one directory get the logs of a deposed leader and of its successor, without a race.</summary>
+    [SkippableFact]
+    public async Task The_survivor_with_the_later_term_is_chosen_over_one_with_a_higher_revision()
+    {
+        await using Site site = await Site.CreateAsync(members: 1);
+        await WriteInNewTermAsync("a");
+        await site.RunAsync("n0", "cp -a /var/lib/tenure common");
+        await WriteInNewTermAsync("v", "w", "x", "y", "z");
+        await site.RunAsync("n0", "tenure backup /var/lib/tenure deposed.survivor; rm -r /var/lib/tenure; mv common /var/lib/tenure");
+        await WriteInNewTermAsync("b");
+        await WriteInNewTermAsync("c");
+
+        await site.FollowAsync("The majority is lost", ..3);
+
+        (await site.RunAsync("n0", "tenure backup choose *.survivor")).ShouldContain("choose member n0 of 'n0.survivor'");
+        (await site.KeysAsync("n0")).ShouldBe(["a", "b", "c"]);
+
+        async Task WriteInNewTermAsync(params string[] keys)
+        {
+            await site.StartAsync();
+            foreach (string key in keys) await site.PutAsync("n0", key);
+            await site.KillAsync("n0");
+        }
+    }
+
+    [SkippableFact]
+    public async Task A_token_from_before_a_recovery_does_not_outlast_its_password()
+    {
+        await using Site site = await Site.CreateAsync(members: 1);
+        await site.StartAsync();
+        await site.RunAsync("n0", EnableUsers);
+        site.Variables["ETCDCTL_USER"] = "root:SECRET";
+        const string Put = """curl -s $ETCDCTL_ENDPOINTS/v3/kv/put -d '{"key":"aw=="}' -H "Authorization: $(cat token)" """;
+        await site.RunAsync("n0", """
+            tenure backup cluster.backup
+            etcdctl role add lost
+            curl -s $ETCDCTL_ENDPOINTS/v3/auth/authenticate -d '{"name":"root","password":"SECRET"}' |
+              grep -o '"token":"[^"]*' | cut -d'"' -f4 >token
+            """);
+        (await site.RunAsync("n0", Put)).ShouldContain("revision");
+        await site.LoseAsync("n0");
+        await site.RunAsync("n0", "tenure restore cluster.backup --name n0 --data-dir /var/lib/tenure "
+            + "--initial-cluster $ETCD_INITIAL_CLUSTER --initial-advertise-peer-urls $ETCD_INITIAL_ADVERTISE_PEER_URLS");
+        await site.StartAsync();
+
+        await site.RunAsync("n0", "echo new | etcdctl user passwd root --interactive=false");
+
+        (await site.RunAsync("n0", Put)).ShouldContain("invalid auth token");
+    }
+
     [SkippableFact]
     public async Task A_cluster_is_restored_into_its_empty_directories_and_starts_with_its_usual_token()
     {

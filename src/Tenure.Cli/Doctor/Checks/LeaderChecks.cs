@@ -103,6 +103,18 @@ internal static class LeaderChecks
         // Every command that changes the members needs a majority, so the way out begins at a data directory.
         MemberSnapshot survivor = seen.Responding.OrderByDescending(member => member.View.IsVoter || !member.IsEtcd)
             .ThenByDescending(member => Latest(member)!.RaftIndex).First();
+        if (!survivor.IsEtcd && seen.Responding.Skip(1).Any())
+        {
+            // A status has only the commit index, and confirmed writes may follow it in the log.
+            return finding with
+            {
+                Advice = "start the members that do not respond. If they are lost for good, stop all that are left, and run "
+                    + "`tenure backup DATA-DIR FILE` for each. Start the member that `tenure backup choose FILES` names once with "
+                    + "`--force-new-cluster`. Then add new members",
+                Reference = "docs/server/recovery.md#the-majority-is-lost",
+            };
+        }
+
         string restore = $"--name {AdviceCommands.Quote(survivor.Name)} --data-dir NEW-DIR "
             + $"--initial-cluster {AdviceCommands.Quote(string.Join(',', survivor.View.PeerUrls.Select(url => $"{survivor.Name}={url}")))} "
             + $"--initial-advertise-peer-urls {AdviceCommands.Quote(string.Join(',', survivor.View.PeerUrls))}";
