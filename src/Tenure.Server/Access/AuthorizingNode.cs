@@ -55,7 +55,11 @@ internal sealed class AuthorizingNode(IClusterNode node) : IClusterNode
         {
             AccessRules rules = node.Root.Access;
             Caller caller = rules.IsEnabled ? CallIdentity.CallerBy(rules) : Caller.Anonymous;
-            return await node.QueryLeaseAsync(query with { Caller = caller }, cancellationToken);
+            LeaseQueryResult result = await node.QueryLeaseAsync(query with { Caller = caller }, cancellationToken);
+
+            // The leader has confirmed that the password in these rules still counts.
+            if (rules.IsEnabled) CallIdentity.AcceptBy(rules);
+            return result;
         }
         catch (NodeException exception) when (exception.Failure is NodeFailure.PermissionDenied or NodeFailure.MembersTooOld)
         {

@@ -16,11 +16,6 @@ internal sealed class ResponseHeaders(IClusterNode node)
         return header;
     }
 
-    /// <summary>
-    /// Returns the header for a renewal, which no root decides. It must be taken before the renewal is requested.
-    /// </summary>
-    public ResponseHeader Now() => At(node.Root.Revision);
-
     /// <summary>Returns the header for responses about members, which contain no revision.</summary>
     public ResponseHeader WithoutRevision()
     {
