@@ -148,15 +148,16 @@ internal sealed class StoreRoot
     /// <paramref name="maxEvents"/> events or scanned <see cref="ChangeScan.MaxEventsScanned"/>. It never splits a revision:
     /// one that alone exceeds a limit is still returned whole. A watcher continues from <see cref="ChangesResult.Next"/>.
     /// </summary>
-    public ChangesResult Changes(Revision from, KeyRange range, int maxEvents)
+    public ChangesResult Changes(Revision from, KeyRange range, int maxEvents, ChangeKinds kinds = ChangeKinds.All)
     {
         Demand(Rights.RefuseRead(range));
         if (from < CompactRevision) return new ChangesResult(true, [], from);
-        // A key's history may have lost a deletion at the compact revision, which only the events still have.
-        return range.IsSingleKey && from > CompactRevision
-            ? ChangeScan.OfKey(_events, _keyspace, from, range, maxEvents)
-            : ChangeScan.Run(_events, Revision, from, range, maxEvents);
+        if (range.IsSingleKey) from = ChangeScan.SkipQuiet(_keyspace, from, range.Start);
+        return ChangeScan.Run(new EventSearch(_events, range, kinds), Revision, from, maxEvents);
     }
+
+    /// <summary>Whether there are more than so many changes from a revision on, of any keys.</summary>
+    public bool HasMoreChanges(Revision from, int count) => _events.Count > count && _events[_events.Count - count - 1].ModRevision >= from;
 
     /// <summary>Returns all changes from a revision on, as far as they are not compacted.</summary>
     public IEnumerable<KeyValue> AllChanges(Revision from)

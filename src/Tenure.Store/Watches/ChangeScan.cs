@@ -1,82 +1,64 @@
 namespace Tenure.Store;
 
 /// <summary>
-/// Reads a range's changes from the event log. The result only refers to a part of the log. One revision may delete a
-/// million keys, and a list of them for each watcher would not fit in memory.
+/// Reads a range's changes from the event log. The result lists no more events than were requested. One revision may delete
+/// a million keys, and a list of them for each watcher would not fit in memory.
 /// </summary>
 internal static class ChangeScan
 {
     /// <summary>
-    /// How many events one call reads, whether they belong to the range or not. Otherwise a watcher that is far behind
-    /// on a quiet key would block its thread for the whole log.
+    /// How many events one call covers, whether they belong to the range or not. Otherwise the first watcher that is far
+    /// behind would block its thread until the whole log is indexed.
     /// </summary>
     public const int MaxEventsScanned = 65_536;
 
-    public static ChangesResult Run(EventLog events, Revision current, Revision from, KeyRange range, int maxEvents)
+    public static ChangesResult Run(EventSearch search, Revision current, Revision from, int maxEvents)
     {
+        if (from > current) return new(false, [], from);
+        EventLog events = search.Events;
         int first = events.FirstFrom(from);
-        int end = first;
-        int? firstFound = null;
-        for (int found = 0; end < events.Count && found < maxEvents && end - first < MaxEventsScanned; end++)
-        {
-            if (!range.Contains(events[end].Key)) continue;
-            firstFound ??= end;
-            found++;
-        }
-
+        int end = Math.Min(events.Count, first + MaxEventsScanned);
         // A revision is never divided.
-        int start = firstFound ?? end;
         if (end > first) end = EndOfRevision(events, end - 1);
-        IEnumerable<ChangeGroup> groups = start < end ? Groups(events, start, end, range) : [];
-        if (end < events.Count) return new(false, groups, events[end].ModRevision);
-        return new(false, groups, from > current ? from : current.Next);
-    }
-
-    /// <summary>
-    /// Finds the revisions of a single key in its history. With a scan, the work would grow with the product of watchers and
-    /// writes.
-    /// </summary>
-    public static ChangesResult OfKey(EventLog events, in Keyspace keyspace, Revision from, KeyRange key, int maxEvents)
-    {
-        Revision next = from > keyspace.Revision ? from : keyspace.Revision.Next;
-        if (!keyspace.Keys.TryFind(key.Start, out KeyHistory history)) return new(false, [], next);
-        int first = history.CountThrough(from.Previous);
-        int end = first + Math.Min(history.Count - first, maxEvents);
-        return new(false, Groups(events, history, first, end, key), end < history.Count ? history[end].ModRevision : next);
-    }
-
-    /// <summary>The changes come from the events, because a history keeps only the last change of a transaction.</summary>
-    private static IEnumerable<ChangeGroup> Groups(EventLog events, KeyHistory history, int first, int end, KeyRange key)
-    {
-        for (int version = first; version < end; version++)
+        List<int> found = [.. search.Find(first, end).Take(maxEvents)];
+        IEnumerable<int> rest = [];
+        if (found.Count == maxEvents)
         {
-            Revision revision = history[version].ModRevision;
-            int start = events.FirstFrom(revision);
-            yield return new(revision, Changes(events, start, EndOfRevision(events, start), key));
+            end = EndOfRevision(events, found[^1]);
+            rest = search.Find(found[^1] + 1, end);
+        }
+
+        IEnumerable<ChangeGroup> groups = Groups(events, found, rest);
+        return new(false, groups, end < events.Count ? events[end].ModRevision : current.Next);
+    }
+
+    /// <summary>Returns the first revision from <paramref name="from"/> on that may change a key. Its history knows that.</summary>
+    public static Revision SkipQuiet(in Keyspace keyspace, Revision from, Bytes key)
+    {
+        // A history may have lost a deletion at the compact revision, which only the events still have.
+        if (from <= keyspace.CompactRevision || from >= keyspace.Revision) return from;
+        return keyspace.Keys.TryFind(key, out KeyHistory history) && history.Latest.ModRevision >= from
+            ? history[history.CountThrough(from.Previous)].ModRevision
+            : keyspace.Revision.Next;
+    }
+
+    /// <param name="rest">The further events of the last revision.</param>
+    private static IEnumerable<ChangeGroup> Groups(EventLog events, List<int> found, IEnumerable<int> rest)
+    {
+        for (int end = 0; end < found.Count;)
+        {
+            int start = end++;
+            Revision revision = events[found[start]].ModRevision;
+            while (end < found.Count && events[found[end]].ModRevision == revision) end++;
+            yield return new(revision, Changes(events, found, start, end, rest));
         }
     }
 
-    private static IEnumerable<ChangeGroup> Groups(EventLog events, int start, int end, KeyRange range)
+    private static IEnumerable<KeyValue> Changes(EventLog events, List<int> found, int start, int end, IEnumerable<int> rest)
     {
-        while (start < end)
-        {
-            int next = start + 1;
-            if (range.Contains(events[start].Key))
-            {
-                next = EndOfRevision(events, start);
-                yield return new(events[start].ModRevision, Changes(events, start, next, range));
-            }
-
-            start = next;
-        }
-    }
-
-    private static IEnumerable<KeyValue> Changes(EventLog events, int start, int end, KeyRange range)
-    {
-        for (int index = start; index < end; index++)
-        {
-            if (range.Contains(events[index].Key)) yield return events[index];
-        }
+        for (int index = start; index < end; index++) yield return events[found[index]];
+        if (end < found.Count) yield break;
+        foreach (int position in rest) yield return events[position];
     }
 
     /// <summary>Returns the position after the last event of the same revision. Most revisions have only one.</summary>

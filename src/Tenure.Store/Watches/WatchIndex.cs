@@ -9,20 +9,19 @@ namespace Tenure.Store;
 /// </summary>
 /// <remarks>
 /// Watchers of the same range share an entry. Single keys, which waiting candidates watch, are found by their hash.
-/// Ranges are checked one by one. There are only as many as there are different prefixes, and one check is a binary
-/// search in the changed keys.
+/// Ranges are found in a <see cref="RangeTree{TValue}"/>. An entry is collected once, however many changes concern it.
 /// </remarks>
 internal sealed class WatchIndex<TWatcher>
     where TWatcher : notnull
 {
-    /// <summary>
-    /// So many changed keys are sorted together, so that a large delete does not check each range for each key.
-    /// </summary>
+    /// <summary>So many changed keys are sorted together, and share one search for their ranges.</summary>
     private const int MaxChangesAtOnce = 8192;
 
-    private readonly Dictionary<Bytes, HashSet<TWatcher>> _keys = [];
-    private readonly Dictionary<KeyRange, HashSet<TWatcher>> _ranges = [];
+    private readonly Dictionary<KeyRange, Entry> _entries = [];
+    private readonly RangeTree<Entry> _ranges = new();
+    private readonly List<Entry> _found = [];
     private readonly List<Bytes> _changed = [];
+    private long _round;
 
     /// <summary>The number of watches.</summary>
     public int Count { get; private set; }
@@ -32,7 +31,15 @@ internal sealed class WatchIndex<TWatcher>
     /// </summary>
     public bool Add(KeyRange range, TWatcher watcher)
     {
-        bool added = range.IsSingleKey ? Add(_keys, range.Start.Detached(), watcher) : Add(_ranges, range, watcher);
+        if (!_entries.TryGetValue(range, out Entry? entry))
+        {
+            range = new(range.Start.Detached(), range.End.Detached());
+            entry = new();
+            _entries.Add(range, entry);
+            if (!range.IsSingleKey) _ranges.Add(range, entry);
+        }
+
+        bool added = entry.Watchers.Add(watcher);
         if (added) Count++;
         return added;
     }
@@ -40,19 +47,25 @@ internal sealed class WatchIndex<TWatcher>
     /// <summary>Returns false if the watcher does not watch this range.</summary>
     public bool Remove(KeyRange range, TWatcher watcher)
     {
-        bool removed = range.IsSingleKey ? Remove(_keys, range.Start, watcher) : Remove(_ranges, range, watcher);
-        if (removed) Count--;
-        return removed;
+        if (!_entries.TryGetValue(range, out Entry? entry) || !entry.Watchers.Remove(watcher)) return false;
+        Count--;
+        if (entry.Watchers.Count > 0) return true;
+        _entries.Remove(range);
+        if (!range.IsSingleKey) _ranges.Remove(range);
+        return true;
     }
 
-    /// <summary>Adds to <paramref name="concerned"/> every watcher of a range with one of the changed keys.</summary>
-    public void Collect(IEnumerable<KeyValue> changes, ISet<TWatcher> concerned)
+    /// <summary>
+    /// Adds to <paramref name="concerned"/> every watcher of a range with one of the changed keys, once for each such range.
+    /// </summary>
+    public void Collect(IEnumerable<KeyValue> changes, ICollection<TWatcher> concerned, ChangeKinds kinds = ChangeKinds.All)
     {
-        if (Count == 0) return;
+        _round++;
         foreach (KeyValue change in changes)
         {
-            if (_keys.TryGetValue(change.Key, out HashSet<TWatcher>? watchers)) concerned.UnionWith(watchers);
-            if (_ranges.Count == 0) continue;
+            if (!kinds.Include(change)) continue;
+            if (_entries.TryGetValue(KeyRange.Single(change.Key), out Entry? entry)) CollectOnce(entry, concerned);
+            if (_ranges.IsEmpty) continue;
             _changed.Add(change.Key);
             if (_changed.Count == MaxChangesAtOnce) CollectRanges(concerned);
         }
@@ -61,36 +74,32 @@ internal sealed class WatchIndex<TWatcher>
     }
 
     /// <summary>Adds every watcher to <paramref name="concerned"/>.</summary>
-    public void CollectAll(ISet<TWatcher> concerned)
+    public void CollectAll(ICollection<TWatcher> concerned)
     {
-        foreach (HashSet<TWatcher> watchers in _keys.Values.Concat(_ranges.Values)) concerned.UnionWith(watchers);
+        _round++;
+        foreach (Entry entry in _entries.Values) CollectOnce(entry, concerned);
     }
 
-    private void CollectRanges(ISet<TWatcher> concerned)
+    private void CollectRanges(ICollection<TWatcher> concerned)
     {
         _changed.Sort();
-        foreach ((KeyRange range, HashSet<TWatcher> watchers) in _ranges)
-        {
-            int found = _changed.BinarySearch(range.Start);
-            int first = found < 0 ? ~found : found;
-            if (first < _changed.Count && range.IsBeforeEnd(_changed[first])) concerned.UnionWith(watchers);
-        }
-
+        _ranges.Find(CollectionsMarshal.AsSpan(_changed), _found);
+        foreach (Entry entry in _found) CollectOnce(entry, concerned);
+        _found.Clear();
         _changed.Clear();
     }
 
-    private static bool Add<TRange>(Dictionary<TRange, HashSet<TWatcher>> index, TRange range, TWatcher watcher)
-        where TRange : notnull
+    private void CollectOnce(Entry entry, ICollection<TWatcher> concerned)
     {
-        ref HashSet<TWatcher>? watchers = ref CollectionsMarshal.GetValueRefOrAddDefault(index, range, out _);
-        return (watchers ??= []).Add(watcher);
+        if (entry.CollectedIn == _round) return;
+        entry.CollectedIn = _round;
+        foreach (TWatcher watcher in entry.Watchers) concerned.Add(watcher);
     }
 
-    private static bool Remove<TRange>(Dictionary<TRange, HashSet<TWatcher>> index, TRange range, TWatcher watcher)
-        where TRange : notnull
+    private sealed class Entry
     {
-        if (!index.TryGetValue(range, out HashSet<TWatcher>? watchers) || !watchers.Remove(watcher)) return false;
-        if (watchers.Count == 0) index.Remove(range);
-        return true;
+        public HashSet<TWatcher> Watchers { get; } = [];
+
+        public long CollectedIn { get; set; }
     }
 }
