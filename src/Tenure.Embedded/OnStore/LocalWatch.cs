@@ -23,14 +23,19 @@ internal sealed class LocalWatch(LocalChannel channel, WatchCreateRequest reques
     public async Task<WatchResponse?> ReadAsync(CancellationToken cancellationToken)
     {
         _responses ??= await BeginAsync(cancellationToken);
-        while (!_responses.MoveNext())
+        while (true)
         {
+            while (_responses.MoveNext())
+            {
+                if (_responses.Current is not LongReadAhead) return _running!.Api.ToMessage(_responses.Current);
+                // Renewals run on the same threads.
+                await Task.Yield();
+            }
+
             await NewsAsync(cancellationToken);
             _next = _news.Next;
             _responses = _stream!.ProcessWoken().GetEnumerator();
         }
-
-        return _running!.Api.ToMessage(_responses.Current);
     }
 
     public ValueTask DisposeAsync()

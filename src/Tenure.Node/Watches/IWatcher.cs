@@ -8,6 +8,9 @@ namespace Tenure.Node.Watches;
 /// </summary>
 internal interface IWatcher
 {
+    /// <summary>The changes that wake it. The value must stay the same.</summary>
+    ChangeKinds Kinds => ChangeKinds.All;
+
     /// <summary>The node's loop calls this method after it has published a new root. It must return at once.</summary>
     void Wake(WakeUp wakeUp);
 }

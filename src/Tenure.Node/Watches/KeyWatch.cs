@@ -23,6 +23,9 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
 
     public WatchRequest Request => request;
 
+    public ChangeKinds Kinds =>
+        (request.WantsPuts ? ChangeKinds.Puts : ChangeKinds.None) | (request.WantsDeletions ? ChangeKinds.Deletions : ChangeKinds.None);
+
     /// <summary>The first revision that was not read yet.</summary>
     public Revision Next { get; private set; } = from;
 
@@ -85,8 +88,6 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
         Next = next;
         HasSeenAll = next > newest && _wasEverWoken;
     }
-
-    public bool Wants(KeyValue change) => change.IsTombstone ? request.WantsDeletions : request.WantsPuts;
 
     /// <summary>
     /// Remembers a wake-up. The first one since the last read has the starting revision. The newest root is the best

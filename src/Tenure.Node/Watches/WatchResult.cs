@@ -5,6 +5,9 @@ namespace Tenure.Node.Watches;
 /// <summary>The messages from a stream of watches to its client.</summary>
 internal abstract record WatchResult;
 
+/// <summary>This is no message for the client. The stream's next step may take long, so its driver lets urgent work go first.</summary>
+internal sealed record LongReadAhead : WatchResult;
+
 /// <summary>The watch exists. It shows changes up to this revision only if the client requested earlier changes.</summary>
 internal sealed record WatchCreated(long Watch, Revision At) : WatchResult;
 

@@ -15,6 +15,9 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     /// <summary>The most events to collect at once, so that a watch that is far behind does not block the others.</summary>
     private const int MaxEventsAtOnce = 1000;
 
+    /// <summary>A watch that is further behind, in events of any keys, is catching up, and may have to index the log.</summary>
+    private const int MaxShortRead = 4096;
+
     /// <summary>
     /// A response with more events keeps no list of them, so that many watchers of a large revision need no memory.
     /// </summary>
@@ -40,6 +43,9 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
 
     /// <summary>Whether the client requested progress and still waits for the response, because a watch was not ready.</summary>
     private bool _owesProgress;
+
+    /// <summary>The watch that the response waits for. Until it has begun, nobody needs to check the others.</summary>
+    private KeyWatch? _awaited;
 
     /// <summary>The memory that the watches take, in bytes.</summary>
     public long Size { get; private set; }
@@ -94,7 +100,8 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     /// </remarks>
     public IEnumerable<WatchResult> RespondWithProgress()
     {
-        _owesProgress = _watches.Values.Any(watch => !watch.HasBegun);
+        if (_awaited is not { HasBegun: false }) _awaited = _watches.Values.LastOrDefault(watch => !watch.HasBegun);
+        _owesProgress = _awaited is not null;
         if (_owesProgress) yield break;
 
         Revision next = node.Root.Revision.Next;
@@ -175,10 +182,11 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     {
         StoreRoot root = woken is not null && watch.Next < newest.CompactRevision ? woken : newest;
         // The rules may have changed since the watch began.
-        if (node.Root.Rights.RefuseRead(watch.Request.Range) is { } forbidden)
+        StoreRoot rules = node.Root;
+        if (rules.Rights.RefuseRead(watch.Request.Range) is { } forbidden)
         {
             End(watch);
-            yield return new WatchForbidden(watch.Id, forbidden, root.Revision);
+            yield return new WatchForbidden(watch.Id, forbidden, rules.Revision);
             yield break;
         }
 
@@ -186,7 +194,8 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         // has missed.
         if (watch.HasSeenAll && watch.Next < root.CompactRevision) yield break;
 
-        ChangesResult changes = root.Changes(watch.Next, watch.Request.Range, MaxEventsAtOnce);
+        if (root.HasMoreChanges(watch.Next, MaxShortRead)) yield return new LongReadAhead();
+        ChangesResult changes = root.Changes(watch.Next, watch.Request.Range, MaxEventsAtOnce, watch.Kinds);
         if (changes.IsCompacted)
         {
             End(watch);
@@ -216,7 +225,6 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         {
             foreach (KeyValue change in group.Changes)
             {
-                if (!watch.Wants(change)) continue;
                 WatchEvent happened = EventOf(watch, root, change);
                 if (++count <= MaxListedEvents) events.Add(happened);
                 length += change.Key.Length + change.Value.Length + (happened.Previous?.Value.Length ?? 0);
@@ -243,7 +251,6 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
             .SkipWhile(group => group.Revision < from)
             .TakeWhile(group => group.Revision <= through)
             .SelectMany(group => group.Changes)
-            .Where(watch.Wants)
             .Select(change => EventOf(watch, root, change));
 
     private static WatchEvent EventOf(KeyWatch watch, StoreRoot root, KeyValue change)
@@ -272,6 +279,7 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
     private void End(KeyWatch watch)
     {
         _watches.Remove(watch.Id);
+        if (_awaited == watch) _awaited = null;
         Size -= SizeOf(watch.Request);
         watch.Registration?.Dispose();
     }

@@ -5,8 +5,11 @@ namespace Tenure.Node.Watches;
 /// <summary>The watchers of this member, and how far each of them was woken.</summary>
 internal sealed class Watchers(Revision wokenThrough)
 {
-    private readonly WatchIndex<IWatcher> _index = new();
-    private readonly HashSet<IWatcher> _concerned = [];
+    /// <summary>Each filter has its own index, so a change costs nothing for the watchers that do not want its kind.</summary>
+    private readonly Dictionary<ChangeKinds, WatchIndex<IWatcher>> _indexes =
+        Enum.GetValues<ChangeKinds>().ToDictionary(kinds => kinds, _ => new WatchIndex<IWatcher>());
+
+    private readonly List<IWatcher> _concerned = [];
 
     /// <summary>Watchers that will be added later. If one is removed before that, it is not added.</summary>
     private readonly HashSet<IWatcher> _expected = [];
@@ -20,7 +23,7 @@ internal sealed class Watchers(Revision wokenThrough)
 
     public void Add(KeyRange range, IWatcher watcher, StoreRoot root)
     {
-        _index.Add(range, watcher);
+        _indexes[watcher.Kinds].Add(range, watcher);
         // There may have been a change between the watcher's last read and now.
         watcher.Wake(new WakeUp(Revision.First, root));
     }
@@ -35,7 +38,7 @@ internal sealed class Watchers(Revision wokenThrough)
 
     public void Remove(KeyRange range, IWatcher watcher)
     {
-        if (!_expected.Remove(watcher)) _index.Remove(range, watcher);
+        if (!_expected.Remove(watcher)) _indexes[watcher.Kinds].Remove(range, watcher);
     }
 
     /// <summary>
@@ -46,8 +49,12 @@ internal sealed class Watchers(Revision wokenThrough)
     {
         if (WokenThrough == root.Revision) return;
         var wakeUp = new WakeUp(WokenThrough.Next, root);
-        if (wakeUp.IsGap) _index.CollectAll(_concerned);
-        else if (_index.Count > 0) _index.Collect(root.AllChanges(wakeUp.Since), _concerned);
+        foreach ((ChangeKinds kinds, WatchIndex<IWatcher> index) in _indexes)
+        {
+            if (wakeUp.IsGap) index.CollectAll(_concerned);
+            else if (index.Count > 0) index.Collect(root.AllChanges(wakeUp.Since), _concerned, kinds);
+        }
+
         foreach (IWatcher watcher in _concerned) watcher.Wake(wakeUp);
         _concerned.Clear();
         Volatile.Write(ref _wokenThrough, root.Revision.Value);

@@ -70,10 +70,13 @@ internal sealed class ResponseHold(ClientConnection client)
             await Memory.ReserveAsync(this, PartBytes + (lazy?.SortBytes ?? 0), cancellationToken);
             using IEnumerator<int> remaining = steps.GetEnumerator();
             Func<bool> writePart = () => WritePart(remaining);
+            bool isCostly = lazy?.IsCostly == true;
+            bool isWatchBacklog = KeepsLaterRoots && lazy is not null;
             IsInsideMessage = true;
             while (IsInsideMessage)
             {
-                IsInsideMessage = await ScanRunner.Background.RunAsync(lazy?.IsCostly == true, writePart, cancellationToken);
+                if (!isCostly) await (isWatchBacklog ? Turns.Backlogs : Turns.Messages);
+                IsInsideMessage = await ScanRunner.Background.RunAsync(isCostly, writePart, cancellationToken);
                 await WaitForClientAsync(WaitingMessage.SentAsync(null, body, unwritten: null, cancellationToken));
             }
         }

@@ -19,6 +19,9 @@ internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection
     /// </summary>
     protected virtual long MaxInlineLength => long.MaxValue;
 
+    /// <summary>A longer request is bulk work, and is parsed in one of the <see cref="Turns"/>.</summary>
+    protected virtual long MaxLengthWithoutTurn => long.MaxValue;
+
     /// <summary>What an empty body means in a call that takes one message.</summary>
     protected abstract Incoming<T> Missing { get; }
 
@@ -92,6 +95,7 @@ internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection
         {
             ReadResult read = await body.ReadAsync(cancellationToken);
             ReadOnlySequence<byte> rest = read.Buffer;
+            if (read.IsCompleted && rest.Length > MaxLengthWithoutTurn) await Turns.Messages;
             Incoming<T>? taken;
             if (read.IsCompleted && rest.Length > MaxInlineLength) (taken, rest) = await TakeLargeAsync(rest, cancellationToken);
             else taken = Take(ref rest, read.IsCompleted);

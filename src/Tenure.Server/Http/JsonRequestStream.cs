@@ -20,6 +20,8 @@ internal sealed class JsonRequestStream<T>(HttpContext http, CallShare share, in
     /// <summary>The parser needs about ten times the length of the text.</summary>
     protected override long MaxInlineLength => 128 << 10;
 
+    protected override long MaxLengthWithoutTurn => WaitingMessage.Small;
+
     protected override Incoming<T> Missing => new(new T(), null);
 
     protected override GrpcStatus Surplus => new(GrpcStatusCode.InvalidArgument, "the request has more than one message");

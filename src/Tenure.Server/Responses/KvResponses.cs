@@ -15,6 +15,9 @@ internal sealed class KvResponses(IClusterNode node, ScanRunner scans, long maxL
     /// <summary>A result with up to so many keys and operations becomes an ordinary message.</summary>
     private const int MaxSmallCost = 256;
 
+    /// <summary>A result with up to so many costs little more than its call, and needs no turn.</summary>
+    private const int MaxTinyCost = 32;
+
     public ScanRunner Scans => scans;
 
     /// <summary>
@@ -26,7 +29,15 @@ internal sealed class KvResponses(IClusterNode node, ScanRunner scans, long maxL
     public async ValueTask<GrpcReply<IMessage>> OfReadAsync(CommandResult result, ResponseHeader header, ServerCall call)
     {
         long max = MaxLength;
-        IMessage? message = CostOf(result, MaxSmallCost) <= MaxSmallCost
+        int cost = CostOf(result, MaxSmallCost);
+        // Callers in the same process have their own threads.
+        if (cost > MaxTinyCost && scans != ScanRunner.Inline && !Turns.Messages.IsCompleted)
+        {
+            call.HoldRoot();
+            await Turns.Messages;
+        }
+
+        IMessage? message = cost <= MaxSmallCost
             ? KvMessages.ToMessage(result, header)
             : await BuildAsync(result, header, max, call);
         return message is null || (result is TransactionResult && message.CalculateSize() > max) ? TooLong(max) : GrpcReply.Of(message);

@@ -124,6 +124,7 @@ internal sealed class MaintenanceService(
                 Blob = UnsafeByteOperations.UnsafeWrap(part),
             };
             await responses.WriteAsync(response, cancellationToken);
+            await Turns.Messages;
         }
 
         return GrpcStatus.Ok;

@@ -4,10 +4,12 @@ using Tenure.Node;
 using Tenure.Node.Watches;
 using Tenure.Server.Access;
 using Tenure.Server.Grpc;
+using Tenure.Server.Responses;
 using Tenure.Server.Services;
 using Tenure.Wire.Grpc;
 using UnionCase = Tenure.Wire.Protos.WatchRequest.RequestUnionOneofCase;
 using WatchRequest = Tenure.Wire.Protos.WatchRequest;
+using WatchResponse = Tenure.Wire.Protos.WatchResponse;
 
 namespace Tenure.Server.Watches;
 
@@ -104,9 +106,18 @@ internal sealed class WatchSession(
     /// </summary>
     private async ValueTask SendAsync(IEnumerable<WatchResult> results, CancellationToken ended)
     {
+        Turns turns = Turns.Events;
+        await turns;
         await responses.BeginSeriesAsync(0, ended);
         foreach (WatchResult result in results)
         {
+            bool isBulk = result is LongReadAhead or WatchChanges { Events: not IReadOnlyCollection<WatchEvent> };
+            if (isBulk) turns = Turns.Backlogs;
+            // What is already written must not wait for the next turn.
+            if (!turns.IsCompleted) await responses.FlushAsync(ended);
+            await turns;
+            ended.ThrowIfCancellationRequested();
+            if (result is LongReadAhead) continue;
             if (result is WatchForbidden { Watch: not null } forbidden)
             {
                 await ForbiddenWatch.EndAsync(forbidden, responses, headers, ended);
@@ -114,7 +125,10 @@ internal sealed class WatchSession(
             }
 
             foreach (IMessage message in await WatchMessages.ToMessagesAsync(result, headers, ended))
+            {
                 await responses.BufferAsync(message, ended);
+                if (message is WatchResponse { Fragment: true }) await turns;
+            }
         }
 
         await responses.FlushAsync(ended);

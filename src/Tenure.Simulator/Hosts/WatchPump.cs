@@ -53,8 +53,8 @@ internal sealed class WatchPump
         if (_speaking is null && Next() is { } responses) _speaking = responses.GetEnumerator();
         if (_speaking is null) return;
 
-        if (_speaking.MoveNext()) _send(_speaking.Current);
-        else _speaking = null;
+        if (!_speaking.MoveNext()) _speaking = null;
+        else if (_speaking.Current is not LongReadAhead) _send(_speaking.Current);
         Plan();
     }
 

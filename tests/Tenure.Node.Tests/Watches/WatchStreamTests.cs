@@ -234,6 +234,28 @@ public sealed class WatchStreamTests : IDisposable
         _news.ShouldBe(0);
     }
 
+    [Fact]
+    public void Only_a_watch_that_is_far_behind_lets_urgent_work_go_first()
+    {
+        _node.Apply([.. Enumerable.Repeat(Put("b", "1"), 5000), Put("a", "1")]);
+        Say(_stream.Create(new WatchRequest(0, Key("a"), new Revision(5000))));
+        Say(_stream.Create(new WatchRequest(0, Key("a"), new Revision(2))));
+        _node.Register();
+
+        Look().ShouldBe(["0: a=1 through 5002", $"{new LongReadAhead()}", "1: a=1 through 5002"]);
+    }
+
+    [Fact]
+    public void Progress_is_reported_when_the_watch_that_it_waited_for_is_cancelled()
+    {
+        Say(_stream.Create(new WatchRequest(0, Key("a"), Revision.First)));
+        Say(_stream.RespondWithProgress()).ShouldBeEmpty("the watch has not begun");
+
+        Say(_stream.Cancel(0));
+
+        Look().ShouldBe(["progress 1"]);
+    }
+
     private void Watch(string key, bool wantsProgress = false)
     {
         Say(_stream.Create(new WatchRequest(0, Key(key), Revision.None) { WantsProgress = wantsProgress })).ShouldHaveSingleItem();

@@ -21,8 +21,34 @@ public sealed class WatchersTests
         watcher.WakeUps.ShouldBe(2, "once when it is added, and once for its key");
     }
 
+    [Fact]
+    public void A_watcher_is_woken_only_by_the_kind_of_change_that_it_wants_until_it_is_removed()
+    {
+        StoreMachine store = new();
+        Watchers watchers = new(store.Root.Revision);
+        CountingWatcher ofPuts = new() { Kinds = ChangeKinds.Puts };
+        CountingWatcher ofDeletions = new() { Kinds = ChangeKinds.Deletions };
+        watchers.Add(KeyRange.All, ofPuts, store.Root);
+        watchers.Add(KeyRange.All, ofDeletions, store.Root);
+        PutCommand put = new(Bytes.Utf8("a"), default);
+
+        WakeUpsAfter(put).ShouldBe((2, 1));
+        WakeUpsAfter(new DeleteRangeCommand(KeyRange.All)).ShouldBe((2, 2));
+        watchers.Remove(KeyRange.All, ofPuts);
+        WakeUpsAfter(put).ShouldBe((2, 2));
+
+        (int, int) WakeUpsAfter(Command command)
+        {
+            store.Apply(command);
+            watchers.Wake(store.Root);
+            return (ofPuts.WakeUps, ofDeletions.WakeUps);
+        }
+    }
+
     private sealed class CountingWatcher : IWatcher
     {
+        public ChangeKinds Kinds { get; init; } = ChangeKinds.All;
+
         public int WakeUps { get; private set; }
 
         public void Wake(WakeUp wakeUp) => WakeUps++;

@@ -280,6 +280,21 @@ public sealed class WatchServiceTests : ServiceTest
         (await NextAsync()).Events.ShouldHaveSingleItem().Kv.Key.ShouldBe(Text("new"));
     }
 
+    [Fact]
+    public async Task A_watch_that_resumes_behind_thousands_of_other_changes_gets_exactly_its_own()
+    {
+        for (int round = 0; round < 50; round++)
+        {
+            IEnumerable<PutRequest> puts =
+                Enumerable.Range(0, 100).Select(key => new PutRequest { Key = Text($"{key}/k"), Value = Text($"{round}") });
+            await TxnAsync(new() { Success = { puts.Select(put => new RequestOp { RequestPut = put }) } });
+        }
+
+        await CreateAsync(new() { Key = Text("7/"), RangeEnd = Text("70"), StartRevision = 1 });
+
+        (await ValuesAsync(50)).ShouldBe(Enumerable.Range(0, 50).Select(round => $"{round}"));
+    }
+
     private protected override EtcdServerOptions Change(EtcdServerOptions options) =>
         options with { WatchProgressInterval = TimeSpan.FromMilliseconds(50) };
 
