@@ -12,7 +12,9 @@ internal sealed class ChangeSignal : IWatcher
     private readonly Channel<bool> _signal = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
-    public void Wake(WakeUp wakeUp) => _signal.Writer.TryWrite(true);
+    public void Wake(WakeUp wakeUp) => Raise();
+
+    public void Raise() => _signal.Writer.TryWrite(true);
 
     public async ValueTask WaitAsync(CancellationToken cancellationToken) => await _signal.Reader.ReadAsync(cancellationToken);
 }

@@ -30,8 +30,9 @@ internal readonly record struct Contest(Bytes Prefix)
     public KeyRange Contenders => KeyRange.Prefix(Prefix);
 
     /// <summary>Returns the oldest key, whose owner leads; null if there are no participants.</summary>
-    public KeyValue? First(StoreRoot root) =>
-        Only(root, new RangeQuery(Contenders) { Order = SortOrder.Ascend, Target = SortTarget.CreateRevision, Limit = 1 });
+    /// <param name="at">A revision that the root can read; by default its own.</param>
+    public KeyValue? First(StoreRoot root, Revision at = default) =>
+        Only(root, new RangeQuery(Contenders) { Order = SortOrder.Ascend, Target = SortTarget.CreateRevision, Limit = 1, Revision = at });
 
     /// <summary>Returns the newest key that is older than <paramref name="place"/>; null if the place is the first.</summary>
     public KeyValue? Predecessor(StoreRoot root, Place place) => Only(root, new RangeQuery(Contenders)

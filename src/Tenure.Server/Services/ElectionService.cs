@@ -6,7 +6,6 @@ using Tenure.Store;
 using Tenure.Wire.Etcd;
 using Tenure.Wire.Grpc;
 using Tenure.Wire.Protos;
-using KeyValue = Tenure.Store.KeyValue;
 
 namespace Tenure.Server.Services;
 
@@ -55,21 +54,9 @@ internal sealed class ElectionService(
             : EtcdErrors.ElectionNoLeader;
     }
 
-    /// <summary>
-    /// Sends each leader and each of its values. A client that reads slowly may miss some of them, but never the last.
-    /// </summary>
-    public async ValueTask<GrpcStatus> ObserveAsync(
-        LeaderRequest request, ResponseStream<LeaderResponse> responses, CancellationToken cancellationToken)
-    {
-        Contest contest = Contest.Named(request.Name.ToBytes());
-        StoreRoot root = await node.ReadAsync(cancellationToken);
-        while (true)
-        {
-            if (contest.First(root) is { } leader) await ObserveLeaderAsync(leader, root.Revision, responses, cancellationToken);
-            else await WaitForContenderAsync(contest, cancellationToken);
-            root = node.Root;
-        }
-    }
+    public ValueTask<GrpcStatus> ObserveAsync(
+        LeaderRequest request, ResponseStream<LeaderResponse> responses, CancellationToken cancellationToken) =>
+        new LeaderObserver(node, Contest.Named(request.Name.ToBytes()), headers, responses).RunAsync(cancellationToken);
 
     public async ValueTask<GrpcReply<ResignResponse>> ResignAsync(ResignRequest request, CancellationToken cancellationToken)
     {
@@ -79,35 +66,4 @@ internal sealed class ElectionService(
     }
 
     private static Place PlaceOf(LeaderKey leader) => new(leader.Key.ToBytes(), new Revision(leader.Rev));
-
-    /// <summary>
-    /// Sends the values of one leader as long as it leads. It keeps no root while it waits, which may be for days.
-    /// </summary>
-    private async ValueTask ObserveLeaderAsync(
-        KeyValue leader, Revision at, ResponseStream<LeaderResponse> responses, CancellationToken cancellationToken)
-    {
-        ChangeSignal changed = new();
-        using IDisposable registration = node.Watch(KeyRange.Single(leader.Key), changed);
-        Revision shown = Revision.None;
-        for (KeyValue? current = leader; current?.CreateRevision == leader.CreateRevision;)
-        {
-            if (current.ModRevision != shown)
-            {
-                await responses.WriteAsync(
-                    new LeaderResponse { Header = headers.At(at), Kv = KvMessages.ToMessage(current) }, cancellationToken);
-                shown = current.ModRevision;
-            }
-
-            await changed.WaitAsync(cancellationToken);
-            StoreRoot root = node.Root;
-            (current, at) = (root.Find(leader.Key), root.Revision);
-        }
-    }
-
-    private async ValueTask WaitForContenderAsync(Contest contest, CancellationToken cancellationToken)
-    {
-        ChangeSignal changed = new();
-        using IDisposable registration = node.Watch(contest.Contenders, changed);
-        while (contest.First(node.Root) is null) await changed.WaitAsync(cancellationToken);
-    }
 }

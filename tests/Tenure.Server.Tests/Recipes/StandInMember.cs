@@ -128,6 +128,7 @@ internal sealed class SharedStore
     public IDisposable Watch(IWatcher watcher)
     {
         lock (_lock) _watchers.Add(watcher);
+        watcher.Wake(new WakeUp(Revision.First, Root));
         return new Registration(this, watcher);
     }
 
