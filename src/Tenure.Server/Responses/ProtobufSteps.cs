@@ -13,6 +13,11 @@ internal static class ProtobufSteps
     /// <summary>The most bytes of a key or value that one step writes.</summary>
     public const int StepLength = 16 << 10;
 
+    /// <summary>A longer item would waste much of a block if it had to be in one piece.</summary>
+    private const int MaxShortLength = 512;
+
+    private const int MaxPrefixLength = 10;
+
     /// <summary>Each step writes to <paramref name="output"/>, and returns how many bytes.</summary>
     public static IEnumerable<int> Write(IBufferWriter<byte> output, IMessage message)
     {
@@ -33,6 +38,12 @@ internal static class ProtobufSteps
                 else if (value is IMessage nested)
                 {
                     int length = nested.CalculateSize();
+                    if (length <= MaxShortLength && nested is not LazyMessage)
+                    {
+                        yield return WriteShort(output, field, nested, length);
+                        continue;
+                    }
+
                     yield return WritePrefix(output, field, length);
                     if (nested is LazyMessage || length > StepLength)
                     {
@@ -62,16 +73,34 @@ internal static class ProtobufSteps
         message.WriteTo(output);
     }
 
-    private static int WritePrefix(IBufferWriter<byte> output, FieldDescriptor field, int length) =>
-        WriteVarint(output, WireFormat.MakeTag(field.FieldNumber, WireFormat.WireType.LengthDelimited)) + WriteVarint(output, (uint)length);
-
-    private static int WriteVarint(IBufferWriter<byte> output, uint value)
+    /// <summary>Kestrel takes a lock for each use of its buffer, which costs more than writing a short item.</summary>
+    private static int WriteShort(IBufferWriter<byte> output, FieldDescriptor field, IMessage item, int length)
     {
-        Span<byte> bytes = output.GetSpan(5);
+        Span<byte> bytes = output.GetSpan(MaxPrefixLength + length);
+        int prefix = EncodePrefix(bytes, field, length);
+        item.WriteTo(bytes.Slice(prefix, length));
+        output.Advance(prefix + length);
+        return prefix + length;
+    }
+
+    private static int WritePrefix(IBufferWriter<byte> output, FieldDescriptor field, int length)
+    {
+        int prefix = EncodePrefix(output.GetSpan(MaxPrefixLength), field, length);
+        output.Advance(prefix);
+        return prefix;
+    }
+
+    private static int EncodePrefix(Span<byte> bytes, FieldDescriptor field, int length)
+    {
+        int tag = EncodeVarint(bytes, WireFormat.MakeTag(field.FieldNumber, WireFormat.WireType.LengthDelimited));
+        return tag + EncodeVarint(bytes[tag..], (uint)length);
+    }
+
+    private static int EncodeVarint(Span<byte> bytes, uint value)
+    {
         int length = 0;
         for (; value >= 0x80; value >>= 7) bytes[length++] = (byte)(value | 0x80);
         bytes[length++] = (byte)value;
-        output.Advance(length);
         return length;
     }
 
