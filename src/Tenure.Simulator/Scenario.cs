@@ -56,8 +56,7 @@ internal sealed record Scenario
     {
         RandomStream random = RandomStream.Of(seed, "scenario");
         int size = DrawSize(random);
-        Member[] members = [.. Enumerable.Range(1, size)
-            .Select(id => new Member(new NodeId((ulong)id), $"n{id}", [$"http://n{id}:2380"], []))];
+        Member[] members = NodeSettings.NumberedMembers(size);
         RaftOptions options = DrawOptions(random, members);
         TimeSpan unrest = random.Between(TimeSpan.FromSeconds(6), TimeSpan.FromSeconds(14));
         // Members join and leave only in some runs. Runs in which disks lose durable data must be others.
@@ -66,7 +65,7 @@ internal sealed record Scenario
         IReadOnlyList<Fault> faults = new FaultPlan(RandomStream.Of(seed, "faults"), size, spares, workload, unrest).Draw();
         if (RandomStream.Of(seed, "leases").Chance(500) && faults.All(fault => LeavesClocksWithin(options.ClockDriftPerMillion, fault)))
             options = WithLeaseReads(options);
-        return WithOutage(WithTuning(WithSilences(WithIntegrityChecks(WithEchoes(new Scenario
+        return WithUrgentConnections(WithOutage(WithTuning(WithSilences(WithIntegrityChecks(WithEchoes(new Scenario
         {
             Seed = seed,
             Nodes = new NodeSettings
@@ -85,7 +84,30 @@ internal sealed record Scenario
             Unrest = unrest,
             Calm = workload.Leases > 0 && random.Chance(300) ? LongCalm : TimeSpan.Zero,
             Faults = faults,
-        })))));
+        }))))));
+    }
+
+    /// <summary>
+    /// In half of the runs, applying takes time until the faults end, and a batch applies only a few entries. This uses its
+    /// own random numbers.
+    /// </summary>
+    public WorkTimes WorkOf(NodeId member)
+    {
+        if (!RandomStream.Of(Seed, "work").Chance(500)) return WorkTimes.None;
+        RandomStream random = RandomStream.Of(Seed, $"work of {member}");
+        TimeSpan entry = random.Between(TimeSpan.FromMicroseconds(50), TimeSpan.FromMilliseconds(6));
+        return new WorkTimes(entry, entry * (1 + random.Below(3)));
+    }
+
+    /// <summary>
+    /// In most runs urgent frames have their own connections, and in half of these the other frames are often late. This
+    /// uses its own random numbers.
+    /// </summary>
+    private static Scenario WithUrgentConnections(Scenario scenario)
+    {
+        RandomStream random = RandomStream.Of(scenario.Seed, "urgent connections");
+        if (!random.Chance(700)) return scenario with { Network = scenario.Network with { HasUrgentConnections = false } };
+        return scenario with { Network = scenario.Network with { BulkTailPermille = random.Chance(500) ? random.Below(300) : 0 } };
     }
 
     /// <summary>Some runs end with an outage, and in half of them disks stall before. This uses its own random numbers.</summary>

@@ -23,11 +23,13 @@ internal sealed class Simulation
     private Simulation(Scenario scenario, SimulationOptions options)
     {
         _scenario = scenario;
-        _world = new SimulatedWorld(scenario.Seed, scenario.Nodes, scenario.Workload.Clients, Checks.All(scenario), options.Story);
+        _world = new SimulatedWorld(
+            scenario.Seed, scenario.Nodes, scenario.Workload.Clients, Checks.All(scenario.Nodes), options.Story);
         _world.ChecksReconfiguration = scenario.HasOutage;
         _world.Peers.Options = scenario.Network;
         _world.Clients.Options = scenario.Network with { IsOrdered = true, CutsHold = true, LossPermille = 0, DuplicatePermille = 0 };
         if (scenario.HasKeepAlives) _world.KeepAlives = new PeerKeepAlives(_world, scenario.Options.ElectionTimeoutMax);
+        foreach (NodeMachine machine in _world.Machines) machine.Work = scenario.WorkOf(machine.Id);
         _clients = scenario.Workload.Settle(_world);
         _faults = new FaultInjector(_world, _clients);
         _progress = new ProgressDemand(_world, scenario);

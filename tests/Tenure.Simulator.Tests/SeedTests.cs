@@ -12,7 +12,7 @@ public sealed class SeedTests() : SeedSuite("simulator", firstSeeds: 30)
     private protected override string[] Situations =>
     [
         "kill", "pause", "partition-isolate", "stalled-disk", "full-disk", "damaged-snapshot", "incident NoProgress",
-        "incident ChangeRefused",
+        "incident ChangeRefused", "urgent heartbeat", "applying interrupted",
     ];
 
     private protected override SimulationResult Run(ulong seed) => Simulation.Run(new SimulationOptions(seed));

@@ -9,7 +9,7 @@ namespace Tenure.Lab.Simulate;
 
 /// <summary>Runs a range of seeds one after another, and adds up the results.</summary>
 /// <param name="other">What is simulated; null for the cluster.</param>
-internal sealed class SeedCampaign(SeedRange range, RecordStory? other, bool json)
+internal sealed class SeedCampaign(SeedRange range, OtherSimulation? other, bool json)
 {
     private static readonly TimeSpan BetweenSigns = TimeSpan.FromMilliseconds(200);
 

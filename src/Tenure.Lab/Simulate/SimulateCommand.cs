@@ -21,7 +21,7 @@ internal static class SimulateCommand
             1,
             100_000,
             otherwise: 64);
-        Dictionary<RecordStory, Option<bool>> stories = RecordStory.All.ToDictionary(story => story, Story);
+        Dictionary<OtherSimulation, Option<bool>> stories = OtherSimulation.All.ToDictionary(story => story, Story);
         Option<bool> json = CommonOptions.Json();
         var command = new Command(
             "simulate",
@@ -44,7 +44,7 @@ internal static class SimulateCommand
             parsed.GetValue(seed),
             parsed.GetValue(search),
             parsed.GetValue(crashPoints) ? parsed.GetValue(bound) : null,
-            RecordStory.All.FirstOrDefault(story => parsed.GetValue(stories[story])),
+            OtherSimulation.All.FirstOrDefault(story => parsed.GetValue(stories[story])),
             parsed.GetValue(json),
             cancellationToken)));
         return command;
@@ -55,7 +55,7 @@ internal static class SimulateCommand
         ulong? seed,
         string? search,
         int? bound,
-        RecordStory? other,
+        OtherSimulation? other,
         bool json,
         CancellationToken cancellationToken) =>
         (seeds, seed, search, bound) switch
@@ -76,9 +76,9 @@ internal static class SimulateCommand
 
     private static bool IsGiven(CommandResult result, Option option) => result.GetResult(option) is { Implicit: false };
 
-    private static Option<bool> Story(RecordStory story) => new(story.Option)
+    private static Option<bool> Story(OtherSimulation story) => new(story.Option)
     {
-        Description = $"With --seeds or --seed: simulate {story.Subject} instead of the cluster.",
+        Description = $"With --seeds or --seed: simulate {story.Subject} instead of the cluster under faults.",
     };
 
     private static Option<bool> CrashPoints() => new("--crash-points")

@@ -95,6 +95,7 @@ internal sealed class UserRights(ReferenceStore reference)
         // A renewal needs the same rights as the end of the lease, and a change of members the same as one of the rules.
         UserRequestKind.Renewal => reference.Allows(UserClient.Caller, new LeaseRevokeCommand(new LeaseId(UserClient.Lease))) ? 0 : null,
         UserRequestKind.MemberChange => reference.Allows(UserClient.Caller, new AccessCommand(AccessAction.Disable)) ? 0 : null,
+        UserRequestKind.Count => reference.Read(UserClient.Caller, request.Key) is { } revision ? Math.Sign(revision) : null,
         _ => reference.Read(UserClient.Caller, request.Key),
     };
 

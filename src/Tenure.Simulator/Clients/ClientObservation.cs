@@ -30,7 +30,7 @@ internal sealed record LeaseReturned(string Client, long Lease) : Observation;
 internal sealed record UserRequested(string Client, int Number, UserRequest Request, NodeId Member, TimeSpan ElectionTimeout) : Observation;
 
 /// <summary>A user has read a key, or was refused.</summary>
-/// <param name="Response">The revision of the key's last change, 0 if there is no such key, and null for a refusal.</param>
+/// <param name="Response">The key's count or the revision of its last change, 0 without the key, and null for a refusal.</param>
 internal sealed record UserGotResponse(UserRequested Question, long? Response) : Observation;
 
 /// <summary>A watch begins for all keys with a prefix, from a revision on.</summary>

@@ -20,7 +20,8 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(1);
 
-    private static readonly Bytes User = Bytes.Utf8("user"), Role = Bytes.Utf8("role");
+    public static readonly Bytes User = Bytes.Utf8("user"), Role = Bytes.Utf8("role");
+
     private static readonly string[] Keys = ["u/a", "u/b"];
 
     public static readonly Caller Caller = Caller.Certified($"{User}");
@@ -28,12 +29,13 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
     public static readonly UserRequest[] Requests =
     [
         .. Keys.SelectMany(key => new UserRequest[] { new(UserRequestKind.Read, key), new(UserRequestKind.SerializableRead, key) }),
+        new(UserRequestKind.Count, Keys[0]),
         new(UserRequestKind.Renewal),
         new(UserRequestKind.MemberChange),
     ];
 
     /// <summary>What must be there before users can be enabled.</summary>
-    private static readonly AccessCommand[] Preparations =
+    public static readonly AccessCommand[] Preparations =
     [
         new(AccessAction.AddUser) { User = AccessRules.Root },
         new(AccessAction.GrantRole) { User = AccessRules.Root, Role = AccessRules.Root },
@@ -113,12 +115,14 @@ internal sealed class UserClient(SimulatedWorld world, ClientTransport transport
                 {
                     Key = ByteString.CopyFromUtf8(request.Key),
                     Serializable = request.Kind == UserRequestKind.SerializableRead,
+                    CountOnly = request.Kind == UserRequestKind.Count,
                 }),
         };
         transport.Call(member, call, reply =>
         {
             if (reply is not EtcdReply(var status, var response)) return;
             if (status == EtcdErrors.PermissionDenied) OnReply(null);
+            else if (status.IsOk && request.Kind == UserRequestKind.Count) OnReply(RangeResponse.Parser.ParseFrom(response).Count);
             else if (status.IsOk && call.Method == EtcdMethods.Range)
                 OnReply(RangeResponse.Parser.ParseFrom(response).Kvs.Sum(found => found.ModRevision));
             else if (status.IsOk || status == EtcdErrors.MemberNotFound) OnReply(0);

@@ -13,6 +13,9 @@ internal enum UserRequestKind
     SerializableRead,
     Renewal,
 
+    /// <summary>Only counts the key, which a member that lags leaves to its leader.</summary>
+    Count,
+
     /// <summary>Removes a member that does not exist. So nothing changes, and the error shows whether the caller was allowed.</summary>
     MemberChange,
 }

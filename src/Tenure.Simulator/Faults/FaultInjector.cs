@@ -33,6 +33,7 @@ internal sealed class FaultInjector(SimulatedWorld world, IReadOnlyList<ISimulat
         foreach (NodeMachine machine in world.Machines)
         {
             machine.Disk.Fault = null;
+            machine.Work = WorkTimes.None;
             machine.Resume();
             machine.Start();
         }
@@ -73,7 +74,7 @@ internal sealed class FaultInjector(SimulatedWorld world, IReadOnlyList<ISimulat
         ClientCut cut => CutClient(world.Machines.Count + cut.Client),
         NetworkPartition partition => Cut(partition.Shape.Directions(world.Machines.Count, victim!.Number)),
         BrokenConnection broken => Break(victim!, broken.Other % world.Machines.Count),
-        SilentConnection silent => world.KeepAlives!.Silence(victim!, world.Machines[silent.Other], silent.Loss) ? () => { } : null,
+        SilentConnection silent => world.KeepAlives!.SilenceOne(victim!, world.Machines[silent.Other], silent.Loss) ? () => { } : null,
         FirewallReset => ResetFirewall(),
         FalseRefusal => Refuse(victim!),
         Transfer => HandOver(victim!),

@@ -8,6 +8,7 @@ using Tenure.Protocols;
 using Tenure.Raft;
 using Tenure.Simulator.Clocks;
 using Tenure.Simulator.Disk;
+using Tenure.Simulator.Network;
 using Tenure.Simulator.World;
 
 namespace Tenure.Simulator.Hosts;
@@ -74,6 +75,8 @@ internal sealed class NodeMachine
 
     /// <summary>How many times slower than usual the disk is.</summary>
     public int DiskSlowness { get; set; } = 1;
+
+    public WorkTimes Work { get; set; } = WorkTimes.None;
 
     /// <summary>Whether the machine is a spare one that has never been a member.</summary>
     public bool IsSpare { get; private set; }
@@ -184,10 +187,10 @@ internal sealed class NodeMachine
 
     /// <param name="isProtocol">Whether the frame belongs to the protocol. The protocol tolerates every network fault.
     /// Other frames must not arrive twice, and over a real connection they cannot.</param>
-    public void Send(NodeId to, byte[] frame, bool isProtocol)
+    public void Send(NodeId to, byte[] frame, bool isProtocol, bool isUrgent)
     {
         // A member has no connection to itself.
-        if (to != Id) World.Peers.Send(Number, World.MachineOf(to).Number, frame, isProtocol);
+        if (to != Id) World.Peers.Send(new Route(Number, World.MachineOf(to).Number, isUrgent), frame, isProtocol);
     }
 
     public void Arrived(NodeId from, byte[] bytes)

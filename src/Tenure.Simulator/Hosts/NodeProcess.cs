@@ -27,7 +27,8 @@ internal sealed class NodeProcess
     private readonly NodeWitness _witness;
     private readonly RequestTable _requests;
     private readonly EtcdHandler _etcd;
-    private readonly Queue<NodeEvent> _inbox = new();
+    private readonly NodeInbox _inbox = new();
+    private readonly List<NodeEvent> _batch = [];
 
     /// <summary>Calls that arrived while the process was stopped. It has not seen them yet.</summary>
     private readonly Queue<(NodeCall Call, Action<NodeReply> OnReply)> _unseen = new();
@@ -48,9 +49,12 @@ internal sealed class NodeProcess
 
     /// <summary>
     /// The time that the loop had read when the process was stopped, if it was stopped between reading the clock and
-    /// its work, and the number of events that it had taken.
+    /// its work. It has then taken its events already.
     /// </summary>
-    private (MonotonicTime Now, int Events)? _interrupted;
+    private MonotonicTime? _interrupted;
+
+    /// <summary>How long the present batch has applied entries.</summary>
+    private TimeSpan _worked;
 
     public NodeProcess(NodeMachine machine, NodeStorage storage)
     {
@@ -64,9 +68,10 @@ internal sealed class NodeProcess
             machine.Random.Next(),
             Now,
             hashChecks: machine.Settings.HashChecks,
-            checkpoints: SimulatedCheckpoints.PolicyOf(machine.World.Seed, machine.Id))
+            checkpoints: machine.Settings.Checkpoints(machine.World.Seed, machine.Id))
         {
             ChecksReconfiguration = machine.World.ChecksReconfiguration,
+            IsBatchOver = () => (_worked += machine.Work.Entry) >= machine.Work.Batch,
         };
         _log = new SimulatedLog(_scheduler, storage.Log, machine.LogGate, machine.SyncTime, MadeDurable, _ => machine.DiskFailed(this))
         {
@@ -92,7 +97,7 @@ internal sealed class NodeProcess
     public void Post(NodeEvent happened)
     {
         if (_isOver) return;
-        _inbox.Enqueue(happened);
+        _inbox.Put(happened);
         News();
     }
 
@@ -124,7 +129,8 @@ internal sealed class NodeProcess
         if (_isStopped) return;
         _isStopped = true;
         if (_isTuned) _stoppedAt ??= Now;
-        _interrupted = _machine.Random.Chance(500) ? (Now, _inbox.Count) : null;
+        _interrupted = _machine.Random.Chance(500) ? Now : null;
+        if (_interrupted is not null) TakeEvents();
         _log.Stop();
         _snapshots.Stop();
         _etcd.Stop();
@@ -140,7 +146,7 @@ internal sealed class NodeProcess
         _etcd.Continue();
         while (_unseen.TryDequeue(out (NodeCall Call, Action<NodeReply> OnReply) unseen))
         {
-            if (Take(unseen.Call, unseen.OnReply) is { } happened) _inbox.Enqueue(happened);
+            if (Take(unseen.Call, unseen.OnReply) is { } happened) _inbox.Put(happened);
         }
 
         News();
@@ -210,11 +216,16 @@ internal sealed class NodeProcess
         });
     }
 
+    /// <summary>Returns whether further events may be waiting.</summary>
+    private bool TakeEvents() => _inbox.Take(_batch, onlyUrgent: _core.IsApplying);
+
     private void RunBatch()
     {
+        bool hasMore = _interrupted is not null || TakeEvents();
+        _worked = TimeSpan.Zero;
         try
         {
-            RunBatch(_interrupted?.Now ?? Now, _interrupted?.Events ?? _inbox.Count);
+            RunBatch(_interrupted ?? Now);
         }
         catch (Exception exception) when (exception is not IOException)
         {
@@ -223,12 +234,12 @@ internal sealed class NodeProcess
         }
 
         _interrupted = null;
-        _busyUntil = _scheduler.Now + _machine.TurnTime();
+        _busyUntil = _scheduler.Now + _machine.TurnTime() + _worked;
         Rearm();
-        if (_inbox.Count > 0) News();
+        if (hasMore) News();
     }
 
-    private void RunBatch(MonotonicTime now, int events)
+    private void RunBatch(MonotonicTime now)
     {
         if (_stoppedAt is { } stopped && _interrupted is null)
         {
@@ -243,10 +254,12 @@ internal sealed class NodeProcess
             _core.Written(_durable, now);
         }
 
-        for (; events > 0; events--) _core.Handle(_inbox.Dequeue(), now);
+        foreach (NodeEvent happened in _batch) _core.Handle(happened, now);
+        _batch.Clear();
         _core.Settle(now);
         CarryOut();
         _witness.Observe(_core);
+        if (_core.IsApplying) _machine.World.Observations.Publish(new SituationReached("applying interrupted"));
         _requests.ReplyToCompleted();
         if (_core.IsRemoved) _machine.LearnsOfRemoval();
     }
@@ -264,7 +277,7 @@ internal sealed class NodeProcess
             _witness.Sent(to, frame);
             _frame.ResetWrittenCount();
             PeerFrameCodec.Write(_frame, frame);
-            _machine.Send(to, _frame.WrittenSpan.ToArray(), isProtocol: frame is RaftFrame);
+            _machine.Send(to, _frame.WrittenSpan.ToArray(), isProtocol: frame is RaftFrame, frame.IsUrgent);
         }
 
         if (_core.Outbox.FirstNeeded is { } first) _log.ReleaseBefore(first);

@@ -1,5 +1,6 @@
 using Tenure.Node;
 using Tenure.Node.Integrity;
+using Tenure.Node.Leases;
 using Tenure.Node.Members;
 using Tenure.Node.Snapshots;
 using Tenure.Raft;
@@ -31,6 +32,9 @@ internal sealed record NodeSettings
     public HashCheckOptions HashChecks =>
         ChecksIntegrity ? HashCheckOptions.Default with { Interval = TimeSpan.FromSeconds(1) } : HashCheckOptions.Off;
 
+    /// <summary>When a member writes checkpoints of leases, by the run's seed and the member's id.</summary>
+    public Func<ulong, NodeId, CheckpointPolicy?> Checkpoints { get; init; } = SimulatedCheckpoints.PolicyOf;
+
     public SnapshotPolicy Snapshots { get; init; } = SnapshotPolicy.Default;
 
     /// <summary>
@@ -47,6 +51,9 @@ internal sealed record NodeSettings
     public TimeSpan MinTurn { get; init; } = TimeSpan.FromMicroseconds(10);
 
     public TimeSpan MaxTurn { get; init; } = TimeSpan.FromMicroseconds(200);
+
+    public static Member[] NumberedMembers(int count) =>
+        [.. Enumerable.Range(1, count).Select(id => new Member(new NodeId((ulong)id), $"n{id}", [$"http://n{id}:2380"], []))];
 
     /// <summary>The first snapshot of a member with an empty disk.</summary>
     /// <param name="joins">The cluster to which the member was added; null for one of the first members.</param>

@@ -14,6 +14,8 @@ internal sealed class Link<TMessage>(
 
     public TimeSpan LastArrival { get; private set; }
 
+    public bool IsOpen => scheduler.Now >= _connection.OpenAt && !isCut();
+
     public void Send(TMessage message, bool mayDouble)
     {
         if (options().IsOrdered) SendInOrder(message);

@@ -9,12 +9,18 @@ internal sealed record NetworkOptions
     /// </summary>
     public bool IsOrdered { get; init; } = true;
 
+    /// <summary>Whether urgent frames between members have connections of their own, and so overtake the others.</summary>
+    public bool HasUrgentConnections { get; init; } = true;
+
     public TimeSpan MinDelay { get; init; } = TimeSpan.FromMicroseconds(100);
 
     public TimeSpan MaxDelay { get; init; } = TimeSpan.FromMilliseconds(2);
 
     /// <summary>How many of a thousand messages take up to <see cref="TailDelay"/>.</summary>
     public int TailPermille { get; init; }
+
+    /// <summary>How many more of a thousand bulk frames between members do so.</summary>
+    public int BulkTailPermille { get; init; }
 
     public TimeSpan TailDelay { get; init; } = TimeSpan.FromMilliseconds(200);
 
@@ -39,5 +45,6 @@ internal sealed record NetworkOptions
     public bool CutsHold { get; init; }
 
     /// <summary>Returns the same network without delays and losses.</summary>
-    public NetworkOptions Calm() => this with { TailPermille = 0, LossPermille = 0, DuplicatePermille = 0, EchoPermille = 0 };
+    public NetworkOptions Calm() =>
+        this with { TailPermille = 0, BulkTailPermille = 0, LossPermille = 0, DuplicatePermille = 0, EchoPermille = 0 };
 }

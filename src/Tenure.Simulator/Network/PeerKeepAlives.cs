@@ -21,6 +21,7 @@ internal sealed class PeerKeepAlives
 
     private readonly SimulatedWorld _world;
     private readonly TimeSpan _electionTimeout;
+    private readonly RandomStream _random;
 
     /// <summary>By the numbers of the dialer and of the acceptor.</summary>
     private readonly SortedDictionary<(int From, int To), Connection> _connections = [];
@@ -28,15 +29,15 @@ internal sealed class PeerKeepAlives
     public PeerKeepAlives(SimulatedWorld world, TimeSpan electionTimeout)
     {
         (_world, _electionTimeout) = (world, electionTimeout);
-        RandomStream random = RandomStream.Of(world.Seed, "keep-alives");
+        _random = RandomStream.Of(world.Seed, "keep-alives");
         foreach (NodeMachine dialer in world.Machines)
         {
             foreach (NodeMachine acceptor in world.Machines.Where(machine => machine != dialer))
             {
                 var connection = new Connection(dialer, acceptor, electionTimeout);
                 _connections.Add((dialer.Number, acceptor.Number), connection);
-                Repeat(random.Between(TimeSpan.Zero, ConnectionLiveness.Interval), connection, TickAtDialer);
-                Repeat(random.Between(TimeSpan.Zero, ConnectionLiveness.Interval), connection, TickAtAcceptor);
+                Repeat(_random.Between(TimeSpan.Zero, ConnectionLiveness.Interval), connection, TickAtDialer);
+                Repeat(_random.Between(TimeSpan.Zero, ConnectionLiveness.Interval), connection, TickAtAcceptor);
             }
         }
     }
@@ -46,9 +47,22 @@ internal sealed class PeerKeepAlives
         connection is not { Dialer.IsRunning: true, Acceptor.IsRunning: true }
             || connection is { Loss: SilentLoss.None, IsReplacementReady: false });
 
-    public bool LosesFrames(int from, int to) => _connections[(from, to)].Loss.HasFlag(SilentLoss.Frames);
+    public bool LosesFrames(Route route)
+    {
+        Connection connection = _connections[(route.From, route.To)];
+        return connection.Loss.HasFlag(SilentLoss.Frames) && (connection.OnlyDead ?? route) == route;
+    }
 
-    /// <summary>Lets the present connection die. Returns false if there is none, or if it is dead already.</summary>
+    /// <summary>Like <see cref="Silence"/>, but if the direction has two connections, one of them keeps working.</summary>
+    public bool SilenceOne(NodeMachine dialer, NodeMachine acceptor, SilentLoss loss)
+    {
+        if (!Silence(dialer, acceptor, loss)) return false;
+        bool isUrgent = _world.Peers.Options.HasUrgentConnections && _random.Chance(500);
+        _connections[(dialer.Number, acceptor.Number)].OnlyDead = new Route(dialer.Number, acceptor.Number, isUrgent);
+        return true;
+    }
+
+    /// <summary>Lets the connections of a direction die. Returns false if there are none, or if one is dead already.</summary>
     public bool Silence(NodeMachine dialer, NodeMachine acceptor, SilentLoss loss)
     {
         if (dialer == acceptor || !dialer.IsRunning || !acceptor.IsRunning) return false;
@@ -120,7 +134,8 @@ internal sealed class PeerKeepAlives
     private void Replace(Connection connection)
     {
         (int from, int to) = (connection.Dialer.Number, connection.Acceptor.Number);
-        if (connection.Acceptor.IsRunning) _world.Peers.Break(from, to, TimeSpan.Zero);
+        if (connection is { Acceptor.IsRunning: true, OnlyDead: { } dead }) _world.Peers.Break(dead, TimeSpan.Zero);
+        else if (connection.Acceptor.IsRunning) _world.Peers.Break(from, to, TimeSpan.Zero);
         if (connection.IsReplacementReady)
         {
             connection.Replacements++;
@@ -134,6 +149,7 @@ internal sealed class PeerKeepAlives
     {
         if (connection.Loss != SilentLoss.None)
             _world.Observations.Publish(new DeadConnectionClosed(connection.Dialer.Id, connection.Acceptor.Id));
+        connection.OnlyDead = null;
         connection.AtDialer.Connected(replacesSilent);
         connection.AtAcceptor.Connected(replacesSilent: false);
         (connection.Loss, connection.IsReplacementReady, connection.HasKeepAlive, connection.HasResponse) =
@@ -158,6 +174,9 @@ internal sealed class PeerKeepAlives
         public ConnectionLiveness AtAcceptor { get; } = new(electionTimeout);
 
         public SilentLoss Loss { get; set; }
+
+        /// <summary>The connection that has this loss; null if both connections of the direction are alike.</summary>
+        public Route? OnlyDead { get; set; }
 
         /// <summary>Whether a keep-alive has reached the acceptor since its last tick.</summary>
         public bool HasKeepAlive { get; set; } = true;

@@ -28,6 +28,9 @@ internal sealed class SimulatedNetwork<TMessage>(
     /// </summary>
     public void Break(int from, int to, TimeSpan dialling) => LinkOf(from, to).Break(dialling);
 
+    /// <summary>Whether a connection exists, and its direction is not cut.</summary>
+    public bool IsOpen(int from, int to) => LinkOf(from, to).IsOpen;
+
     /// <summary>Returns when all present messages will have arrived, except for the lost ones.</summary>
     public TimeSpan LastArrival(int from, int to) => LinkOf(from, to).LastArrival;
 

@@ -1,6 +1,7 @@
 using Tenure.Node.Peers;
 using Tenure.Raft;
 using Tenure.Simulator.Faults;
+using Tenure.Simulator.Load;
 using Tenure.Simulator.World;
 
 namespace Tenure.Simulator.Story;
@@ -47,6 +48,7 @@ internal sealed class TaleRecorder : IObserver
         FaultHappened { Fault.Length.Ticks: 0 } fault => $"* {Describe(fault.Fault)}",
         FaultHappened { IsOver: false } fault => $"* {Describe(fault.Fault)} for {Seconds(fault.Fault.Length)}",
         FaultHappened fault => $"* {fault.Fault.Kind} is over",
+        LoadNoted noted => noted.Text,
         Healed => "all faults are repaired",
         _ => null,
     };

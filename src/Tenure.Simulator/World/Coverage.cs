@@ -45,6 +45,7 @@ internal sealed class Coverage : IObserver
         VoteResponse { Granted: false } => "vote refused",
         PreVoteResponse { Granted: false } => "pre-vote refused",
         VoteRequest { LeaderAgreed: true } => "leadership handed over",
+        Heartbeat => "urgent heartbeat",
         AppendRejected => "append rejected",
         ReadIndexRequest => "read forwarded",
         _ => null,

@@ -24,7 +24,7 @@ internal sealed class SimulatedWorld
         int machines = settings.Members.Count + settings.Spares;
         Connectivity = new Connectivity(machines + clients);
         _dialling = RandomStream.Of(seed, "dialling");
-        Peers = new SimulatedNetwork<byte[]>(Scheduler, Connectivity, seed, "peers", FrameArrived);
+        Peers = new PeerNetwork(Scheduler, Connectivity, seed, FrameArrived);
         Clients = new SimulatedNetwork<Action>(Scheduler, Connectivity, seed, "clients", (_, _, arrived) => arrived());
         Machines = [.. Enumerable.Range(0, machines).Select(number => new NodeMachine(this, number, settings))];
         foreach (NodeMachine machine in Machines) _byId.Add(machine.Id, machine);
@@ -41,7 +41,7 @@ internal sealed class SimulatedWorld
     public Connectivity Connectivity { get; }
 
     /// <summary>The network between the members.</summary>
-    public SimulatedNetwork<byte[]> Peers { get; }
+    public PeerNetwork Peers { get; }
 
     /// <summary>The network between clients and members.</summary>
     public SimulatedNetwork<Action> Clients { get; }
@@ -157,15 +157,16 @@ internal sealed class SimulatedWorld
     private void Refuse(NodeMachine dialler, NodeMachine dead)
     {
         bool isReached = !Connectivity.IsCut(dialler.Number, dead.Number) && !Connectivity.IsCut(dead.Number, dialler.Number);
-        bool isSilent = KeepAlives?.LosesFrames(dialler.Number, dead.Number) ?? false;
+        bool isSilent = KeepAlives?.LosesFrames(new Route(dialler.Number, dead.Number, IsUrgent: false)) ?? false;
         if (isReached && !isSilent && !dead.IsRunning) dialler.PeerRefused(dead.Id);
     }
 
     private IEnumerable<NodeMachine> Others(NodeMachine machine) => Machines.Where(other => other != machine);
 
-    private void FrameArrived(int from, int to, byte[] frame)
+    private void FrameArrived(Route route, byte[] frame)
     {
-        if (KeepAlives?.LosesFrames(from, to) ?? false) return;
+        if (KeepAlives?.LosesFrames(route) ?? false) return;
+        (int from, int to, _) = route;
         Trace.Mix(frame);
         if (Machines[to].Process is { } receiver && receiver.Core.Members.Removed.Contains(Machines[from].Id))
         {

@@ -21,10 +21,11 @@ public sealed class SimulateCommandTests
     }
 
     [Theory]
+    [InlineData("--load", " faults")]
     [InlineData("--schedules", "ends: Succeeded")]
     [InlineData("--audits", ": success")]
     [InlineData("--groups", "ends: HandedOver")]
-    public async Task A_seed_of_a_job_or_a_group_prints_the_same_runs_in_every_process(string option, string ending)
+    public async Task A_seed_of_another_simulation_prints_the_same_runs_in_every_process(string option, string ending)
     {
         CommandOutput once = await TenureCommand.RunAsync("simulate", option, "--seed", "7");
         CommandOutput again = await TenureCommand.RunAsync("simulate", option, "--seed", "7");

@@ -7,6 +7,7 @@ internal abstract record Finder
     public static Finder? Parse(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries) switch
     {
         ["simulator"] => new SimulatorFinder(),
+        ["simulator", "load"] => new LoadSimulatorFinder(),
         ["simulator", "records"] => new RecordSimulatorFinder(),
         ["simulator", "schedules"] => new ScheduleSimulatorFinder(),
         ["simulator", "audits"] => new AuditSimulatorFinder(),
@@ -23,6 +24,12 @@ internal abstract record Finder
 internal sealed record SimulatorFinder : Finder
 {
     public override string ToString() => "simulator";
+}
+
+/// <summary>The simulator of a cluster under load, with one seed after the other.</summary>
+internal sealed record LoadSimulatorFinder : Finder
+{
+    public override string ToString() => "simulator load";
 }
 
 /// <summary>The simulator of the election on a versioned record, with one seed after the other.</summary>

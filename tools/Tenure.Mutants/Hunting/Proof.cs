@@ -10,6 +10,7 @@ namespace Tenure.Mutants.Hunting;
 internal sealed record Proof(string[] Words)
 {
     private const string Simulation = "Tenure.Simulator.SimulationEntry";
+    private const string Load = "Tenure.Simulator.Load.LoadSimulationEntry";
     private const string Records = "Tenure.Simulator.Records.RecordSimulationEntry";
     private const string Schedules = "Tenure.Simulator.Schedules.ScheduleSimulationEntry";
     private const string Audits = "Tenure.Simulator.Audits.AuditSimulationEntry";
@@ -22,6 +23,7 @@ internal sealed record Proof(string[] Words)
     public static Proof? For(Finder finder) => finder switch
     {
         SimulatorFinder => new([Simulation]),
+        LoadSimulatorFinder => new([Load]),
         RecordSimulatorFinder => new([Records]),
         ScheduleSimulatorFinder => new([Schedules]),
         AuditSimulatorFinder => new([Audits]),
@@ -33,7 +35,7 @@ internal sealed record Proof(string[] Words)
     };
 
     /// <summary>Whether the hunt runs the proof with many seeds.</summary>
-    public bool HasSeeds => Words is [Simulation or Records or Schedules or Audits or Groups or Takeovers];
+    public bool HasSeeds => Words is [Simulation or Load or Records or Schedules or Audits or Groups or Takeovers];
 
     /// <summary>Runs the proof once.</summary>
     public string Run(Assembly simulator, ulong seed)

@@ -4,17 +4,19 @@ using Tenure.Cli.Output;
 using Tenure.Simulator;
 using Tenure.Simulator.Audits;
 using Tenure.Simulator.Groups;
+using Tenure.Simulator.Load;
 using Tenure.Simulator.Records;
 using Tenure.Simulator.Schedules;
 using Tenure.Simulator.Takeovers;
 
 namespace Tenure.Lab.Simulate;
 
-/// <summary>A simulation on a store of records, and the option that selects it.</summary>
-internal sealed record RecordStory(string Option, string Subject, Func<ulong, Action<string>?, SimulationResult> Run)
+/// <summary>A simulation other than the cluster under faults, and the option that selects it.</summary>
+internal sealed record OtherSimulation(string Option, string Subject, Func<ulong, Action<string>?, SimulationResult> Run)
 {
-    public static IReadOnlyList<RecordStory> All { get; } =
+    public static IReadOnlyList<OtherSimulation> All { get; } =
     [
+        new("--load", "a cluster with slow links and too much work", LoadSimulation.Run),
         new("--records", "an election on a versioned record", RecordSimulation.Run),
         new("--schedules", "the replicas of a scheduled job", ScheduleSimulation.Run),
         new("--audits", "an audited application with scheduled jobs", AuditSimulation.Run),
@@ -22,7 +24,7 @@ internal sealed record RecordStory(string Option, string Subject, Func<ulong, Ac
         new("--takeovers", "the fast takeover", TakeoverSimulation.Run),
     ];
 
-    /// <summary>Runs one seed, and prints each write, fault and leadership.</summary>
+    /// <summary>Runs one seed, and prints what happens.</summary>
     public int Print(ulong seed, bool json) =>
         Run(seed, line => Report.Line(json, line, new JsonObject { ["text"] = line })).Violation is { } violation
             ? throw new CommandFailedException($"seed {seed} broke a guarantee: {violation.Checker}: {violation.Text}")

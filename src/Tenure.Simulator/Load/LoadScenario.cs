@@ -1,0 +1,56 @@
+using Tenure.Node.Leases;
+using Tenure.Node.Snapshots;
+using Tenure.Raft;
+using Tenure.Simulator.Hosts;
+using Tenure.Simulator.World;
+
+namespace Tenure.Simulator.Load;
+
+/// <summary>The cluster of a run under load, and what limits it. Links and loops are slower than real ones, to keep a run cheap.</summary>
+internal sealed record LoadScenario(LoadKind Kind, NodeSettings Nodes, int BytesPerSecond, bool HasCheckpoints)
+{
+    /// <summary>As in production, only leases that are seldom renewed get a checkpoint.</summary>
+    private static readonly CheckpointPolicy Checkpoints = new(HeldLease.TimeToLive * 0.4, () => null);
+
+    /// <summary>The library counts its key after each renewal. Like any read, that waits for the leader's unapplied entries.</summary>
+    public bool HasPromptReads => Kind != LoadKind.SlowApplying;
+
+    public static LoadScenario Draw(ulong seed)
+    {
+        RandomStream random = RandomStream.Of(seed, "load");
+        LoadKind kind = random.Pick(Enum.GetValues<LoadKind>());
+        bool hasCheckpoints = random.Chance(300);
+        NodeSettings nodes = new()
+        {
+            ClusterId = 1,
+            Members = NodeSettings.NumberedMembers(random.Chance(750) ? 3 : 5),
+            RaftOptions = id => new RaftOptions { Id = id },
+            HasUsers = random.Chance(500),
+            SegmentBytes = 64 << 10,
+            Snapshots = kind == LoadKind.Snapshot ? SnapshotPolicy.Default with { Entries = TransferTrial.Values } : SnapshotPolicy.Default,
+            Checkpoints = (_, _) => hasCheckpoints ? Checkpoints : null,
+        };
+        return new LoadScenario(kind, nodes, (100 + random.Below(200)) << 10, hasCheckpoints);
+    }
+
+    public override string ToString() => $"{Kind} with {Nodes.Members.Count} members, {BytesPerSecond >> 10} KiB/s"
+        + (Nodes.HasUsers ? ", users" : "") + (HasCheckpoints ? ", checkpoints" : "");
+}
+
+internal enum LoadKind
+{
+    /// <summary>An import fills the members' uplinks.</summary>
+    FullUplinks,
+
+    /// <summary>An import is faster than the link to one follower.</summary>
+    SlowFollower,
+
+    /// <summary>An import has more entries than the members can apply.</summary>
+    SlowApplying,
+
+    /// <summary>A follower has missed so much that it needs a snapshot.</summary>
+    Snapshot,
+
+    /// <summary>A follower has missed as much, but the leader still has the log.</summary>
+    LongLog,
+}
