@@ -217,7 +217,7 @@ internal sealed class Leader : RoleState
             follower.ForgetMatch();
         }
 
-        follower.Rejected(rejected.Rejected, rejected.Hint, state.Log);
+        if (!follower.MayPrecedeBacklog(rejected)) follower.Rejected(rejected.Rejected, rejected.Hint, state.Log);
         NoteQuorum(state, turn.Now);
         _replication.SendEntries(state, follower, turn);
         ServeReads(state, turn);

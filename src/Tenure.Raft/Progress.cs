@@ -11,10 +11,10 @@ internal sealed class Progress
     private const int BacklogBytes = 16 << 10;
 
     /// <summary>
-    /// The last index and the memory of each unacknowledged request with entries, at most
+    /// The last index, the memory and the heartbeat round of each unacknowledged request with entries, at most
     /// <see cref="RaftOptions.MaxInflightAppends"/>.
     /// </summary>
-    private readonly Queue<(LogIndex Last, long Bytes)> _inflight;
+    private readonly Queue<(LogIndex Last, long Bytes, ulong Round)> _inflight;
 
     private long _inflightBytes;
     private bool _replicates;
@@ -90,7 +90,7 @@ internal sealed class Progress
     public void Describe(ref StateHash hash)
     {
         hash.Add((ulong)_inflight.Count);
-        foreach ((LogIndex last, _) in _inflight) hash.Add(last.Value);
+        foreach ((LogIndex last, _, _) in _inflight) hash.Add(last.Value);
         hash.Add(_replicates);
         hash.Add(_probeSent);
         hash.Add(_matchRound);
@@ -124,19 +124,20 @@ internal sealed class Progress
     public bool MaySend(RaftOptions options) =>
         _replicates ? _inflight.Count < options.MaxInflightAppends && _inflightBytes < options.MaxInflightBytes : !_probeSent;
 
-    public void Sent(Entry[] entries, LogIndex commit)
+    public void Sent(Entry[] entries, LogIndex commit, ulong round)
     {
         SentCommit = LogIndex.Larger(SentCommit, commit);
         if (entries.Length == 0) return;
 
         _probeSent = true;
-        if (!_replicates) return;
-
         long bytes = 0;
         foreach (ref readonly Entry entry in entries.AsSpan()) bytes += entry.MemoryBytes;
-        _inflight.Enqueue((entries[^1].Index, bytes));
+
+        // Repeating a short probe is faster than finding out whether it was lost.
+        if (!_replicates && bytes < BacklogBytes) return;
+        _inflight.Enqueue((entries[^1].Index, bytes, round));
         _inflightBytes += bytes;
-        Next = entries[^1].Index.Next;
+        if (_replicates) Next = entries[^1].Index.Next;
     }
 
     public void SnapshotSent(MonotonicTime due)
@@ -168,7 +169,11 @@ internal sealed class Progress
         Match = LogIndex.Larger(Match, match);
         Next = LogIndex.Larger(Next, Match.Next);
         while (_inflight.Count > 0 && _inflight.Peek().Last <= Match) _inflightBytes -= _inflight.Dequeue().Bytes;
-        if (Next == Match.Next) _replicates = true;
+        if (_replicates || Next != Match.Next) return;
+        _replicates = true;
+
+        // A heartbeat has confirmed the position while the probe is on its way to the follower's disk.
+        if (_inflight.Count > 0) Next = _inflight.Peek().Last.Next;
     }
 
     /// <summary>
@@ -182,6 +187,13 @@ internal sealed class Progress
     /// acknowledgement had arrived.
     /// </summary>
     public bool HasLostEntries(AppendRejected rejection) => rejection.Round > _matchRound && rejection.Hint.Index < Match;
+
+    /// <summary>
+    /// Whether the rejected request may have left before a backlog that is still on its way, as a heartbeat behind a snapshot
+    /// does. If entries were lost, the follower rejects the next round, too.
+    /// </summary>
+    public bool MayPrecedeBacklog(AppendRejected rejection) =>
+        _replicates && _inflightBytes >= BacklogBytes && rejection.Round <= _inflight.Peek().Round;
 
     /// <summary>Stops counting the follower for any entry, until it acknowledges entries again.</summary>
     public void ForgetMatch() => (Match, SentCommit, HasCaughtUp) = (LogIndex.Zero, LogIndex.Zero, false);

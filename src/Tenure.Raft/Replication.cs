@@ -190,7 +190,7 @@ internal sealed class Replication
             ? state.Snapshot.Last
             : state.Log.PositionAt(progress.Next.Previous);
         turn.Send(new AppendRequest(state.Id, progress.Id, state.Term, previous, entries, state.Commit, Round));
-        progress.Sent(entries, state.Commit);
+        progress.Sent(entries, state.Commit, Round);
     }
 
     /// <summary>
