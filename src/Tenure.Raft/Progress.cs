@@ -23,8 +23,11 @@ internal sealed class Progress
     /// <summary>The leader's heartbeat round when <see cref="Match"/> last rose.</summary>
     private ulong _matchRound;
 
-    /// <summary>When the follower last responded to a request that travels in order with the entries.</summary>
-    private MonotonicTime _lastAppendResponse;
+    /// <summary>All requests that were sent before this time have arrived or are lost.</summary>
+    private MonotonicTime _deliveredUntil;
+
+    /// <summary>The round that is being timed on its way behind the entries, if any.</summary>
+    private (ulong Round, MonotonicTime SentAt)? _timed;
 
     public Progress(NodeId id, LogIndex next, MonotonicTime lastContact)
     {
@@ -32,7 +35,7 @@ internal sealed class Progress
         Id = id;
         Next = next;
         LastContact = lastContact;
-        _lastAppendResponse = lastContact;
+        _deliveredUntil = lastContact;
     }
 
     private Progress(Progress other)
@@ -42,7 +45,8 @@ internal sealed class Progress
         _replicates = other._replicates;
         _probeSent = other._probeSent;
         _matchRound = other._matchRound;
-        _lastAppendResponse = other._lastAppendResponse;
+        _deliveredUntil = other._deliveredUntil;
+        _timed = other._timed;
         HeartbeatDue = other.HeartbeatDue;
         Id = other.Id;
         Match = other.Match;
@@ -94,7 +98,9 @@ internal sealed class Progress
         hash.Add(_replicates);
         hash.Add(_probeSent);
         hash.Add(_matchRound);
-        hash.Add(_lastAppendResponse);
+        hash.Add(_deliveredUntil);
+        hash.Add(_timed?.Round ?? Replication.NoRound);
+        hash.Add(_timed?.SentAt ?? MonotonicTime.Never);
         hash.Add(HeartbeatDue);
         hash.Add(Id.Value);
         hash.Add(Match.Value);
@@ -113,13 +119,13 @@ internal sealed class Progress
 
     /// <summary>
     /// Whether a request may have to wait on its way: behind entries, behind a probe or a snapshot of any size, or, if the
-    /// follower's responses are late, behind something that this leader does not know of.
+    /// follower's responses are late, behind many short requests or something that this leader does not know of.
     /// </summary>
     public bool HasBacklog(RaftState state, MonotonicTime now) =>
         _inflightBytes >= BacklogBytes
         || !_replicates
         || LagsBehind(state.Log)
-        || now > _lastAppendResponse + (state.Options.EffectiveHeartbeatInterval * 3 / 2);
+        || now > _deliveredUntil + (state.Options.EffectiveHeartbeatInterval * 3 / 2);
 
     public bool MaySend(RaftOptions options) =>
         _replicates ? _inflight.Count < options.MaxInflightAppends && _inflightBytes < options.MaxInflightBytes : !_probeSent;
@@ -140,6 +146,8 @@ internal sealed class Progress
         if (_replicates) Next = entries[^1].Index.Next;
     }
 
+    public void RoundSent(ulong round, MonotonicTime now) => _timed ??= (round, now);
+
     public void SnapshotSent(MonotonicTime due)
     {
         SnapshotDue = due;
@@ -149,7 +157,9 @@ internal sealed class Progress
     public void Acknowledge(ulong round, MonotonicTime now)
     {
         AcknowledgeHeartbeat(round, now);
-        _lastAppendResponse = now;
+        if (_timed is not { } timed || round < timed.Round) return;
+        _deliveredUntil = timed.SentAt;
+        _timed = null;
     }
 
     public void AcknowledgeHeartbeat(ulong round, MonotonicTime now)

@@ -81,6 +81,7 @@ internal sealed class Replication
                 SendHeartbeat(state, progress, turn);
             }
 
+            if (state.Options.HeartbeatsOvertake) progress.RoundSent(Round, turn.Now);
             Send(state, progress, [], turn);
             if (progress.LagsBehind(state.Log)) SendSnapshot(state, progress, turn);
         }
