@@ -46,6 +46,15 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
     /// <summary>The proposals that are applied, and wait for <see cref="Respond"/>.</summary>
     private readonly List<(ClientProposal Proposal, CommandResult? Result)> _applied = [];
 
+    /// <summary>
+    /// The batches whose last proposal has timed out, by its number. Their completion shows that the window is too large. Lost
+    /// ones never complete, so all are forgotten when there are <see cref="Capacity"/> of them.
+    /// </summary>
+    private readonly Dictionary<ulong, (ProposalQueue Queue, SendWindow.Batch Batch)> _overdue = [];
+
+    /// <summary>The batches that are applied, and wait for <see cref="Respond"/>.</summary>
+    private readonly List<(ProposalQueue Queue, SendWindow.Batch Batch)> _completed = [];
+
     private Term _appliedTerm;
     private Term _handedTerm;
 
@@ -123,7 +132,9 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
     /// </summary>
     public void Applied(ulong number, CommandResult? result)
     {
+        if (_overdue.Remove(number, out (ProposalQueue, SendWindow.Batch) overdue)) _completed.Add(overdue);
         if (!_handed.TryGetValue(number, out ClientProposal? proposal)) return;
+        if (proposal.Batch is { } batch) _completed.Add((QueueOf(proposal), batch));
         Forget(proposal);
         _applied.Add((proposal, result));
     }
@@ -132,12 +143,9 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
     /// <inheritdoc cref="SendWindow.Completed" path="/param"/>
     public void Respond(TimeSpan syncTime, MonotonicTime now)
     {
-        foreach ((ClientProposal proposal, CommandResult? result) in _applied)
-        {
-            if (proposal.Batch is { } batch) QueueOf(proposal).Completed(batch, syncTime, now);
-            proposal.Succeed(result);
-        }
-
+        foreach ((ProposalQueue queue, SendWindow.Batch batch) in _completed) queue.Completed(batch, syncTime, now);
+        _completed.Clear();
+        foreach ((ClientProposal proposal, CommandResult? result) in _applied) proposal.Succeed(result);
         _applied.Clear();
     }
 
@@ -206,6 +214,7 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
     {
         _small.Restart();
         _large.Restart();
+        _overdue.Clear();
     }
 
     private void Refuse(ClientProposal proposal)
@@ -216,6 +225,8 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
 
     private void GiveUp(ClientProposal proposal)
     {
+        if (_overdue.Count == Capacity) _overdue.Clear();
+        if (proposal.Batch is { } batch) _overdue[proposal.Number] = (QueueOf(proposal), batch);
         Forget(proposal);
         proposal.Fail(NodeFailure.TimedOut);
     }
