@@ -53,12 +53,9 @@ internal static class MembershipFaults
         void RetryLater() => world.Scheduler.After(RetryDelay, () => SendRequest(world, change, done));
     }
 
-    /// <summary>Starts the new member with the list of members from any other one.</summary>
+    /// <summary>Starts the new member if the cluster lists it.</summary>
     private static void Join(NodeMachine spare)
     {
-        MemberTable? cluster = spare.World.Machines
-            .Where(machine => machine.IsRunning)
-            .MaxBy(machine => machine.Process!.Core.Applied.Value)?.Process!.Core.Members;
-        if (cluster is not null && cluster.Configuration.Contains(spare.Id)) spare.Join(cluster);
+        if (spare.World.Configuration.Contains(spare.Id)) spare.Join();
     }
 }

@@ -63,6 +63,6 @@ internal static class RollbackFaults
         SimulatedDisk copy = disk.Copy(MinChoices.Instance);
         if (isDurableOnly) copy.Crash(MinChoices.Instance);
         var identity = new LogIdentity(machine.Settings.ClusterId, machine.Id);
-        return NodeStorage.Open(copy, identity, machine.Settings.FirstSnapshot(joins: null), salt: 0).Recovered;
+        return NodeStorage.Open(copy, identity, machine.Settings.FirstSnapshot(joins: false), salt: 0).Recovered;
     }
 }

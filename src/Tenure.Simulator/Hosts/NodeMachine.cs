@@ -1,7 +1,6 @@
 using Tenure.Node;
 using Tenure.Node.Log;
 using Tenure.Node.Loop;
-using Tenure.Node.Members;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Protocols;
@@ -29,7 +28,7 @@ internal sealed class NodeMachine
     private const int MaxOperationsOfAFrame = 8;
 
     private NodeProcess? _process;
-    private MemberTable? _joins;
+    private bool _joins;
 
     public NodeMachine(SimulatedWorld world, int number, NodeSettings settings)
     {
@@ -120,10 +119,10 @@ internal sealed class NodeMachine
     }
 
     /// <summary>Starts the member after it was added to a cluster.</summary>
-    public void Join(MemberTable cluster)
+    public void Join()
     {
         if (!IsSpare) return;
-        (IsSpare, _joins) = (false, cluster);
+        (IsSpare, _joins) = (false, true);
         Start();
     }
 

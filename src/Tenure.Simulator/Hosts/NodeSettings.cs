@@ -56,7 +56,7 @@ internal sealed record NodeSettings
         [.. Enumerable.Range(1, count).Select(id => new Member(new NodeId((ulong)id), $"n{id}", [$"http://n{id}:2380"], []))];
 
     /// <summary>The first snapshot of a member with an empty disk.</summary>
-    /// <param name="joins">The cluster to which the member was added; null for one of the first members.</param>
-    public NodeSnapshot FirstSnapshot(MemberTable? joins) =>
-        new(LogPosition.Start, (joins ?? MemberTable.OfFirst(Members)).ToBytes(), StoreRoot.Empty);
+    /// <param name="joins">Whether the member was added later. As in production, it then learns all members from the leader.</param>
+    public NodeSnapshot FirstSnapshot(bool joins) =>
+        new(LogPosition.Start, MemberTable.OfFirst(joins ? [] : Members).ToBytes(), StoreRoot.Empty);
 }
