@@ -70,6 +70,64 @@ public sealed class SlowLinkTests
     }
 
     [Fact]
+    public void Writes_that_complete_after_their_timeout_free_their_room()
+    {
+        CoreCluster cluster = new(3);
+        cluster.ElectLeader();
+        cluster.Delays = frame => TimeSpan.FromSeconds(frame is ProposalFrame ? 7 : 0);
+        ClientProposal[] late = Import(cluster, cluster.Follower, 6);
+        cluster.Run(TimeSpan.FromSeconds(8));
+        late.ShouldAllBe(put => put.Response.IsFaulted);
+
+        Import(cluster, cluster.Follower, 6);
+        cluster.Follower.Settle(cluster.Now);
+
+        // A full window would let only one probe pass.
+        cluster.Follower.Outbox.Frames.Select(sent => sent.Frame).OfType<ProposalFrame>().Sum(frame => frame.Envelopes.Length)
+            .ShouldBeGreaterThan(1);
+    }
+
+    [Fact]
+    public void A_follower_that_responds_all_the_time_but_late_learns_that_it_lags()
+    {
+        CoreCluster cluster = new(3);
+        NodeCore leader = cluster.ElectLeader();
+        NodeCore slow = cluster.Follower;
+        cluster.Delays = frame => TimeSpan.FromSeconds(frame is RaftFrame { Message: AppendRequest sent } && sent.To == slow.Id ? 2 : 0);
+        cluster.Run(TimeSpan.FromSeconds(3));
+
+        cluster.Finish(cluster.Propose(leader, new LeaseGrantCommand(new LeaseId(7), 60)));
+        cluster.Run(TimeSpan.FromMilliseconds(300));
+
+        slow.ToStatus(0, 0).IsBehind.ShouldBeTrue();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_long_log_is_sent_once_although_heartbeats_pass_while_the_follower_syncs(bool followsSnapshot)
+    {
+        const int Values = 20;
+        CoreCluster cluster = new(3, followsSnapshot ? new SnapshotPolicy(Entries: Values, Bytes: 1 << 30) : null);
+        NodeCore leader = cluster.ElectLeader();
+        NodeCore behind = cluster.Follower;
+        cluster.CutOff(behind);
+        cluster.Finish(Import(cluster, leader, Values)[^1]);
+        cluster.Run(TimeSpan.FromSeconds(1));
+        cluster.SlowLinks[behind.Id] = 250_000;
+        cluster.SyncTime = TimeSpan.FromMilliseconds(30);
+        cluster.Delays = frame => TimeSpan.FromMilliseconds(frame.IsUrgent ? 0 : 150);
+
+        cluster.Heal();
+        cluster.Run(TimeSpan.FromSeconds(1));
+        cluster.Finish(Import(cluster, leader, Values)[^1]);
+        cluster.Run(TimeSpan.FromSeconds(20));
+
+        behind.Applied.ShouldBe(leader.Applied);
+        cluster.SlowBytes.ShouldBeLessThan(((2 * Values) + 2) * ValueBytes);
+    }
+
+    [Fact]
     public void The_rounds_of_many_reads_do_not_fill_the_link_of_a_follower_that_is_behind()
     {
         CoreCluster cluster = new(3);
