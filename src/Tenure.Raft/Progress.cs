@@ -20,6 +20,9 @@ internal sealed class Progress
     private bool _replicates;
     private bool _probeSent;
 
+    /// <summary>Whether the position is confirmed, but a long probe is not. If that was lost, all behind it would be rejected.</summary>
+    private bool _awaitsProbe;
+
     /// <summary>The leader's heartbeat round when <see cref="Match"/> last rose.</summary>
     private ulong _matchRound;
 
@@ -44,6 +47,7 @@ internal sealed class Progress
         _inflightBytes = other._inflightBytes;
         _replicates = other._replicates;
         _probeSent = other._probeSent;
+        _awaitsProbe = other._awaitsProbe;
         _matchRound = other._matchRound;
         _deliveredUntil = other._deliveredUntil;
         _timed = other._timed;
@@ -97,6 +101,7 @@ internal sealed class Progress
         foreach ((LogIndex last, _, _) in _inflight) hash.Add(last.Value);
         hash.Add(_replicates);
         hash.Add(_probeSent);
+        hash.Add(_awaitsProbe);
         hash.Add(_matchRound);
         hash.Add(_deliveredUntil);
         hash.Add(_timed?.Round ?? Replication.NoRound);
@@ -127,8 +132,9 @@ internal sealed class Progress
         || LagsBehind(state.Log)
         || now > _deliveredUntil + (state.Options.EffectiveHeartbeatInterval * 3 / 2);
 
-    public bool MaySend(RaftOptions options) =>
-        _replicates ? _inflight.Count < options.MaxInflightAppends && _inflightBytes < options.MaxInflightBytes : !_probeSent;
+    public bool MaySend(RaftOptions options) => _replicates && !_awaitsProbe
+        ? _inflight.Count < options.MaxInflightAppends && _inflightBytes < options.MaxInflightBytes
+        : !_probeSent;
 
     public void Sent(Entry[] entries, LogIndex commit, ulong round)
     {
@@ -179,11 +185,13 @@ internal sealed class Progress
         Match = LogIndex.Larger(Match, match);
         Next = LogIndex.Larger(Next, Match.Next);
         while (_inflight.Count > 0 && _inflight.Peek().Last <= Match) _inflightBytes -= _inflight.Dequeue().Bytes;
+        _awaitsProbe &= _inflight.Count > 0;
         if (_replicates || Next != Match.Next) return;
         _replicates = true;
 
-        // A heartbeat has confirmed the position while the probe is on its way to the follower's disk.
-        if (_inflight.Count > 0) Next = _inflight.Peek().Last.Next;
+        // A heartbeat has confirmed the position while the probe may be on its way to the follower's disk. The next one checks that.
+        _awaitsProbe = _inflight.Count > 0;
+        if (_awaitsProbe) Next = _inflight.Peek().Last.Next;
     }
 
     /// <summary>

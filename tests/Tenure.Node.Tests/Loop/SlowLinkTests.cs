@@ -128,6 +128,24 @@ public sealed class SlowLinkTests
     }
 
     [Fact]
+    public void The_rest_of_a_long_log_does_not_follow_a_lost_probe()
+    {
+        CoreCluster cluster = new(3);
+        NodeCore leader = cluster.ElectLeader();
+        NodeCore behind = cluster.Follower;
+        cluster.CutOff(behind);
+        cluster.Finish(Import(cluster, leader, 60)[^1]);
+        cluster.SlowLinks[behind.Id] = 1_000_000;
+        int requests = 0;
+        cluster.Loses = (_, frame) => frame is RaftFrame { Message: AppendRequest { Entries.Length: > 0 } } && ++requests == 1;
+
+        cluster.Heal();
+        cluster.RunUntil(() => behind.Applied == leader.Applied, "the log");
+
+        cluster.SlowBytes.ShouldBeLessThan(85 * ValueBytes);
+    }
+
+    [Fact]
     public void The_rounds_of_many_reads_do_not_fill_the_link_of_a_follower_that_is_behind()
     {
         CoreCluster cluster = new(3);
