@@ -138,7 +138,9 @@ internal sealed class SnapshotHandler(SnapshotPolicy policy, LogIndex newest, Ou
     public void Received(Message message, MonotonicTime now)
     {
         if (message is AppendRejected rejected) _sending.RoundArrived(message.From, rejected.Round, now);
-        if (message is AppendAccepted accepted) _sending.RoundArrived(message.From, accepted.Round, now);
+        if (message is not AppendAccepted accepted) return;
+        _sending.RoundArrived(message.From, accepted.Round, now);
+        _sending.Accepted(message.From, accepted.Match);
     }
 
     public void ExpireOverdue(RaftNode raft, MonotonicTime now) => _sending.ExpireOverdue(raft, now);

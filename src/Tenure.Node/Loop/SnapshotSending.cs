@@ -36,13 +36,14 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
     public LogIndex? Oldest => _streams.Count == 0 ? null : _streams.Values.Min(stream => stream.Snapshot.Index);
 
     /// <summary>
-    /// The protocol wants to send a snapshot to a follower. If that is already happening, the repetition is ignored.
+    /// The protocol wants to send a snapshot to a follower. If that is already happening, no part is repeated.
     /// </summary>
     public void Begin(InstallSnapshot message, MonotonicTime now)
     {
         if (_streams.TryGetValue(message.To, out Stream? stream))
         {
             if (stream.Snapshot == message.Snapshot.Last) stream.Message = message;
+            if (stream.IsDelivered) outbox.Send(message.To, new RaftFrame(stream.Message));
             return;
         }
 
@@ -54,7 +55,7 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
     public void Read(SnapshotPartRead part, ulong round)
     {
         _reads--;
-        if (!_streams.TryGetValue(part.To, out Stream? stream) || stream.Snapshot != part.Snapshot) return;
+        if (!_streams.TryGetValue(part.To, out Stream? stream) || stream.Snapshot != part.Snapshot || stream.IsDelivered) return;
         if (part.Total == 0) Check(stream);
         if (part.Total == 0) _streams.Remove(part.To);
         else outbox.Send(part.To, new SnapshotPartFrame(part.Snapshot, part.Offset, part.Total, part.Bytes));
@@ -65,11 +66,12 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
     /// <summary>The receiver says how much it has. If this is less than before, it has lost the data.</summary>
     public void HandleResponse(NodeId from, SnapshotPartResponseFrame response, MonotonicTime now)
     {
-        if (!_streams.TryGetValue(from, out Stream? stream) || stream.Snapshot != response.Snapshot) return;
+        if (!_streams.TryGetValue(from, out Stream? stream) || stream.Snapshot != response.Snapshot || stream.IsDelivered) return;
         if (response.Next < 0 || response.Next > stream.Total || stream.Total == 0) return;
         if (response.Next == stream.Total)
         {
-            _streams.Remove(from);
+            stream.IsDelivered = true;
+            stream.Deadline = now + timeout;
             outbox.Send(from, new RaftFrame(stream.Message));
             return;
         }
@@ -104,11 +106,23 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
         stream.Deadline = now + timeout;
     }
 
+    /// <summary>A follower has the log up to this entry.</summary>
+    public void Accepted(NodeId from, LogIndex match)
+    {
+        if (_streams.TryGetValue(from, out Stream? stream) && stream.IsDelivered && match >= stream.Snapshot.Index) _streams.Remove(from);
+    }
+
     /// <summary>If parts or responses were lost, continues with what the receiver certainly has.</summary>
     public void ExpireOverdue(RaftNode raft, MonotonicTime now)
     {
         foreach (Stream stream in _streams.Values.Where(stream => stream.Deadline <= now).ToArray())
         {
+            if (stream.IsDelivered)
+            {
+                _streams.Remove(stream.Message.To);
+                continue;
+            }
+
             stream.Deadline = now + timeout;
             bool isOnLink = stream.OnLinkSince is not null;
             if (isOnLink && !raft.IsSilent(stream.Message.To, now)) continue;
@@ -185,6 +199,12 @@ internal sealed class SnapshotSending(Outbox outbox, TimeSpan timeout)
 
         /// <summary>The round in which the last part was sent; null if no part can still be on its way.</summary>
         public ulong? OnLinkSince { get; set; }
+
+        /// <summary>
+        /// Whether the receiver has the whole file. Until it has installed that, the protocol still requests the newest snapshot,
+        /// which must not start another transfer.
+        /// </summary>
+        public bool IsDelivered { get; set; }
 
         public MonotonicTime Deadline { get; set; }
 
