@@ -88,6 +88,14 @@ public sealed class BusyRenewalTests
     }
 
     [Fact]
+    public void Entries_that_wait_to_be_applied_make_the_next_batch_due_at_once()
+    {
+        CommitBehindManyPuts();
+
+        _leader.NextDeadline.ShouldBe(_cluster.Now);
+    }
+
+    [Fact]
     public void A_renewal_does_not_overtake_the_revocation_of_its_lease()
     {
         CommitBehindManyPuts(new LeaseRevokeCommand(Lease));
