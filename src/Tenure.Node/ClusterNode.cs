@@ -13,6 +13,7 @@ using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Node.Watches;
+using Tenure.Protocols;
 using Tenure.Raft;
 using Tenure.Store;
 
@@ -184,7 +185,8 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
             && _network?.AnyIsOlderThan(PeerVersions.WithAlarms) == false;
         if (isNew && !isUrgent && _network?.FindPeerWithout(PeerVersions.WithAlarms) is not null)
             throw new NodeException(NodeFailure.MembersTooOld);
-        return (await ProposeAsync(EnvelopeKind.StoreCommand, into => CommandCodec.Write(into, command), cancellationToken))!;
+        return (await ProposeAsync(
+            EnvelopeKind.StoreCommand, into => CommandCodec.Write(into, command), cancellationToken, command.IsPlainPut()))!;
     }
 
     public ValueTask<StoreRoot> ReadAsync(CancellationToken cancellationToken) => _reads.ReadAsync(cancellationToken);
@@ -392,10 +394,14 @@ internal sealed class ClusterNode : IClusterNode, IAsyncDisposable
     }
 
     private async ValueTask<CommandResult?> ProposeAsync(
-        EnvelopeKind kind, Action<IBufferWriter<byte>> content, CancellationToken cancellationToken)
+        EnvelopeKind kind, Action<IBufferWriter<byte>> content, CancellationToken cancellationToken, bool isPlainPut = false)
     {
         ulong number = NextNumber();
-        var proposal = new ClientProposal(number, Envelope.Seal(kind, _options.Id, number, content));
+        var proposal = new ClientProposal(number, Envelope.Seal(kind, _options.Id, number, content))
+        {
+            IsPlainPut = isPlainPut,
+            ClientDeadline = CallDeadline.RemainingFor(cancellationToken) is { } remaining ? _loop.Now() + remaining : MonotonicTime.Never,
+        };
         await PostAsync(proposal, cancellationToken);
         try
         {

@@ -217,7 +217,9 @@ internal sealed class Leader : RoleState
             follower.ForgetMatch();
         }
 
+        bool replicated = follower.Replicates;
         if (!follower.MayPrecedeBacklog(rejected)) follower.Rejected(rejected.Rejected, rejected.Hint, state.Log);
+        if (state.Options.HeartbeatsOvertake && replicated && !follower.Replicates) follower.CountLoss();
         NoteQuorum(state, turn.Now);
         _replication.SendEntries(state, follower, turn);
         ServeReads(state, turn);

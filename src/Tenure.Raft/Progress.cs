@@ -10,6 +10,8 @@ internal sealed class Progress
     /// <summary>So many unacknowledged bytes can delay a heartbeat noticeably: they take 65 ms at 2 Mbit/s.</summary>
     private const int BacklogBytes = 16 << 10;
 
+    private const int MaxLosses = 2;
+
     /// <summary>
     /// The last index, the memory and the heartbeat round of each unacknowledged request with entries, at most
     /// <see cref="RaftOptions.MaxInflightAppends"/>.
@@ -19,6 +21,9 @@ internal sealed class Progress
     private long _inflightBytes;
     private bool _replicates;
     private bool _probeSent;
+
+    /// <summary>How often entries were lost on their way since <see cref="Match"/> last rose.</summary>
+    private int _losses;
 
     /// <summary>Whether the position is confirmed, but a long probe is not. If that was lost, all behind it would be rejected.</summary>
     private bool _awaitsProbe;
@@ -47,6 +52,7 @@ internal sealed class Progress
         _inflightBytes = other._inflightBytes;
         _replicates = other._replicates;
         _probeSent = other._probeSent;
+        _losses = other._losses;
         _awaitsProbe = other._awaitsProbe;
         _matchRound = other._matchRound;
         _deliveredUntil = other._deliveredUntil;
@@ -91,6 +97,12 @@ internal sealed class Progress
     /// </summary>
     public bool HasCaughtUp { get; private set; }
 
+    /// <summary>
+    /// Whether entries are lost again and again, as on a link that drops only large packets. Heartbeats that overtake them
+    /// would keep the follower from electing a leader that can replicate.
+    /// </summary>
+    public bool KeepsLosingEntries => _losses == MaxLosses;
+
     public bool Replicates => _replicates;
 
     public Progress Copy() => new(this);
@@ -101,6 +113,7 @@ internal sealed class Progress
         foreach ((LogIndex last, _, _) in _inflight) hash.Add(last.Value);
         hash.Add(_replicates);
         hash.Add(_probeSent);
+        hash.Add((ulong)_losses);
         hash.Add(_awaitsProbe);
         hash.Add(_matchRound);
         hash.Add(_deliveredUntil);
@@ -182,6 +195,7 @@ internal sealed class Progress
     public void Accepted(LogIndex match, ulong round)
     {
         if (match > Match) _matchRound = round;
+        if (match > Match) _losses = 0;
         Match = LogIndex.Larger(Match, match);
         Next = LogIndex.Larger(Next, Match.Next);
         while (_inflight.Count > 0 && _inflight.Peek().Last <= Match) _inflightBytes -= _inflight.Dequeue().Bytes;
@@ -212,6 +226,8 @@ internal sealed class Progress
     /// </summary>
     public bool MayPrecedeBacklog(AppendRejected rejection) =>
         _replicates && _inflightBytes >= BacklogBytes && rejection.Round <= _inflight.Peek().Round;
+
+    public void CountLoss() => _losses = Math.Min(_losses + 1, MaxLosses);
 
     /// <summary>Stops counting the follower for any entry, until it acknowledges entries again.</summary>
     public void ForgetMatch() => (Match, SentCommit, HasCaughtUp) = (LogIndex.Zero, LogIndex.Zero, false);

@@ -51,7 +51,8 @@ internal sealed class MemberProbe(Uri url, SslClientAuthenticationOptions? secur
     /// <param name="isLocal">Whether the member responds alone, without consulting a quorum.</param>
     public Task<RoundTrips> ReadsAsync(bool isLocal, CancellationToken cancellationToken) => MeasureAsync(
         Reads,
-        () => Client.RangeAsync(new() { Key = Probed, CountOnly = true, Serializable = isLocal }, cancellationToken));
+        // Without a limit, the leader would count for a member that is behind.
+        () => Client.RangeAsync(new() { Key = Probed, CountOnly = true, Limit = 1, Serializable = isLocal }, cancellationToken));
 
     /// <summary>
     /// Measures small writes of one new key. The key has a lease, so it disappears even if this process is killed.

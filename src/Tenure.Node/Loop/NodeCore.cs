@@ -464,6 +464,7 @@ internal sealed class NodeCore
         _timeouts?.Became(change);
         if (change.Role != Role.Leader) _snapshots.StopSending();
         _reads.Release();
+        _proposals.RestartQueues();
         _leases.Became(change);
         _fallback.LeaderIs(change.Leader, now);
         _transfers.LeaderIs(change.Leader);

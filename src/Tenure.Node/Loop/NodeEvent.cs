@@ -97,6 +97,12 @@ internal sealed record ClientProposal(ulong Number, ReadOnlyMemory<byte> Envelop
     /// </summary>
     public Term HandedIn { get; set; }
 
+    /// <inheritdoc cref="Command.IsPlainPut"/>
+    public bool IsPlainPut { get; init; }
+
+    /// <summary>When its client gives up, if the client has said so.</summary>
+    public MonotonicTime ClientDeadline { get; init; } = MonotonicTime.Never;
+
     /// <summary>The batch in which a leader got it, if it is the last of that batch.</summary>
     public SendWindow.Batch? Batch { get; set; }
 }

@@ -27,11 +27,12 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
     /// </summary>
     private const int MaxBytesAtOnce = 4 << 20;
 
-    /// <summary>Proposals up to this length have their own queue, and no limit in bytes. So elections go on beside an import.</summary>
+    /// <summary>Proposals up to this length have no limit in bytes.</summary>
     private const int Small = 1024;
 
-    private readonly ProposalQueue _small = new();
-    private readonly ProposalQueue _large = new();
+    /// <summary>The places in <see cref="Queues"/>.</summary>
+    private const int Coordination = 0, SmallPuts = 1, LargeWrites = 2;
+
     private readonly Dictionary<ulong, ClientProposal> _handed = [];
 
     /// <summary>All pending proposals, by their numbers.</summary>
@@ -56,7 +57,6 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
     private readonly List<(ProposalQueue Queue, SendWindow.Batch Batch)> _completed = [];
 
     private Term _appliedTerm;
-    private Term _handedTerm;
 
     /// <summary>The length of all pending proposals.</summary>
     private long _bytes;
@@ -67,10 +67,13 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
     public int Count => _open.Count;
 
     /// <inheritdoc cref="ProposalQueue.OverloadDeadline"/>
-    public MonotonicTime OverloadDeadline => MonotonicTime.Earlier(_small.OverloadDeadline, _large.OverloadDeadline);
+    public MonotonicTime OverloadDeadline => Queues.Min(queue => queue.OverloadDeadline);
 
     /// <summary>Whether <see cref="Expire"/> may find something.</summary>
     public bool HasOpen => _byAge.Count > 0;
+
+    /// <summary>No queue waits for another, so elections go on beside an import of large or small values.</summary>
+    private ProposalQueue[] Queues => field ??= [new(RefuseLate, GiveUp), new(RefuseLate, GiveUp), new(RefuseLate, GiveUp)];
 
     public void Add(ClientProposal proposal)
     {
@@ -91,10 +94,21 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
     /// </summary>
     public ReadOnlyMemory<byte>[] HandOver(Term term, MonotonicTime now)
     {
-        ReadOnlyMemory<byte>[] envelopes = HandOver(_small, term, now);
+        foreach (ProposalQueue queue in Queues)
+        {
+            // The leader must hold what all members send, so each sends only a part.
+            bool isHeldBack = queue == Queues[LargeWrites] && _handedBytes >= maxBytes / 6;
+            if (queue.Count > 0 && queue.Take(isHeldBack ? 0 : MaxBytesAtOnce, now) is { Count: > 0 } batch) return Hand(batch, term);
+        }
 
-        // The leader must hold what all members send, so each sends only a part.
-        return envelopes.Length > 0 || _handedBytes >= maxBytes / 6 ? envelopes : HandOver(_large, term, now);
+        return [];
+    }
+
+    /// <summary>The leader is lost or found, so what was sent before says nothing about the way to it.</summary>
+    public void RestartQueues()
+    {
+        foreach (ProposalQueue queue in Queues) queue.Restart();
+        _overdue.Clear();
     }
 
     /// <summary>
@@ -158,15 +172,14 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
         }
 
         // A proposal that timed out before any leader got it must not be sent.
-        _small.DropCompleted();
-        _large.DropCompleted();
+        foreach (ProposalQueue queue in Queues) queue.DropCompleted();
         if (OverloadDeadline != MonotonicTime.Never) report(new CoreIncident(IncidentKind.WritesSlowed, NodeId.None));
     }
 
     /// <summary>Refuses the proposals that no leader has. Their clients may repeat them at another member.</summary>
     public void RefuseUnsent()
     {
-        foreach (ClientProposal proposal in _small.TakeAll().Concat(_large.TakeAll()))
+        foreach (ClientProposal proposal in Queues.SelectMany(queue => queue.TakeAll()))
         {
             Forget(proposal);
             proposal.Fail(NodeFailure.Unavailable);
@@ -180,26 +193,16 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
         _applied.Clear();
         _open.Clear();
         _byAge.Clear();
-        _small.TakeAll();
-        _large.TakeAll();
+        foreach (ProposalQueue queue in Queues) queue.TakeAll();
         _handed.Clear();
         (_bytes, _handedBytes) = (0, 0);
     }
 
-    private ProposalQueue QueueOf(ClientProposal proposal) => proposal.Envelope.Length <= Small ? _small : _large;
+    private ProposalQueue QueueOf(ClientProposal proposal) =>
+        Queues[proposal.Envelope.Length > Small ? LargeWrites : proposal.IsPlainPut ? SmallPuts : Coordination];
 
-    private ReadOnlyMemory<byte>[] HandOver(ProposalQueue queue, Term term, MonotonicTime now)
+    private ReadOnlyMemory<byte>[] Hand(List<ClientProposal> batch, Term term)
     {
-        while (queue.TakeLate(now) is { } late)
-        {
-            Forget(late);
-            Refuse(late);
-        }
-
-        if (queue.Count == 0) return [];
-        if (term != _handedTerm) RestartQueues();
-        _handedTerm = term;
-        List<ClientProposal> batch = queue.Take(MaxBytesAtOnce, GiveUp, now);
         foreach (ClientProposal proposal in batch)
         {
             proposal.HandedIn = term;
@@ -210,11 +213,10 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
         return [.. batch.Select(proposal => proposal.Envelope)];
     }
 
-    private void RestartQueues()
+    private void RefuseLate(ClientProposal proposal)
     {
-        _small.Restart();
-        _large.Restart();
-        _overdue.Clear();
+        Forget(proposal);
+        Refuse(proposal);
     }
 
     private void Refuse(ClientProposal proposal)

@@ -3,7 +3,9 @@ using Tenure.Protocols;
 namespace Tenure.Node.Loop;
 
 /// <summary>Proposals that wait for a leader, or for room in their <see cref="SendWindow"/>, oldest first.</summary>
-internal sealed class ProposalQueue
+/// <param name="refused">Gets the proposals that an overload has left too little time to complete.</param>
+/// <param name="dropped">Gets the proposals whose callers have given up.</param>
+internal sealed class ProposalQueue(Action<ClientProposal> refused, Action<ClientProposal> dropped)
 {
     /// <summary>A shorter proposal counts as this long, because applying it takes time, too.</summary>
     private const int MinWeight = 1024;
@@ -34,14 +36,22 @@ internal sealed class ProposalQueue
     }
 
     /// <summary>Takes the proposals that may be sent now as one batch.</summary>
-    /// <param name="dropped">Gets the proposals whose callers have given up.</param>
-    public List<ClientProposal> Take(long maxBytes, Action<ClientProposal> dropped, MonotonicTime now)
+    public List<ClientProposal> Take(long maxBytes, MonotonicTime now)
     {
         List<ClientProposal> batch = [];
         long room = Math.Min(_window.Room(now), maxBytes);
         long weight = 0;
-        while (weight < room && _waiting.TryDequeue(out ClientProposal? proposal))
+        while (_waiting.TryPeek(out ClientProposal? proposal))
         {
+            if (_isOverloaded && IsLate(proposal, now))
+            {
+                refused(_waiting.Dequeue());
+                continue;
+            }
+
+            if (weight >= room) break;
+            _waiting.Dequeue();
+
             // Such a client may have continued through another member, and its old command would undo what it did there.
             if (proposal.Response.IsCanceled)
             {
@@ -57,9 +67,6 @@ internal sealed class ProposalQueue
         if (batch.Count > 0) batch[^1].Batch = _window.Sent(weight, now);
         return batch;
     }
-
-    /// <summary>Takes the oldest proposal if an overload has left it too little time to complete.</summary>
-    public ClientProposal? TakeLate(MonotonicTime now) => OverloadDeadline < now + _window.Latency + Margin ? _waiting.Dequeue() : null;
 
     public ClientProposal[] TakeAll()
     {
@@ -89,6 +96,10 @@ internal sealed class ProposalQueue
         _window.Restart();
         EndOverload();
     }
+
+    /// <summary>The margin before a client's deadline is relative, because its whole timeout may be a second.</summary>
+    private bool IsLate(ClientProposal proposal, MonotonicTime now) =>
+        proposal.Deadline < now + _window.Latency + Margin || proposal.ClientDeadline < now + (1.5 * _window.Latency);
 
     private void EndOverload() => (_backlogSince, _isOverloaded) = (MonotonicTime.Never, false);
 }

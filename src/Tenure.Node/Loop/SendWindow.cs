@@ -18,6 +18,7 @@ internal sealed class SendWindow
 
     private static readonly TimeSpan QueueTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MinProbePause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxProbePause = TimeSpan.FromSeconds(5);
 
     /// <summary>Members that share a queue take each other's part of it for distance. This ends their competition.</summary>
     private static readonly TimeSpan MaxAllowance = TimeSpan.FromMilliseconds(400);
@@ -33,12 +34,14 @@ internal sealed class SendWindow
     /// <summary>How long the last completed batch took.</summary>
     public TimeSpan Latency { get; private set; }
 
+    private TimeSpan ProbePause => Shorter(MinProbePause + (2 * Latency), MaxProbePause);
+
     /// <summary>
     /// Returns the bytes of the next batch; the last item may exceed that. A connection may have lost all that fills the window,
     /// so one item passes after each pause without progress. Its completion frees the room of all earlier ones.
     /// </summary>
     public long Room(MonotonicTime now) =>
-        Math.Clamp(_size - (_sent - _completed), now >= _lastProgress + MinProbePause + (2 * Latency) ? 1 : 0, _size / Batches);
+        Math.Clamp(_size - (_sent - _completed), now >= _lastProgress + ProbePause ? 1 : 0, _size / Batches);
 
     public Batch Sent(long bytes, MonotonicTime now)
     {

@@ -63,7 +63,7 @@ internal static partial class IncidentLog
     public static partial void WritesRefused(ILogger logger);
 
     [LoggerMessage(1255, LogLevel.Warning,
-        "This member is more than 2 s behind the cluster, so reads and writes through it are slow. Renewals of leases are not. "
+        "This member is more than 2 s behind the cluster, so reads and writes through it are slow. "
         + "Unless it has just started, check its link, disk and CPU.")]
     public static partial void MemberLags(ILogger logger);
 }

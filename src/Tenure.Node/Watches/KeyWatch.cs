@@ -41,6 +41,9 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
     /// </summary>
     public bool HasBegun => request.From == Revision.None || _wasEverWoken || Volatile.Read(ref _wakeUp) is not null;
 
+    /// <summary>Whether a read has taken the wake-up, and has not finished. Another one would take the watch for quiet.</summary>
+    public bool IsReading { get; private set; }
+
     /// <summary>Whether the client got a message about this watch since the last progress report.</summary>
     public bool WasActive { get; set; }
 
@@ -73,6 +76,7 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
         Revision wokenThrough = node.WokenThrough;
         WakeUp? wakeUp = Interlocked.Exchange(ref _wakeUp, null);
         _wasEverWoken |= wakeUp is not null;
+        IsReading = true;
         if (wakeUp is { IsGap: true }) HasSeenAll = false;
         if (!HasSeenAll) return null;
 
@@ -86,6 +90,7 @@ internal sealed class KeyWatch(long id, WatchRequest request, Revision from, Act
     public void Advance(Revision next, Revision newest)
     {
         Next = next;
+        IsReading = false;
         HasSeenAll = next > newest && _wasEverWoken;
     }
 

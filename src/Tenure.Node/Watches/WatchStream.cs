@@ -155,6 +155,21 @@ internal sealed class WatchStream(IClusterNode node, Action news) : IDisposable
         }
     }
 
+    /// <summary>
+    /// Returns how far each allowed watch is complete, before the server ends the stream. A client would otherwise resume a
+    /// quiet watch from its last event, which may be compacted. The stream cannot be used afterwards.
+    /// </summary>
+    public IEnumerable<WatchProgress> FinalPositions()
+    {
+        foreach (KeyWatch watch in _watches.Values.Where(watch => watch.HasSeenAll))
+        {
+            if (!watch.IsReading) watch.BeginPoll(node);
+            StoreRoot root = node.Root;
+            Revision seen = watch.Next.Previous;
+            if (seen <= root.Revision && root.Rights.RefuseRead(watch.Request.Range) is null) yield return new(watch.Id, seen);
+        }
+    }
+
     public void Dispose()
     {
         foreach (KeyWatch watch in _watches.Values) watch.Registration?.Dispose();

@@ -14,9 +14,15 @@ internal static class ForbiddenWatch
 {
     /// <exception cref="CallEndedException">The whole stream ends.</exception>
     public static async ValueTask EndAsync(
-        WatchForbidden forbidden, ResponseStream<IMessage> responses, ResponseHeaders headers, CancellationToken cancellationToken)
+        WatchForbidden forbidden,
+        WatchStream stream,
+        ResponseStream<IMessage> responses,
+        ResponseHeaders headers,
+        CancellationToken cancellationToken)
     {
         GrpcStatus reason = Failures.ToStatus(forbidden.Reason);
+        foreach (WatchProgress position in responses.IsForGo ? stream.FinalPositions() : [])
+            await responses.BufferAsync(WatchMessages.ToMessage(position, headers), cancellationToken);
         await responses.FlushAsync(cancellationToken);
         // Go's client drops the reason of a cancellation, but reports a refused creation. After this code, it creates all
         // watches of the stream again, each at its next revision.

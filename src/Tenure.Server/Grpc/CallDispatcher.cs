@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
+using Tenure.Node;
 using Tenure.Server.Connections;
 using Tenure.Wire.Etcd;
 using Tenure.Wire.Grpc;
@@ -52,6 +53,7 @@ internal sealed class CallDispatcher(
         CancellationToken refusal = method.IsLasting ? rules.Refusal(method) : CancellationToken.None;
         using CallLifetime lifetime = new(timeout, time, call.Aborted, serverStops, leaderAbsent, refusal);
         call.Cancellation = lifetime.Token;
+        if (timeout < CallLifetime.LongestTimer) new CallDeadline(timeout.Value, time, lifetime.Token).Enter();
         try
         {
             call.Share.KeepHeaders(call.SizeOfHeaders);

@@ -11,7 +11,7 @@ namespace Tenure.Server.Grpc;
 internal sealed class CallLifetime : IDisposable
 {
     // The longest time that a timer can wait. Nobody will notice the difference to a longer deadline.
-    private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(40);
+    public static readonly TimeSpan LongestTimer = TimeSpan.FromDays(40);
 
     private readonly CancellationToken _aborted;
     private readonly CancellationToken _stopping;

@@ -121,6 +121,9 @@ internal sealed class KvService(IClusterNode node, Proposals proposals, Response
         RangeQuery query = KvRequests.ToQuery(request);
         StoreRoot root =
             await (request.Serializable ? node.ReadLocalAsync(query.Range, cancellationToken) : node.ReadAsync(cancellationToken));
+
+        // The client may have this revision from a response that the leader has decided for this member.
+        if (request.Serializable && query.Revision > root.Revision) root = await node.ReadOrFallBackAsync(cancellationToken);
         return Proposals.Expect<DeferredRange>(root.Read(query));
     }
 }

@@ -57,7 +57,7 @@ internal sealed class WatchSession(
             {
                 Incoming<WatchRequest> incoming = await request;
                 if (incoming.Refusal is { } refusal) return refusal;
-                if (incoming.Message is { } message) await SendAsync(Handle(stream, message), ended);
+                if (incoming.Message is { } message) await SendAsync(stream, Handle(stream, message), ended);
                 // A client that has sent all its requests still receives responses until it cancels the call.
                 request = incoming.Message is null ? NeverAsync(ended) : prepared.NextAsync();
             }
@@ -65,14 +65,14 @@ internal sealed class WatchSession(
             if (woken.IsCompleted)
             {
                 await woken;
-                await SendAsync(stream.ProcessWoken(), ended);
+                await SendAsync(stream, stream.ProcessWoken(), ended);
                 woken = news.ReadAsync(ended).AsTask();
             }
 
             if (progress.IsCompleted)
             {
                 await progress;
-                await SendAsync(stream.ReportProgress(), ended);
+                await SendAsync(stream, stream.ReportProgress(), ended);
                 progress = progressTimer.WaitForNextTickAsync(ended).AsTask();
             }
         }
@@ -104,7 +104,7 @@ internal sealed class WatchSession(
     /// <summary>
     /// Sends responses. Each is created only after the previous one was written, so a slow client causes little work.
     /// </summary>
-    private async ValueTask SendAsync(IEnumerable<WatchResult> results, CancellationToken ended)
+    private async ValueTask SendAsync(WatchStream stream, IEnumerable<WatchResult> results, CancellationToken ended)
     {
         Turns turns = Turns.Events;
         await turns;
@@ -120,7 +120,7 @@ internal sealed class WatchSession(
             if (result is LongReadAhead) continue;
             if (result is WatchForbidden { Watch: not null } forbidden)
             {
-                await ForbiddenWatch.EndAsync(forbidden, responses, headers, ended);
+                await ForbiddenWatch.EndAsync(forbidden, stream, responses, headers, ended);
                 continue;
             }
 

@@ -26,7 +26,7 @@ internal sealed class ServedNode(NodeProcess process, NodeSettings settings) : I
         Command addressed = Root.Access.Address(command);
         ReadOnlyMemory<byte> envelope =
             Envelope.Seal(EnvelopeKind.StoreCommand, process.Core.Id, number, into => CommandCodec.Write(into, addressed));
-        return (await RequestAsync(new ClientProposal(number, envelope), cancellationToken))!;
+        return (await RequestAsync(new ClientProposal(number, envelope) { IsPlainPut = command.IsPlainPut() }, cancellationToken))!;
     }
 
     public async ValueTask<StoreRoot> ReadAsync(CancellationToken cancellationToken) =>

@@ -4,7 +4,17 @@ namespace Tenure.Store;
 /// The commands that change the store. A command is replicated as bytes (<see cref="CommandCodec"/>). Every member
 /// applies the same commands in the same order, so the result must not depend on the member or the time.
 /// </summary>
-internal abstract record Command;
+internal abstract record Command
+{
+    /// <summary>Whether it only stores data, as an import does. Elections and locks use leases, comparisons and deletions.</summary>
+    public bool IsPlainPut() => this switch
+    {
+        CallerCommand called => called.Command.IsPlainPut(),
+        PutCommand put => put.Lease == LeaseId.None,
+        TransactionCommand transaction => transaction.Comparisons.Count == 0 && transaction.Success.All(each => each.IsPlainPut()),
+        _ => false,
+    };
+}
 
 /// <summary>The commands that a transaction may contain: put, delete, range and nested transaction.</summary>
 internal abstract record Operation : Command;

@@ -168,7 +168,7 @@ public sealed class BusyRenewalTests
     private void CommitBehindManyPuts(params Command[] commands)
     {
         _cluster.SlowAppliers.Add(_leader.Id);
-        Command[] all = [.. Enumerable.Repeat(new PutCommand(Key, Key), 100), .. commands];
+        Command[] all = [.. Enumerable.Repeat(new PutCommand(Key, Key) { Lease = Lease }, 100), .. commands];
         _cluster.Finish(Array.ConvertAll(all, command => _cluster.Propose(_follower, command))[^1]).ShouldNotBeOfType<CommandFailure>();
     }
 }

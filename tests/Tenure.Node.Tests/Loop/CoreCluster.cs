@@ -156,11 +156,15 @@ internal sealed class CoreCluster
 
     public void Kill(NodeCore core) => _dead.Add(core.Id);
 
-    public ClientProposal Propose(NodeCore at, Command command)
+    public ClientProposal Propose(NodeCore at, Command command, TimeSpan? timeout = null)
     {
         var proposal = new ClientProposal(
             ++_lastNumber,
-            Envelope.Seal(EnvelopeKind.StoreCommand, at.Id, _lastNumber, into => CommandCodec.Write(into, command)));
+            Envelope.Seal(EnvelopeKind.StoreCommand, at.Id, _lastNumber, into => CommandCodec.Write(into, command)))
+        {
+            IsPlainPut = command.IsPlainPut(),
+            ClientDeadline = Now + timeout ?? MonotonicTime.Never,
+        };
         at.Handle(proposal, Now);
         return proposal;
     }

@@ -189,6 +189,65 @@ public sealed class SlowLinkTests
         (cluster.Now - began - TimeSpan.FromSeconds(outage)).ShouldBeLessThan(linkTime * (outage == 0 ? 1.15 : 1.4));
     }
 
+    [Fact]
+    public void A_grant_overtakes_an_import_of_small_values_and_no_write_outlasts_its_clients_deadline()
+    {
+        CoreCluster cluster = new(3);
+        NodeCore leader = cluster.ElectLeader();
+        foreach (NodeCore core in cluster.Alive) cluster.SlowLinks[core.Id] = 500_000;
+        PutCommand put = new(Bytes.Utf8("k"), new Bytes(new byte[900]));
+        ClientProposal[] import = [.. Enumerable.Range(0, 3000).Select(_ => cluster.Propose(leader, put, TimeSpan.FromSeconds(3)))];
+
+        ClientProposal grant = cluster.Propose(leader, new LeaseGrantCommand(new LeaseId(7), 60));
+        cluster.Run(TimeSpan.FromSeconds(1));
+        grant.Response.IsCompletedSuccessfully.ShouldBeTrue();
+
+        cluster.Run(TimeSpan.FromSeconds(2));
+        import.Count(each => !each.IsCompleted).ShouldBe(0);
+        import.Count(each => each.Response.IsCompletedSuccessfully).ShouldBeGreaterThan(1000);
+    }
+
+    [Fact]
+    public void A_write_that_completes_after_a_partition_does_not_close_the_window()
+    {
+        CoreCluster cluster = new(3);
+        cluster.ElectLeader();
+        NodeCore follower = cluster.Follower;
+        int frames = 0;
+        cluster.Loses = (to, frame) => to == follower.Id || (frame is ProposalFrame && ++frames > 1);
+        Import(cluster, follower, 6);
+        cluster.Run(TimeSpan.FromSeconds(20));
+        cluster.Loses = (_, _) => false;
+        cluster.Run(TimeSpan.FromSeconds(1));
+
+        ClientProposal put = Import(cluster, follower, 1)[0];
+        cluster.Run(TimeSpan.FromMilliseconds(200));
+
+        put.Response.IsCompletedSuccessfully.ShouldBeTrue();
+    }
+
+    [Theory]
+    [InlineData(4000)]
+    [InlineData(ValueBytes)]
+    public void A_leader_whose_connections_lose_only_large_packets_is_replaced(int bytes)
+    {
+        CoreCluster cluster = new(3);
+        NodeCore old = cluster.ElectLeader();
+
+        // Such a packet blocks its connection, until that is replaced.
+        Dictionary<NodeId, MonotonicTime> blockedUntil = [];
+        cluster.Loses = (to, frame) =>
+        {
+            if (frame is not RaftFrame { Message: AppendRequest request } || request.From != old.Id) return false;
+            if (request.Entries.Any(entry => entry.Data.Length > 1400)) blockedUntil[to] = cluster.Now + TimeSpan.FromSeconds(1);
+            return cluster.Now < blockedUntil.GetValueOrDefault(to);
+        };
+        cluster.Propose(old, new PutCommand(Bytes.Utf8("k"), new Bytes(new byte[bytes])));
+        cluster.Run(TimeSpan.FromSeconds(6));
+
+        old.Role.ShouldNotBe(Role.Leader);
+    }
+
     private static ClientProposal[] Import(CoreCluster cluster, NodeCore at, int count) =>
         [.. Enumerable.Range(0, count).Select(i => cluster.Propose(at, new PutCommand(Bytes.Utf8($"{i}"), Value)))];
 }

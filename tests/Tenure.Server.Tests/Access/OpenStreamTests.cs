@@ -59,6 +59,26 @@ public sealed class OpenStreamTests : UserTest
         (await watch.StatusAsync()).ShouldBe(EtcdErrors.PermissionDenied with { Code = GrpcStatusCode.Unavailable });
     }
 
+    [Fact]
+    public async Task A_client_in_Go_learns_where_to_resume_its_quiet_watches()
+    {
+        await AddUsersAsync();
+        Permission reading = new() { Key = Text("z") };
+        await AsRootAsync(EtcdMethods.RoleGrantPermission, new AuthRoleGrantPermissionRequest { Name = "a", Perm = reading });
+        using GrpcTestCall watch = await WatchAsync("grpc-go/1.59.0");
+        await watch.WriteAsync(new WatchRequest { CreateRequest = new() { Key = Text("z") } });
+        long created = (await watch.ReadAsync(WatchResponse.Parser)).Header.Revision;
+        await AsRootAsync(EtcdMethods.Put, Put("z"));
+        (await watch.ReadAsync(WatchResponse.Parser)).Events.ShouldHaveSingleItem();
+
+        await AsRootAsync(EtcdMethods.RoleRevokePermission, new AuthRoleRevokePermissionRequest { Role = "a", Key = Text("z") });
+        await AsRootAsync(EtcdMethods.Put, Put("z"));
+
+        WatchResponse position = await watch.ReadAsync(WatchResponse.Parser);
+        (position.WatchId, position.Events.Count, position.Canceled).ShouldBe((0, 0, false));
+        position.Header.Revision.ShouldBeGreaterThan(created);
+    }
+
     private async Task<GrpcTestCall> WatchAsync(string agent)
     {
         GrpcTestCall watch = Client.Open(EtcdMethods.Watch, (EtcdMetadata.Token, await LoginAsync("ann", "secret")), ("user-agent", agent));
