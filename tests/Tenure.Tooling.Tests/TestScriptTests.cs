@@ -85,6 +85,7 @@ public sealed class TestScriptTests : IDisposable
     [Theory]
     [InlineData("long", "Cache.Tests Store.Tests Wire.Tests")]
     [InlineData("long Wire", "Wire.Tests")]
+    [InlineData("resume Wire", "Wire.Tests")]
     public async Task The_long_run_has_all_projects_or_the_named_ones(string arguments, string projects) =>
         (await _tree.RunAsync("test", arguments.Split(' '))).Lines[^1]
             .ShouldStartWith($"runs tests/long.runsettings {projects} with");
@@ -95,6 +96,24 @@ public sealed class TestScriptTests : IDisposable
         await _tree.RunAsync("test", "long", "Cache");
 
         Installations.ShouldContain("get-release.sh 0ld artifacts/releases");
+    }
+
+    [Theory]
+    [InlineData("long", "")]
+    [InlineData("long Wire", "Store.Tests timid")]
+    [InlineData("long Mutants", "Store.Tests Wire.Tests")]
+    [InlineData("resume", "Store.Tests Wire.Tests timid")]
+    [InlineData("Wire", "Store.Tests Wire.Tests timid")]
+    public async Task Only_a_new_long_run_forgets_that_its_parts_have_passed(string arguments, string kept)
+    {
+        _tree.Write("tests/Mutants.Tests/needs.txt", "");
+        string[] records = ["projects/Store.Tests", "projects/Wire.Tests", "mutants/timid"];
+        foreach (string record in records) _tree.Write($"artifacts/passed/{record}", "");
+
+        (await _tree.RunAsync("test", arguments.Split(' '))).ExitCode.ShouldBe(0);
+
+        string.Join(' ', records.Where(record => File.Exists(_tree[$"artifacts/passed/{record}"])).Select(Path.GetFileName))
+            .ShouldBe(kept);
     }
 
     private IEnumerable<string> CallsOf(string command) =>

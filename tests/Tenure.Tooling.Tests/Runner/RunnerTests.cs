@@ -7,6 +7,12 @@ public sealed class RunnerTests : IDisposable
 
     private readonly TempFolder _root = new();
 
+    public RunnerTests()
+    {
+        Directory.CreateDirectory(_root["artifacts"]);
+        Directory.CreateSymbolicLink(_root["artifacts/bin"], Path.Combine(SourceTree.Root, "artifacts/bin"));
+    }
+
     public void Dispose() => _root.Dispose();
 
     [Fact]
@@ -35,17 +41,28 @@ public sealed class RunnerTests : IDisposable
         File.ReadAllLines(_root["Untidy"]).Select(Directory.Exists).ShouldBe([false, false]);
     }
 
+    [Fact]
+    public async Task A_long_run_skips_a_project_that_has_passed_and_a_usual_run_does_not()
+    {
+        foreach (string note in new[] { "Late", "Wrong", "Marked", "Wide" }) File.WriteAllLines(_root[note], [""]);
+        (await RunAsync("long")).Lines[^1].ShouldBe("5 passed, 0 failed, 0 skipped");
+
+        CommandOutput resumed = await RunAsync("long");
+
+        (resumed.ExitCode, resumed.Lines[^1]).ShouldBe((0, "0 passed, 0 failed, 5 skipped"));
+        resumed.Text.ShouldContain("skipped 5: passed earlier, at commit ");
+        (await RunAsync()).Lines[^1].ShouldBe("4 passed, 0 failed, 0 skipped");
+    }
+
     private int Starts(string test) => File.Exists(_root[test]) ? File.ReadAllLines(_root[test]).Length : 0;
 
-    private Task<CommandOutput> RunAsync()
+    private Task<CommandOutput> RunAsync(string kind = "usual")
     {
-        Directory.CreateDirectory(_root["artifacts"]);
-        Directory.CreateSymbolicLink(_root["artifacts/bin"], Path.Combine(SourceTree.Root, "artifacts/bin"));
         return Command.RunAsync(
             "dotnet",
             [
                 "artifacts/bin/Tenure.TestRunner/release/Tenure.TestRunner.dll",
-                Path.Combine(SourceTree.Root, "tests/usual.runsettings"), "Tenure.Tooling.Fixture",
+                Path.Combine(SourceTree.Root, $"tests/{kind}.runsettings"), "Tenure.Tooling.Fixture",
             ],
             environment: new Dictionary<string, string> { ["FIXTURE_NOTES"] = _root.FullName },
             workingDirectory: _root.FullName);
