@@ -26,6 +26,7 @@ public sealed class ArgumentTests
     [InlineData("--seeds")]
     [InlineData("--seeds", "0")]
     [InlineData("--seeds", "many")]
+    [InlineData("--jobs", "0")]
     [InlineData("--fast")]
     public void What_makes_no_sense_is_refused(params string[] words) =>
         Should.Throw<BadInputException>(() => Arguments.Parse(words)).Message.ShouldNotContain("\n");

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using Tenure.Mutants.Hunting;
@@ -8,28 +9,34 @@ namespace Tenure.Mutants;
 /// <summary>Reports for each mutant whether it was found, as a line of text or as a JSON object.</summary>
 internal sealed class Report(bool json, TextWriter output)
 {
-    private readonly List<int> _runs = [];
-    private int _hunted;
+    private readonly ConcurrentBag<int> _runs = [];
+    private int _skipped;
 
-    public bool AllFound => _runs.Count == _hunted;
+    public void Skip(Mutant mutant, string reason)
+    {
+        _skipped++;
+        output.WriteLine(json
+            ? JsonSerializer.Serialize(new { mutant = mutant.Name, skipped = reason })
+            : $"{mutant.Name,-32} skipped: {reason}");
+    }
 
     public void Add(Mutant mutant, Finding finding)
     {
         bool found = finding.Counts(mutant);
-        _hunted++;
         if (found) _runs.Add(finding.Runs);
         output.WriteLine(json ? Line(mutant, finding, found) : Sentence(mutant, finding, found));
     }
 
     /// <summary>Writes the last line, which only the text format has.</summary>
-    public void Close()
+    public void Close(int hunted)
     {
         if (json) return;
-        _runs.Sort();
-        string median = _runs.Count == 0
+        int[] runs = [.. _runs.Order()];
+        string median = runs.Length == 0
             ? ""
-            : string.Create(CultureInfo.InvariantCulture, $", half of them within {_runs[(_runs.Count - 1) / 2]} seeds");
-        output.WriteLine($"{_runs.Count} of {_hunted} found{median}");
+            : string.Create(CultureInfo.InvariantCulture, $", half of them within {runs[(runs.Length - 1) / 2]} seeds");
+        string skipped = _skipped == 0 ? "" : $"; {_skipped} skipped";
+        output.WriteLine($"{runs.Length} of {hunted} found{median}{skipped}");
     }
 
     private static string Line(Mutant mutant, Finding finding, bool found) => JsonSerializer.Serialize(new
@@ -44,6 +51,7 @@ internal sealed class Report(bool json, TextWriter output)
     private static string Sentence(Mutant mutant, Finding finding, bool found)
     {
         string seed = finding.Seed is { } number ? $" at seed {number}" : "";
+        if (found && mutant.Seed is { } stale && stale != finding.Seed) seed += $" (its seed {stale} is STALE)";
         return (found, finding.Checker) switch
         {
             (true, _) => $"{mutant.Name,-32} found by {finding.Checker}{seed}: {Shortened(finding.Text)}",

@@ -11,6 +11,9 @@ namespace Tenure.Mutants.Compilation;
 /// <summary>One project of the product. The tool compiles it again and again, each time with one mutant.</summary>
 internal sealed class ProductProject
 {
+    /// <summary>One compilation uses all cores. More at once would only starve the tests of other mutants.</summary>
+    private static readonly Lock Compiling = new();
+
     private readonly string _assemblyName;
     private readonly CSharpParseOptions _parseOptions;
     private readonly CSharpCompilation _original;
@@ -23,7 +26,9 @@ internal sealed class ProductProject
         CSharpCommandLineArguments call = CompilerCall.Of(folder);
         _assemblyName = call.CompilationName!;
         _resources = call.ManifestResources;
-        _parseOptions = call.ParseOptions.WithDocumentationMode(DocumentationMode.Parse);
+        // Checking comments and null states takes time, and yields only warnings.
+        _parseOptions = call.ParseOptions.WithDocumentationMode(DocumentationMode.None)
+            .WithFeatures([.. call.ParseOptions.Features, new("run-nullable-analysis", "never")]);
         _original = CSharpCompilation.Create(
             _assemblyName,
             call.SourceFiles.Select(source => Parse(source.Path, File.ReadAllText(source.Path))),
@@ -49,6 +54,7 @@ internal sealed class ProductProject
 
     private ProductAssembly Compile(CSharpCompilation sources, string subject)
     {
+        using Lock.Scope alone = Compiling.EnterScope();
         _generators = _generators.RunGeneratorsAndUpdateCompilation(sources, out Microsoft.CodeAnalysis.Compilation complete, out _);
 
         using var image = new MemoryStream();

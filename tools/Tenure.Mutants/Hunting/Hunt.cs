@@ -1,11 +1,13 @@
+using System.Collections.Concurrent;
 using Tenure.Mutants.Compilation;
 using Tenure.Mutants.Catalog;
 
 namespace Tenure.Mutants.Hunting;
 
-/// <summary>Compiles mutants and runs the proof of each.</summary>
+/// <summary>Compiles mutants and runs the proof of each. Several threads may hunt at once.</summary>
+/// <param name="mutants">All that will be hunted, so that they can share their baselines.</param>
 /// <param name="seeds">The number of seeds after which a mutant counts as missed.</param>
-internal sealed class Hunt(int seeds)
+internal sealed class Hunt(IReadOnlyList<Mutant> mutants, int seeds)
 {
     /// <summary>
     /// A proof that finds a fault in the unchanged product says nothing about mutants. So the tool first runs this many
@@ -13,8 +15,9 @@ internal sealed class Hunt(int seeds)
     /// </summary>
     private const int BaselineSeeds = 20;
 
-    private readonly Dictionary<string, ProductProject> _projects = [];
-    private readonly Dictionary<(Finder, ProductProject), Finding> _baselines = [];
+    private readonly ConcurrentDictionary<string, Lazy<ProductProject>> _projects = [];
+    private readonly ConcurrentDictionary<(Finder, ProductProject), Lazy<Finding>> _proofBaselines = [];
+    private readonly ConcurrentDictionary<(string, string, ProductProject), Lazy<TestReport>> _testBaselines = [];
     private readonly ProductSources _sources = ProductSources.Read();
 
     /// <summary>Tries the mutant's own seed first. A change of the product changes the runs, so it may need another.</summary>
@@ -22,13 +25,16 @@ internal sealed class Hunt(int seeds)
     {
         Mutant located = _sources.Locate(mutant);
         ProductAssembly mutated = ProjectOf(located).With(located);
-        if (mutant.Seed is { } seed && Proof.For(mutant.Finder) is { HasSeeds: true } proof)
+        if (mutant.Finder is TestsFinder tests) return TestHunt.Run([tests], mutated, stopsAtFailure: true).FindingOf(tests);
+
+        Proof proof = Proof.For(mutant.Finder)!;
+        if (mutant.Seed is { } seed && proof.HasSeeds)
         {
             Finding finding = HuntProcess.Run(proof, seed, seeds: 1, mutated);
             if (finding.Counts(mutant)) return finding;
         }
 
-        return Run(mutant.Finder, mutant.Name, seeds, mutated);
+        return HuntProcess.Run(proof, firstSeed: 1, seeds, mutated);
     }
 
     /// <summary>
@@ -38,20 +44,26 @@ internal sealed class Hunt(int seeds)
     public Finding Baseline(Mutant mutant)
     {
         ProductProject project = ProjectOf(_sources.Locate(mutant));
-        if (_baselines.TryGetValue((mutant.Finder, project), out Finding? known)) return known;
-        return _baselines[(mutant.Finder, project)] = Run(mutant.Finder, "baseline", Math.Min(seeds, BaselineSeeds), project.Unchanged);
+        if (mutant.Finder is not TestsFinder tests)
+        {
+            return Once(_proofBaselines, (mutant.Finder, project), () => HuntProcess.Run(
+                Proof.For(mutant.Finder)!, firstSeed: 1, Math.Min(seeds, BaselineSeeds), project.Unchanged));
+        }
+
+        // Starting a test host costs more than most tests do, so one host runs the tests of many mutants.
+        TestsFinder[] together = [.. mutants.Where(each => each.Project == mutant.Project)
+            .Select(each => each.Finder).OfType<TestsFinder>().Where(each => each.Project == tests.Project).Distinct()];
+        TestReport report = Once(
+            _testBaselines,
+            (tests.Project, mutant.Project, project),
+            () => TestHunt.Run(together, project.Unchanged, stopsAtFailure: false));
+        return report.FindingOf(tests);
     }
 
-    private static Finding Run(Finder finder, string name, int seeds, ProductAssembly mutated) => finder is TestsFinder tests
-        ? TestHunt.Run(tests, name, mutated)
-        : HuntProcess.Run(Proof.For(finder)!, firstSeed: 1, seeds, mutated);
+    private ProductProject ProjectOf(Mutant mutant) => File.Exists(SourceTree.DefinitionOf(mutant.Project))
+        ? Once(_projects, mutant.Project, () => new ProductProject(mutant.Project))
+        : throw new BadInputException($"mutant {mutant.Name}: there is no project {mutant.Project}");
 
-    private ProductProject ProjectOf(Mutant mutant)
-    {
-        if (!File.Exists(SourceTree.DefinitionOf(mutant.Project)))
-            throw new BadInputException($"mutant {mutant.Name}: there is no project {mutant.Project}");
-        if (!_projects.TryGetValue(mutant.Project, out ProductProject? project))
-            _projects.Add(mutant.Project, project = new ProductProject(mutant.Project));
-        return project;
-    }
+    private static T Once<TKey, T>(ConcurrentDictionary<TKey, Lazy<T>> known, TKey key, Func<T> create)
+        where TKey : notnull => known.GetOrAdd(key, new Lazy<T>(create)).Value;
 }
