@@ -6,12 +6,12 @@ namespace Tenure.Mutants.Tests;
 /// <summary>Mutants share the test host of their baselines, and each is judged by its own tests.</summary>
 public sealed class TestReportTests
 {
-    private static readonly (string, string?)[] Results = [("Tests.Fence.Refuses", null), ("Tests.Lease.Expires", "Too early.")];
+    private static readonly TestOutcome[] Results = [new("Tests.Fence.Refuses", null), new("Tests.Lease.Expires", "Too early.")];
 
     [Theory]
     [InlineData("Fence", null, null)]
     [InlineData("lease", null, "Expires")]
-    [InlineData("Fence", "Test Run Aborted.", Finding.Hang)]
+    [InlineData("Fence", "the test host crashed", Finding.Hang)]
     public void A_finder_sees_its_own_failures_and_an_aborted_run(string namePart, string? abortion, string? checker) =>
         new TestReport(Results, abortion).FindingOf(new TestsFinder("Tests", namePart)).Checker.ShouldBe(checker);
 

@@ -11,6 +11,12 @@ try
         return 0;
     }
 
+    if (args is [TestTarget.Word, ..])
+    {
+        TestTarget.Run(args);
+        return 0;
+    }
+
     if (args.Contains("--help") || args.Contains("-h"))
     {
         Console.WriteLine(Arguments.Help);
