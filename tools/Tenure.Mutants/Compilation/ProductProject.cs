@@ -8,7 +8,10 @@ using Tenure.Mutants.Catalog;
 
 namespace Tenure.Mutants.Compilation;
 
-/// <summary>One project of the product. The tool compiles it again and again, each time with one mutant.</summary>
+/// <summary>
+/// One project of the product. A compilation costs more than most proofs, so all mutants that change only the bodies of
+/// members share one, each behind a switch. Any other mutant gets a compilation of its own.
+/// </summary>
 internal sealed class ProductProject
 {
     /// <summary>One compilation uses all cores. More at once would only starve the tests of other mutants.</summary>
@@ -18,10 +21,13 @@ internal sealed class ProductProject
     private readonly CSharpParseOptions _parseOptions;
     private readonly CSharpCompilation _original;
     private readonly ImmutableArray<ResourceDescription> _resources;
+    private readonly Dictionary<string, SyntaxTree> _files;
+    private readonly List<Mutant> _switched;
     private GeneratorDriver _generators;
 
     /// <param name="folder">Relative to the root.</param>
-    public ProductProject(string folder)
+    /// <param name="mutants">All that will be planted, in any project.</param>
+    public ProductProject(string folder, IEnumerable<Mutant> mutants, ProductSources sources)
     {
         CSharpCommandLineArguments call = CompilerCall.Of(folder);
         _assemblyName = call.CompilationName!;
@@ -38,40 +44,74 @@ internal sealed class ProductProject
                 .WithGeneralDiagnosticOption(ReportDiagnostic.Default)
                 .WithSpecificDiagnosticOptions(ImmutableDictionary<string, ReportDiagnostic>.Empty));
         _generators = CSharpGeneratorDriver.Create(Generators(call), parseOptions: _parseOptions);
+        _files = _original.SyntaxTrees.ToDictionary(tree => Path.GetRelativePath(SourceTree.Root, tree.FilePath).Replace('\\', '/'));
+        _switched = [.. mutants.Where(mutant => CanBeSwitched(mutant, sources)).Select(sources.Locate)];
+        Unchanged = CompileSwitched();
     }
 
-    /// <summary>The project without a mutant, compiled in the same way.</summary>
-    public ProductAssembly Unchanged => field ??= Compile(_original, _assemblyName);
+    /// <summary>The shared compilation, with all mutants off.</summary>
+    public ProductAssembly Unchanged { get; }
 
-    /// <summary>Compiles the project with the mutant, in memory.</summary>
+    /// <summary>Returns the project with the mutant, in memory.</summary>
     /// <exception cref="BadInputException">The mutant does not apply, or does not compile.</exception>
     public ProductAssembly With(Mutant mutant)
     {
-        CSharpCompilation changed = _original;
-        foreach (string file in mutant.Replacements.Select(each => each.File).Distinct()) changed = Apply(changed, file, mutant);
-        return Compile(changed, $"mutant {mutant.Name}");
+        if (_switched.Any(each => each.Name == mutant.Name)) return MutantSwitch.TurnOn(Unchanged, mutant.Name);
+        return Compile(ChangesOf(mutant), out Diagnostic[] errors)
+            ?? throw new BadInputException($"mutant {mutant.Name}: it does not compile: {errors[0]}");
     }
 
-    private ProductAssembly Compile(CSharpCompilation sources, string subject)
+    private bool CanBeSwitched(Mutant mutant, ProductSources sources)
+    {
+        try
+        {
+            return ChangesOf(sources.Locate(mutant)).All(change => SwitchedFile.ChangesOnlyBodies(change.Old, change.New));
+        }
+        catch (BadInputException)
+        {
+            // It changes another project, or its own hunt will report what is wrong.
+            return false;
+        }
+    }
+
+    /// <summary>Leaves out each mutant that causes an error, and all of them if the errors name none.</summary>
+    private ProductAssembly CompileSwitched()
+    {
+        while (true)
+        {
+            IEnumerable<(SyntaxTree, SyntaxTree)> changes =
+                from mutant in _switched
+                from change in ChangesOf(mutant)
+                group (mutant.Name, change.New) by change.Old into versions
+                select (versions.Key, Parse(versions.Key.FilePath, SwitchedFile.Combine(versions.Key, versions)));
+            if (Compile(changes, out Diagnostic[] errors) is { } assembly) return assembly;
+            if (_switched.Count == 0) throw new BadInputException($"{_assemblyName}: it does not compile: {errors[0]}");
+
+            string[] paths = [.. errors.Select(error => error.Location.GetMappedLineSpan().Path)];
+            if (_switched.RemoveAll(mutant => paths.Contains(mutant.Name)) > 0) continue;
+            Console.Error.WriteLine($"The mutants of {_assemblyName} are compiled one by one, which is slow: {errors[0]}");
+            _switched.Clear();
+        }
+    }
+
+    private ProductAssembly? Compile(IEnumerable<(SyntaxTree Old, SyntaxTree New)> changes, out Diagnostic[] errors)
     {
         using Lock.Scope alone = Compiling.EnterScope();
+        CSharpCompilation sources = _original.AddSyntaxTrees(Parse("PlantedMutant.cs", MutantSwitch.Source));
+        foreach ((SyntaxTree old, SyntaxTree changed) in changes) sources = sources.ReplaceSyntaxTree(old, changed);
         _generators = _generators.RunGeneratorsAndUpdateCompilation(sources, out Microsoft.CodeAnalysis.Compilation complete, out _);
 
         using var image = new MemoryStream();
-        Diagnostic? error = complete.Emit(image, manifestResources: _resources).Diagnostics
-            .FirstOrDefault(each => each.Severity == DiagnosticSeverity.Error);
-        return error is null
-            ? new ProductAssembly(_assemblyName, image.ToArray())
-            : throw new BadInputException($"{subject}: it does not compile: {error}");
+        errors = [.. complete.Emit(image, manifestResources: _resources).Diagnostics
+            .Where(each => each.Severity == DiagnosticSeverity.Error)];
+        return errors.Length == 0 ? new ProductAssembly(_assemblyName, image.ToArray()) : null;
     }
 
-    private CSharpCompilation Apply(CSharpCompilation compilation, string file, Mutant mutant)
-    {
-        string path = Path.GetFullPath(SourceTree.PathOf(file));
-        SyntaxTree tree = compilation.SyntaxTrees.FirstOrDefault(each => Path.GetFullPath(each.FilePath) == path)
-            ?? throw new BadInputException($"mutant {mutant.Name}: it changes {file}, which is not a source file of its project");
-        return compilation.ReplaceSyntaxTree(tree, Parse(tree.FilePath, mutant.ApplyTo(file, tree.ToString())));
-    }
+    private IEnumerable<(SyntaxTree Old, SyntaxTree New)> ChangesOf(Mutant mutant) =>
+        from file in mutant.Replacements.Select(each => each.File).Distinct()
+        let tree = _files.GetValueOrDefault(file)
+            ?? throw new BadInputException($"mutant {mutant.Name}: it changes {file}, which is not a source file of its project")
+        select (tree, Parse(tree.FilePath, mutant.ApplyTo(file, tree.ToString())));
 
     private SyntaxTree Parse(string path, string text) =>
         CSharpSyntaxTree.ParseText(SourceText.From(text, Encoding.UTF8), _parseOptions, path);

@@ -5,7 +5,7 @@ using Tenure.Mutants.Catalog;
 namespace Tenure.Mutants.Hunting;
 
 /// <summary>Compiles mutants and runs the proof of each. Several threads may hunt at once.</summary>
-/// <param name="mutants">All that will be hunted, so that they can share their baselines.</param>
+/// <param name="mutants">All that will be hunted, so that they can share compilations and baselines.</param>
 /// <param name="seeds">The number of seeds after which a mutant counts as missed.</param>
 internal sealed class Hunt(IReadOnlyList<Mutant> mutants, int seeds)
 {
@@ -61,7 +61,7 @@ internal sealed class Hunt(IReadOnlyList<Mutant> mutants, int seeds)
     }
 
     private ProductProject ProjectOf(Mutant mutant) => File.Exists(SourceTree.DefinitionOf(mutant.Project))
-        ? Once(_projects, mutant.Project, () => new ProductProject(mutant.Project))
+        ? Once(_projects, mutant.Project, () => new ProductProject(mutant.Project, mutants, _sources))
         : throw new BadInputException($"mutant {mutant.Name}: there is no project {mutant.Project}");
 
     private static T Once<TKey, T>(ConcurrentDictionary<TKey, Lazy<T>> known, TKey key, Func<T> create)
