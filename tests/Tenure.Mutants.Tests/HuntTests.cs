@@ -6,37 +6,52 @@ using Tenure.TestRunner;
 
 namespace Tenure.Mutants.Tests;
 
-/// <summary>The long run plants every mutant. The usual run plants one, to show that the hunt works.</summary>
+/// <summary>The long run plants every mutant. The usual run plants two, to show that the hunt works.</summary>
 public sealed class HuntTests
 {
     /// <summary>Many mutants only wait for a test's deadline. xunit runs classes side by side, but not rows.</summary>
     public const int Lanes = 3;
 
+    private const int Seeds = 500;
+
     private static readonly IReadOnlyList<Mutant> Mutants = MutantCatalog.Load(SourceTree.PathOf(MutantCatalog.Folder), []);
 
-    private static readonly PassedParts? Passed = TestRun.IsLong ? PassedParts.Open(SourceTree.Root, MutantCatalog.Folder) : null;
+    private static readonly PassedParts Passed = PassedParts.Open(SourceTree.Root, MutantCatalog.Folder);
 
-    private static readonly Hunt Hunt = new([.. Mutants.Where(mutant => Passed?.Find(mutant.Name) is null)], seeds: 500);
+    private static readonly Hunt Remaining = new([.. Mutants.Where(mutant => Passed.Find(mutant.Name) is null)], Seeds);
 
     public static TheoryData<string> Names(int lane) =>
         [.. Mutants.Where((_, index) => index % Lanes == lane).Select(mutant => mutant.Name)];
 
-    [SkippableFact]
-    public void The_hunt_finds_a_mutant() => Plant("vote-twice");
+    [Fact]
+    public void The_hunt_finds_a_mutant_with_a_seed_and_another_with_a_test()
+    {
+        Mutant[] two = [Named("vote-twice"), Named("acknowledgement-outlives-term")];
+        Hunt hunt = new(two, Seeds);
+
+        foreach (Mutant mutant in two) ShouldFind(hunt, mutant);
+    }
+
+    private static Mutant Named(string name) => Mutants.Single(mutant => mutant.Name == name);
 
     private static void Plant(string name)
     {
-        if (Passed?.Find(name) is { } earlier) throw new SkipException(earlier.SkipReason);
-        Mutant mutant = Mutants.Single(each => each.Name == name);
-        Finding baseline = Hunt.Baseline(mutant);
+        if (Passed.Find(name) is { } earlier) throw new SkipException(earlier.SkipReason);
+        ShouldFind(Remaining, Named(name));
+        Passed.Add(name);
+    }
+
+    private static void ShouldFind(Hunt hunt, Mutant mutant)
+    {
+        Finding baseline = hunt.Baseline(mutant);
         baseline.Checker.ShouldBeNull($"Without the mutant: {baseline.Text}");
 
-        Finding finding = Hunt.Run(mutant);
+        Finding finding = hunt.Run(mutant);
 
-        string advice = $"{finding}. To search for a new seed: dotnet run -c Release --project tools/Tenure.Mutants -- {name} --record";
+        string advice =
+            $"{finding}. To search for a new seed: dotnet run -c Release --project tools/Tenure.Mutants -- {mutant.Name} --record";
         finding.Counts(mutant).ShouldBeTrue(advice);
         finding.Seed.ShouldBe(mutant.Seed, advice);
-        Passed?.Add(name);
     }
 
     [Trait("Category", "Long")]
