@@ -23,6 +23,8 @@ internal static class SurvivorChoice
         Survivor[] ranked = [.. survivors.OrderByDescending(each => each.Source.Last).ThenBy(each => each.Source.IsPartial)];
         CheckOneHistory(ranked);
         foreach (Survivor survivor in ranked) WarnOfDoubts(survivor);
+        if (ranked.DistinctBy(each => each.Source).Count() == 1)
+            Warning.Say("this is the log of only one member; if others have survived, name their backups too");
 
         Survivor chosen = ranked[0];
         JsonObject values = ToJson(chosen);

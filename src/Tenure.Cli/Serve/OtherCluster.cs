@@ -72,7 +72,8 @@ internal static class OtherCluster
         throw new CommandFailedException(
             $"member {settings.Name} stops, because the member at {url} belongs to a cluster that has replaced this "
             + "one with --force-new-cluster. To join it, "
-            + $"move the files in '{settings.DataDirectory}' away, and add this member with '{settings.AddCommand}'",
+            + $"move the files in '{settings.DataDirectory}' away, and add this member with '{settings.AddCommand}'; "
+            + "then start it with the flags that this prints, including --initial-cluster-state existing",
             ExitCode.WrongUsage);
     }
 

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Tenure.Etcd;
+using Tenure.Node;
 using Tenure.Wire.Grpc;
 using Tenure.Wire.Protos;
 
@@ -22,6 +23,7 @@ internal sealed class LocalChannel(EmbeddedNode node) : IEtcdChannel
         where TResponse : IMessage<TResponse>
     {
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _disposed.Token);
+        new CallDeadline(timeout, TimeProvider.System, either.Token).Enter();
         try
         {
             RunningNode running = await RunningAsync(either.Token);

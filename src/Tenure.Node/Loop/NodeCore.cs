@@ -2,14 +2,13 @@ using Tenure.Node.Integrity;
 using Tenure.Node.Leases;
 using Tenure.Node.Log;
 using Tenure.Node.Members;
-using Tenure.Node.Observation;
 using Tenure.Node.Peers;
 using Tenure.Node.Snapshots;
 using Tenure.Protocols;
 using Tenure.Raft;
 using Tenure.Store;
-using InvariantException = Tenure.Protocols.InvariantException;
 using Invariant = Tenure.Protocols.Invariant;
+using InvariantException = Tenure.Protocols.InvariantException;
 
 namespace Tenure.Node.Loop;
 
@@ -40,7 +39,7 @@ internal sealed class NodeCore
     private readonly MembershipHandler _membership;
     private readonly SnapshotHandler _snapshots;
     private readonly DefragmentHandler _defragments;
-    private readonly ForwardedProposals _forwarded;
+    private readonly ProposalRouter _router;
     private readonly IntegrityChecks _integrity;
     private readonly TimeoutHandler? _timeouts;
     private readonly LogIndex _lastRecovered;
@@ -49,9 +48,6 @@ internal sealed class NodeCore
 
     /// <summary>Whether the present batch has used its time for applying entries.</summary>
     private bool _isBatchOver;
-
-    /// <summary>Where the log ended when proposals were last handed over.</summary>
-    private LogIndex _handedThrough;
 
     /// <param name="options">The options for the protocol.</param>
     /// <param name="policy">The rules for taking snapshots.</param>
@@ -76,7 +72,6 @@ internal sealed class NodeCore
         _options = options;
         _lastRecovered = recovered.Next.Previous;
         _proposals = new ProposalHandler(maxProposalBytes, Outbox.Incidents.Add);
-        _forwarded = new ForwardedProposals(maxProposalBytes);
         _applied = new AppliedState(snapshot);
         var start = new LogBase(snapshot.Last, Members.Configuration);
         _raft = new RaftNode(options, recovered.State, start, recovered.Entries, seed, now);
@@ -88,6 +83,7 @@ internal sealed class NodeCore
         _disk = new DiskMonitor(_raft, options.ElectionTimeoutMax, now);
         _lag = new LagMonitor(_raft, Outbox);
         _snapshots = new SnapshotHandler(policy, snapshot.Last.Index, Outbox, timeout: options.ElectionTimeoutMax);
+        _router = new ProposalRouter(_raft, _effects, _proposals, _snapshots, Outbox, maxProposalBytes);
         _defragments = new DefragmentHandler(_snapshots);
         _integrity = new IntegrityChecks(hashChecks ?? HashCheckOptions.Off, options, _raft, _applied, _reads, Outbox, now);
         if (options.Tuning is { } tuning) _timeouts = new TimeoutHandler(_raft, options, tuning, Outbox, now);
@@ -279,7 +275,7 @@ internal sealed class NodeCore
         _membership.Advance(now);
         do
         {
-            HandOverProposals(now);
+            _router.HandOver(now);
             _leases.HandOver(now);
             if (_reads.WantsRound && _raft.Leader != NodeId.None) _raft.Read(_reads.BeginRound(now), now, _effects);
         }
@@ -339,7 +335,7 @@ internal sealed class NodeCore
                 _timeouts?.Received(from, timing);
                 break;
             case ProposalFrame forwarded:
-                if (!_forwarded.TryAdd(forwarded)) Outbox.Incidents.Add(new CoreIncident(IncidentKind.ProposalsDropped, from));
+                _router.Receive(from, forwarded);
                 break;
             case LeaseQuestionFrame question:
                 _leases.HandleRequest(from, question);
@@ -397,24 +393,6 @@ internal sealed class NodeCore
         bool anyoneWaits = _proposals.HasOpen || _reads.HasOpen || _fallback.HasOpen || _leases.HasOpen
             || _transfers.HasOpen || _membership.HasOpen;
         if (anyoneWaits && _handlersDue == MonotonicTime.Never) _handlersDue = now + _options.ElectionTimeoutMin;
-    }
-
-    private void HandOverProposals(MonotonicTime now)
-    {
-        if (IsLeader && !_snapshots.HasRoomForProposals(_raft)) return;
-        // Until the previous entries are durable here or committed, new ones would only wait for the disks. So they
-        // collect, and then share one message to each follower (ADR 40). They do not wait for later entries, because
-        // the revocations of leases may follow each other without a pause.
-        if (IsLeader && _raft.IsInFlight(_handedThrough)) return;
-        _forwarded.Propose(_raft, now, _effects);
-        if (_raft.Leader == NodeId.None || _raft.IsHandingOver) return;
-        while (_proposals.HandOver(_raft.Term, now) is { Length: > 0 } envelopes)
-        {
-            if (IsLeader) Invariant.Holds(_raft.TryPropose(envelopes, now, _effects));
-            else Outbox.Send(_raft.Leader, new ProposalFrame(_raft.Term, envelopes));
-        }
-
-        _handedThrough = _raft.LastPosition.Index;
     }
 
     /// <summary>Executes what the protocol requested. Returns true if this may have created more work.</summary>

@@ -31,7 +31,7 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
     private const int Small = 1024;
 
     /// <summary>The places in <see cref="Queues"/>.</summary>
-    private const int Coordination = 0, SmallPuts = 1, LargeWrites = 2;
+    private const int SmallPuts = 0, Coordination = 1, LargeWrites = 2;
 
     private readonly Dictionary<ulong, ClientProposal> _handed = [];
 

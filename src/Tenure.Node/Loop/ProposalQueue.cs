@@ -21,7 +21,11 @@ internal sealed class ProposalQueue(Action<ClientProposal> refused, Action<Clien
 
     /// <summary>Since when proposals have completed, and the queue has not been empty.</summary>
     private MonotonicTime _backlogSince = MonotonicTime.Never;
+    private MonotonicTime _lastCompleted;
     private bool _isOverloaded;
+
+    /// <summary>Whether the last proposal left the queue without being sent. A queue that empties in this way has not recovered.</summary>
+    private bool _hasShed;
 
     public int Count => _waiting.Count;
 
@@ -31,13 +35,15 @@ internal sealed class ProposalQueue(Action<ClientProposal> refused, Action<Clien
 
     public void Add(ClientProposal proposal)
     {
-        if (_waiting.Count == 0) EndOverload();
+        if (_waiting.Count == 0 && !_hasShed) EndOverload();
         _waiting.Enqueue(proposal);
     }
 
     /// <summary>Takes the proposals that may be sent now as one batch.</summary>
     public List<ClientProposal> Take(long maxBytes, MonotonicTime now)
     {
+        // Without a recent completion, the latency is unknown, and refusals would keep it so.
+        if (now > _lastCompleted + BurstTime + _window.Latency) EndOverload();
         List<ClientProposal> batch = [];
         long room = Math.Min(_window.Room(now), maxBytes);
         long weight = 0;
@@ -46,6 +52,7 @@ internal sealed class ProposalQueue(Action<ClientProposal> refused, Action<Clien
             if (_isOverloaded && IsLate(proposal, now))
             {
                 refused(_waiting.Dequeue());
+                _hasShed = true;
                 continue;
             }
 
@@ -56,9 +63,11 @@ internal sealed class ProposalQueue(Action<ClientProposal> refused, Action<Clien
             if (proposal.Response.IsCanceled)
             {
                 dropped(proposal);
+                _hasShed = true;
                 continue;
             }
 
+            _hasShed = false;
             proposal.Batch = null;
             batch.Add(proposal);
             weight += Math.Max(proposal.Envelope.Length, MinWeight);
@@ -86,6 +95,7 @@ internal sealed class ProposalQueue(Action<ClientProposal> refused, Action<Clien
     public void Completed(SendWindow.Batch batch, TimeSpan syncTime, MonotonicTime now)
     {
         _window.Completed(batch, syncTime, now);
+        _lastCompleted = now;
         _backlogSince = MonotonicTime.Earlier(_backlogSince, now);
         _isOverloaded = now >= _backlogSince + BurstTime;
     }

@@ -90,10 +90,7 @@ internal static class RaftMessageCodec
                 Head(into, Kind.TimeoutNow, m);
                 break;
             case InstallSnapshot m:
-                Head(into, Kind.InstallSnapshot, m);
-                Position(into, m.Snapshot.Last);
-                into.Bytes(ConfigurationCodec.Write(m.Snapshot.Configuration));
-                into.UInt64(m.Round);
+                Snapshot(into, m);
                 break;
             default:
                 throw new ArgumentException($"{message.GetType().Name} has no encoding.", nameof(message));
@@ -129,6 +126,14 @@ internal static class RaftMessageCodec
             Kind.InstallSnapshot => Snapshot(ref from, sender, receiver, term),
             _ => null,
         };
+    }
+
+    private static void Snapshot(IBufferWriter<byte> into, InstallSnapshot message)
+    {
+        Head(into, Kind.InstallSnapshot, message);
+        Position(into, message.Snapshot.Last);
+        into.Bytes(ConfigurationCodec.Write(message.Snapshot.Configuration));
+        into.UInt64(message.Round);
     }
 
     private static InstallSnapshot? Snapshot(ref ByteReader from, NodeId sender, NodeId receiver, Term term)

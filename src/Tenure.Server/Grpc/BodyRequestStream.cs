@@ -84,9 +84,20 @@ internal abstract class BodyRequestStream<T>(PipeReader body, IFeatureCollection
         }
     }
 
-    private ValueTask<(Incoming<T>? Taken, ReadOnlySequence<byte> Unread)> TakeLargeAsync(
-        ReadOnlySequence<byte> buffer, CancellationToken cancellationToken) =>
-        ScanRunner.Background.RunAsync(isCostly: true, () => (Take(ref buffer, isAll: true), buffer), cancellationToken);
+    private async ValueTask<(Incoming<T>? Taken, ReadOnlySequence<byte> Unread)> TakeLargeAsync(
+        ReadOnlySequence<byte> buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ScanRunner.Background.RunAsync(isCostly: true, () => (Take(ref buffer, isAll: true), buffer), cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            // Kestrel reads the next request from the same pipe, and logs an exception if this read is still open.
+            body.AdvanceTo(buffer.End);
+            throw;
+        }
+    }
 
     /// <summary>Returns a message with its length, or null with the length of its beginning.</summary>
     private async ValueTask<(Incoming<T>? Taken, long Length)> TakeAsync(CancellationToken cancellationToken)

@@ -208,6 +208,30 @@ public sealed class SlowLinkTests
     }
 
     [Fact]
+    public void Writers_that_give_up_after_a_second_and_retry_at_once_still_get_most_of_the_link()
+    {
+        CoreCluster cluster = new(3);
+        NodeCore leader = cluster.ElectLeader();
+        foreach (NodeCore core in cluster.Alive) cluster.SlowLinks[core.Id] = 20 * ValueBytes;
+        ClientProposal[] writers = [.. Enumerable.Range(0, 64).Select(_ => Put())];
+        int confirmed = 0;
+
+        for (MonotonicTime end = cluster.Now + TimeSpan.FromSeconds(10); cluster.Now < end; cluster.Run(TimeSpan.FromMilliseconds(10)))
+        {
+            for (int i = 0; i < writers.Length; i++)
+            {
+                if (!writers[i].IsCompleted && cluster.Now < writers[i].ClientDeadline) continue;
+                if (writers[i].WaitAsync(new CancellationToken(canceled: true)).AsTask().IsCompletedSuccessfully) confirmed++;
+                writers[i] = Put();
+            }
+        }
+
+        confirmed.ShouldBeGreaterThan(150);
+
+        ClientProposal Put() => cluster.Propose(leader, new PutCommand(Bytes.Utf8("k"), Value), TimeSpan.FromSeconds(1));
+    }
+
+    [Fact]
     public void A_write_that_completes_after_a_partition_does_not_close_the_window()
     {
         CoreCluster cluster = new(3);
