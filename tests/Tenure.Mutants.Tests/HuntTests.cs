@@ -32,6 +32,13 @@ public sealed class HuntTests
         foreach (Mutant mutant in two) ShouldFind(hunt, mutant);
     }
 
+    [Theory]
+    [InlineData(134, true)]
+    [InlineData(130, false)]
+    [InlineData(143, false)]
+    public void A_proof_that_crashes_finds_its_mutant_but_an_interrupted_one_does_not(int exitCode, bool counts) =>
+        Finding.OfExit(exitCode, runs: 1).Counts(Named("vote-twice") with { Checker = null }).ShouldBe(counts);
+
     private static Mutant Named(string name) => Mutants.Single(mutant => mutant.Name == name);
 
     private static void Plant(string name)

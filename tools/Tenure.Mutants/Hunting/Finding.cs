@@ -12,8 +12,15 @@ internal sealed record Finding(string? Checker, ulong? Seed, int Runs, string Te
     /// </summary>
     public const string Hang = "hang";
 
+    private const string Interruption = "interruption";
+
     public static Finding Nothing(int runs) => new(null, null, runs, "");
 
+    /// <summary>A mutant may crash its proof. But a signal from outside, such as that of Ctrl-C, proves nothing.</summary>
+    public static Finding OfExit(int exitCode, int runs) =>
+        new(exitCode is 129 or 130 or 131 or 137 or 143 ? Interruption : "crash", null, runs, $"the process ended with {exitCode}");
+
     /// <summary>Whether the checker that the mutant names has found it.</summary>
-    public bool Counts(Catalog.Mutant mutant) => mutant.Checker is { } expected ? Checker == expected : Checker is not null and not Hang;
+    public bool Counts(Catalog.Mutant mutant) =>
+        mutant.Checker is { } expected ? Checker == expected : Checker is not (null or Hang or Interruption);
 }

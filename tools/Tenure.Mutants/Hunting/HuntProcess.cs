@@ -70,7 +70,7 @@ internal static class HuntProcess
             {
                 case null:
                     process.WaitForExit();
-                    return Found("crash", runs, $"the process ended with {process.ExitCode}");
+                    return Finding.OfExit(process.ExitCode, runs);
                 case Target.NothingLine:
                     return Finding.Nothing(runs);
                 case var line when line.StartsWith(Target.SeedLine, StringComparison.Ordinal):
