@@ -93,13 +93,21 @@ public sealed class UnservedRequestTests : RoutedHosts
     public async Task A_timeout_while_connecting_has_sent_nothing()
     {
         await StartOwnerAsync(new("owner"));
+        TaskCompletionSource connecting = new();
         WebApplication gateway = await StartGatewayAsync(handler => handler.PlaintextStreamFilter = async (opened, _) =>
         {
-            if (opened.InitialRequestMessage.Method == HttpMethod.Post) await Released.Task;
+            if (opened.InitialRequestMessage.Method != HttpMethod.Post) return opened.PlaintextStream;
+            connecting.TrySetResult();
+            await Released.Task;
             return opened.PlaintextStream;
         });
 
-        (await PostAsync(gateway)).Body.ShouldContain("its owner cannot be reached");
+        // On a busy machine, the first requests time out earlier, while the gateway introduces itself.
+        await Eventually.IsTrueAsync("a request has begun to connect", async _ =>
+        {
+            (await PostAsync(gateway)).Body.ShouldContain("its owner cannot be reached");
+            return connecting.Task.IsCompleted;
+        });
     }
 
     [Theory]

@@ -15,8 +15,9 @@ public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared) : 
     public async Task A_leader_that_goes_and_is_compacted_away_before_the_watch_begins_is_followed()
     {
         Leadership first = await CampaignAsync(Candidate(Direct, "first"));
-        Channel.BeforeWatch = async _ =>
+        Channel.BeforeWatch = async watch =>
         {
+            if (!IsOfOneKey(watch)) return;
             Channel.BeforeWatch = null;
             await first.ResignAsync();
             string revision = (await Direct.Etcdctl.RunAsync("get", "--write-out", "fields", "none"))
@@ -38,8 +39,9 @@ public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared) : 
     public async Task A_former_leader_whose_key_has_come_back_is_notified_that_another_one_leads()
     {
         TaskCompletionSource<Leadership> passedOn = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        Channel.BeforeWatch = async _ =>
+        Channel.BeforeWatch = async watch =>
         {
+            if (!IsOfOneKey(watch)) return;
             Channel.BeforeWatch = null;
             string key = (await Direct.KeysAsync(Election)).Single();
             await Direct.Etcdctl.RunAsync("del", key);
@@ -91,4 +93,7 @@ public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared) : 
     /// <summary>A candidate that reaches etcd by the interposed channel.</summary>
     private LeaderElection Own(string name) =>
         LeaderElection.CreateEtcd(name, Cluster, new LeaderElectionOptions { LeaseDuration = Lease });
+
+    /// <summary>The warm-up watches the whole election, and may come first.</summary>
+    private static bool IsOfOneKey(WatchCreateRequest watch) => watch.RangeEnd.IsEmpty;
 }

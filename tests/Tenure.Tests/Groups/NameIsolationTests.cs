@@ -110,6 +110,18 @@ public sealed class NameIsolationTests
         ((await record.ReadAsync(default))!.Version == version).ShouldBe(health == HealthStatus.Degraded);
     }
 
+    /// <summary>With a short lease, a pause between two attempts can pass for silence, which is a refusal too.</summary>
+    [Fact]
+    [Trait("Category", "Liveness")]
+    public async Task Writes_of_the_second_record_that_keep_failing_are_a_refusal()
+    {
+        await using GroupHosts hosts = new() { FirstFault = LinkFault.NamesWritesFail };
+
+        await StartAsync(hosts, () => ["acme"]);
+
+        await hosts.LogsAsync("names are neither compared nor isolated: no route");
+    }
+
     /// <summary>On Kubernetes, a permission that was withdrawn is such a failure.</summary>
     [Theory]
     [InlineData(false)]
