@@ -219,7 +219,7 @@ internal sealed class Leader : RoleState
 
         bool replicated = follower.Replicates;
         if (!follower.MayPrecedeBacklog(rejected)) follower.Rejected(rejected.Rejected, rejected.Hint, state.Log);
-        if (state.Options.HeartbeatsOvertake && replicated && !follower.Replicates) follower.CountLoss();
+        if (state.Options.HeartbeatsOvertake && replicated && !follower.Replicates) follower.CountLoss(state.Commit);
         NoteQuorum(state, turn.Now);
         _replication.SendEntries(state, follower, turn);
         ServeReads(state, turn);

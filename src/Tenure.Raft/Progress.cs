@@ -22,8 +22,8 @@ internal sealed class Progress
     private bool _replicates;
     private bool _probeSent;
 
-    /// <summary>How often entries were lost on their way since <see cref="Match"/> last rose.</summary>
-    private int _losses;
+    /// <summary>How often entries were lost on their way since <see cref="Match"/> last rose, at this commit index.</summary>
+    private (int Count, LogIndex Commit) _losses;
 
     /// <summary>Whether the position is confirmed, but a long probe is not. If that was lost, all behind it would be rejected.</summary>
     private bool _awaitsProbe;
@@ -97,12 +97,6 @@ internal sealed class Progress
     /// </summary>
     public bool HasCaughtUp { get; private set; }
 
-    /// <summary>
-    /// Whether entries are lost again and again, as on a link that drops only large packets. Heartbeats that overtake them
-    /// would keep the follower from electing a leader that can replicate.
-    /// </summary>
-    public bool KeepsLosingEntries => _losses == MaxLosses;
-
     public bool Replicates => _replicates;
 
     public Progress Copy() => new(this);
@@ -113,7 +107,8 @@ internal sealed class Progress
         foreach ((LogIndex last, _, _) in _inflight) hash.Add(last.Value);
         hash.Add(_replicates);
         hash.Add(_probeSent);
-        hash.Add((ulong)_losses);
+        hash.Add((ulong)_losses.Count);
+        hash.Add(_losses.Commit.Value);
         hash.Add(_awaitsProbe);
         hash.Add(_matchRound);
         hash.Add(_deliveredUntil);
@@ -195,7 +190,7 @@ internal sealed class Progress
     public void Accepted(LogIndex match, ulong round)
     {
         if (match > Match) _matchRound = round;
-        if (match > Match) _losses = 0;
+        if (match > Match) _losses = default;
         Match = LogIndex.Larger(Match, match);
         Next = LogIndex.Larger(Next, Match.Next);
         while (_inflight.Count > 0 && _inflight.Peek().Last <= Match) _inflightBytes -= _inflight.Dequeue().Bytes;
@@ -227,7 +222,13 @@ internal sealed class Progress
     public bool MayPrecedeBacklog(AppendRejected rejection) =>
         _replicates && _inflightBytes >= BacklogBytes && rejection.Round <= _inflight.Peek().Round;
 
-    public void CountLoss() => _losses = Math.Min(_losses + 1, MaxLosses);
+    public void CountLoss(LogIndex commit) => _losses = (commit == _losses.Commit ? Math.Min(_losses.Count + 1, MaxLosses) : 1, commit);
+
+    /// <summary>
+    /// Whether entries are lost again and again while nothing is committed, as on links that drop only large packets.
+    /// Heartbeats that overtake them would keep the follower from electing a leader that can replicate.
+    /// </summary>
+    public bool KeepsLosingEntries(RaftState state) => _losses == (MaxLosses, state.Commit) && state.Commit < state.Log.Last.Index;
 
     /// <summary>Stops counting the follower for any entry, until it acknowledges entries again.</summary>
     public void ForgetMatch() => (Match, SentCommit, HasCaughtUp) = (LogIndex.Zero, LogIndex.Zero, false);

@@ -75,7 +75,7 @@ internal sealed class Replication
         Round++;
         foreach (Progress progress in _followers)
         {
-            if (state.Options.HeartbeatsOvertake && progress.HasBacklog(state, turn.Now) && !progress.KeepsLosingEntries)
+            if (state.Options.HeartbeatsOvertake && progress.HasBacklog(state, turn.Now) && !progress.KeepsLosingEntries(state))
             {
                 if (Round > progress.AcknowledgedRound + MaxRoundsBehind && turn.Now < progress.HeartbeatDue) continue;
                 SendHeartbeat(state, progress, turn);
