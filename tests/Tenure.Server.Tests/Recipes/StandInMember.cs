@@ -20,7 +20,7 @@ internal sealed class StandInMember(SharedStore store) : IClusterNode
 
     public bool DelaysCommands { get; set; }
 
-    /// <summary>Reads wait for this, and succeed even if they are cancelled meanwhile, as they may in a race.</summary>
+    /// <summary>Reads and renewals wait for this, and succeed even if they are cancelled meanwhile, as they may in a race.</summary>
     public Task Quorum { get; set; } = Task.CompletedTask;
 
     /// <summary>Runs whenever a service has got a root or a result, and before it can use that.</summary>
@@ -76,8 +76,12 @@ internal sealed class StandInMember(SharedStore store) : IClusterNode
 
     public ValueTask<StoreRoot> ReadOrFallBackAsync(CancellationToken cancellationToken) => ReadAsync(cancellationToken);
 
-    public ValueTask<LeaseQueryResult> QueryLeaseAsync(LeaseQuery query, CancellationToken cancellationToken) =>
-        new(new LeaseQueryResult(store.Root.FindLease(query.Lease) is null ? null : new LeaseResponse(60, 60), store.Root.Revision));
+    public async ValueTask<LeaseQueryResult> QueryLeaseAsync(LeaseQuery query, CancellationToken cancellationToken)
+    {
+        await Quorum;
+        StoreRoot root = store.Root;
+        return Overtaken(new LeaseQueryResult(root.FindLease(query.Lease) is null ? null : new LeaseResponse(60, 60), root.Revision));
+    }
 
     public ValueTask MoveLeaderAsync(NodeId target, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
