@@ -237,6 +237,7 @@ public sealed class SlowLinkTests
         CoreCluster cluster = new(3);
         cluster.ElectLeader();
         NodeCore follower = cluster.Follower;
+        cluster.Finish(Import(cluster, follower, 1)[0]);
         int frames = 0;
         cluster.Loses = (to, frame) => to == follower.Id || (frame is ProposalFrame && ++frames > 1);
         Import(cluster, follower, 6);
