@@ -69,8 +69,12 @@ internal sealed class CrashPointSearch
     {
         var disk = new SimulatedDisk(choices);
         disk.Fault = operation => operation.Changes && disk.Operations == number ? fault : DiskFault.None;
-        var life = new MemberLife(disk, [ExpectedState.Empty], $"operation {number} fails ({fault})", points: null);
+        List<CrashPoint> later = [];
+        var life = new MemberLife(disk, [ExpectedState.Empty], $"operation {number} fails ({fault})", later) { FirstPoint = number };
         Live(life, _workload);
+
+        // If the member goes on, a later snapshot would replace what it has confirmed without having stored it.
+        if (later.Find(point => point.Allowed.Length == 1) is { } confirmed) EndAt(confirmed, _options.RecoveryBound, mayEndAgain: false);
         EndAt(new CrashPoint(disk, life.Allowed, life.Story), _options.RecoveryBound, mayEndAgain: true);
     }
 

@@ -43,6 +43,9 @@ internal sealed class MemberLife
     /// <summary>Whether the member may refuse to start, because durable data is damaged.</summary>
     public bool MayRefuse { get; init; }
 
+    /// <summary>The number of the first operation whose crash points are wanted.</summary>
+    public int FirstPoint { get; init; }
+
     public bool HasRefused { get; private set; }
 
     /// <summary>Opens the storage and executes the steps. It ends if the disk fails.</summary>
@@ -144,6 +147,9 @@ internal sealed class MemberLife
         if (operation.Changes) Note($"{operation}");
     }
 
-    private void Note(string what) =>
+    private void Note(string what)
+    {
+        if (_disk.Operations < FirstPoint) return;
         _points?.Add(new CrashPoint(_disk.Copy(MinChoices.Instance), Allowed, $"{Story} → {_disk.Operations} {what}"));
+    }
 }
