@@ -42,7 +42,7 @@ internal static class SurvivorChoice
         $"the {(source.IsPartial ? "salvaged " : "")}log of {MemberOf(source)} ends in term {source.Last.Term.Value} "
         + $"with entry {source.Last.Index.Value}";
 
-    private static string MemberOf(BackupSource source) => source.Name.Length == 0 ? "the member" : $"member {source.Name}";
+    private static string MemberOf(BackupSource source) => source.Name.Length == 0 ? "the member" : $"member {OneLine.Of(source.Name)}";
 
     /// <summary>Keeps nothing of the store, because several of them may not fit into memory.</summary>
     private static async Task<Survivor> ReadAsync(string file, CancellationToken cancellationToken)

@@ -26,6 +26,18 @@ public sealed class SurvivorChoiceTests : IDisposable
         output.ErrorLines.ShouldHaveSingleItem().ShouldContain("comes from a damaged directory");
     }
 
+    [Fact]
+    public async Task One_log_gets_a_warning_and_its_name_stays_text()
+    {
+        File.Move(Save("a\e[2J", term: 3, index: 12, writes: 5), _folder["backup"]);
+        File.Copy(_folder["backup"], _folder["copy"]);
+
+        CommandOutput output = await ChooseAsync(_folder["backup"], _folder["copy"]);
+
+        output.Text.ShouldContain("choose member a\uFFFD[2J of");
+        output.ErrorLines.ShouldHaveSingleItem().ShouldContain("only one member");
+    }
+
     [Theory]
     [InlineData(2, 5, "the cluster that clients used last")]
     [InlineData(1, 6, "have different data")]
