@@ -75,9 +75,18 @@ internal sealed class Proposals(IClusterNode node, SpaceQuota? quota = null, Ser
     {
         if (Refuse(transaction, length) is { } refusal) return refusal;
         StoreRoot root = await (isSerializable ? node.ReadLocalAsync(transaction, cancellationToken) : node.ReadAsync(cancellationToken));
+        CommandResult result = await ReadAsync(root, transaction, cancellationToken);
+
+        // The client may have its revision from a response that the leader has decided for this member.
+        if (isSerializable && result is CommandFailure { Error: StoreError.FutureRevision })
+            result = await ReadAsync(await node.ReadOrFallBackAsync(cancellationToken), transaction, cancellationToken);
+        return Expect<TransactionResult>(result);
+    }
+
+    private ValueTask<CommandResult> ReadAsync(StoreRoot root, TransactionCommand transaction, CancellationToken cancellationToken)
+    {
         bool isCostly = root.ApplyCost(transaction, MaxCheapCost) > MaxCheapCost;
-        return Expect<TransactionResult>(
-            await (responses?.Scans ?? ScanRunner.Inline).RunAsync(isCostly, () => root.Read(transaction), cancellationToken));
+        return (responses?.Scans ?? ScanRunner.Inline).RunAsync(isCostly, () => root.Read(transaction), cancellationToken);
     }
 
     private GrpcStatus? Refuse(Command command, int length)

@@ -44,6 +44,21 @@ public sealed class SerializableTransactionTests
         (await CallAsync(new(_store) { Stale = withUsers }, Request)).ShouldBe(GrpcStatus.Ok);
     }
 
+    [Theory]
+    [InlineData(EtcdMethods.Range)]
+    [InlineData(EtcdMethods.Txn)]
+    public async Task A_member_that_lags_serves_a_revision_that_the_leader_has(string method)
+    {
+        StandInMember member = new(_store) { Stale = _store.Root };
+        long revision = _store.Apply(new PutCommand(Bytes.Utf8("k"), Bytes.Empty)).Revision.Value;
+        RangeRequest read = new() { Key = ByteString.CopyFromUtf8("k"), Serializable = true, Revision = revision };
+        IMessage request = method == EtcdMethods.Range ? read : new TxnRequest { Success = { new RequestOp { RequestRange = read } } };
+
+        (await member.CallAsync(method, request, CancellationToken.None)).ShouldBe(GrpcStatus.Ok);
+        read.Revision++;
+        (await member.CallAsync(method, request, CancellationToken.None)).ShouldBe(EtcdErrors.FutureRevision);
+    }
+
     private static async Task<GrpcStatus> CallAsync(StandInMember member, string request) =>
         (await new DirectApi(member, TimeSpan.FromSeconds(1))
             .CallAsync(EtcdMethods.Txn, TxnRequest.Parser.ParseJson(request).ToByteArray(), CancellationToken.None, Caller.Anonymous))
