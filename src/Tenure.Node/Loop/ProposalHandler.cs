@@ -67,7 +67,9 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
     public int Count => _open.Count;
 
     /// <inheritdoc cref="ProposalQueue.OverloadDeadline"/>
-    public MonotonicTime OverloadDeadline => Queues.Min(queue => queue.OverloadDeadline);
+    public MonotonicTime OverloadDeadline => MonotonicTime.Earlier(
+        Queues[SmallPuts].OverloadDeadline,
+        MonotonicTime.Earlier(Queues[Coordination].OverloadDeadline, Queues[LargeWrites].OverloadDeadline));
 
     /// <summary>Whether <see cref="Expire"/> may find something.</summary>
     public bool HasOpen => _byAge.Count > 0;
@@ -203,14 +205,17 @@ internal sealed class ProposalHandler(long maxBytes, Action<CoreIncident> report
 
     private ReadOnlyMemory<byte>[] Hand(List<ClientProposal> batch, Term term)
     {
-        foreach (ClientProposal proposal in batch)
+        var envelopes = new ReadOnlyMemory<byte>[batch.Count];
+        for (int i = 0; i < batch.Count; i++)
         {
+            ClientProposal proposal = batch[i];
+            envelopes[i] = proposal.Envelope;
             proposal.HandedIn = term;
             _handed.Add(proposal.Number, proposal);
             _handedBytes += proposal.Envelope.Length;
         }
 
-        return [.. batch.Select(proposal => proposal.Envelope)];
+        return envelopes;
     }
 
     private void RefuseLate(ClientProposal proposal)

@@ -1,7 +1,7 @@
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using System.Threading.Channels;
 using Tenure.Raft;
 
 namespace Tenure.Node.Peers;
@@ -26,8 +26,8 @@ internal sealed class OutgoingConnection(
     /// <summary>After this many batches, another thread continues, because the one that flushes usually runs the node's loop.</summary>
     private const int MaxBatchesBorrowed = 4;
 
-    private readonly Channel<PeerFrame> _queue = Channel.CreateBounded<PeerFrame>(
-        new BoundedChannelOptions(QueueLength) { FullMode = BoundedChannelFullMode.DropWrite });
+    /// <summary>Each batch of the loop checks the queues of all connections, for which a channel would take a lock.</summary>
+    private readonly ConcurrentQueue<PeerFrame> _queue = new();
 
     private readonly ArrayBufferWriter<byte> _buffer = new(BatchBytes);
     private int _isSending;
@@ -56,7 +56,7 @@ internal sealed class OutgoingConnection(
 
         // The next of these frames replaces a dropped one. If they displaced entries, all later entries would be sent again.
         bool isPeriodic = frame is KeepAliveFrame or TimingFrame or RaftFrame { Message: AppendRequest { Entries.Length: 0 } };
-        if (!isPeriodic || _queue.Reader.Count < QueueLength / 2) _queue.Writer.TryWrite(frame);
+        if (isPeriodic ? _queue.Count < QueueLength / 2 : _queue.Count < QueueLength) _queue.Enqueue(frame);
     }
 
     /// <summary>
@@ -65,7 +65,7 @@ internal sealed class OutgoingConnection(
     /// </summary>
     public void Flush()
     {
-        if (_queue.Reader.TryPeek(out _) && Interlocked.Exchange(ref _isSending, 1) == 0) _ = DrainAsync(MaxBatchesBorrowed);
+        if (!_queue.IsEmpty && Interlocked.Exchange(ref _isSending, 1) == 0) _ = DrainAsync(MaxBatchesBorrowed);
     }
 
     /// <summary>Reads the responses to keep-alives until the connection ends.</summary>
@@ -88,7 +88,7 @@ internal sealed class OutgoingConnection(
         {
             do
             {
-                while (_queue.Reader.TryPeek(out _))
+                while (!_queue.IsEmpty)
                 {
                     if (batches-- == 0)
                     {
@@ -101,7 +101,7 @@ internal sealed class OutgoingConnection(
 
                 Interlocked.Exchange(ref _isSending, 0);
             }
-            while (_queue.Reader.TryPeek(out _) && Interlocked.Exchange(ref _isSending, 1) == 0);
+            while (!_queue.IsEmpty && Interlocked.Exchange(ref _isSending, 1) == 0);
         }
         catch (Exception exception)
         {
@@ -117,7 +117,7 @@ internal sealed class OutgoingConnection(
     {
         _isBusy = true;
         _buffer.ResetWrittenCount();
-        while (_buffer.WrittenCount < BatchBytes && _queue.Reader.TryRead(out PeerFrame? frame))
+        while (_buffer.WrittenCount < BatchBytes && _queue.TryDequeue(out PeerFrame? frame))
             PeerFrameCodec.Write(_buffer, frame, Version);
 
         ValueTask write = Stream.WriteAsync(_buffer.WrittenMemory);

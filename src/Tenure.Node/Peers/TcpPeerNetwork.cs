@@ -50,7 +50,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     private readonly Task _accepting;
 
     /// <summary>The connections to known members. <see cref="ConnectTo"/> replaces the whole dictionary.</summary>
-    private volatile IReadOnlyDictionary<NodeId, PeerSender> _senders = new Dictionary<NodeId, PeerSender>();
+    private volatile Dictionary<NodeId, PeerSender> _senders = [];
 
     private volatile bool _isCut;
 
@@ -151,7 +151,7 @@ internal sealed class TcpPeerNetwork : IPeerNetwork, IAsyncDisposable
     {
         lock (_gate)
         {
-            IReadOnlyDictionary<NodeId, PeerSender> before = _senders;
+            Dictionary<NodeId, PeerSender> before = _senders;
             _senders = peers.GroupBy(peer => peer.Id).ToDictionary(
                 urls => urls.Key,
                 urls => (before.GetValueOrDefault(urls.Key) ?? _guests.GetValueOrDefault(urls.Key)) is { } known
