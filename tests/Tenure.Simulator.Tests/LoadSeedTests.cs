@@ -5,6 +5,8 @@ namespace Tenure.Simulator.Tests;
 /// <summary>A cluster with slow links and too much work.</summary>
 public sealed class LoadSeedTests() : SeedSuite("simulator load", firstSeeds: 10)
 {
+    private protected override ulong SeedsOfBlock => 50;
+
     private protected override ulong[] KnownSeeds => [1025];
 
     private protected override string[] Situations =>

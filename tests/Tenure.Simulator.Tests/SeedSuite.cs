@@ -35,6 +35,9 @@ public abstract class SeedSuite(string? finder, int firstSeeds)
     /// <summary>The seeds that have shown a bug or a false alarm.</summary>
     private protected virtual ulong[] KnownSeeds => [];
 
+    /// <summary>How many seeds of each block run. A simulation with long runs has fewer.</summary>
+    private protected virtual ulong SeedsOfBlock => BlockSize;
+
     /// <summary>The faults and situations that the first seeds must reach.</summary>
     private protected abstract string[] Situations { get; }
 
@@ -84,7 +87,7 @@ public abstract class SeedSuite(string? finder, int firstSeeds)
     [Trait("Category", "Long")]
     public void Further_seeds_break_no_guarantee(ulong first)
     {
-        for (ulong seed = first; seed < first + BlockSize; seed++) Check(seed);
+        for (ulong seed = first; seed < first + SeedsOfBlock; seed++) Check(seed);
     }
 
     private protected abstract SimulationResult Run(ulong seed);
