@@ -60,12 +60,16 @@ public sealed class JobSetFaultTests
     }
 
     [Fact]
-    public async Task A_request_that_finds_no_slot_is_overdue()
+    public async Task A_request_or_a_tick_that_finds_no_slot_is_overdue()
     {
         await using SetReplicas replicas = new();
         replicas.Work = (_, lost) => Task.Delay(Timeout.Infinite, lost);
         IHost host = await replicas.StartAsync(
-            "a", jobs => jobs.Add("hung", Schedule.Never, replicas.RunAsync).Add("next", Schedule.Never, replicas.RunAsync), slots: 1);
+            "a",
+            jobs => jobs.Add("hung", Schedule.Never, replicas.RunAsync)
+                .Add("next", Schedule.Never, replicas.RunAsync)
+                .Add("noon", "0 12 * * *", replicas.RunAsync),
+            slots: 1);
         await replicas.Jobs.GetJob("hung").RunNowAsync();
         await replicas.StartsAsync(1);
         await replicas.Jobs.GetJob("next").RunNowAsync();
@@ -74,6 +78,11 @@ public sealed class JobSetFaultTests
         replicas.Clock.Advance(Hour);
 
         (await ReportsAsync(host, "'next': a requested run waits")).Data["problems"].ShouldBe("job_overdue");
+
+        // A request is announced, which may cause the read that finds it late. Nothing announces a tick.
+        replicas.Clock.Advance(12 * Hour);
+
+        (await ReportsAsync(host, "'noon': ")).Data["problems"].ShouldBe("job_overdue");
     }
 
     [Fact]
