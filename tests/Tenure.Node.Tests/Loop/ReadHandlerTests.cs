@@ -26,6 +26,23 @@ public sealed class ReadHandlerTests
         handler.HasOpen.ShouldBeFalse();
     }
 
+    [Fact]
+    public void A_read_that_arrives_during_a_round_waits_for_the_next()
+    {
+        ReadHandler handler = new(lastRound: 0);
+        Waiter early = new(), late = new();
+        handler.Add(early);
+        ReadId running = handler.BeginRound(MonotonicTime.Zero);
+        handler.Add(late);
+
+        handler.Decided(new ReadOutcome(running, new LogIndex(1)));
+        handler.Applied(new LogIndex(1), new MonotonicTime(1));
+
+        early.IsConfirmed.ShouldBeTrue();
+        late.IsConfirmed.ShouldBeFalse();
+        handler.WantsRound.ShouldBeTrue();
+    }
+
     /// <summary>
     /// etcd issue 20418: a round that was repeated had the number of the failed one. The leader's late response to the
     /// first one then confirmed reads that had begun after it.
