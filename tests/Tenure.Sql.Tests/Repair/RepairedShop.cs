@@ -104,7 +104,10 @@ internal sealed class RepairedShop(Database server) : IAsyncDisposable
     {
         Day = day;
         foreach (string job in jobs)
-            await UntilAsync(job, status => status.NextTick > TickOf(day) && status.Runs[0].Result != RunResult.Running);
+        {
+            JobStatus passed = await UntilAsync(job, status => status.NextTick > TickOf(day) && status.Runs[0].Result != RunResult.Running);
+            passed.Runs[0].Result.ShouldNotBe(RunResult.Failed, string.Join('\n', Log.Lines));
+        }
     }
 
     /// <summary>Returns the days of a job's effects, in order.</summary>

@@ -80,7 +80,8 @@ internal sealed class Installation : IAsyncDisposable
     {
         User = user;
         DbConnectionStringBuilder settings = new() { ConnectionString = await server.ConnectionStringAsync() };
-        if (_dialect == SqlDialect.Sqlite) settings["Data Source"] = _folder["app.db"];
+        // The fixture's second is too short for a service whose jobs write at the same time on a busy machine.
+        if (_dialect == SqlDialect.Sqlite) (settings["Data Source"], settings["Default Timeout"]) = (_folder["app.db"], 30);
         else await CreateOnServerAsync(settings);
         Admin = Database.Source(_dialect, settings.ConnectionString);
 
