@@ -9,13 +9,14 @@ namespace Tenure.Testing;
 internal sealed class TdsChannel(Stream stream)
 {
     private const int PacketHeader = 8, FrameHeader = 16;
-    private const byte TabularResult = 4, EndOfMessage = 1, FrameMarker = 0x53, DataFrame = 8;
+    private const byte TabularResult = 4, PreLogin = 18, EndOfMessage = 1, FrameMarker = 0x53, DataFrame = 8;
 
     /// <summary>How many frames a client may send on a session. No test gets near it, so there is no flow control.</summary>
     private const int Window = 1_000_000;
 
     private readonly Dictionary<ushort, int> _framesSent = [];
     private ushort? _session;
+    private bool _hasBegun;
 
     public async Task<TdsRequest> ReceiveAsync(CancellationToken cancellationToken)
     {
@@ -23,6 +24,10 @@ internal sealed class TdsChannel(Stream stream)
         while (true)
         {
             byte[] header = await ReadAsync(PacketHeader, cancellationToken);
+
+            // A client of another test may still look for a server that had this port.
+            if (!_hasBegun && header[0] != PreLogin) throw new IOException("The client speaks another protocol.");
+            _hasBegun = true;
             if (header[0] == FrameMarker)
             {
                 _session = BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(2));
