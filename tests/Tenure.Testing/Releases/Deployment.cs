@@ -31,6 +31,8 @@ public sealed class Deployment(string[] place) : IAsyncDisposable
 
     public string Name { get; } = $"mixed-{Guid.NewGuid():N}";
 
+    public string Logs => string.Join('\n', _replicas.Select(replica => $"{replica.Key}:\n{replica.Value.Errors}"));
+
     public IReadOnlyList<ReplicaWrite> Writes => !File.Exists(_folder["writes"]) ? [] :
     [
         .. File.ReadAllText(_folder["writes"]).Split('\n').SkipLast(1).Select(line => line.Split(' '))

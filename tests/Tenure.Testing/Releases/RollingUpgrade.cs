@@ -17,7 +17,7 @@ public static class RollingUpgrade
         await TakeTurnsAsync(replicas, Deployment.Job, Signal.Terminate);
 
         DateTimeOffset[] ticks = [.. replicas.Writes.Select(write => DateTimeOffset.Parse(write.Tick, CultureInfo.InvariantCulture))];
-        ticks.ShouldBe(ticks.Select((_, index) => ticks[0].AddSeconds(index)), "each tick runs once");
+        ticks.ShouldBe(ticks.Select((_, index) => ticks[0].AddSeconds(index)), $"each tick runs once\n{replicas.Logs}");
     }
 
     public static async Task OfGroupAsync(string[] place)
