@@ -24,11 +24,13 @@ public sealed partial record CommandOutput(int ExitCode, IReadOnlyList<string> L
         ExitCode.ShouldBe(0, Describe(context));
     }
 
+    /// <summary>Whether the program gave up at its own deadline.</summary>
+    public bool HasTimedOut() => ExitCode != 0 && ErrorLines is [.., var last] && OwnDeadline().IsMatch(last);
+
     /// <summary>Throws a <see cref="TimeoutException"/> if the program gave up at its own deadline.</summary>
     public void ThrowIfTimedOut(string context = "")
     {
-        if (ExitCode != 0 && ErrorLines is [.., var last] && OwnDeadline().IsMatch(last))
-            throw new TimeoutException(Describe(context));
+        if (HasTimedOut()) throw new TimeoutException(Describe(context));
     }
 
     private string Describe(string context) => $"{context}\n{Text}\n{ErrorText}".Trim();

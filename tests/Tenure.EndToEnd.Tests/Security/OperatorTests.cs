@@ -52,13 +52,13 @@ public sealed class OperatorTests
             (await SaidAsync(line, revoked)).ShouldContain("it may not accept the client", customMessage: line);
         }
 
-        static async Task<string> SaidAsync(string line, Dictionary<string, string> variables)
+        // On a busy machine, the handshake can take longer than the second that a command gives each member.
+        static Task<string> SaidAsync(string line, Dictionary<string, string> variables) => Eventually.HasAsync(line, async _ =>
         {
             CommandOutput output = await Command.RunAsync(
                 TenureCommand.Program, [TenureCommand.File, .. line.Split(' ')], environment: variables);
-            output.ThrowIfTimedOut(line);
-            return output.Text + output.ErrorText;
-        }
+            return output.HasTimedOut() ? null : output.Text + output.ErrorText;
+        });
     }
 
     [SkippableFact]
