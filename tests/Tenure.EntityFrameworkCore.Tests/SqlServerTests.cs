@@ -139,7 +139,8 @@ public sealed class SqlServerTests
             })
             .Services.AddDbContext<Shop>(options => options.UseSqlServer(server.ConnectionString)));
         await host.StartAsync();
-        await started.Task.Unwrap().WaitAsync(Eventually.Deadline);
+        // The deadline covers all rounds of a test, and the long run has many more.
+        await started.Task.Unwrap().WaitAsync(TestRun.Choose(1, 10) * Eventually.Deadline);
         await host.StopAsync();
     }
 

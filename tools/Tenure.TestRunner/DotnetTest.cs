@@ -17,6 +17,8 @@ internal sealed partial class DotnetTest(string settings, CancellationToken canc
 
     private int _repetitions;
 
+    public bool IsLong => Path.GetFileName(settings) == "long.runsettings";
+
     /// <param name="testEnded">Receives the line that <c>dotnet test</c> prints for each test.</param>
     public async Task<IReadOnlyList<TestResult>> RunAsync(TestProject project, Action<string> testEnded)
     {
@@ -42,8 +44,8 @@ internal sealed partial class DotnetTest(string settings, CancellationToken canc
             "dotnet", "test", $"artifacts/bin/{project.Name}/release/{project.Name}.dll", "--settings", settings,
             "--logger", $"trx;LogFileName={name}.trx", "--logger", "console;verbosity=normal",
             // A test that hangs is named and ended, so that the other projects still report. With a low priority, a test
-            // may wait long for a core.
-            "--blame-hang-timeout", project.IsCpuBound ? "45m" : "15m", "--blame-hang-dump-type", "none",
+            // may wait long for a core. In the long run, one test runs all contracts of a sample.
+            "--blame-hang-timeout", project.IsCpuBound || IsLong ? "45m" : "15m", "--blame-hang-dump-type", "none",
             "--results-directory", Results, .. options,
         ];
         Directory.CreateDirectory(Results);

@@ -17,9 +17,8 @@ using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Interrupt)
 try
 {
     DotnetTest dotnet = new(settings, interrupted.Token);
-    bool isLong = Path.GetFileName(settings) == "long.runsettings";
     Scheduler scheduler = new(
-        isLong ? new Resumption(PassedParts.Open(".", "projects"), dotnet.RunAsync).RunAsync : dotnet.RunAsync, Console.Out);
+        dotnet.IsLong ? new Resumption(PassedParts.Open(".", "projects"), dotnet.RunAsync).RunAsync : dotnet.RunAsync, Console.Out);
     IReadOnlyList<TestResult> results = await scheduler.RunAsync([.. args[1..].Select(TestProject.Read)]);
     Summary summary = new(await new Repetition(dotnet.RepeatAsync, Console.Out).RunAsync(results));
     summary.WriteTo(Console.Out);

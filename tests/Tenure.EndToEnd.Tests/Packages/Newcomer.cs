@@ -8,7 +8,7 @@ internal sealed class Newcomer : IDisposable
 {
     private const string Sources = ".nuget/NuGet/NuGet.Config";
 
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(TestRun.Choose(15, 40));
 
     private readonly TempFolder _home = new();
 
