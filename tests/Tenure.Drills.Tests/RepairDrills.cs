@@ -11,12 +11,15 @@ public sealed class RepairDrills
         await using Site site = await Site.CreateAsync();
         await site.StartReplicasAsync();
         await site.ShouldWorkOnAsync(site.Primary);
-        // A new store must not catch up with the old tokens by itself.
+        // A new store must not catch up with the old tokens by itself. A lift waits for each job's leader, which on a busy
+        // machine always has a tick to run.
+        await site.StopReplicasAsync();
         (await site.RunAsync("""
             tenure lift shop --above 5000 --backend postgres
             tenure partitions orders --raise-above 900000000000000 --backend postgres
             psql -c "UPDATE tenure_election SET token = 5000, expires = now() WHERE election = 'outbox'"
             """)).ShouldSucceed();
+        await site.StartReplicasAsync();
         await RunRareJobAsync(site, effects: 1);
         await site.UntilAsync("all fences are high", async () => await site.Primary.CountAsync(
             "tenure_fence WHERE number BETWEEN 1 AND 5000 AND scope <> 'orders' OR scope LIKE 'orders_2F%' AND number < 9e14") == 0);
