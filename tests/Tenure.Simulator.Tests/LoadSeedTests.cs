@@ -7,7 +7,7 @@ public sealed class LoadSeedTests() : SeedSuite("simulator load", firstSeeds: 10
 {
     private protected override ulong SeedsOfBlock => 50;
 
-    private protected override ulong[] KnownSeeds => [1025];
+    private protected override ulong[] KnownSeeds => [1025, 182820046632];
 
     private protected override string[] Situations =>
     [

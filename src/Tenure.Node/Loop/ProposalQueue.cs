@@ -49,7 +49,9 @@ internal sealed class ProposalQueue(Action<ClientProposal> refused, Action<Clien
         long weight = 0;
         while (_waiting.TryPeek(out ClientProposal? proposal))
         {
-            if (_isOverloaded && IsLate(proposal, now))
+            // After a very slow batch, all proposals seem late. The newest one then finds out whether that is still so.
+            bool isProbe = _waiting.Count == 1 && weight == 0 && _window.IsEmpty;
+            if (_isOverloaded && !isProbe && IsLate(proposal, now))
             {
                 refused(_waiting.Dequeue());
                 _hasShed = true;

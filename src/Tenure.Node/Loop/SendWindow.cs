@@ -34,6 +34,8 @@ internal sealed class SendWindow
     /// <summary>How long the last completed batch took.</summary>
     public TimeSpan Latency { get; private set; }
 
+    public bool IsEmpty => _sent == _completed;
+
     private TimeSpan ProbePause => Shorter(MinProbePause + (2 * Latency), MaxProbePause);
 
     /// <summary>
