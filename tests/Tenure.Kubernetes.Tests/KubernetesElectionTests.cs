@@ -8,9 +8,6 @@ public sealed class KubernetesElectionTests(SharedApiServer shared) : RemoteElec
 {
     protected override int Losses => TestRun.Choose(30, base.Losses);
 
-    /// <summary>On a busy machine, more candidates try before they hear of the winner. Without a jitter, each sends over three.</summary>
-    protected override double QuestionsPerWaiting => 1.5;
-
     /// <summary>The real server is at ease with less than that only where it has the machine to itself.</summary>
     protected override TimeSpan Lease => ApiServer.IsReal ? TimeSpan.FromSeconds(4) : base.Lease;
 
