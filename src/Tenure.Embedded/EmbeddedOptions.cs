@@ -133,7 +133,7 @@ public sealed class EmbeddedOptions : IServiceOptions
     {
         if (Elections == EmbeddedElections.ClusterLeader)
             yield return $"{nameof(Elections)}: a group needs an election for each member, and a job set for each job, "
-                + $"but the cluster's leader can decide only one: set it to {EmbeddedElections.OnStore}.";
+                + $"but the cluster's leader can decide only one: set it to {EmbeddedElections.OnStore}. Startup steps need that too.";
     }
 
     private static IEnumerable<string> PeerProblems(IDictionary<string, string> peers)

@@ -54,6 +54,7 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
         return builder.WithFence(host =>
         {
             UnregisteredContexts.Watch();
+            GuardRefusals.Watch();
             _ = host.GetRequiredService<FencedContexts>().Of(builder.Name);
             return DbContextFence<TContext>.Create(host, fence.Value, options);
         });

@@ -22,5 +22,6 @@ internal sealed class FenceConfiguration<TContext>(FencedContexts contexts) : ID
         optionsBuilder.AddInterceptors(_fences.Interceptors);
         ((IDbContextOptionsBuilderInfrastructure)optionsBuilder).AddOrUpdateExtension(new FailureCleanupExtension());
         EntityFrameworkInternals.TrackConstruction(optionsBuilder);
+        EntityFrameworkInternals.OrderInterceptors(optionsBuilder);
     }
 }

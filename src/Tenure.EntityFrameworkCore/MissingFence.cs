@@ -9,13 +9,14 @@ internal static class MissingFence
     {
         string kind = fence.IsGroup ? "group" : "election";
         string create = fence.IsGroup ? "CreateGroupFence" : "CreateFence";
+        string reset = cause.InnerException is null ? $" {TenureTables.ResetAdvice}" : "";
         return new FenceException(
             cause.Problem,
             $"The database '{context.Database.GetDbConnection().Database}' of {context.GetType().Name} has no fence for the {kind} "
             + $"'{fence.Scope}'. Create it once: call migrationBuilder.{create}(\"{fence.Scope}\") in a migration, or "
             + $"Database.{create}Async(\"{fence.Scope}\") after EnsureCreated. To create {fence.TableName} and all other tables, "
             + $"migrate with modelBuilder.HasTenureTables(new() {{ {(fence.IsGroup ? "Groups" : "Fences")} = [\"{fence.Scope}\"] }}). "
-            + $"If a migration does so, apply it.{advice}",
+            + $"If a migration does so, apply it, for example with RunAtStartup.{reset}{advice}",
             cause);
     }
 }

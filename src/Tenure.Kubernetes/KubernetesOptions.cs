@@ -80,7 +80,7 @@ public sealed class KubernetesOptions : IServiceOptions
     {
         if (LeaseName is not null)
             yield return $"{nameof(LeaseName)}: do not set it for a group or a job set, which has a Lease for each "
-                + "member or job; these Leases take their names from the group or the jobs.";
+                + "member or job; these Leases take their names from the group or the jobs. The same holds for startup steps.";
     }
 
     private string? AccessProblem()

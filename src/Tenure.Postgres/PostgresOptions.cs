@@ -121,7 +121,7 @@ public sealed class PostgresOptions : IServiceOptions, IRotatingCredentials<Post
     {
         if (FenceTable is not null)
             yield return $"{nameof(FenceTable)}: do not set it for a group or a job set, which raises the fences "
-                + "of its partitions or jobs itself; call WithSqlFence or FenceDbContext.";
+                + "of its partitions or jobs itself; call WithSqlFence or FenceDbContext. The same holds for startup steps.";
     }
 
     /// <summary>Returns a copy of these options that uses the data source.</summary>

@@ -111,10 +111,23 @@ public sealed class RedisFence : IFence
         RedisValue[] arguments = [token.Scope, token.Number, token.Holder, .. values ?? []];
         RedisResult response = await RunAsync(FenceScripts.Guard(script), keys ?? [], arguments, cancellationToken)
             .ConfigureAwait(false);
-        if ((string?)response[0] == "accepted") return response[1];
-        StatusOf(response).ThrowIfRefused(token);
-        // Only a name that is not valid UTF-16 can differ in Redis and be equal here.
-        throw Damaged();
+        if ((string?)response[0] == "accepted")
+        {
+            FailedWrites.OnAccepted(token);
+            return response[1];
+        }
+
+        try
+        {
+            StatusOf(response).ThrowIfRefused(token);
+            // Only a name that is not valid UTF-16 can differ in Redis and be equal here.
+            throw Damaged();
+        }
+        catch (FenceException exception)
+        {
+            FailedWrites.Report(token, exception);
+            throw;
+        }
     }
 
     /// <summary>Sends the whole script, because a restart or a failover empties the server's script cache.</summary>

@@ -11,8 +11,11 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
 {
     private readonly ConditionalWeakTable<FencingToken, VisitedDatabases> _visited = [];
 
-    public IInterceptor[] Interceptors =>
-        field ??= [new ConnectionFence(this), new SaveChangesFence(this), new TransactionFence(this), new CommandFence(this)];
+    public IInterceptor[] Interceptors => field ??=
+    [
+        new ConnectionFence(this), new SaveChangesFence(this), new TransactionStart(this), new TransactionFence(this),
+        new CommandFence(this),
+    ];
 
     /// <summary>Returns null if the context lacks the container's options.</summary>
     public static ContextFences? Of(DbContext context) => InterceptorsOf(context).OfType<CommandFence>().FirstOrDefault()?.Fences;
@@ -34,6 +37,16 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
 
     public static IEnumerable<IInterceptor> InterceptorsOf(DbContext context) =>
         context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
+
+    /// <summary>Whether an interceptor of the application handles this event, or its asynchronous form.</summary>
+    public static bool IsIntercepted<TInterceptor>(DbContext context, string method)
+    {
+        return InterceptorsOf(context).Where(interceptor => interceptor is TInterceptor).Select(interceptor => interceptor.GetType())
+            .Any(type => type.Assembly != typeof(ContextFences).Assembly && (Handles(type, method) || Handles(type, $"{method}Async")));
+
+        static bool Handles(Type type, string name) =>
+            type.GetMember(name) is not [var only] || only.DeclaringType!.Assembly != typeof(TInterceptor).Assembly;
+    }
 
     private Leadership? IfFencing(Leadership? leadership) => leadership is not null && FenceOf(leadership) is not null ? leadership : null;
 

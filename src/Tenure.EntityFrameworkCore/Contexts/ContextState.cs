@@ -46,8 +46,8 @@ internal sealed class ContextState
     /// <summary>EF Core's id of the last transaction that began with the fence's check. Drivers reuse their transaction objects.</summary>
     public Guid? FencedTransactionId { get; set; }
 
-    /// <summary>The same id, which stays after an error that may have undone the check.</summary>
-    public Guid? BegunTransactionId { get; set; }
+    /// <summary>The same transaction. It stays after an error that may have undone the check.</summary>
+    public BegunTransaction? Begun { get; set; }
 
     /// <summary>The error that <c>SaveChanges</c> has ignored when it released its savepoint in this transaction.</summary>
     public Exception? IgnoredFailure { get; set; }

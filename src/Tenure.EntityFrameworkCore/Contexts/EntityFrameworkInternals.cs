@@ -1,6 +1,8 @@
 using System.Reflection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking.Internal;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Diagnostics.Internal;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Internal;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -36,6 +38,10 @@ internal static class EntityFrameworkInternals
         services.AddSingleton<IDbContextPool<TContext>>(
             provider => new Pool<TContext>(provider.GetRequiredService<DbContextOptions<TContext>>(), provider));
 
+    /// <summary>Puts <see cref="TransactionStart"/> last, also after the interceptors that <c>OnConfiguring</c> adds.</summary>
+    public static void OrderInterceptors(DbContextOptionsBuilder options) =>
+        options.ReplaceService<IInterceptorAggregator, DbTransactionInterceptorAggregator, StartLast>();
+
     /// <summary>Whether this is the generic service that rents a scope's context from its pool.</summary>
     public static bool IsLease(Type definition) => definition == typeof(IScopedDbContextLease<>);
 
@@ -61,6 +67,12 @@ internal static class EntityFrameworkInternals
             // The public way to the options would run OnConfiguring before the context's own constructor.
             if (Options?.GetValue(context) is DbContextOptions options) ContextOwnership.OnConstructed(context, options);
         }
+    }
+
+    private sealed class StartLast : DbTransactionInterceptorAggregator
+    {
+        protected override IDbTransactionInterceptor CreateChain(IEnumerable<IDbTransactionInterceptor> interceptors) =>
+            base.CreateChain(interceptors.OrderBy(interceptor => interceptor is TransactionStart));
     }
 
     private sealed class Pool<TContext>(DbContextOptions<TContext> options, IServiceProvider services)

@@ -52,6 +52,5 @@ internal sealed partial class LeaderContext
     }
 
     private bool IsInFencedTransaction(DbConnection connection) =>
-        FencedTransaction.On(connection) is not null
-        || (context.Database.CurrentTransaction is { } transaction && transaction.TransactionId == state.FencedTransactionId);
+        FencedTransaction.On(connection) is not null || IsInCheckedTransaction(connection);
 }

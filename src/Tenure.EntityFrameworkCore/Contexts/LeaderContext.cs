@@ -1,11 +1,11 @@
+using System.Data;
 using System.Data.Common;
-using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Tenure.Jobs;
-using IsolationLevel = System.Data.IsolationLevel;
+using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -23,6 +23,11 @@ internal sealed partial class LeaderContext(
 
     /// <summary>The run of a job that the context writes for, if any.</summary>
     public TickAttempt? Attempt => state.Attempt ?? TickAttempt.Current;
+
+    /// <summary>Whether the context's commands on this thread run in a transaction of <c>System.Transactions</c>.</summary>
+    public bool IsEnlisted => context.GetService<IDbContextTransactionManager>() is ITransactionEnlistmentManager manager
+        && (manager.CurrentAmbientTransaction ?? manager.EnlistedTransaction) is not null
+        && Providers.Find(context)?.Enlists != false;
 
     private string Name => context.GetType().Name;
 
@@ -42,6 +47,7 @@ internal sealed partial class LeaderContext(
         bool sharesToken = ReferenceEquals(caller?.Token, leadership.Token);
         if (leadership.Remaining <= TimeSpan.Zero || (sharesToken && caller!.Remaining <= TimeSpan.Zero))
         {
+            ReportLeftover();
             throw FenceRefusedException.By(
                 "sql",
                 FenceProblem.LeaseEnded,
@@ -53,14 +59,14 @@ internal sealed partial class LeaderContext(
 
         if (caller is not null && !sharesToken && caller != state.Creator)
         {
-            throw new InvalidOperationException(
+            throw Refuse(
                 $"{Name} was resolved in the leadership {leadership.Token}, and cannot write for {caller.Token}. "
                 + "Resolve a context in each leader work. In a callback, create it with the work's IDbContextFactory or scope factory.");
         }
 
-        if (Transaction.Current is not null || context.Database.GetEnlistedTransaction() is not null)
+        if (IsEnlisted && !CanFenceEnlisted())
         {
-            throw new InvalidOperationException(
+            throw Refuse(
                 $"{Name} cannot write in a TransactionScope, because the election '{fence.Scope}' cannot fence it. "
                 + "Use Database.ExecuteFencedAsync instead.");
         }
@@ -100,6 +106,25 @@ internal sealed partial class LeaderContext(
         await fence.CheckAndWatchAsync(transaction.GetDbTransaction(), Token, IsHeld, cancellationToken);
     }
 
+    /// <summary>A scope has no event for its start, so each write is checked.</summary>
+    public async Task CheckEnlistedAsync(DbCommand command, CancellationToken cancellationToken)
+    {
+        OnMarking();
+        if (!await fence.TryCheckEnlistedAsync(command.Connection!, Token, cancellationToken))
+        {
+            // As after a restore. Only a new leadership raises the fence for work that always writes in a scope.
+            InvalidOperationException refusal = Refuse($"{Name} cannot write in this TransactionScope, whose database lacks the token.");
+            WorkServices.Of(Token)?.Unprotected.RestartWork(Token);
+            throw refusal;
+        }
+
+        command.CommandText += Providers.Find(context)!.AfterEnlistedWrite;
+    }
+
+    /// <summary>Whether the connection is in a transaction that this context has begun, and whose check still holds.</summary>
+    public bool IsInCheckedTransaction(DbConnection connection) => state.FencedTransactionId is { } id
+        && (context.Database.CurrentTransaction?.TransactionId == id || state.Begun?.WhileStarting(connection) is not null);
+
     /// <summary>Call this before the token is shown on the connection.</summary>
     public void OnMarking()
     {
@@ -121,20 +146,44 @@ internal sealed partial class LeaderContext(
         // Oracle's driver for MySQL would commit the empty transaction of a reopened connection, and report success.
         if (context.Database.CurrentTransaction?.TransactionId != transactionId) throw TransactionEnded();
         if (FencedTransaction.On(context.Database.GetDbConnection()) is not { } owner) return;
-        throw new InvalidOperationException(
+        throw Refuse(
             $"{Name} cannot commit inside {owner.Method}, which commits when its work returns. "
             + "Call only SaveChanges there. If an outbox or a unit of work has to commit, let it own the transaction, "
             + "and call ClaimOnceAsync in it.");
     }
 
-    public InvalidOperationException CannotMigrate() => new(
+    public InvalidOperationException CannotMigrate() => StepTransaction.Of(Token)?.Refuse("The step has a migration") ?? Refuse(
         $"{Name} cannot change the schema in the leader work of the election '{fence.Scope}', because migrations cannot be fenced. "
-        + "Migrate before the host starts, or inside Database.ExecuteUnfencedAsync.");
+        + "Migrate with RunAtStartup, or inside Database.ExecuteUnfencedAsync.");
+
+    public InvalidOperationException CannotBeginInSql() => Refuse(
+        $"{Name} cannot begin a transaction in raw SQL, because each fenced command would commit by itself. "
+        + "Use Database.BeginTransaction or Database.ExecuteFencedAsync.");
+
+    private InvalidOperationException Refuse(string message)
+    {
+        FailedWrites.Report(Token, message);
+        return new(message);
+    }
+
+    /// <summary>A singleton may have kept a context or a loop from an earlier leadership, on which the present work now relies.</summary>
+    private void ReportLeftover()
+    {
+        Leadership? present = caller?.Left > TimeSpan.Zero ? caller : WorkServices.Of(Token)?.Candidate.Health.Leadership;
+        if (present is null || present.Token == Token) return;
+        FailedWrites.Report(
+            present.Token,
+            $"{Name} belongs to an earlier leadership. Do not keep a context, or a loop that a work starts, in a singleton.");
+    }
+
+    /// <summary>A job removes its session's mark when the connection closes, but a scope keeps the session and its lock.</summary>
+    private bool CanFenceEnlisted() => Providers.Find(context)?.AfterEnlistedWrite is not null
+        && (Token.Origin is null || fence.Row(context.Database.GetDbConnection(), Token).Table.Unmark is null);
 
     /// <summary>After a lost transaction, the fence checks each reopening. That must end when a pool hands the context on.</summary>
     private bool IsHeld() => ContextState.Find(context)?.Owner == leadership;
 
-    private InvalidOperationException TransactionEnded() => new(
+    private InvalidOperationException TransactionEnded() => Refuse(
         $"{Name} cannot write: its transaction has ended, or its connection was lost. "
         + "Begin a new transaction, and repeat all of its statements. A second context joins a transaction with UseTransaction.");
 }

@@ -64,47 +64,58 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     private T Fence<T>(DbCommand command, CommandEventData eventData, T result)
     {
-        LeaderContext? leader = fences.Find(eventData.Context);
+        LeaderContext? leader = Join(command, eventData);
         if (WriteCheck.For(command, eventData, leader) is { } check) Synchronously.Run(() => check.RunAsync(default));
         if (leader is null) return result;
         if (leader.NeedsRaise(command.Connection!)) Synchronously.Run(() => leader.RaiseAsync(command.Connection!, CancellationToken.None));
-        if (NeedsCheck(leader, command, eventData)) Synchronously.Run(() => CheckAsync(leader, command, eventData, CancellationToken.None));
+        if (leader.State.Begun?.FindRestart(leader, command, eventData) is { } restart) Synchronously.Run(restart);
+        if (!NeedsCheck(leader, command, eventData)) return result;
+        // A TransactionScope may belong to this thread alone.
+        bool isEnlisted = leader.IsEnlisted;
+        Synchronously.Run(() => CheckAsync(leader, command, eventData, isEnlisted, CancellationToken.None));
         return result;
     }
 
     private async ValueTask<T> FenceAsync<T>(DbCommand command, CommandEventData eventData, T result, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        LeaderContext? leader = fences.Find(eventData.Context);
+        LeaderContext? leader = Join(command, eventData);
         if (WriteCheck.For(command, eventData, leader) is { } check) await check.RunAsync(cancellationToken);
         if (leader is null) return result;
         if (leader.NeedsRaise(command.Connection!)) await leader.RaiseAsync(command.Connection!, cancellationToken);
-        if (NeedsCheck(leader, command, eventData)) await CheckAsync(leader, command, eventData, cancellationToken);
+        if (leader.State.Begun?.FindRestart(leader, command, eventData) is { } restart) await restart();
+        if (NeedsCheck(leader, command, eventData)) await CheckAsync(leader, command, eventData, leader.IsEnlisted, cancellationToken);
         return result;
+    }
+
+    /// <summary>Puts the command into the transaction that EF Core does not know of. Returns null if it is not fenced.</summary>
+    private LeaderContext? Join(DbCommand command, CommandEventData eventData)
+    {
+        if (fences.Find(eventData.Context) is not { } leader) return null;
+        // With MARS, SqlClient refuses a nested query that does not name the transaction of the outer one.
+        if ((leader.State.LastReader?.OpenTransaction ?? leader.State.Begun?.WhileStarting(command.Connection!)) is { } open)
+            command.Transaction ??= open;
+        return leader;
     }
 
     private static bool NeedsCheck(LeaderContext leader, DbCommand command, CommandEventData eventData)
     {
         leader.State.MayHaveChangedSchema |= Writes.MayChangeSchema(command, eventData);
-        // With MARS, SqlClient refuses a nested query that does not name the transaction of the outer one.
-        if (leader.State.LastReader?.OpenTransaction is { } outer) command.Transaction ??= outer;
         if (!Writes.MayWrite(command, eventData)) return false;
         // Some statements of a migration fail in a transaction, and SQLite ignores those that protect a rebuilt table's children.
         if (eventData is { CommandSource: CommandSource.Migrations, ExecuteMethod: DbCommandMethod.ExecuteNonQuery })
             throw leader.CannotMigrate();
         leader.ThrowIfCannotWrite();
-        ImplicitCommits.ThrowIfInTick(command, eventData);
+        ImplicitCommits.ThrowIfInOneEffect(command, eventData, leader.Token);
 
         // Somebody else's transaction is checked before each write. Its owner may have rolled back to a savepoint, or begun another.
-        if (eventData.Context!.Database.CurrentTransaction is not { } transaction
-            || transaction.TransactionId != leader.State.FencedTransactionId)
-            return true;
+        if (!leader.IsInCheckedTransaction(command.Connection!)) return true;
         if (Writes.MayEndTransaction(command, eventData)) leader.State.FencedTransactionId = null;
         return false;
     }
 
     private static async Task CheckAsync(
-        LeaderContext leader, DbCommand command, CommandEventData eventData, CancellationToken cancellationToken)
+        LeaderContext leader, DbCommand command, CommandEventData eventData, bool isEnlisted, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         if (eventData.Context!.Database.CurrentTransaction is { } transaction)
@@ -113,8 +124,16 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
             return;
         }
 
+        if (isEnlisted)
+        {
+            await leader.CheckEnlistedAsync(command, cancellationToken);
+            return;
+        }
+
+        if (SessionStatements.LeavesTransactionOpen(command, eventData)) throw leader.CannotBeginInSql();
         DbConnection connection = command.Connection!;
-        DbTransaction own = await leader.BeginAsync(connection, IsolationLevel.Unspecified, TransactionKind.Implicit, cancellationToken);
+        IsolationLevel level = SessionStatements.LevelOf(command, eventData);
+        DbTransaction own = await leader.BeginAsync(connection, level, TransactionKind.Implicit, cancellationToken);
         leader.State.CommandTransaction = new(own, connection);
         command.Transaction = own;
     }

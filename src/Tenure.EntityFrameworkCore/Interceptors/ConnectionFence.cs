@@ -107,12 +107,8 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     }
 
     /// <summary>Whether an interceptor of the application prepares each session, and so may choose a tenant's schema.</summary>
-    private static bool HasSessionSetup(DbContext context) => ContextFences.InterceptorsOf(context).Any(interceptor =>
-        interceptor is IDbConnectionInterceptor and not ConnectionFence
-        && (Overrides(interceptor, nameof(ConnectionOpened)) || Overrides(interceptor, nameof(ConnectionOpenedAsync))));
-
-    private static bool Overrides(IInterceptor interceptor, string method) =>
-        interceptor.GetType().GetMember(method) is not [var only] || only.DeclaringType != typeof(DbConnectionInterceptor);
+    private static bool HasSessionSetup(DbContext context) =>
+        ContextFences.IsIntercepted<IDbConnectionInterceptor>(context, nameof(ConnectionOpened));
 
     private LeaderContext? OnOpened(ConnectionEndEventData eventData)
     {

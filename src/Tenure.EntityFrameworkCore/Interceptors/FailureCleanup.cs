@@ -55,7 +55,21 @@ internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterce
     /// <summary>Returns the command's own transaction. The failure may have ended any other, so later writes check it again.</summary>
     private static CommandTransaction? Fail(CommandEventData eventData)
     {
-        ContextState.Find(eventData.Context)?.FencedTransactionId = null;
+        if (ContextState.Find(eventData.Context) is not { } state) return null;
+        if (eventData is CommandErrorEventData { Exception: DbException error } && state.MarkedBy is { } leader)
+            ReportIfDueToFence(leader, eventData, error);
+        state.FencedTransactionId = null;
         return CommandTransaction.TakeFrom(eventData.Context);
+    }
+
+    /// <summary>The application still gets the driver's exception, so the fix is in the log and in the health check.</summary>
+    private static void ReportIfDueToFence(LeaderContext leader, CommandEventData eventData, DbException error)
+    {
+        GuardRefusals.Report(leader.Token, error);
+        if (leader.State.IsUnfenced || Providers.Find(eventData.Context!)?.FailsInTransaction(error) != true) return;
+        FailedWrites.Report(
+            leader.Token,
+            $"A statement of {eventData.Context!.GetType().Name} cannot run in a fenced transaction, which begins with a query. "
+            + "Pass an isolation level to BeginTransaction or ExecuteFencedAsync, and run anything else in ExecuteUnfencedAsync.");
     }
 }

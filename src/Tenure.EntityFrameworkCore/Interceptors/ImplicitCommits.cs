@@ -1,25 +1,28 @@
 using System.Data.Common;
 using System.Text.RegularExpressions;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
-/// Refuses the statements with which MariaDB and MySQL would commit a part of a tick. One that it misses, as in a
-/// procedure, is still reported when the tick ends.
+/// Refuses the statements with which MariaDB and MySQL would commit a part of a tick or a startup step. One that it misses, as
+/// in a procedure, is still reported when the transaction ends.
 /// </summary>
 internal static partial class ImplicitCommits
 {
-    public static void ThrowIfInTick(DbCommand command, CommandEventData eventData)
+    public static void ThrowIfInOneEffect(DbCommand command, CommandEventData eventData, FencingToken token)
     {
-        if (eventData.CommandSource is not (CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery)) return;
+        if (!Writes.IsRaw(eventData)) return;
         TickClaim? claim = CheckedTransaction.Find(command.Connection!, command.Transaction)?.Claim;
-        if (claim is not { Row: { OwnsTransaction: true, Provider.CommitsEachSchemaChange: true } }) return;
+        StepTransaction? step = Providers.Find(eventData.Context!)?.CommitsEachSchemaChange == true ? StepTransaction.Of(token) : null;
+        if (step is null && claim is not { Row: { OwnsTransaction: true, Provider.CommitsEachSchemaChange: true } }) return;
         Match statement = Statement().Match(TextOrComment().Replace(command.CommandText, " "));
         if (!statement.Success) return;
+        if (step is not null) throw step.Refuse($"{statement.Groups["verb"].Value} would commit a part of the step");
         throw new FenceException(
             FenceProblem.TransactionAborted,
-            $"{statement.Groups["verb"].Value} would commit a part of the tick of '{claim.Row.Scope}', so it was not "
+            $"{statement.Groups["verb"].Value} would commit a part of the tick of '{claim!.Row.Scope}', so it was not "
             + "run. Use DELETE or a temporary table, or run it before the tick's transaction.");
     }
 

@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
-/// Makes <c>SaveChanges</c> begin a transaction even for a single statement, which <see cref="TransactionFence"/> then fences.
+/// Makes <c>SaveChanges</c> begin a transaction even for a single statement, which <see cref="TransactionStart"/> then fences.
 /// So a refusal comes before the first command, and EF Core does not wrap it in a <see cref="DbUpdateException"/>.
 /// </summary>
 internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterceptor

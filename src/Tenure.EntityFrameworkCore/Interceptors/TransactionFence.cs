@@ -4,24 +4,9 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Begins each transaction of leader work with the fence's check, and refuses a commit that would be incomplete.</summary>
+/// <summary>Follows each transaction of leader work to its end, and refuses a commit that would be incomplete.</summary>
 internal sealed class TransactionFence(ContextFences fences) : DbTransactionInterceptor
 {
-    public override InterceptionResult<DbTransaction> TransactionStarting(
-        DbConnection connection, TransactionStartingEventData eventData, InterceptionResult<DbTransaction> result) =>
-        !result.HasResult && fences.Find(eventData.Context) is { } leader
-            ? Synchronously.Run(() => BeginAsync(leader, connection, eventData, CancellationToken.None))
-            : result;
-
-    public override ValueTask<InterceptionResult<DbTransaction>> TransactionStartingAsync(
-        DbConnection connection,
-        TransactionStartingEventData eventData,
-        InterceptionResult<DbTransaction> result,
-        CancellationToken cancellationToken = default) =>
-        !result.HasResult && fences.Find(eventData.Context) is { } leader
-            ? new(BeginAsync(leader, connection, eventData, cancellationToken))
-            : new(result);
-
     public override DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {
         if (ContextClaim.Find(eventData.Context, result) is { } claim) UnsavedChanges.Watch(claim, eventData.Context!);
@@ -118,22 +103,5 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     {
         fences.Find(eventData.Context)?.ThrowIfCannotCommit(eventData.TransactionId);
         return ContextClaim.Find(eventData.Context, transaction) is { IsCompleted: false } claim ? claim : null;
-    }
-
-    private static async Task<InterceptionResult<DbTransaction>> BeginAsync(
-        LeaderContext leader, DbConnection connection, TransactionStartingEventData eventData, CancellationToken cancellationToken)
-    {
-        CallerContext.Leave();
-        leader.ThrowIfCannotWrite();
-        DbContext context = eventData.Context!;
-        TransactionKind kind = EntityFrameworkInternals.IsSaving(context) ? TransactionKind.Implicit : TransactionKind.Explicit;
-        // EF Core would wrap a later refusal, and on SQLite this transaction would first wait for the tick's.
-        if (kind == TransactionKind.Implicit) leader.Attempt?.OnWrite(context.GetType().Name, isRepeatable: false);
-        DbTransaction transaction = leader.State.StartingTransaction is { } owned
-            ? await owned.OnStartingAsync(cancellationToken)
-            : await leader.BeginAsync(connection, eventData.IsolationLevel, kind, cancellationToken);
-        leader.State.FencedTransactionId = eventData.TransactionId;
-        leader.State.BegunTransactionId = eventData.TransactionId;
-        return InterceptionResult<DbTransaction>.SuppressWithResult(transaction);
     }
 }

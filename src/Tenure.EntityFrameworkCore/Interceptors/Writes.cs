@@ -17,6 +17,7 @@ internal static partial class Writes
     {
         DbContext context = eventData.Context!;
         string text = command.CommandText;
+        if (SessionStatements.ChangesNoData(command, eventData) || InspectsDatabase(text, eventData)) return false;
         if (eventData.CommandSource == CommandSource.FromSqlQuery) return FunctionsCanWrite(context) || !QueryText.OnlySelects(text);
         if (eventData.CommandSource != CommandSource.LinqQuery) return true;
         if (!FunctionsCanWrite(context)) return false;
@@ -26,14 +27,24 @@ internal static partial class Writes
 
     /// <summary>Whether raw SQL may end the fenced transaction without EF Core's knowledge.</summary>
     public static bool MayEndTransaction(DbCommand command, CommandEventData eventData) =>
-        eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery
-            && EndOfTransaction().IsMatch(command.CommandText);
+        IsRaw(eventData) && EndOfTransaction().IsMatch(command.CommandText);
 
     public static bool MayChangeSchema(DbCommand command, CommandEventData eventData) =>
-        eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery
-            && ChangeOfSchema().IsMatch(command.CommandText);
+        IsRaw(eventData) && ChangeOfSchema().IsMatch(command.CommandText);
+
+    public static bool IsRaw(CommandEventData eventData) =>
+        eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery;
+
+    /// <summary>The commands of <c>CanConnect</c> and <c>GetPendingMigrations</c> have the same source as a migration's own.</summary>
+    private static bool InspectsDatabase(string text, CommandEventData eventData) =>
+        eventData.CommandSource == CommandSource.Migrations && (eventData.ExecuteMethod == DbCommandMethod.ExecuteNonQuery
+            ? ConnectionTest().IsMatch(text)
+            : !StatementText.Writes(text, hasBackslashEscapes: false));
 
     private static bool FunctionsCanWrite(DbContext context) => Providers.Find(context)?.FunctionsCanWrite ?? true;
+
+    [GeneratedRegex(@"^SELECT 1;?\s*\z")]
+    private static partial Regex ConnectionTest();
 
     [GeneratedRegex(@"\b(search_path|SCHEMA|ROLE|USE)\b", RegexOptions.IgnoreCase)]
     private static partial Regex ChangeOfSchema();

@@ -22,6 +22,7 @@ internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> D
         if (host.Unprotected.Report((typeof(Leftovers), context.GetType()), problem) is not { } refusal) return;
         TickAttempt? run = state.Attempt ?? TickAttempt.Current;
         run?.OnReportedWrite(refusal);
+        FailedWrites.Report(token, refusal.Message);
         // A loop that catches the refusal would never write again.
         if (run is null) host.Unprotected.RestartWork(token);
         throw refusal;

@@ -35,7 +35,7 @@ internal sealed class ContextClaim(DbContext owner, string tickId, Guid transact
             + "call it in the handler, and check that the transaction behavior runs for this request.");
 
         // Only a transaction that the context has begun is certain to commit through it.
-        bool seesCommit = leader.State.BegunTransactionId == current.TransactionId;
+        bool seesCommit = leader.State.Begun?.Id == current.TransactionId;
         TickClaim claim = new(
             leader.Fence, leader.Fence.Row(connection, leader.Token, ownsTransaction: seesCommit), leader.Token, tick, attempt)
         {

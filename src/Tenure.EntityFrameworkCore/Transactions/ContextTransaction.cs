@@ -143,6 +143,11 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         }
     }
 
+    private static bool ConflictsWithOuterTransaction(Exception exception) =>
+        exception.Message == RelationalStrings.ConflictingAmbientTransaction
+        || exception.Message == RelationalStrings.ConflictingEnlistedTransaction
+        || exception.Message == RelationalStrings.TransactionAlreadyStarted;
+
     private static string MethodFor(bool hasTick) => hasTick
         ? nameof(FenceDatabaseFacadeExtensions.ExecuteOnceAsync)
         : nameof(FenceDatabaseFacadeExtensions.ExecuteFencedAsync);
@@ -155,8 +160,9 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         {
             return await context.Database.BeginTransactionAsync(Level, cancellationToken);
         }
-        catch
+        catch (Exception exception)
         {
+            if (ConflictsWithOuterTransaction(exception)) FailedWrites.Report(leader.Token, $"{Method}: {exception.Message}");
             // EF Core has opened the connection for the transaction, and closes it only when a transaction ends.
             await context.Database.CloseConnectionAsync();
             throw;

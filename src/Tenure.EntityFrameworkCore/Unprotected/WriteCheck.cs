@@ -2,10 +2,11 @@ using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Tenure.Jobs;
+using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Reports a command of a work that writes without a fence, or outside its tick's transaction.</summary>
+/// <summary>Reports a command of a work that writes without a fence, or outside the transaction of its tick or step.</summary>
 internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, Action report)
 {
     /// <summary>Returns null for a command that is protected, only reads, or belongs to no work.</summary>
@@ -20,18 +21,20 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         if (UnprotectedWrites.AreIntended || state?.IsUnfenced == true) return null;
         TickAttempt? attempt = state?.Attempt ?? TickAttempt.Current;
         RetryCheck.OnUsed(context, attempt);
-        if (leader is not null && attempt is null) return null;
+        StepTransaction? step = StepTransaction.Of(token);
+        if (leader is not null && attempt is null && step is null) return null;
 
         CheckedTransaction? transaction = CheckedTransaction.Find(command.Connection!, command.Transaction);
         // Npgsql's next transaction on the connection is the same object.
         bool hasTick = transaction?.Claim is not null && state?.Claim?.IsCurrent != false;
-        bool isProtected = hasTick || FencedTransaction.On(command.Connection!) is not null;
+        bool isProtected = hasTick || state?.StartingTransaction is not null || FencedTransaction.On(command.Connection!) is not null;
         if (isProtected || !Writes.MayWrite(command, eventData)) return null;
+        if (step is not null) return new(command, eventData, () => throw Beside(step, context));
         string name = context.GetType().Name;
         bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal)
             && command.CommandText.Contains($"'{Uri.EscapeDataString(token.Scope)}'", StringComparison.Ordinal);
         if (leader is null && transaction is null && !hasCondition)
-            return WorkServices.Of(token) is { } host ? new(command, eventData, () => ReportUnfenced(name, host, attempt)) : null;
+            return WorkServices.Of(token) is { } host ? new(command, eventData, () => ReportUnfenced(name, host, token, attempt)) : null;
         return attempt is null ? null : new(command, eventData, () =>
         {
             // A former leader must see its refusal.
@@ -43,13 +46,16 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     /// <summary>Identifies the one warning about a context that is not fenced.</summary>
     public static object SubjectOf(string context) => (typeof(DbContext), context);
 
+    public static InvalidOperationException Beside(StepTransaction step, DbContext context) => step.Refuse(
+        $"The step writes with an instance of {context.GetType().Name} that has not joined its transaction");
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         if (await WritesAsync(cancellationToken)) report();
     }
 
-    private static void ReportUnfenced(string name, WorkServices host, TickAttempt? attempt)
+    private static void ReportUnfenced(string name, WorkServices host, FencingToken token, TickAttempt? attempt)
     {
         string problem = $"its work writes with an instance of {name} that is not fenced, so a former leader's write can "
             + $"land. Get it from AddDbContext, and add FenceDbContext<{name}>(). FenceDatabase covers it only if the "
@@ -58,7 +64,9 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
             + "If the write needs no fence, use ExecuteUnfencedAsync";
         Exception? refusal = host.Unprotected.Report(SubjectOf(name), problem);
         attempt?.OnReportedWrite(refusal);
-        if (refusal is not null) throw refusal;
+        if (refusal is null) return;
+        FailedWrites.Report(token, refusal.Message);
+        throw refusal;
     }
 
     /// <summary>The fence takes a doubtful command for a write, but a read must be neither reported nor refused.</summary>

@@ -21,4 +21,12 @@ internal static partial class HostLogMessages
         "Election '{Election}': {Fence} has not responded within {Limit}, so the host starts without its check. "
         + "Each leadership checks it again")]
     public static partial void FenceUnchecked(this ILogger logger, string election, string fence, TimeSpan limit);
+
+    [LoggerMessage(540, LogLevel.Warning, "Election '{Election}': a fenced write of the leader has failed: {Reason}")]
+    public static partial void FencedWriteFailed(this ILogger logger, string election, string reason);
+
+    [LoggerMessage(541, LogLevel.Warning,
+        "Election '{Election}': its fence or a guard is missing; waiting up to {Limit} in case {Services} creates it. "
+        + "Register a migration with RunAtStartup, so that requests and work wait for it")]
+    public static partial void FenceAwaited(this ILogger logger, string election, TimeSpan limit, string services);
 }

@@ -25,6 +25,9 @@ internal sealed record Registration(string Name)
     /// <summary>Whether <see cref="UnprotectedWrites"/> are refused.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>Whether further elections share the backend's options, beside those of the workload.</summary>
+    public bool HasSiblings { get; init; }
+
     public bool HasFence => Fences.Count > 0;
 
     public bool HasPartitions => Workload?.HasPartitions == true;

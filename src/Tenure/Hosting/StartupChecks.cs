@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Tenure;
 
@@ -7,6 +9,9 @@ internal static class StartupChecks
 {
     /// <summary>A resource that is down must not delay the host. Each leadership checks its fences again.</summary>
     private static readonly TimeSpan FenceTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MigrationPollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Without a coordination service, each machine would have a leader, and their tokens would compete at one fence.</summary>
     /// <exception cref="BrokenOptionsException">The election has a fence and names no service.</exception>
@@ -45,7 +50,7 @@ internal static class StartupChecks
         if (hosted.Registration.Workload?.ProblemOf(fence) is { } problem)
             throw new UnfitFenceException(FenceProblem.WrongScope, $"Election '{election}': {problem}");
 
-        if (await TryGetStatusAsync(hosted, fence, cancellationToken) is not { } status) return;
+        if (await WaitForStatusAsync(hosted, fence, cancellationToken) is not { } status) return;
         if (status.Scope != election)
         {
             throw new UnfitFenceException(
@@ -60,6 +65,29 @@ internal static class StartupChecks
         if (fence is not IMultiElectionFence shared || hosted.Registration.HasPartitions) return;
         foreach (FencingToken token in await shared.ListTokensAsync(cancellationToken))
             backend.LiftTokens(token.Scope, token.Number);
+    }
+
+    /// <summary>The host does not wait for a <see cref="BackgroundService"/>, which may be the migration that creates the fence.</summary>
+    private static async Task<FenceStatus?> WaitForStatusAsync(HostedElection hosted, IFence fence, CancellationToken cancellationToken)
+    {
+        long began = Stopwatch.GetTimestamp();
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            string[] running = [.. hosted.Services.GetServices<IHostedService>().Where(MayMigrate).Select(each => each.GetType().Name)];
+            try
+            {
+                return await TryGetStatusAsync(hosted, fence, cancellationToken);
+            }
+            catch (UnfitFenceException exception) when (
+                exception.Problem == FenceProblem.NotProvisioned && running is not [] && Stopwatch.GetElapsedTime(began) < MigrationTimeout)
+            {
+                if (isFirst) hosted.Logger.FenceAwaited(hosted.Name, MigrationTimeout, string.Join(" or ", running));
+                await Task.Delay(MigrationPollInterval, cancellationToken);
+            }
+        }
+
+        static bool MayMigrate(IHostedService service) =>
+            service is BackgroundService { ExecuteTask.IsCompleted: false } and not WorkloadService;
     }
 
     private static async Task<FenceStatus?> TryGetStatusAsync(HostedElection hosted, IFence fence, CancellationToken cancellationToken)

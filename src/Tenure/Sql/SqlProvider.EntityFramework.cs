@@ -1,3 +1,6 @@
+using System.Data;
+using System.Data.Common;
+
 namespace Tenure;
 
 // What Tenure.EntityFrameworkCore needs for queries, models and migrations.
@@ -20,6 +23,25 @@ internal abstract partial class SqlProvider
 
     /// <summary>The annotations that EF Core needs to write to a table with a trigger.</summary>
     public virtual IReadOnlyList<(string Name, object Value)> GuardedTableAnnotations => [];
+
+    /// <summary>A condition in the query by which <c>EnsureCreated</c> looks for any table, and the column with its name.</summary>
+    public abstract (string Condition, string Name) AnyTableQuery { get; }
+
+    /// <summary>Whether the driver takes part in a <c>TransactionScope</c>.</summary>
+    public virtual bool Enlists => true;
+
+    /// <summary>
+    /// A scope's timeout can roll back between a check and its write, which would then commit by itself. This text follows the
+    /// write in its command, and undoes it then. It is empty if the session's mark suffices, and null if nothing is known to.
+    /// </summary>
+    public virtual string? AfterEnlistedWrite => null;
+
+    /// <summary>Returns null unless a query keeps a transaction from changing its isolation level.</summary>
+    /// <returns>A query, a statement that replaces the transaction, and one that makes the rest of it fail.</returns>
+    public virtual (string IsNeededAndSafe, string Begin, string Abort)? RestartAt(IsolationLevel level) => null;
+
+    /// <summary>Whether a statement has failed only because its transaction had begun.</summary>
+    public virtual bool FailsInTransaction(DbException exception) => exception.SqlState is "25001" or "2D000";
 
     /// <param name="providerName">The name of EF Core's provider. Several vendors may offer one.</param>
     public abstract bool MatchesEntityFramework(string providerName);

@@ -62,6 +62,9 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     /// <summary>Whether the service has ever accepted a request, and so the candidate's settings and credentials.</summary>
     public bool HasReachedService => _hasReachedService;
 
+    /// <summary>How long a problem must stay away to count as over.</summary>
+    public TimeSpan QuietPeriod => options.RetryDelay + options.LeaseDuration;
+
     /// <summary>Replaces a monitor of the same type, because a host can be started again.</summary>
     public void SetMonitor(IWorkloadMonitor monitor)
     {
@@ -168,9 +171,9 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     }
 
     /// <summary>A fence has refused the token of a leadership that still lasts. It is reported as long as failed work.</summary>
-    public void TokenRefused(string message) => Problems.Raise(new(ElectionProblem.TokenRefused, message), RecursWithin(TimeSpan.Zero));
+    public void TokenRefused(string message) => Problems.Raise(new(ElectionProblem.TokenRefused, message), QuietPeriod);
 
-    private TimeSpan RecursWithin(TimeSpan ran) => options.RetryDelay + options.LeaseDuration + (ran * 2).AtMost(MaxRunAllowance);
+    private TimeSpan RecursWithin(TimeSpan ran) => QuietPeriod + (ran * 2).AtMost(MaxRunAllowance);
 
     /// <summary>A campaign that keeps failing does so at least once in its longest retry delay, unless it was given up.</summary>
     private bool AreRequestsFailing()

@@ -17,6 +17,9 @@ internal sealed record ElectionProblem(string Kind, string Message, bool IsFatal
     /// <summary>A database lacks a guard that a fenced model declares.</summary>
     public const string GuardMissing = "guard_missing";
 
+    /// <summary>A write of the rightful leader has failed because it is fenced.</summary>
+    public const string WriteFailing = "write_failing";
+
     /// <summary>A request could not be forwarded to its leader or owner.</summary>
     public const string ForwardingFailing = "forwarding_failing";
 

@@ -191,16 +191,25 @@ public sealed class FencedDirectory : IFence
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(token);
-        await EnterAsync(
-            () =>
-            {
-                FenceRecord record = _storage.Load();
-                if (record.Status.Refusal(token) is { } problem)
-                    throw FenceRefusedException.By("directory", problem, token, record.Status);
-                accepted(record);
-                return true;
-            },
-            cancellationToken);
+        try
+        {
+            await EnterAsync(CheckAndChange, cancellationToken);
+            FailedWrites.OnAccepted(token);
+        }
+        catch (FenceException exception)
+        {
+            FailedWrites.Report(token, exception);
+            throw;
+        }
+
+        bool CheckAndChange()
+        {
+            FenceRecord record = _storage.Load();
+            if (record.Status.Refusal(token) is { } problem)
+                throw FenceRefusedException.By("directory", problem, token, record.Status);
+            accepted(record);
+            return true;
+        }
     }
 
     /// <summary>

@@ -113,12 +113,18 @@ public sealed class FencedObject : IFence
         {
             await ChangeAsync(token, last, Next, cancellationToken);
         }
+        catch (FenceException exception)
+        {
+            FailedWrites.Report(token, exception);
+            throw;
+        }
         finally
         {
             _idleWriters.Push(writer);
         }
 
         token.Writes?.Accepted("object", token);
+        FailedWrites.OnAccepted(token);
 
         ObjectManifest? Next(ObjectManifest manifest)
         {

@@ -62,7 +62,7 @@ internal static class OptionsRegistration
         builder.Services.AddSingleton<IValidateOptions<TOptions>>(provider => CreateValidator<TOptions>(
             name,
             (_, service) => ProblemsOfElection(provider, name, service)
-                .Concat(builder.Registration.HasManyElections ? service.ProblemsIfShared() : [])));
+                .Concat(builder.Registration.HasManyElections || builder.Registration.HasSiblings ? service.ProblemsIfShared() : [])));
         builder.Services.AddIndexedOptions<TOptions>(name).Configure(configure);
         // Reading the options validates them. A test that has moved the elections to memory may not have the settings.
         builder.Services.AddIndexedOptions<LeaderElectionBuilder.StartupCheck>(name).ValidateOnStart()

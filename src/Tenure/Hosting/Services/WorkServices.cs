@@ -19,6 +19,9 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
 
     public string Election => election.Name;
 
+    /// <summary>It is known from the first scope on, because a late write may come after the container's disposal.</summary>
+    public LeaderElection Candidate { get; private set; } = null!;
+
     public ILogger Logger { get; } = CreateLogger(host);
 
     public UnprotectedWrites Unprotected { get; } = new(election, CreateLogger(host));
@@ -42,6 +45,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     /// <param name="parent">The scope that creates this one; null for the first of a leadership.</param>
     public WorkScope CreateScope(Leadership leadership, WorkScope? parent)
     {
+        Candidate ??= host.Election(election.Name);
         leadership.Token.Hosted ??= new(leadership);
         if (parent is null) OfTokens.TryAdd(leadership.Token, this);
         return new(this, host.CreateAsyncScope(), leadership, parent);

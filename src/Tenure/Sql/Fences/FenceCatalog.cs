@@ -7,14 +7,19 @@ namespace Tenure;
 /// <param name="HasTokens">Whether any leader has raised a fence here.</param>
 internal sealed record FenceCatalog(HashSet<string> Groups, HashSet<string> Elections, ILookup<string, string> Jobs, bool HasTokens)
 {
+    /// <summary>Starts the names of the elections of startup steps. They have the rows of jobs, but lift their own tokens.</summary>
+    public static string StepPrefix(string owner) => $"{owner}.startup.";
+
     public static FenceCatalog Of(IReadOnlyList<(string Key, long Number)> rows)
     {
         string[] keys = [.. rows.Select(row => row.Key)];
         HashSet<string> groups = [.. Names(keys.Where(key => key.EndsWith('/')).Select(key => key[..^1]))];
-        ILookup<string, string> jobs = keys.Select(key => Names(key.Split('#')).ToArray()).Where(names => names.Length == 2)
-            .ToLookup(names => names[0], names => names[1]);
+        string[][] memberships = [.. keys.Select(key => Names(key.Split('#')).ToArray()).Where(names => names.Length == 2)];
+        HashSet<string> steps =
+            [.. memberships.Where(names => names[1].StartsWith(StepPrefix(names[0]), StringComparison.Ordinal)).Select(names => names[1])];
+        ILookup<string, string> jobs = memberships.Where(names => !steps.Contains(names[1])).ToLookup(names => names[0], names => names[1]);
         IEnumerable<string> elections = Names(keys.Where(key => !key.EndsWith('/') && !key.Contains('#')))
-            .Where(name => !GroupScope.GroupsOf(name).Any(groups.Contains));
+            .Where(name => !steps.Contains(name) && !GroupScope.GroupsOf(name).Any(groups.Contains));
         return new(groups, [.. elections], jobs, rows.Any(row => row.Number > 0));
     }
 

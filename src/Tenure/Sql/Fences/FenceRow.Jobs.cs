@@ -37,10 +37,11 @@ internal sealed partial class FenceRow
     public void ThrowIfMarksWouldStay(FencingToken token)
     {
         if (token.Origin is not { LeadsPerRun: true } || !table.PoolKeepsMarks) return;
-        throw new NotSupportedException(
-            $"The next tick of the job '{scope}' would terminate this connection, even while a request uses it. Write with "
+        string problem = $"The next tick of the job '{scope}' would terminate this connection, even while a request uses it. Write with "
             + $"{nameof(SqlFence.ExecuteAsync)} or {nameof(SqlFence.ExecuteOnceAsync)}. "
-            + $"To commit by yourself, {Provider.FindPoolFix(connection)}");
+            + $"To commit by yourself, {Provider.FindPoolFix(connection)}";
+        FailedWrites.Report(token, problem);
+        throw new NotSupportedException(problem);
     }
 
     /// <exception cref="FenceException">The job has no rows yet, and the set has no fence.</exception>

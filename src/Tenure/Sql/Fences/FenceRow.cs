@@ -94,7 +94,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     /// sees all that former leaders wrote.
     /// </summary>
     /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
-    public async Task<bool> LockAsync(DbTransaction transaction, FencingToken token, CancellationToken cancellationToken)
+    public async Task<bool> LockAsync(DbTransaction? transaction, FencingToken token, CancellationToken cancellationToken)
     {
         await using DbCommand command = Command(OwnsTransaction ? table.LockOwned : table.Lock, transaction, token);
         (FenceStatus status, bool isSeen) = await ReadAsync(command, cancellationToken, expected: token);
@@ -321,6 +321,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
             : $"{nameof(SqlFence)}.{nameof(SqlFence.ForGroup)}(name).{nameof(SqlFence.ProvisionAsync)}";
         string message = $"The table {table.Name} has no fence for {Subject}. Create one once, by hand: {method}. {Advice}.";
         if (missingTable is null && Provider.HiddenRowAdvice is not null) message += $" {Provider.HiddenRowAdvice}";
+        if (missingTable is null) message += $" {TenureTables.ResetAdvice}";
         return new FenceException(FenceProblem.NotProvisioned, message, missingTable);
     }
 

@@ -72,6 +72,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
         }
         catch (Exception exception)
         {
+            if (exception is FenceException ofFence) FailedWrites.Report(token, ofFence);
             commit?.Failure = exception;
             _claim?.Abandon();
             if (_claim is not null && _transaction is not null) await _claim.RestoreDatabaseAsync(_transaction);

@@ -37,6 +37,11 @@ public sealed partial class SqlFence
         {
             return false;
         }
+        catch (FenceException exception)
+        {
+            FailedWrites.Report(token, exception);
+            throw;
+        }
         catch (DbException exception) when (row.Classify(exception) is SqlErrorKind.Denied or SqlErrorKind.ReadOnly)
         {
             return false;

@@ -32,7 +32,7 @@ public sealed partial class SqlFence
         };
     }
 
-    private FenceRow Row(DbConnection connection, string scope) =>
+    internal FenceRow Row(DbConnection connection, string scope) =>
         new(scope, Table(connection), connection) { Kind = RowKind };
 
     private FenceRaiser Raiser(FencingToken token) => TargetOf(token).Raiser;

@@ -94,14 +94,45 @@ public sealed partial class SqlFence
                 owner?.Method ?? nameof(ClaimOnceAsync), () => row.ExecuteAsync(row.Table.RequireTransaction, transaction));
         }
 
-        if (!await row.LockAsync(transaction, token, cancellationToken)) throw NotRaised(token);
+        await ReportingAsync(
+            row, token, async () => await row.LockAsync(transaction, token, cancellationToken) ? true : throw NotRaised(token));
         await Raiser(token).EndStragglersAsync(row, token, cancellationToken);
         if (known is null) CheckedTransaction.OnBegun(connection, transaction);
-        token.Writes?.Accepted("sql", token);
+        OnAccepted(token);
     }
 
     internal Task<DbTransaction> BeginAsync(FenceRow row, FencingToken token, IsolationLevel level, CancellationToken cancellationToken) =>
-        ReopenCheck.WhileWritableAsync(row.Connection, () => RaiseAndBeginAsync(row, token, level, cancellationToken));
+        ReopenCheck.WhileWritableAsync(
+            row.Connection, () => ReportingAsync(row, token, () => RaiseAndBeginAsync(row, token, level, cancellationToken)));
+
+    private static void OnAccepted(FencingToken token)
+    {
+        token.Writes?.Accepted("sql", token);
+        FailedWrites.OnAccepted(token);
+    }
+
+    /// <summary>Runs the fence's own statements. A lost connection or a conflict would also have failed the write without them.</summary>
+    private static async Task<T> ReportingAsync<T>(FenceRow row, FencingToken token, Func<Task<T>> check)
+    {
+        try
+        {
+            return await check();
+        }
+        catch (FenceException exception)
+        {
+            FailedWrites.Report(token, exception);
+            throw;
+        }
+        catch (Exception exception) when (row.Connection.State == ConnectionState.Open && IsLasting(exception))
+        {
+            string advice = exception is DbException ? "" : " A context joins the connection's open transaction with UseTransaction.";
+            FailedWrites.Report(token, $"The token could not be checked in {row.Table.Name}: {exception.Message}{advice}");
+            throw;
+        }
+
+        bool IsLasting(Exception exception) => exception is InvalidOperationException
+            || (exception is DbException error && row.Classify(error) is not (SqlErrorKind.Conflict or SqlErrorKind.NotIntact));
+    }
 
     private async Task<DbTransaction> RaiseAndBeginAsync(
         FenceRow row, FencingToken token, IsolationLevel isolationLevel, CancellationToken cancellationToken)
@@ -115,7 +146,7 @@ public sealed partial class SqlFence
             if (await TryBeginAsync(row, token, isolationLevel, cancellationToken) is { } transaction)
             {
                 CheckedTransaction.OnBegun(row.Connection, transaction);
-                token.Writes?.Accepted("sql", token);
+                OnAccepted(token);
                 return transaction;
             }
 

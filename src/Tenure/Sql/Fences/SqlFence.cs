@@ -88,7 +88,7 @@ public sealed partial class SqlFence
         ArgumentNullException.ThrowIfNull(token);
         FenceRaiser raiser = Raiser(token);
         int restores = raiser.Conditions.Restores;
-        await raiser.RaiseAsync(Row(connection, token), token, cancellationToken);
+        await RaiseRowAsync(connection, token, cancellationToken);
         if (!raiser.Conditions.TakeMissedRestore(connection, restores) || raiser.Conditions.Token != token) return;
         throw new FenceException(
             FenceProblem.Restored,
@@ -112,7 +112,7 @@ public sealed partial class SqlFence
         ArgumentNullException.ThrowIfNull(token);
         FenceRaiser raiser = Raiser(token);
         int restores = raiser.Conditions.Restores;
-        bool wasBehind = await raiser.RaiseAsync(Row(connection, token), token, cancellationToken);
+        bool wasBehind = await RaiseRowAsync(connection, token, cancellationToken);
         return raiser.Conditions.TakeMissedRestore(connection, restores) || wasBehind;
     }
 
@@ -161,6 +161,15 @@ public sealed partial class SqlFence
     {
         FenceTable table = SqlProviders.Of(dialect).Fences(_options.Table);
         return $"{table.Provision(FenceRow.KeyOf(Scope, IsGroup))};\n{table.Positions.Create};";
+    }
+
+    /// <summary>For work that writes with a <see cref="Condition"/>, this is the only sign of the fence's state.</summary>
+    private async Task<bool> RaiseRowAsync(DbConnection connection, FencingToken token, CancellationToken cancellationToken)
+    {
+        FenceRow row = Row(connection, token);
+        bool wasBehind = await ReportingAsync(row, token, () => Raiser(token).RaiseAsync(row, token, cancellationToken));
+        FailedWrites.OnAccepted(token);
+        return wasBehind;
     }
 
     private InvalidOperationException NotRaised(FencingToken token) => new(

@@ -42,6 +42,7 @@ public static class SqlLeaderElectionBuilderExtensions
         Lazy<SqlFence> fence = new(() => builder.IsGroup ? SqlFence.ForGroup(name, options) : ofElection);
         builder.Services.AddKeyedSingleton(name, (_, _) => fence.Value);
         builder.Services.TryAddTransient(Resolve);
+        GuardRefusals.Watch();
         if (options?.PerTenant == true) return builder.WithFence(_ => fence.Value.WithoutDatabase());
         return builder.WithFence(services => fence.Value.Over(dataSource(services) ?? throw new InvalidOperationException(
             $"Election '{name}': the function given to {nameof(WithSqlFence)} returned null.")));

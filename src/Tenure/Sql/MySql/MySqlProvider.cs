@@ -20,6 +20,8 @@ internal sealed class MySqlProvider : SqlProvider
 
     public override ServerStatements Server => new MySqlServerStatements();
 
+    public override (string Condition, string Name) AnyTableQuery => ("table_type = 'BASE TABLE' AND table_schema", "table_name");
+
     public override SqlGuards Guards => new MySqlGuards();
 
     public override FenceTable Fences(string name, bool isForGroup = false, bool poolKeepsMarks = false) =>
@@ -44,6 +46,8 @@ internal sealed class MySqlProvider : SqlProvider
     }
 
     public override bool HasBackslashEscapes => true;
+
+    public override string AfterEnlistedWrite => "";
 
     public override string WritingFunctions => """
         SELECT routine_name FROM information_schema.routines

@@ -23,6 +23,8 @@ internal sealed class PostgresProvider : SqlProvider
 
     public override ServerStatements Server => new PostgresServerStatements();
 
+    public override (string Condition, string Name) AnyTableQuery => ("cls.relkind IN ('r', 'v', 'm', 'f', 'p')", "cls.relname");
+
     public override SqlGuards Guards => new PostgresGuards();
 
     public override FenceTable Fences(string name, bool isForGroup = false, bool poolKeepsMarks = false) =>
@@ -70,6 +72,27 @@ internal sealed class PostgresProvider : SqlProvider
         SELECT CAST(proname AS text) FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language ON pg_language.oid = prolang
         WHERE provolatile = 'v' AND pronamespace <> CAST('pg_catalog' AS regnamespace) AND lanname NOT IN ('c', 'internal')
         """;
+
+    /// <remarks>The statements of one command commit together, and only an explicit transaction can set a savepoint.</remarks>
+    public override string AfterEnlistedWrite => "\n;SAVEPOINT tenure;RELEASE tenure";
+
+    /// <remarks>The locks show whether a command of the driver has written in the transaction.</remarks>
+    public override (string IsNeededAndSafe, string Begin, string Abort)? RestartAt(IsolationLevel level)
+    {
+        string? name = level switch
+        {
+            IsolationLevel.Serializable => "serializable",
+            IsolationLevel.RepeatableRead => "repeatable read",
+            IsolationLevel.ReadCommitted => "read committed",
+            IsolationLevel.ReadUncommitted => "read uncommitted",
+            _ => null,
+        };
+        string isNeededAndSafe = $"""
+            SELECT current_setting('transaction_isolation') <> '{name}' AND NOT EXISTS (SELECT FROM pg_locks
+                WHERE pid = pg_backend_pid() AND locktype = 'relation' AND mode NOT IN ('AccessShareLock', 'RowShareLock'))
+            """;
+        return name is null ? null : (isNeededAndSafe, $"ROLLBACK;BEGIN ISOLATION LEVEL {name}", "RELEASE tenure_refused");
+    }
 
     public override bool MatchesConnection(string typeName) => typeName is "NpgsqlConnection";
 

@@ -13,6 +13,8 @@ public sealed class TenureTables
     /// </summary>
     internal const int Version = 1;
 
+    internal const string ResetAdvice = $"A tool that resets a test's database must keep the tables of {nameof(TenureTables)}.Names.";
+
     /// <summary>The elections, jobs and job sets that get a fence.</summary>
     public IReadOnlyList<string> Fences { get; init; } = [];
 
@@ -33,6 +35,15 @@ public sealed class TenureTables
 
     /// <summary>The option <c>Schema</c> of <c>UsePostgres</c>, if the service sets it.</summary>
     public string? ElectionSchema { get; init; }
+
+    /// <summary>Returns the names of the tables without their schemas, for a tool that resets all other tables of a test.</summary>
+    /// <param name="dialect">The database.</param>
+    public IReadOnlyList<string> Names(SqlDialect dialect)
+    {
+        SqlProvider provider = SqlProviders.Of(dialect);
+        IEnumerable<string> all = provider.Elections(ElectionSchema, ElectionTable).Names.Concat(NamesOf(provider.Fences(FenceTable)));
+        return [.. all.Select(name => name.Split('.')[^1])];
+    }
 
     /// <summary>
     /// Returns a script that creates the missing tables and fences, and grants the privileges. It changes no existing
@@ -62,9 +73,11 @@ public sealed class TenureTables
         return string.Join('\n', statements.Select(statement => $"{statement};")).ReplaceLineEndings("\n");
     }
 
+    private static string[] NamesOf(FenceTable fences) => [fences.Name, fences.Positions.PositionName, fences.Positions.LogName];
+
     private static void ThrowIfShared(IElectionTables elections, FenceTable fences)
     {
-        string[] ofFences = [fences.Name, fences.Positions.PositionName, fences.Positions.LogName];
+        string[] ofFences = NamesOf(fences);
         if (elections.Names.FirstOrDefault(name => ofFences.Any(other => MayBeSameTable(name, other))) is not { } shared) return;
         throw new ArgumentException(
             $"The table '{shared}' cannot serve both elections and fences: choose another ElectionTable (--election-table).");

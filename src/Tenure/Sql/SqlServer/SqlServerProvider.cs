@@ -32,6 +32,8 @@ internal sealed class SqlServerProvider : SqlProvider
 
     public override ServerStatements Server => new SqlServerServerStatements();
 
+    public override (string Condition, string Name) AnyTableQuery => ("[o].[is_ms_shipped] = 0", "[o].[name]");
+
     public override SqlGuards Guards => new SqlServerGuards();
 
     public override FenceTable Fences(string name, bool isForGroup = false, bool poolKeepsMarks = false) =>

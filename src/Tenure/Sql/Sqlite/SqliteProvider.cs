@@ -20,6 +20,10 @@ internal sealed class SqliteProvider : SqlProvider
 
     public override bool RebuildsChangedTables => true;
 
+    public override bool Enlists => false;
+
+    public override (string Condition, string Name) AnyTableQuery => ("\"rootpage\" IS NOT NULL", "name");
+
     public override SqlGuards Guards => new SqliteGuards();
 
     public static string SchemaOf(string table) => table.Split('.') is [var schema, _] ? schema : "main";
@@ -59,6 +63,9 @@ internal sealed class SqliteProvider : SqlProvider
     /// "no such table" instead of the lock. A query of the catalog waits for the lock, and reloads the cache.
     /// </remarks>
     public override string RefreshSchema(string table) => $"SELECT 1 FROM {SchemaOf(table)}.sqlite_master LIMIT 0";
+
+    public override bool FailsInTransaction(DbException exception) =>
+        MentionsAny(exception, "within a transaction", "inside a transaction");
 
     public override bool IsPermanent(DbException exception) =>
         Classify(exception) != SqlErrorKind.Locked

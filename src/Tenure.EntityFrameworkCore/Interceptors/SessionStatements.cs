@@ -1,0 +1,56 @@
+using System.Data;
+using System.Data.Common;
+using System.Text.RegularExpressions;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>
+/// Recognizes the statements that change no data, but would fail or be ignored after a fence's check. The patterns allow no
+/// expression, because a function could write. Whatever they miss is fenced.
+/// </summary>
+internal static partial class SessionStatements
+{
+    private const RegexOptions Sql = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace
+        | RegexOptions.ExplicitCapture;
+
+    private const string Level = @"ISOLATION\s+LEVEL\s+(?<level>SERIALIZABLE|SNAPSHOT|REPEATABLE\s+READ|READ\s+(UN)?COMMITTED)";
+    private const string Mode = $@"({Level}|READ\s+(ONLY|WRITE)|(NOT\s+)?DEFERRABLE)";
+    private const string Value = """(?>[\w-]+|'[^'\\]*'|"[^"\\]*")""";
+    private const string End = @"\s*(;\s*|\z)";
+
+    private const string Setting = $"""
+        SET\s+((SESSION|LOCAL)\s+)?
+            ((CHARACTERISTICS\s+AS\s+)?TRANSACTION([\s,]+{Mode})+ | ROLE\s+{Value}
+            | (?!PASSWORD\b|AUTOCOMMIT\b|GLOBAL\.)[\w.]+(\s*=\s*|\s+TO\s+){Value}(\s*,\s*{Value})*)
+        """;
+
+    private const string Maintenance = $"""
+        (VACUUM|REINDEX)\b(?![^;]*\bINTO\b)(?>[\w\s.,"()]*)
+        | PRAGMA\s+(\w+\.)?(foreign_keys|journal_mode|synchronous|temp_store|wal_checkpoint)(\s*=\s*{Value}|\s*\(\s*{Value}\s*\))?
+        """;
+
+    public static bool ChangesNoData(DbCommand command, CommandEventData eventData) =>
+        Writes.IsRaw(eventData) && SettingsOrMaintenance().IsMatch(command.CommandText);
+
+    /// <summary>The command's own fenced transaction would end this one at once, so a later ROLLBACK would undo nothing.</summary>
+    public static bool LeavesTransactionOpen(DbCommand command, CommandEventData eventData) =>
+        Writes.IsRaw(eventData) && Begin().IsMatch(command.CommandText) && !Writes.MayEndTransaction(command, eventData);
+
+    /// <summary>Returns the isolation level that the command sets before its first query; Unspecified if it sets none.</summary>
+    public static IsolationLevel LevelOf(DbCommand command, CommandEventData eventData) =>
+        Writes.IsRaw(eventData) && FirstLevel().Match(command.CommandText) is { Success: true } found
+            ? Enum.Parse<IsolationLevel>(string.Concat(found.Groups["level"].Value.Where(char.IsLetter)), ignoreCase: true)
+            : IsolationLevel.Unspecified;
+
+    [GeneratedRegex($@"^\s*(?>({Setting}|{Maintenance}){End})+\z", Sql)]
+    private static partial Regex SettingsOrMaintenance();
+
+    [GeneratedRegex(
+        $@"^\s*(?>{Setting}{End})*(BEGIN|START(?=\s+TRAN))([\s,]+(WORK|TRAN|TRANSACTION|DEFERRED|IMMEDIATE|EXCLUSIVE|{Mode}))*{End}", Sql)]
+    private static partial Regex Begin();
+
+    [GeneratedRegex(
+        $@"^\s*(?>(BEGIN|{Setting}){End})*?((SET(\s+LOCAL)?|START|BEGIN)\s+TRANSACTION|BEGIN)([\s,]+READ\s+\w+)?[\s,]+{Level}", Sql)]
+    private static partial Regex FirstLevel();
+}

@@ -1,0 +1,59 @@
+using System.Data;
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>The last transaction that a context has begun with the fence's check, and what the application does to prepare it.</summary>
+/// <param name="context">Its context.</param>
+/// <param name="id">EF Core's id. Drivers reuse their transaction objects.</param>
+/// <param name="transaction">The driver's transaction.</param>
+/// <param name="canRestart">Whether the check is all that Tenure has put into it.</param>
+internal sealed class BegunTransaction(DbContext context, Guid id, DbTransaction transaction, bool canRestart)
+{
+    private const int MaxSettings = 100;
+
+    /// <summary>The context's commands in it; null once that is more than a few settings.</summary>
+    private List<string>? _settings = canRestart ? [] : null;
+
+    private int _settingsOfInterceptors = -1;
+
+    public Guid Id => id;
+
+    /// <summary>Returns the transaction while interceptors handle its start. EF Core makes it the current one only after that.</summary>
+    public DbTransaction? WhileStarting(DbConnection connection)
+    {
+        try
+        {
+            // An interceptor that throws may have ended the transaction.
+            bool isStarting = _settingsOfInterceptors < 0 && CheckedTransaction.Find(connection, transaction) is not null;
+            return isStarting && transaction.Connection == connection ? transaction : null;
+        }
+        catch (ObjectDisposedException)
+        {
+            return null;
+        }
+    }
+
+    public void OnStarted() => _settingsOfInterceptors = _settings?.Count ?? 0;
+
+    /// <summary>
+    /// Call it for each command. If that sets the isolation level, which has to precede the fence's query, it returns a function
+    /// that begins the transaction again.
+    /// </summary>
+    public Func<Task>? FindRestart(LeaderContext leader, DbCommand command, CommandEventData eventData)
+    {
+        if (_settings is not { } earlier) return null;
+        bool isCurrent = context.Database.CurrentTransaction?.TransactionId == id || WhileStarting(command.Connection!) is not null;
+        bool isSetting = isCurrent && earlier.Count < MaxSettings && SessionStatements.ChangesNoData(command, eventData);
+        IsolationLevel level = isCurrent ? SessionStatements.LevelOf(command, eventData) : IsolationLevel.Unspecified;
+        _settings = isSetting && level == IsolationLevel.Unspecified ? [.. earlier, command.CommandText] : null;
+        if (level == IsolationLevel.Unspecified || MayHaveHiddenSettings()) return null;
+        return () => leader.Fence.RestartAsync(transaction, leader.Token, level, earlier);
+    }
+
+    /// <summary>An interceptor that has sent nothing through the context may have used the driver, and a restart would undo that.</summary>
+    private bool MayHaveHiddenSettings() => _settingsOfInterceptors == 0
+        && ContextFences.IsIntercepted<IDbTransactionInterceptor>(context, nameof(IDbTransactionInterceptor.TransactionStarted));
+}

@@ -1,0 +1,19 @@
+using Microsoft.Extensions.DependencyInjection;
+using Tenure.Startup;
+
+namespace Microsoft.Extensions.Hosting;
+
+/// <summary>Runs startup steps before their host starts.</summary>
+public static class StartupHostExtensions
+{
+    /// <summary>
+    /// Runs the steps of <c>RunAtStartup</c> and <c>ExecuteOnceAtStartup</c> now, and not when the host starts. Call it if the
+    /// code before <c>Run</c>, or the constructor of a hosted service, needs their results.
+    /// </summary>
+    /// <exception cref="Tenure.StartupStepException">A step has failed, or the wait for it has timed out.</exception>
+    public static Task RunStartupStepsAsync(this IHost host, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(host);
+        return host.Services.GetService<StartupService>()?.StartingAsync(cancellationToken) ?? Task.CompletedTask;
+    }
+}

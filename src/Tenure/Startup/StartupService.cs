@@ -1,0 +1,44 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Tenure.Startup;
+
+/// <summary>Runs all steps of a host in the order of their registration. It is the host's first service.</summary>
+internal sealed class StartupService(IServiceProvider services) : IHostedLifecycleService
+{
+    private Task? _steps;
+    private object? _gate;
+
+    /// <summary>The host calls this before it starts any service, such as the web server, also if it starts them concurrently.</summary>
+    public Task StartingAsync(CancellationToken cancellationToken) =>
+        LazyInitializer.EnsureInitialized(ref _steps, ref _gate, () => Task.Run(() => RunAsync(cancellationToken), cancellationToken));
+
+    /// <summary>A decorator may hide all other methods. This one blocks, or a host that starts concurrently would not wait.</summary>
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        StartingAsync(cancellationToken).GetAwaiter().GetResult();
+        return Task.CompletedTask;
+    }
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private async Task RunAsync(CancellationToken stopping)
+    {
+        List<StepRunner> runners = [];
+        foreach (StartupStep step in services.GetServices<StartupStep>())
+        {
+            HostedElection hosted = services.GetRequiredKeyedService<HostedElection>(step.Owner);
+            StartupChecks.CheckBackend(hosted);
+            if (step.FindProblem(hosted) is { } problem) throw new StartupStepException(step, problem);
+            runners.Add(new StepRunner(hosted, step, stopping));
+        }
+
+        foreach (StepRunner runner in runners) await runner.RunAsync();
+    }
+}

@@ -1,0 +1,137 @@
+using Tenure.Jobs;
+
+namespace Tenure.Startup;
+
+/// <summary>Waits until a step has succeeded: on another replica, or on this one under the step's lease.</summary>
+internal sealed class StepRunner(HostedElection hosted, StartupStep step, CancellationToken stopping)
+{
+    /// <summary>A step that itself ends its lease, for example by dropping the database, must not repeat for ever.</summary>
+    private const int MaxTurns = 3;
+
+    private static readonly TimeSpan ReminderInterval = TimeSpan.FromSeconds(30);
+
+    private readonly ElectionRuntime _runtime = hosted.Election.Runtime;
+    private volatile LeaderInfo? _holder;
+    private long _remindedAt;
+
+    /// <exception cref="StartupStepException">The step has failed, or the wait for it has timed out.</exception>
+    public async Task RunAsync()
+    {
+        try
+        {
+            for (int turn = 1; !await TryRunAsync(); turn++)
+            {
+                if (turn == MaxTurns) throw new StartupStepException(step, $"this replica lost the step's lease {MaxTurns} times.");
+                hosted.Logger.StepInterrupted(step.Owner, step.Name);
+            }
+        }
+        catch (Exception exception) when (exception is not StartupStepException)
+        {
+            stopping.ThrowIfCancellationRequested();
+            throw new StartupStepException(step, exception);
+        }
+    }
+
+    /// <summary>Returns false if the lease was lost.</summary>
+    private async Task<bool> TryRunAsync()
+    {
+        using TimeoutScope wait = _runtime.StartTimeout(step.WaitTimeout, stopping);
+        StepState state = await ReadAsync(wait);
+        if (state.IsDone)
+        {
+            hosted.Logger.StepAlreadyDone(step.Owner, step.Name, step.Version);
+            return true;
+        }
+
+        // After a move to another backend, no host would start that could repair the tokens. The version's row keeps this safe.
+        using LeaderElection candidate = OpenCandidate(tokensAbove: state.HighestToken);
+        await using Leadership leadership = await CampaignAsync(candidate, wait);
+        await new DepositionNotice(candidate).WaitForFormerAsync(leadership, stopping);
+        return await TakeTurnAsync(candidate, leadership);
+    }
+
+    private async Task<StepState> ReadAsync(TimeoutScope wait)
+    {
+        using LeaderElection reader = OpenCandidate(tokensAbove: 0);
+        RetryPolicy retries = new() { OnRetry = error => reader.Journal.CampaignFailed(error, isFatal: false) };
+        try
+        {
+            return await _runtime.RetryAsync(token => step.ReadAsync(hosted, reader, token), retries, wait.Token).WaitAsync(wait.Token);
+        }
+        catch (Exception) when (wait.IsExpired)
+        {
+            throw TimedOut(reader);
+        }
+    }
+
+    private async Task<Leadership> CampaignAsync(LeaderElection candidate, TimeoutScope wait)
+    {
+        candidate.Monitor.LeaderPolled += LogHolder;
+        candidate.Monitor.StartPolling();
+        try
+        {
+            return await candidate.CampaignAsync(wait.Token);
+        }
+        catch (OperationCanceledException) when (wait.IsExpired)
+        {
+            throw TimedOut(candidate);
+        }
+        finally
+        {
+            candidate.Monitor.LeaderPolled -= LogHolder;
+        }
+    }
+
+    private async Task<bool> TakeTurnAsync(LeaderElection candidate, Leadership leadership)
+    {
+        long? began = null;
+        LeaderPolicy drain = new(candidate, leadership, hosted.Logger, stopping);
+        using WorkRun run = new(candidate, leadership, drain, finishTime: null, stopping);
+        WorkOutcome outcome = await step.ExecuteAsync(new StepTurn(hosted, candidate, run, OnRunning));
+        if (outcome is WorkOutcome.Returned)
+        {
+            if (began is null) hosted.Logger.StepAlreadyDone(step.Owner, step.Name, step.Version);
+            else hosted.Logger.StepSucceeded(step.Owner, step.Name, _runtime.Time.GetElapsedTime(began.Value));
+            return true;
+        }
+
+        stopping.ThrowIfCancellationRequested();
+        // After a loss, errors are to be expected: the next replica ends this one's database connections.
+        if (outcome is WorkOutcome.Failed failed && leadership.Remaining > TimeSpan.Zero)
+            throw new StartupStepException(step, failed.Exception);
+        return false;
+
+        void OnRunning()
+        {
+            began ??= _runtime.Time.GetTimestamp();
+            hosted.Logger.StepRunning(step.Owner, step.Name, leadership.Token.Holder);
+        }
+    }
+
+    private LeaderElection OpenCandidate(long tokensAbove)
+    {
+        LeaderElectionOptions options = hosted.Election.Options.WithoutTokensAbove();
+        options.TokensAbove = tokensAbove;
+        options.WarmUp = false;
+        return hosted.Election.OpenJob(step.Election, options);
+    }
+
+    private void LogHolder(LeaderInfo holder)
+    {
+        if (holder == _holder && _runtime.Time.GetElapsedTime(_remindedAt) < ReminderInterval) return;
+        _holder = holder;
+        _remindedAt = _runtime.Time.GetTimestamp();
+        hosted.Election.Context.Log.StepAwaited(step.Owner, step.Name, OneLine.Of(holder.CandidateId), step.WaitTimeout);
+    }
+
+    private StartupStepException TimedOut(LeaderElection candidate)
+    {
+        string reason = (candidate.Health.ServiceError, _holder) switch
+        {
+            ({ } error, _) => $"the backend: {error.Message}",
+            (_, { } holder) => $"'{holder.CandidateId}', which runs it. Check that replica, or pass a longer waitTimeout.",
+            _ => "its turn. Check the backend and the database, or pass a longer waitTimeout.",
+        };
+        return new(step, $"this replica has waited {step.WaitTimeout} for {reason}");
+    }
+}

@@ -1,0 +1,82 @@
+using System.Data.Common;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Tenure.Startup;
+
+/// <summary>Stores the version of a <see cref="DataStep"/> in the table of positions, in the transaction of its effect.</summary>
+internal sealed class StepTransaction
+{
+    // The numbers of a version's row. Only a commit in the middle of the step makes the second one visible.
+    private const long NotRun = 0, Running = -1, Done = 1;
+
+    private const string Method = "ExecuteOnceAtStartup";
+
+    private static readonly ConditionalWeakTable<FencingToken, StepTransaction> OfTokens = [];
+
+    private readonly DataStep _step;
+    private readonly StepTurn _turn;
+    private volatile InvalidOperationException? _refusal;
+
+    public StepTransaction(DataStep step, StepTurn turn)
+    {
+        _step = step;
+        _turn = turn;
+        OfTokens.Add(turn.Run.Leadership.Token, this);
+    }
+
+    public HostedElection Hosted => _turn.Hosted;
+
+    /// <summary>Returns null unless the token is that of a data step.</summary>
+    public static StepTransaction? Of(FencingToken token) => OfTokens.TryGetValue(token, out StepTransaction? found) ? found : null;
+
+    public static async Task<bool> IsDoneAsync(FenceRow row, string version, CancellationToken cancellationToken) =>
+        (await new PositionRows(row).ReadAllAsync(transaction: null, cancellationToken)).GetValueOrDefault(KindOf(version)) == Done;
+
+    /// <summary>Runs the work unless its version is stored. The caller commits.</summary>
+    public async Task RunAsync(SqlFence fence, DbTransaction transaction, Func<Task> work, CancellationToken cancellationToken)
+    {
+        FenceRow row = fence.Row(transaction.Connection!, _turn.Run.Leadership.Token, ownsTransaction: true);
+        PositionRows versions = new(row);
+        string kind = KindOf(_step.Version!);
+        if (!await TryClaimAsync(versions, transaction, kind, cancellationToken)) return;
+        await row.ExecuteAsync(row.Table.Positions.BeginEffect, transaction);
+        _turn.OnRunning();
+        await work();
+        if (_refusal is { } caught) throw new InvalidOperationException(caught.Message, caught);
+        cancellationToken.ThrowIfCancellationRequested();
+        await row.RequireIntactAsync(Method, () => versions.EndEffectAsync(transaction, kind, Running, Done, last: null));
+    }
+
+    /// <summary>Returns the error for a write that could not have one effect. The step fails even if it catches this.</summary>
+    public InvalidOperationException Refuse(string problem) => _refusal = new(
+        $"{problem}, so it could not have one effect. If it is safe to repeat, use RunAtStartup in place of {Method}.");
+
+    /// <summary>A kind has 16 characters.</summary>
+    private static string KindOf(string version) => "v." + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(version)), 0, 7);
+
+    private static async Task<bool> TryClaimAsync(
+        PositionRows versions, DbTransaction transaction, string kind, CancellationToken cancellationToken)
+    {
+        try
+        {
+            long? stored = (await versions.LockAsync(transaction, kind, NotRun, cancellationToken))?.Number;
+            if (stored == Done) return false;
+            if (stored == Running)
+            {
+                throw new FenceException(
+                    FenceProblem.TransactionAborted,
+                    "An earlier run has committed before its end, as DDL does on MariaDB and MySQL, so it may have only a part of its "
+                    + "effect. Check its data, and then remove the step or give it a new version.");
+            }
+
+            if (await versions.TryReplaceAsync(transaction, kind, NotRun, Running, cancellationToken)) return true;
+            throw new FenceException(FenceProblem.Busy, "Another transaction has changed the row of this version. Start again.");
+        }
+        catch (DbException exception) when (versions.IsUnusable(exception))
+        {
+            throw versions.Unusable(user: null, exception);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Tenure.Startup;
+
+/// <summary>A step that may do anything, such as creating the fence. Its version is stored in a record, after it has returned.</summary>
+internal sealed class UnfencedStep(
+    string owner, string name, string? version, TimeSpan? waitTimeout, Func<IServiceProvider, CancellationToken, Task> step)
+    : StartupStep(owner, name, version, waitTimeout)
+{
+    public override async Task<StepState> ReadAsync(
+        HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken) =>
+        new(Version is not null && await new VersionRecord(candidate).HasAsync(Version, cancellationToken));
+
+    public override Task<WorkOutcome> ExecuteAsync(StepTurn turn) => turn.Run.ExecuteAsync(async lost =>
+    {
+        LeaderElection candidate = turn.Candidate;
+        RetryPolicy retries = new() { MaxTime = WaitTimeout };
+        if ((await candidate.Runtime.RetryAsync(token => ReadAsync(turn.Hosted, candidate, token), retries, lost)).IsDone) return;
+        ThrowIfOver();
+        turn.OnRunning();
+        await RunAsWithoutTenureAsync(turn.Hosted.Services, lost);
+
+        // Code that returns after its cancellation may have left out a part of its work.
+        ThrowIfOver();
+        if (Version is null) return;
+        await candidate.Runtime.RetryAsync(_ => new VersionRecord(candidate).AddAsync(Version, CancellationToken.None), retries, lost);
+
+        void ThrowIfOver()
+        {
+            if (turn.Run.IsCancelled || turn.Run.Leadership.Remaining == TimeSpan.Zero) throw new OperationCanceledException(lost);
+        }
+    });
+
+    /// <summary>The singletons and loops that a step creates outlive it, so they must not inherit its leadership.</summary>
+    private async Task RunAsWithoutTenureAsync(IServiceProvider host, CancellationToken lost)
+    {
+        using IDisposable outside = Leadership.Leave();
+        using EmptyDatabaseQuery query = new();
+        await using AsyncServiceScope scope = host.CreateAsyncScope();
+        await step(scope.ServiceProvider, lost);
+    }
+}
