@@ -1,4 +1,3 @@
-using System.Transactions;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Migrations;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -208,11 +207,6 @@ public sealed class RegistrationTests(SqliteDatabase database) : IClassFixture<S
     {
         await using Leader leader = await Leader.StartAsync(database);
 
-        await ShouldRefuseAsync("cannot write in a TransactionScope", leader.InWorkAsync(async shop =>
-        {
-            using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
-            await shop.AddOrderAsync("in scope");
-        }));
         await ShouldRefuseAsync("migrations cannot be fenced", leader.InWorkAsync(shop => shop.Database.MigrateAsync()));
         await ShouldRefuseAsync(
             "Shop is not fenced here",

@@ -5,7 +5,7 @@ using Dapper;
 namespace Tenure.EntityFrameworkCore.Tests;
 
 /// <summary>What holds where the next leader ends the session of a former one.</summary>
-public abstract class ServerWriteTests<TDatabase>(TDatabase database) : WriteTests<TDatabase>(database)
+public abstract partial class ServerWriteTests<TDatabase>(TDatabase database) : WriteTests<TDatabase>(database)
     where TDatabase : Database
 {
     protected const string EndOwnSession = "SELECT pg_terminate_backend(pg_backend_pid())";

@@ -82,6 +82,7 @@ internal static class StartupChecks
                 exception.Problem == FenceProblem.NotProvisioned && running is not [] && Stopwatch.GetElapsedTime(began) < MigrationTimeout)
             {
                 if (isFirst) hosted.Logger.FenceAwaited(hosted.Name, MigrationTimeout, string.Join(" or ", running));
+                hosted.Services.GetRequiredService<StartupGate>().Delay();
                 await Task.Delay(MigrationPollInterval, cancellationToken);
             }
         }

@@ -14,6 +14,7 @@ internal sealed class StartupGate
     private readonly TaskCompletionSource<bool> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentQueue<Action> _checks = [];
     private int _pending;
+    private volatile int _delays;
 
     /// <summary>For a part that is configured after the container is built. An exception fails the host's startup.</summary>
     public void AddCheck(Action check) => _checks.Enqueue(check);
@@ -29,16 +30,20 @@ internal sealed class StartupGate
 
     public void Fail() => _result.TrySetResult(false);
 
+    /// <summary>A check that has not passed is being repeated, so the workloads wait for another period.</summary>
+    public void Delay() => Interlocked.Increment(ref _delays);
+
     /// <summary>Returns whether the workloads may run.</summary>
     public async Task<bool> WaitAsync(CancellationToken cancellationToken)
     {
+        int delays = _delays;
         try
         {
             return await _result.Task.WaitAsync(MaxWait, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
-            return true;
+            return _delays == delays || await WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 }

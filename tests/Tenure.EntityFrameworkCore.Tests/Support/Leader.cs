@@ -25,6 +25,10 @@ internal sealed class Leader : IAsyncDisposable
 
     public ConcurrentQueue<string> Warnings { get; } = [];
 
+    /// <summary>What the health check reports.</summary>
+    public string Problems =>
+        string.Join("; ", Services.Election(Election).Health.GetStatus().Problems.Select(each => $"{each.Kind}: {each.Message}"));
+
     public static Task<Leader> StartAsync(Database database, bool retry = false) =>
         StartAsync(database, election =>
             election.FenceDbContext<Shop>().Services.AddDbContext<Shop>(options => database.Configure(options, retry)));

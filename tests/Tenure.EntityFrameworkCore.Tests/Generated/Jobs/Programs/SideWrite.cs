@@ -1,3 +1,4 @@
+using System.Transactions;
 using Microsoft.EntityFrameworkCore.Storage;
 
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
@@ -33,6 +34,13 @@ internal sealed record SideWrite(int Number, string Context, bool IsExempt, bool
             await context.Database.ExecuteSqlRawAsync(Insert(number));
             await transaction.CommitAsync();
         }));
+
+    public static Way InScope { get; } = new("a TransactionScope", async (context, number) =>
+    {
+        using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+        await context.Database.ExecuteSqlRawAsync(Insert(number));
+        scope.Complete();
+    });
 
     /// <summary>Before the tick's transaction, Tenure cannot know that the run will have one.</summary>
     public static Way Fenced { get; } = new("ExecuteFencedAsync", (context, number) =>

@@ -1,0 +1,25 @@
+// A web service whose replicas prepare an empty database. Start several at once: one migrates and seeds, and the others wait.
+//
+//     createdb catalog
+//     dotnet run -- --urls http://localhost:5001 --ConnectionStrings:Catalog 'Host=127.0.0.1;Database=catalog;Username=postgres'
+//     curl localhost:5001/products
+
+using Microsoft.EntityFrameworkCore;
+
+WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
+builder.Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.Warning);
+builder.Services.AddDbContext<Catalog>(options => options.UseNpgsql(builder.Configuration.GetConnectionString("Catalog")));
+builder.Services.Configure<Tenure.LeaderElectionOptions>("catalog", builder.Configuration.GetSection("Election"));
+
+builder.Services.AddLeaderElection("catalog")
+    .UsePostgres()
+    .FenceDbContext<Catalog>()
+    .RunAtStartup<Catalog>("migrate", (db, token) => db.Database.MigrateAsync(token))
+    .ExecuteOnceAtStartup<Catalog>("seed", version: "1", async (db, token) =>
+    {
+        await db.Products.AddAsync(new Product { Name = "tea" }, token);
+    });
+
+await using WebApplication app = builder.Build();
+app.MapGet("/products", (Catalog db) => db.Products.Select(product => product.Name).ToListAsync());
+await app.RunAsync();

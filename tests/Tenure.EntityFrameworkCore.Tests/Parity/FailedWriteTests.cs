@@ -1,0 +1,90 @@
+using Dapper;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+/// <summary>The work catches each of these errors, so only the health check can show them.</summary>
+public sealed class FailedWriteTests(SqliteDatabase database) : IClassFixture<SqliteDatabase>
+{
+    [Theory]
+    [InlineData("deleted fence", "must keep the tables of TenureTables.Names")]
+    [InlineData("guard", "Only the leader of")]
+    [InlineData("strict", "has strict fencing")]
+    [InlineData("nested transaction", "ExecuteFencedAsync: The connection is already in a transaction")]
+    [InlineData("directory", "fence")]
+    [InlineData("own error", null)]
+    public async Task Health_says_when_Tenure_makes_the_leaders_write_fail(string cause, string? message)
+    {
+        await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().WithStrictFencing()
+            .Services.AddDbContext<Shop>(options => database.Configure(options)));
+        await using Shop outside = database.Open();
+        using TempFolder folder = new(inMemory: true);
+        FencedDirectory directory = await FencedDirectory.ProvisionAsync(folder.FullName, leader.Election);
+        await outside.Database.GetDbConnection().ExecuteAsync(cause switch
+        {
+            "deleted fence" => "DELETE FROM tenure_fence",
+            "guard" => $"CREATE TABLE guarded (id); {new SqlFence(leader.Election).GuardScript(SqlDialect.Sqlite, "guarded")}",
+            _ => "SELECT 1",
+        });
+        foreach (string file in Directory.GetFiles(folder.FullName, "*", SearchOption.AllDirectories)) File.Delete(file);
+
+        Exception? error = await Record.ExceptionAsync(() => leader.InWorkAsync(shop => cause switch
+        {
+            "deleted fence" => shop.AddOrderAsync("new"),
+            "guard" => outside.Database.GetDbConnection().ExecuteAsync("INSERT INTO guarded VALUES (1)"),
+            "strict" => outside.AddOrderAsync("new"),
+            "nested transaction" => shop.Database.ExecuteFencedAsync(token => shop.Database.ExecuteFencedAsync(shop.SaveChangesAsync, token)),
+            "directory" => directory.WriteAsync("file", "new"u8.ToArray(), leader.Leadership.Token),
+            _ => shop.Database.ExecuteSqlRawAsync("DELETE FROM missing"),
+        }));
+
+        error.ShouldNotBeNull();
+        if (message is null) leader.Problems.ShouldBeEmpty();
+        else leader.Problems.ShouldMatch($"^write_failing: a fenced write has failed: .*{message}");
+    }
+
+    [Fact]
+    public async Task A_context_of_an_earlier_leadership_is_reported_only_while_this_replica_leads_again()
+    {
+        await using Leader leader = await Leader.StartAsync(database);
+        await using AsyncServiceScope singleton = leader.Services.CreateAsyncScope();
+        Shop kept = leader.InWork(singleton.ServiceProvider.GetRequiredService<Shop>);
+
+        await using (await leader.Services.GetRequiredService<InMemoryElections>().TakeOverAsync(leader.Election))
+        {
+            await Should.ThrowAsync<FenceRefusedException>(() => kept.AddOrderAsync("late"));
+            leader.Problems.ShouldBeEmpty();
+        }
+
+        await Eventually.IsTrueAsync("the refusal is reported", async _ =>
+            await Record.ExceptionAsync(() => kept.AddOrderAsync("late")) is FenceRefusedException
+            && leader.Problems.Contains("belongs to an earlier leadership", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_problem_lasts_until_a_write_has_succeeded()
+    {
+        FakeTimeProvider clock = new(DateTimeOffset.UtcNow);
+        await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().Services
+            .AddSingleton<TimeProvider>(clock).AddDbContext<Shop>(options => database.Configure(options)));
+        await Should.ThrowAsync<InvalidOperationException>(() => leader.InWorkAsync(shop => shop.Database.ExecuteSqlRawAsync("BEGIN")));
+
+        // Each step is followed by a renewal, and together they are longer than the quiet period.
+        for (int step = 0; step < 3; step++)
+        {
+            clock.Advance(TimeSpan.FromMinutes(2));
+            await Eventually.IsTrueAsync("the lease is renewed", () => IsRenewed(leader, clock));
+        }
+
+        leader.Problems.ShouldContain("write_failing");
+        await leader.InWorkAsync(shop => shop.AddOrderAsync("new"));
+        leader.Problems.ShouldNotContain("write_failing");
+    }
+
+    /// <summary>The renewal's timer may be set only after the clock has moved.</summary>
+    private static bool IsRenewed(Leader leader, FakeTimeProvider clock)
+    {
+        clock.Advance(TimeSpan.FromMilliseconds(50));
+        return leader.Leadership.Remaining > TimeSpan.FromMinutes(4);
+    }
+}

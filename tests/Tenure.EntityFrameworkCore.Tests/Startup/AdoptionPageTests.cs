@@ -1,0 +1,200 @@
+using System.Data.Common;
+using Dapper;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.Hosting;
+using Npgsql;
+using Respawn;
+using SessionOptions = Marten.Services.SessionOptions;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+/// <summary>The examples of the pages on adoption and on startup steps, each on an empty database of PostgreSQL.</summary>
+public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
+{
+    private string _database = "";
+
+    [Theory]
+    [InlineData("docs/start/adopting.md")]
+    [InlineData("docs/library/startup.md")]
+    public void Every_example_is_code_that_a_test_runs(string page) => new ManualPage(page).ShouldHaveItsCodeIn(
+        "samples/MigratingService/Program.cs", "tests/Tenure.EntityFrameworkCore.Tests/Startup/AdoptionPageTests.cs");
+
+    [SkippableFact]
+    public async Task A_background_service_moves_to_the_leader_and_Respawn_resets_its_guarded_table()
+    {
+        HostApplicationBuilder builder = await NewHostAsync();
+        builder.Services.AddLeaderElection("shop")
+            .UsePostgres()
+            .FenceDbContext<Shop>()
+            .RunWhileLeader<Importer>()   // was: builder.Services.AddHostedService<Importer>()
+            .RunAtStartup<Shop>("schema", version: "1", step: async (db, token) =>
+            {
+                await db.Database.EnsureCreatedAsync(token);
+                await db.Database.CreateFenceAsync("shop", cancellationToken: token);
+            });
+        builder.Services.AddTenureDiagnostics();
+        using IHost app = builder.Build();
+        await app.RunStartupStepsAsync();
+        await using NpgsqlConnection connection = await OpenAsync();
+        await connection.ExecuteAsync(new SqlFence("shop").GuardScript(SqlDialect.PostgreSql, "orders"));
+        await app.StartAsync();
+        await Eventually.IsTrueAsync("it imports", async _ => await ReadAsync("orders WHERE id = 1") > 0);
+
+        Respawner respawner = await Respawner.CreateAsync(connection, new RespawnerOptions
+        {
+            TablesToIgnore = ["__EFMigrationsHistory", .. new TenureTables().Names(SqlDialect.PostgreSql)],
+        });
+        await connection.ExecuteAsync("SET tenure.bypass = on");   // only needed with guards
+        await respawner.ResetAsync(connection);
+
+        (await ReadAsync("orders WHERE id = 1")).ShouldBe(0);
+        await Eventually.IsTrueAsync("it imports again", async _ => await ReadAsync("orders") > 0);
+        await app.StopAsync();
+    }
+
+    [SkippableFact]
+    public async Task EnsureCreated_in_a_step_needs_no_fence()
+    {
+        HostApplicationBuilder builder = await NewHostAsync();
+        List<bool> created = [];
+        LeaderElectionBuilder election = builder.Services.AddLeaderElection("shop").UsePostgres();
+        foreach (string step in new[] { "first", "second" })
+            election.RunAtStartup<Shop>(step, async (db, token) => created.Add(await db.Database.EnsureCreatedAsync(token)));
+        using IHost app = builder.Build();
+
+        await app.RunStartupStepsAsync();
+
+        created.ShouldBe([true, false]);
+    }
+
+    [SkippableFact]
+    public async Task The_fence_check_waits_for_a_background_service_that_migrates()
+    {
+        HostApplicationBuilder builder = await NewHostAsync();
+        TaskCompletionSource isChecked = new();
+        builder.Services.AddLeaderElection("shop").UseInMemory().WithFence(_ => new ObservedFence(_database, isChecked));
+        builder.Services.AddHostedService(_ => new Migrator(_database, isChecked.Task));
+        using IHost app = builder.Build();
+
+        await Should.NotThrowAsync(() => app.StartAsync());
+
+        await app.StopAsync();
+    }
+
+    [SkippableFact]
+    public async Task Dapper_seeds_a_guarded_table_and_the_repair_takes_the_step_for_no_job()
+    {
+        HostApplicationBuilder builder = await NewHostAsync();
+        SqlFence fence = new("shop");
+        await using NpgsqlConnection test = await OpenAsync();
+        await fence.ProvisionAsync(test);
+        await test.ExecuteAsync($"CREATE TABLE orders (text text); {fence.GuardScript(SqlDialect.PostgreSql, "orders")}");
+        builder.Services.AddSingleton<DbDataSource>(_ => NpgsqlDataSource.Create(_database));
+        builder.Services.AddLeaderElection("shop")
+            .UsePostgres()
+            .WithSqlFence()
+            .ExecuteOnceAtStartup("seed", version: "1", (connection, transaction, token) =>
+                connection.ExecuteAsync("INSERT INTO orders (text) VALUES ('sample')", transaction: transaction));
+        using IHost app = builder.Build();
+
+        await app.RunStartupStepsAsync();
+
+        (await ReadAsync("orders")).ShouldBe(1);
+        (await ReadAsync("tenure_fence_position WHERE (scope, kind, number) = ('shop.startup.seed', 'v.6b86b273ff34fc', 1)")).ShouldBe(1);
+        FenceCatalog catalog = await fence.ReadCatalogAsync(test, default);
+        catalog.Elections.ShouldBe(["shop"]);
+        catalog.Jobs.ShouldBeEmpty();
+    }
+
+    [SkippableFact]
+    public async Task Marten_writes_in_a_fenced_transaction()
+    {
+        await NewHostAsync();
+        await using NpgsqlDataSource database = NpgsqlDataSource.Create(_database);
+        await using Marten.DocumentStore store = Marten.DocumentStore.For(_database);
+        await using NpgsqlConnection test = await OpenAsync();
+        SqlFence fence = new("shop");
+        await fence.ProvisionAsync(test);
+        InMemoryElections elections = new();
+        await using Leadership former = await elections.TakeOverAsync("shop");
+        await StoreAsync(former, default);
+        await fence.RaiseAsync(test, FencingToken.Create("shop", former.Token.Number + 1, "next"));
+
+        await Should.ThrowAsync<FenceRefusedException>(() => StoreAsync(former, default));
+
+        (await ReadAsync("mt_doc_order")).ShouldBe(1);
+
+        async Task StoreAsync(Leadership leadership, CancellationToken lost)
+        {
+            await fence.ExecuteAsync(database, leadership.Token, async (_, transaction, token) =>
+            {
+                await using var session = store.LightweightSession(SessionOptions.ForTransaction((NpgsqlTransaction)transaction));
+                session.Store(new Order { Text = "imported" });
+                await session.SaveChangesAsync(token);
+            }, lost);
+        }
+    }
+
+    private async Task<HostApplicationBuilder> NewHostAsync()
+    {
+        PostgresServer server = await postgres.Server;
+        string name = $"shop_{Guid.NewGuid():N}";
+        await server.AskAsync($"CREATE DATABASE {name}");
+        _database = $"{server.ConnectionString};Database={name};Pooling=false";
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.ConfigureAll<LeaderElectionOptions>(options => options.LeaseDuration = TimeSpan.FromMinutes(5));
+        builder.Services.AddDbContext<Shop>(options => TestContext.AllowMany(options).UseNpgsql(_database));
+        return builder;
+    }
+
+    private async Task<NpgsqlConnection> OpenAsync()
+    {
+        NpgsqlConnection connection = new(_database);
+        await connection.OpenAsync();
+        return connection;
+    }
+
+    private async Task<int> ReadAsync(string rows)
+    {
+        await using NpgsqlConnection connection = await OpenAsync();
+        return await connection.ExecuteScalarAsync<int>($"SELECT count(*) FROM {rows}");
+    }
+
+    private sealed class Importer(Shop db) : BackgroundService
+    {
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(100));
+            while (await timer.WaitForNextTickAsync(stoppingToken))
+            {
+                await db.Database.ExecuteFencedAsync(_ => db.Database.GetDbConnection().ExecuteAsync(
+                    "INSERT INTO orders (text) VALUES ('imported')",
+                    transaction: db.Database.CurrentTransaction!.GetDbTransaction()), stoppingToken);
+            }
+        }
+    }
+
+    private sealed class Migrator(string database, Task isChecked) : BackgroundService
+    {
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            await isChecked;
+            await using NpgsqlConnection connection = new(database);
+            await connection.ExecuteAsync(new TenureTables { Fences = ["shop"] }.Script(SqlDialect.PostgreSql));
+        }
+    }
+
+    private sealed class ObservedFence(string database, TaskCompletionSource isChecked) : IFence
+    {
+        public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+        public async Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default)
+        {
+            await using NpgsqlDataSource source = NpgsqlDataSource.Create(database);
+            Task<FenceStatus> status = new SqlFence("shop").Over(source).GetStatusAsync(cancellationToken);
+            await Task.WhenAny(status);
+            isChecked.TrySetResult();
+            return await status;
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using Microsoft.Extensions.Hosting;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+// The data steps of a host's startup.
+public abstract partial class WriteTests<TDatabase>
+{
+    /// <summary>Each host has new elections in memory, as after a move: only the database knows the versions and the tokens.</summary>
+    [SkippableFact]
+    public async Task A_data_step_has_one_effect_for_each_version_also_after_a_failure_and_a_rollback()
+    {
+        string name = await NewStepFenceAsync();
+
+        StartupStepException failure = await Should.ThrowAsync<StartupStepException>(() => StartWithStepAsync(name, "1", async (_, shop, _) =>
+        {
+            await shop.AddOrderAsync("failed");
+            throw new FormatException("bad file");
+        }));
+        foreach (string version in new[] { "1", "1", "2", "1", "2" })
+            await StartWithStepAsync(name, version, async (_, shop, token) => await shop.AddAsync(new Order { Text = version }, token));
+
+        failure.Message.ShouldBe($"The startup step 'seed' of '{name}' has not succeeded: bad file");
+        (await database.ReadAsync()).ShouldBe(["seed", "1", "2"]);
+    }
+
+    [SkippableFact]
+    public async Task A_data_step_fails_if_it_hides_a_write_outside_its_transaction()
+    {
+        string name = await NewStepFenceAsync();
+        await using Shop unregistered = database.Open();
+        List<Func<IServiceProvider, Shop, Task>> ways =
+        [
+            (services, _) => services.CreateScope().ServiceProvider.GetRequiredService<Shop>().AddOrderAsync("beside"),
+            (_, _) => unregistered.Orders.ExecuteDeleteAsync(),
+        ];
+        if (Providers.Find(unregistered)!.CommitsEachSchemaChange) ways.Add((_, shop) => shop.Database.ExecuteSqlRawAsync("TRUNCATE orders"));
+
+        foreach (Func<IServiceProvider, Shop, Task> write in ways)
+        {
+            Task start = StartWithStepAsync(name, "1", (services, shop, _) => Record.ExceptionAsync(() => write(services, shop)));
+            (await Should.ThrowAsync<StartupStepException>(start)).Message.ShouldContain("could not have one effect");
+        }
+
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    private async Task<string> NewStepFenceAsync()
+    {
+        string name = $"steps-{Guid.NewGuid():N}";
+        await database.ResetAsync();
+        await using Shop shop = database.Open();
+        await shop.Database.CreateFenceAsync(name);
+        return name;
+    }
+
+    private async Task StartWithStepAsync(string name, string version, Func<IServiceProvider, Shop, CancellationToken, Task> step)
+    {
+        using IHost host = Leader.Build(name, election => election.FenceDbContext<Shop>().ExecuteOnceAtStartup("seed", version, step)
+            .Services.AddDbContext<Shop>(options => database.Configure(options, retry: true)));
+        await host.StartAsync();
+        await host.StopAsync();
+    }
+}
