@@ -134,14 +134,14 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         DbConnection connection = command.Connection!;
         IsolationLevel level = SessionStatements.LevelOf(command, eventData);
         DbTransaction own = await leader.BeginAsync(connection, level, TransactionKind.Implicit, cancellationToken);
-        leader.State.CommandTransaction = new(own, connection);
+        leader.State.CommandTransaction = new(own, connection) { MayEndItself = Writes.MayEndTransaction(command, eventData) };
         command.Transaction = own;
     }
 
     private static T Commit<T>(CommandEventData eventData, T result)
     {
         using CommandTransaction? transaction = CommandTransaction.TakeFrom(eventData.Context);
-        transaction?.Inner.Commit();
+        transaction?.Commit();
         return result;
     }
 
@@ -149,7 +149,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     {
         CallerContext.Leave();
         await using CommandTransaction? transaction = CommandTransaction.TakeFrom(eventData.Context);
-        if (transaction is not null) await transaction.Inner.CommitAsync(cancellationToken);
+        if (transaction is not null) await transaction.CommitAsync(cancellationToken);
         return result;
     }
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 
@@ -8,11 +9,39 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
 {
     public DbTransaction Inner => transaction;
 
+    /// <summary>Whether the command's own SQL may commit or roll back.</summary>
+    public bool MayEndItself { get; init; }
+
     public static CommandTransaction? TakeFrom(DbContext? context)
     {
         if (ContextState.Find(context) is not { CommandTransaction: { } current } state) return null;
         state.CommandTransaction = null;
         return current;
+    }
+
+    public void Commit()
+    {
+        try
+        {
+            transaction.Commit();
+        }
+        catch (InvalidOperationException) when (MayEndItself && connection.State == ConnectionState.Open)
+        {
+            // The driver has noticed the end. An error would make the application repeat what has committed.
+        }
+    }
+
+    public async Task CommitAsync(CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        try
+        {
+            await transaction.CommitAsync(cancellationToken);
+        }
+        catch (InvalidOperationException) when (MayEndItself && connection.State == ConnectionState.Open)
+        {
+            // As in Commit.
+        }
     }
 
     public void Dispose()

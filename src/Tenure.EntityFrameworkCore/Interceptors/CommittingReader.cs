@@ -49,7 +49,7 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction t
         {
             // Some drivers hide the errors of unread rows in Dispose.
             using (reader) reader.Close();
-            if (!_hasFailed) transaction.Inner.Commit();
+            if (!_hasFailed) transaction.Commit();
         }
     }
 
@@ -61,7 +61,7 @@ internal sealed class CommittingReader(DbDataReader reader, CommandTransaction t
         await using (transaction)
         {
             await using (reader) await reader.CloseAsync();
-            if (!_hasFailed) await transaction.Inner.CommitAsync();
+            if (!_hasFailed) await transaction.CommitAsync();
         }
     }
 

@@ -26,4 +26,7 @@ internal enum SqlErrorKind
 
     /// <summary>Another session has created the same table at the same time.</summary>
     Duplicate,
+
+    /// <summary>The session has selected no database.</summary>
+    NoDatabase,
 }

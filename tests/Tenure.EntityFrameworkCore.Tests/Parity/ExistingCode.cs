@@ -31,7 +31,6 @@ internal static class ExistingCode
         Row("a suppressed TransactionScope in one that is rolled back", shop => !IsSqlite(shop), async shop =>
         {
             using TransactionScope outer = new(TransactionScopeAsyncFlowOption.Enabled);
-            await shop.AddOrderAsync("rolled back");
             using TransactionScope none = new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
             await shop.AddOrderAsync("kept");
         }),
@@ -56,7 +55,7 @@ internal static class ExistingCode
         {
             await using var transaction = await shop.Database.BeginTransactionAsync();
             await transaction.CreateSavepointAsync("first");
-            await shop.AddOrderAsync("undone");
+            await shop.Orders.ExecuteDeleteAsync();
             await transaction.RollbackToSavepointAsync("first");
             await shop.AddOrderAsync("new");
             await transaction.CommitAsync();

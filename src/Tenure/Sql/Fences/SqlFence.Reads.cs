@@ -42,7 +42,8 @@ public sealed partial class SqlFence
             FailedWrites.Report(token, exception);
             throw;
         }
-        catch (DbException exception) when (row.Classify(exception) is SqlErrorKind.Denied or SqlErrorKind.ReadOnly)
+        catch (DbException exception) when (
+            row.Classify(exception) is SqlErrorKind.Denied or SqlErrorKind.ReadOnly or SqlErrorKind.NoDatabase)
         {
             return false;
         }

@@ -73,6 +73,7 @@ internal sealed class MySqlProvider : SqlProvider
     public override SqlErrorKind Classify(DbException exception) =>
         ErrorNumber(exception) switch
         {
+            1046 => SqlErrorKind.NoDatabase,
             1146 => SqlErrorKind.NoTable,
             1205 or 1317 or 1969 or 3024 => SqlErrorKind.Locked,
             1020 or 1213 or 1412 => SqlErrorKind.Conflict,
