@@ -5,7 +5,7 @@ using Dapper;
 namespace Tenure.EntityFrameworkCore.Tests;
 
 /// <summary>What holds where the next leader ends the session of a former one.</summary>
-public abstract partial class ServerWriteTests<TDatabase>(TDatabase database) : WriteTests<TDatabase>(database)
+public abstract class ServerWriteTests<TDatabase>(TDatabase database) : WriteTests<TDatabase>(database)
     where TDatabase : Database
 {
     protected const string EndOwnSession = "SELECT pg_terminate_backend(pg_backend_pid())";
@@ -172,7 +172,7 @@ public sealed class MySqlWriteTests(MySqlDatabase database) : MySqlFamilyWriteTe
 
 public sealed class PgBouncerWriteTests(PgBouncerDatabase database) : ServerWriteTests<PgBouncerDatabase>(database);
 
-public sealed class PostgresWriteTests(PostgresDatabase database) : ServerWriteTests<PostgresDatabase>(database)
+public sealed partial class PostgresWriteTests(PostgresDatabase database) : ServerWriteTests<PostgresDatabase>(database)
 {
     [SkippableTheory]
     [InlineData(false)]

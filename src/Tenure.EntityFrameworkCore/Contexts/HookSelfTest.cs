@@ -63,6 +63,7 @@ internal static class HookSelfTest
         DbContextOptionsBuilder<Probe> builder = new();
         // EF Core would count this configuration among the twenty that it allows a process.
         EntityFrameworkInternals.TrackConstruction(builder.EnableServiceProviderCaching(false));
+        EntityFrameworkInternals.OrderInterceptors(builder);
         return builder.Options;
     }
 

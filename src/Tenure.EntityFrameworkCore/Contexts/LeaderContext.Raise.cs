@@ -7,6 +7,9 @@ namespace Tenure.EntityFrameworkCore;
 // The raise before the work's first read in a database. Without it, a former leader could commit after that read.
 internal sealed partial class LeaderContext
 {
+    /// <summary>A scope may belong to the caller's thread alone, and the raise for a synchronous method runs on another.</summary>
+    private readonly bool _isInScope = IsInScope();
+
     public VisitedDatabases Visited => fences.VisitedBy(leadership);
 
     public bool NeedsRaise(DbConnection connection) =>
@@ -18,7 +21,7 @@ internal sealed partial class LeaderContext
     {
         CallerContext.Leave();
         bool isInTransaction = context.Database.CurrentTransaction is not null || state.CommandTransaction is not null
-            || (connection is ICloneable && (Transaction.Current is not null || context.Database.GetEnlistedTransaction() is not null));
+            || (connection is ICloneable && (_isInScope || context.Database.GetEnlistedTransaction() is not null));
         if (!isInTransaction)
         {
             try
@@ -48,6 +51,19 @@ internal sealed partial class LeaderContext
             if (hasFence && GuardMonitor.Of(fence) is { } monitor)
                 await monitor.VisitAsync(context, through, state.MayHaveChangedSchema, cancellationToken);
             Visited.Add(connection, hasFence);
+        }
+    }
+
+    private static bool IsInScope()
+    {
+        try
+        {
+            return Transaction.Current is not null;
+        }
+        catch (InvalidOperationException)
+        {
+            // The scope is complete, but has not committed yet.
+            return true;
         }
     }
 

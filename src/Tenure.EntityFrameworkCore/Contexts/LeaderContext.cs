@@ -64,7 +64,7 @@ internal sealed partial class LeaderContext(
                 + "Resolve a context in each leader work. In a callback, create it with the work's IDbContextFactory or scope factory.");
         }
 
-        if (IsEnlisted && !CanFenceEnlisted())
+        if (IsEnlisted && Providers.Find(context)?.AfterEnlistedWrite is null)
         {
             throw Refuse(
                 $"{Name} cannot write in a TransactionScope, because the election '{fence.Scope}' cannot fence it. "
@@ -113,7 +113,9 @@ internal sealed partial class LeaderContext(
         if (!await fence.TryCheckEnlistedAsync(command.Connection!, Token, cancellationToken))
         {
             // As after a restore. Only a new leadership raises the fence for work that always writes in a scope.
-            InvalidOperationException refusal = Refuse($"{Name} cannot write in this TransactionScope, whose database lacks the token.");
+            InvalidOperationException refusal = Refuse(
+                $"{Name} cannot write in this TransactionScope, because its fence lacks the token. If each tenant's schema has a "
+                + "fence, send one query to it before the scope.");
             WorkServices.Of(Token)?.Unprotected.RestartWork(Token);
             throw refusal;
         }
@@ -123,7 +125,7 @@ internal sealed partial class LeaderContext(
 
     /// <summary>Whether the connection is in a transaction that this context has begun, and whose check still holds.</summary>
     public bool IsInCheckedTransaction(DbConnection connection) => state.FencedTransactionId is { } id
-        && (context.Database.CurrentTransaction?.TransactionId == id || state.Begun?.WhileStarting(connection) is not null);
+        && (context.Database.CurrentTransaction?.TransactionId == id || state.Begun?.IsStarting(connection) == true);
 
     /// <summary>Call this before the token is shown on the connection.</summary>
     public void OnMarking()
@@ -156,9 +158,8 @@ internal sealed partial class LeaderContext(
         $"{Name} cannot change the schema in the leader work of the election '{fence.Scope}', because migrations cannot be fenced. "
         + "Migrate with RunAtStartup, or inside Database.ExecuteUnfencedAsync.");
 
-    public InvalidOperationException CannotBeginInSql() => Refuse(
-        $"{Name} cannot begin a transaction in raw SQL, because each fenced command would commit by itself. "
-        + "Use Database.BeginTransaction or Database.ExecuteFencedAsync.");
+    /// <param name="statementAndFix">Completes the message.</param>
+    public InvalidOperationException CannotRun(string statementAndFix) => Refuse($"In leader work, {Name} cannot run {statementAndFix}.");
 
     private InvalidOperationException Refuse(string message)
     {
@@ -175,10 +176,6 @@ internal sealed partial class LeaderContext(
             present.Token,
             $"{Name} belongs to an earlier leadership. Do not keep a context, or a loop that a work starts, in a singleton.");
     }
-
-    /// <summary>A job removes its session's mark when the connection closes, but a scope keeps the session and its lock.</summary>
-    private bool CanFenceEnlisted() => Providers.Find(context)?.AfterEnlistedWrite is not null
-        && (Token.Origin is null || fence.Row(context.Database.GetDbConnection(), Token).Table.Unmark is null);
 
     /// <summary>After a lost transaction, the fence checks each reopening. That must end when a pool hands the context on.</summary>
     private bool IsHeld() => ContextState.Find(context)?.Owner == leadership;

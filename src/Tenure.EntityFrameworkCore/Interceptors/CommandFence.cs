@@ -64,7 +64,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     private T Fence<T>(DbCommand command, CommandEventData eventData, T result)
     {
-        LeaderContext? leader = Join(command, eventData);
+        LeaderContext? leader = fences.Find(eventData.Context);
         if (WriteCheck.For(command, eventData, leader) is { } check) Synchronously.Run(() => check.RunAsync(default));
         if (leader is null) return result;
         if (leader.NeedsRaise(command.Connection!)) Synchronously.Run(() => leader.RaiseAsync(command.Connection!, CancellationToken.None));
@@ -79,7 +79,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     private async ValueTask<T> FenceAsync<T>(DbCommand command, CommandEventData eventData, T result, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        LeaderContext? leader = Join(command, eventData);
+        LeaderContext? leader = fences.Find(eventData.Context);
         if (WriteCheck.For(command, eventData, leader) is { } check) await check.RunAsync(cancellationToken);
         if (leader is null) return result;
         if (leader.NeedsRaise(command.Connection!)) await leader.RaiseAsync(command.Connection!, cancellationToken);
@@ -88,25 +88,18 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         return result;
     }
 
-    /// <summary>Puts the command into the transaction that EF Core does not know of. Returns null if it is not fenced.</summary>
-    private LeaderContext? Join(DbCommand command, CommandEventData eventData)
-    {
-        if (fences.Find(eventData.Context) is not { } leader) return null;
-        // With MARS, SqlClient refuses a nested query that does not name the transaction of the outer one.
-        if ((leader.State.LastReader?.OpenTransaction ?? leader.State.Begun?.WhileStarting(command.Connection!)) is { } open)
-            command.Transaction ??= open;
-        return leader;
-    }
-
     private static bool NeedsCheck(LeaderContext leader, DbCommand command, CommandEventData eventData)
     {
         leader.State.MayHaveChangedSchema |= Writes.MayChangeSchema(command, eventData);
+        // With MARS, SqlClient refuses a nested query that does not name the transaction of the outer one.
+        if (leader.State.LastReader?.OpenTransaction is { } outer) command.Transaction ??= outer;
         if (!Writes.MayWrite(command, eventData)) return false;
         // Some statements of a migration fail in a transaction, and SQLite ignores those that protect a rebuilt table's children.
         if (eventData is { CommandSource: CommandSource.Migrations, ExecuteMethod: DbCommandMethod.ExecuteNonQuery })
             throw leader.CannotMigrate();
         leader.ThrowIfCannotWrite();
-        ImplicitCommits.ThrowIfInOneEffect(command, eventData, leader.Token);
+        EarlyCommits.ThrowIfInTick(command, eventData);
+        EarlyCommits.ThrowIfInStep(command, eventData, leader.Token);
 
         // Somebody else's transaction is checked before each write. Its owner may have rolled back to a savepoint, or begun another.
         if (!leader.IsInCheckedTransaction(command.Connection!)) return true;
@@ -126,11 +119,16 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
         if (isEnlisted)
         {
+            if (TransactionStatements.FindControl(command, eventData) is { } verb)
+                throw leader.CannotRun($"{verb} in a TransactionScope, which it could end early. Remove one of the two");
             await leader.CheckEnlistedAsync(command, cancellationToken);
             return;
         }
 
-        if (SessionStatements.LeavesTransactionOpen(command, eventData)) throw leader.CannotBeginInSql();
+        if (TransactionStatements.LeavesOpen(command, eventData))
+            throw leader.CannotRun("a BEGIN without its end, because each fenced command commits by itself. Use Database.BeginTransaction");
+        if (TransactionStatements.TurnsOffForeignKeys(command, eventData))
+            throw leader.CannotRun("PRAGMA foreign_keys in a fenced transaction. Open the connection, and send it as a command of its own");
         DbConnection connection = command.Connection!;
         IsolationLevel level = SessionStatements.LevelOf(command, eventData);
         DbTransaction own = await leader.BeginAsync(connection, level, TransactionKind.Implicit, cancellationToken);

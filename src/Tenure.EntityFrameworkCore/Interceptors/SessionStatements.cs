@@ -16,7 +16,7 @@ internal static partial class SessionStatements
 
     private const string Level = @"ISOLATION\s+LEVEL\s+(?<level>SERIALIZABLE|SNAPSHOT|REPEATABLE\s+READ|READ\s+(UN)?COMMITTED)";
     private const string Mode = $@"({Level}|READ\s+(ONLY|WRITE)|(NOT\s+)?DEFERRABLE)";
-    private const string Value = """(?>[\w-]+|'[^'\\]*'|"[^"\\]*")""";
+    private const string Value = """(?>-?\w+|'[^'\\]*'|"[^"\\]*")""";
     private const string End = @"\s*(;\s*|\z)";
 
     private const string Setting = $"""
@@ -33,22 +33,17 @@ internal static partial class SessionStatements
     public static bool ChangesNoData(DbCommand command, CommandEventData eventData) =>
         Writes.IsRaw(eventData) && SettingsOrMaintenance().IsMatch(command.CommandText);
 
-    /// <summary>The command's own fenced transaction would end this one at once, so a later ROLLBACK would undo nothing.</summary>
-    public static bool LeavesTransactionOpen(DbCommand command, CommandEventData eventData) =>
-        Writes.IsRaw(eventData) && Begin().IsMatch(command.CommandText) && !Writes.MayEndTransaction(command, eventData);
-
     /// <summary>Returns the isolation level that the command sets before its first query; Unspecified if it sets none.</summary>
-    public static IsolationLevel LevelOf(DbCommand command, CommandEventData eventData) =>
-        Writes.IsRaw(eventData) && FirstLevel().Match(command.CommandText) is { Success: true } found
-            ? Enum.Parse<IsolationLevel>(string.Concat(found.Groups["level"].Value.Where(char.IsLetter)), ignoreCase: true)
+    public static IsolationLevel LevelOf(DbCommand command, CommandEventData eventData)
+    {
+        bool maySet = Writes.IsRaw(eventData) && command.CommandText.Contains("ISOLATION", StringComparison.OrdinalIgnoreCase);
+        return maySet && FirstLevel().Match(StatementText.CodeOf(command.CommandText, hasBackslashEscapes: false)) is { Success: true } set
+            ? Enum.Parse<IsolationLevel>(string.Concat(set.Groups["level"].Value.Where(char.IsLetter)), ignoreCase: true)
             : IsolationLevel.Unspecified;
+    }
 
     [GeneratedRegex($@"^\s*(?>({Setting}|{Maintenance}){End})+\z", Sql)]
     private static partial Regex SettingsOrMaintenance();
-
-    [GeneratedRegex(
-        $@"^\s*(?>{Setting}{End})*(BEGIN|START(?=\s+TRAN))([\s,]+(WORK|TRAN|TRANSACTION|DEFERRED|IMMEDIATE|EXCLUSIVE|{Mode}))*{End}", Sql)]
-    private static partial Regex Begin();
 
     [GeneratedRegex(
         $@"^\s*(?>(BEGIN|{Setting}){End})*?((SET(\s+LOCAL)?|START|BEGIN)\s+TRANSACTION|BEGIN)([\s,]+READ\s+\w+)?[\s,]+{Level}", Sql)]

@@ -42,6 +42,8 @@ internal sealed class TransactionStart(ContextFences fences) : DbTransactionInte
         CallerContext.Leave();
         leader.ThrowIfCannotWrite();
         DbContext context = eventData.Context!;
+        // A provider creates and drops a database through a second connection.
+        if (connection != context.Database.GetDbConnection()) throw leader.CannotMigrate();
         TransactionKind kind = EntityFrameworkInternals.IsSaving(context) ? TransactionKind.Implicit : TransactionKind.Explicit;
         if (kind == TransactionKind.Implicit)
         {

@@ -17,22 +17,23 @@ internal sealed class BegunTransaction(DbContext context, Guid id, DbTransaction
     /// <summary>The context's commands in it; null once that is more than a few settings.</summary>
     private List<string>? _settings = canRestart ? [] : null;
 
-    private int _settingsOfInterceptors = -1;
+    /// <summary>Null until the interceptors have returned.</summary>
+    private int? _settingsOfInterceptors;
 
     public Guid Id => id;
 
-    /// <summary>Returns the transaction while interceptors handle its start. EF Core makes it the current one only after that.</summary>
-    public DbTransaction? WhileStarting(DbConnection connection)
+    /// <summary>Whether interceptors are handling its start. EF Core makes it the current one only after that.</summary>
+    public bool IsStarting(DbConnection connection)
     {
         try
         {
             // An interceptor that throws may have ended the transaction.
-            bool isStarting = _settingsOfInterceptors < 0 && CheckedTransaction.Find(connection, transaction) is not null;
-            return isStarting && transaction.Connection == connection ? transaction : null;
+            return _settingsOfInterceptors is null && CheckedTransaction.Find(connection, transaction) is not null
+                && transaction.Connection == connection;
         }
         catch (ObjectDisposedException)
         {
-            return null;
+            return false;
         }
     }
 
@@ -45,7 +46,7 @@ internal sealed class BegunTransaction(DbContext context, Guid id, DbTransaction
     public Func<Task>? FindRestart(LeaderContext leader, DbCommand command, CommandEventData eventData)
     {
         if (_settings is not { } earlier) return null;
-        bool isCurrent = context.Database.CurrentTransaction?.TransactionId == id || WhileStarting(command.Connection!) is not null;
+        bool isCurrent = context.Database.CurrentTransaction?.TransactionId == id || IsStarting(command.Connection!);
         bool isSetting = isCurrent && earlier.Count < MaxSettings && SessionStatements.ChangesNoData(command, eventData);
         IsolationLevel level = isCurrent ? SessionStatements.LevelOf(command, eventData) : IsolationLevel.Unspecified;
         _settings = isSetting && level == IsolationLevel.Unspecified ? [.. earlier, command.CommandText] : null;

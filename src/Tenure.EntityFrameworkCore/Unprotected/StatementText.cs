@@ -7,13 +7,13 @@ internal static partial class StatementText
 {
     private const RegexOptions Keywords = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
 
-    public static bool Writes(string text, bool hasBackslashEscapes)
-    {
-        Regex quoted = hasBackslashEscapes ? QuotedWithBackslashes() : Quoted();
-        string code = quoted.Replace(text, match => match.Groups["comment"].Success ? " " : " _ ");
-        return code.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+    public static bool Writes(string text, bool hasBackslashEscapes) =>
+        CodeOf(text, hasBackslashEscapes).Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             .Any(statement => !StartOfRead().IsMatch(statement) || NestedWrite().IsMatch(statement));
-    }
+
+    /// <summary>Returns the text without its comments, and with a placeholder for each string and quoted name.</summary>
+    public static string CodeOf(string text, bool hasBackslashEscapes) =>
+        (hasBackslashEscapes ? QuotedWithBackslashes() : Quoted()).Replace(text, match => match.Groups["comment"].Success ? " " : " _ ");
 
     /// <summary>Comments, strings and quoted names. One that never ends takes the rest, so the time stays linear.</summary>
     [GeneratedRegex(

@@ -32,7 +32,7 @@ internal abstract partial class SqlProvider
 
     /// <summary>
     /// A scope's timeout can roll back between a check and its write, which would then commit by itself. This text follows the
-    /// write in its command, and undoes it then. It is empty if the session's mark suffices, and null if nothing is known to.
+    /// write in its command, and undoes it then. Null if a scope cannot be fenced: see docs/dev/design/fences.md.
     /// </summary>
     public virtual string? AfterEnlistedWrite => null;
 

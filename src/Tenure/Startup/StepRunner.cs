@@ -21,7 +21,14 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         {
             for (int turn = 1; !await TryRunAsync(); turn++)
             {
-                if (turn == MaxTurns) throw new StartupStepException(step, $"this replica lost the step's lease {MaxTurns} times.");
+                if (turn == MaxTurns)
+                {
+                    throw new StartupStepException(
+                        step,
+                        $"this replica lost the step's lease {MaxTurns} times. The step must not drop or lock the election's table, "
+                        + "so on SQLite give the election a file of its own.");
+                }
+
                 hosted.Logger.StepInterrupted(step.Owner, step.Name);
             }
         }

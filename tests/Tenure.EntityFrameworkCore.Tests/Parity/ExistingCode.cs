@@ -13,7 +13,12 @@ internal static class ExistingCode
     private const string StoreTenant = "INSERT INTO orders (text) VALUES (current_setting('app.tenant'))";
 
     public static IEnumerable<Operation> All =>
-        [.. WaysToWrite.Everywhere.Select(way => Row(way.Key, Any, way.Value)), .. Scopes, .. Transactions, .. Statements];
+    [
+        .. WaysToWrite.Everywhere.Select(way => Row(way.Key, Any, way.Value)),
+        .. Scopes.Select(row => row with { Refusal = "cannot write in a TransactionScope", IsRefusedBy = IsMySql }),
+        .. Transactions,
+        .. Statements,
+    ];
 
     private static Operation[] Scopes =>
     [
@@ -28,7 +33,7 @@ internal static class ExistingCode
             scope.Complete();
             return Task.CompletedTask;
         }),
-        Row("a suppressed TransactionScope in one that is rolled back", shop => !IsSqlite(shop), async shop =>
+        Row("a suppressed TransactionScope in one that is rolled back", IsPostgres, async shop =>
         {
             using TransactionScope outer = new(TransactionScopeAsyncFlowOption.Enabled);
             using TransactionScope none = new(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
@@ -60,7 +65,7 @@ internal static class ExistingCode
             await shop.AddOrderAsync("new");
             await transaction.CommitAsync();
         }),
-        InTransaction(Serializable, StoreLevel),
+        InTransaction($"-- a comment\n{Serializable}", StoreLevel),
         InTransaction(SetTenant, "set transaction isolation level repeatable read;", StoreLevel, StoreTenant),
         InTransaction($"{Serializable}; {StoreLevel}"),
         InTransaction($"{Serializable}, READ ONLY", "SELECT count(*) FROM orders"),
@@ -79,6 +84,20 @@ internal static class ExistingCode
             await shop.Database.GetDbConnection().ExecuteAsync(Insert);
             await Should.ThrowAsync<Npgsql.PostgresException>(() => shop.Database.ExecuteSqlRawAsync(Serializable));
         }),
+        Row("a raw COMMIT in a TransactionScope", IsPostgres, async shop =>
+        {
+            using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+            await shop.Database.ExecuteSqlRawAsync($"{Insert}; COMMIT");
+        }) with { Refusal = "COMMIT in a TransactionScope" },
+        Row("the first query of a database in a scope of one thread", shop => !IsSqlite(shop), shop =>
+        {
+            shop.Database.SetConnectionString($"{shop.Database.GetConnectionString()};Maximum Pool Size=7");
+            using TransactionScope scope = new();
+            shop.Database.OpenConnection();
+            shop.Database.GetDbConnection().Execute(Insert);
+            shop.Orders.Count().ShouldBe(2);
+            return Task.CompletedTask;
+        }),
         Row("the driver's transaction without UseTransaction", IsPostgres, async shop =>
         {
             await shop.Database.OpenConnectionAsync();
@@ -92,10 +111,14 @@ internal static class ExistingCode
         InSession(IsPostgres, $"{Serializable}; {StoreLevel}"),
         InSession(IsPostgres, $"BEGIN ISOLATION LEVEL REPEATABLE READ; {StoreLevel}; COMMIT"),
         InSession(IsPostgres, "VACUUM (ANALYZE) orders", "REINDEX TABLE orders"),
-        InSession(shop => !IsPostgres(shop) && !IsSqlite(shop), Serializable, Insert),
+        InSession(IsMySql, Serializable, Insert),
         InSession(IsSqlite, "VACUUM", "PRAGMA wal_checkpoint(TRUNCATE)"),
         InSession(IsSqlite, "PRAGMA foreign_keys = OFF", "INSERT INTO orders (text) SELECT * FROM pragma_foreign_keys"),
         InSession(Any, "BEGIN", Insert, "ROLLBACK") with { Refusal = "Use Database.BeginTransaction" },
+        InSession(IsPostgres, "-- import\nBEGIN; CREATE TEMP TABLE part () ON COMMIT DROP") with { Refusal = "a BEGIN without its end" },
+        InSession(IsMySql, "SET autocommit=0", Insert, "ROLLBACK") with { Refusal = "a BEGIN without its end" },
+        InSession(IsSqlite, "PRAGMA foreign_keys=OFF; DELETE FROM orders") with { Refusal = "as a command of its own" },
+        InSession(IsPostgres, "SET app.tenant = a--, '\n; DELETE FROM orders --'"),
         InSession(IsPostgres, "DROP INDEX CONCURRENTLY IF EXISTS none_such") with { Refusal = "ExecuteUnfencedAsync" },
         InSession(IsPostgres, $"SET LOCAL app.tenant = 'a'; {Insert}"),
     ];
@@ -105,6 +128,8 @@ internal static class ExistingCode
     private static bool IsPostgres(Shop shop) => shop.Database.IsNpgsql();
 
     private static bool IsSqlite(Shop shop) => shop.Database.IsSqlite();
+
+    private static bool IsMySql(Shop shop) => !IsPostgres(shop) && !IsSqlite(shop);
 
     private static Operation Row(string name, Func<Shop, bool> worksOn, Func<Shop, Task> run)
     {

@@ -13,7 +13,8 @@ internal static class FacadeMethods
     public static IEnumerable<Operation> All =>
         from type in new[]
         {
-            typeof(DatabaseFacade), typeof(RelationalDatabaseFacadeExtensions), typeof(System.Transactions.TransactionsDatabaseFacadeExtensions),
+            typeof(DatabaseFacade), typeof(RelationalDatabaseFacadeExtensions),
+            typeof(System.Transactions.TransactionsDatabaseFacadeExtensions),
         }
         from method in type.GetMethods()
         where method.GetBaseDefinition().DeclaringType == type

@@ -33,7 +33,8 @@ public sealed class FailedWriteTests(SqliteDatabase database) : IClassFixture<Sq
             "deleted fence" => shop.AddOrderAsync("new"),
             "guard" => outside.Database.GetDbConnection().ExecuteAsync("INSERT INTO guarded VALUES (1)"),
             "strict" => outside.AddOrderAsync("new"),
-            "nested transaction" => shop.Database.ExecuteFencedAsync(token => shop.Database.ExecuteFencedAsync(shop.SaveChangesAsync, token)),
+            "nested transaction" =>
+                shop.Database.ExecuteFencedAsync(token => shop.Database.ExecuteFencedAsync(shop.SaveChangesAsync, token)),
             "directory" => directory.WriteAsync("file", "new"u8.ToArray(), leader.Leadership.Token),
             _ => shop.Database.ExecuteSqlRawAsync("DELETE FROM missing"),
         }));

@@ -77,7 +77,8 @@ public sealed class MigratingServiceTests(SharedPostgres postgres) : IClassFixtu
             if (signal is not null) runner.Send(signal.Value);
             await test.ExecuteAsync("SELECT pg_advisory_unlock_all()");
 
-            List<string> responses = [.. await Task.WhenAll(all.Where(each => signal is null || each != runner).Select(FirstResponseAsync))];
+            List<string> responses =
+                [.. await Task.WhenAll(all.Where(each => signal is null || each != runner).Select(FirstResponseAsync))];
             runner.Send(Signal.Continue);
             if (signal == Signal.Stop) responses.Add(await FirstResponseAsync(runner));
 

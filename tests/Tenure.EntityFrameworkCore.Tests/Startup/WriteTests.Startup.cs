@@ -11,7 +11,7 @@ public abstract partial class WriteTests<TDatabase>
     {
         string name = await NewStepFenceAsync();
 
-        StartupStepException failure = await Should.ThrowAsync<StartupStepException>(() => StartWithStepAsync(name, "1", async (_, shop, _) =>
+        Exception failure = await Should.ThrowAsync<StartupStepException>(() => StartWithStepAsync(name, "1", async (_, shop, _) =>
         {
             await shop.AddOrderAsync("failed");
             throw new FormatException("bad file");
@@ -32,8 +32,10 @@ public abstract partial class WriteTests<TDatabase>
         [
             (services, _) => services.CreateScope().ServiceProvider.GetRequiredService<Shop>().AddOrderAsync("beside"),
             (_, _) => unregistered.Orders.ExecuteDeleteAsync(),
+            (_, shop) => shop.Database.ExecuteSqlRawAsync("DELETE FROM orders; COMMIT"),
         ];
-        if (Providers.Find(unregistered)!.CommitsEachSchemaChange) ways.Add((_, shop) => shop.Database.ExecuteSqlRawAsync("TRUNCATE orders"));
+        if (Providers.Find(unregistered)!.CommitsEachSchemaChange)
+            ways.Add((_, shop) => shop.Database.ExecuteSqlRawAsync("/*!40000 TRUNCATE orders */"));
 
         foreach (Func<IServiceProvider, Shop, Task> write in ways)
         {

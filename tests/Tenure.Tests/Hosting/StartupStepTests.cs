@@ -39,7 +39,8 @@ public sealed class StartupStepTests : IDisposable
     {
         StartupStepException failure = await Should.ThrowAsync<StartupStepException>(
             () => Replica("bad", _ => throw new IOException("see below", new FormatException("no\ncolumn")), "1").StartAsync());
-        foreach (string version in new[] { "1", "2", "1", "2" }) await Replica(version, _ => Task.CompletedTask, version).RunStartupStepsAsync();
+        foreach (string version in new[] { "1", "2", "1", "2" })
+            await Replica(version, _ => Task.CompletedTask, version).RunStartupStepsAsync();
 
         failure.Message.ShouldBe("The startup step 'migrate' of 'work' has not succeeded: see below (no column)");
         failure.Step.ShouldBe("migrate");
@@ -119,9 +120,11 @@ public sealed class StartupStepTests : IDisposable
     [InlineData("first", null, "was added to 'work' before")]
     public void A_bad_name_or_version_is_refused(string name, string? version, string rule)
     {
-        LeaderElectionBuilder election = new ServiceCollection().AddLeaderElection("work").RunAtStartup("first", (_, _) => Task.CompletedTask);
+        LeaderElectionBuilder election = new ServiceCollection().AddLeaderElection("work")
+            .RunAtStartup("first", (_, _) => Task.CompletedTask);
 
-        Should.Throw<ArgumentException>(() => election.RunAtStartup(name, (_, _) => Task.CompletedTask, version)).Message.ShouldContain(rule);
+        Should.Throw<ArgumentException>(() => election.RunAtStartup(name, (_, _) => Task.CompletedTask, version))
+            .Message.ShouldContain(rule);
     }
 
     public void Dispose()

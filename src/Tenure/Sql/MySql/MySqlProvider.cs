@@ -47,8 +47,6 @@ internal sealed class MySqlProvider : SqlProvider
 
     public override bool HasBackslashEscapes => true;
 
-    public override string AfterEnlistedWrite => "";
-
     public override string WritingFunctions => """
         SELECT routine_name FROM information_schema.routines
         WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')

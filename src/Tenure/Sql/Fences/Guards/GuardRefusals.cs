@@ -24,7 +24,7 @@ internal static partial class GuardRefusals
         if (Refusal().Match(error.Message) is { Success: true } refusal) FailedWrites.Report(token, refusal.Value);
     }
 
-    /// <summary>The start of each guard's message, after the driver's prefix.</summary>
-    [GeneratedRegex(@"(?<=^.{0,20})((?<=: ).{1,130} accepts only changes |Only (the leader of|an owner in|the row's owner in) ').*")]
+    /// <summary>The first line of each guard's message, which has none of the row's data.</summary>
+    [GeneratedRegex(@"^.{0,150}( accepts only changes | is guarded: |Only (the leader of|an owner in|the row's owner in) ').*")]
     private static partial Regex Refusal();
 }

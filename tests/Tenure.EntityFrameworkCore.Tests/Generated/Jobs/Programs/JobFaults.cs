@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using System.Transactions;
 
 namespace Tenure.EntityFrameworkCore.Tests.Generated;
 
@@ -49,9 +50,13 @@ internal static partial class JobFaults
         throw new FormatException(Injected);
     });
 
-    /// <summary>Where it cannot be fenced, it is refused. Elsewhere it is a write beside the tick.</summary>
-    public static Statement AmbientTransaction { get; } =
-        Fault("write in a TransactionScope", SideWrite.By(Writer.Handler, SideWrite.InScope, isUnfenced: false).RunAsync);
+    /// <summary>Tenure cannot fence it, and so must refuse it.</summary>
+    public static Statement AmbientTransaction { get; } = Fault("write in a TransactionScope", async frame =>
+    {
+        using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+        await frame.InScopeAsync<Sales>(sales => sales.Set<Payment>().ExecuteDeleteAsync());
+        scope.Complete();
+    });
 
     public static Statement SecondTransaction { get; } = Fault("use the tick again", async frame =>
     {

@@ -137,7 +137,7 @@ internal sealed class JobGenerator : SeededChoices
     private IEnumerable<(Statement, Phase)> Mistakes()
     {
         yield return (JobFaults.Permanent, Phase.Inside);
-        yield return (JobFaults.AmbientTransaction, Phase.After);
+        yield return (_job.Engine == Engine.Postgres ? InScope() : JobFaults.AmbientTransaction, Phase.After);
         if (_statements.Contains(Subject.Counters.Read)) yield return (JobFaults.Conflict, Phase.Before);
         if (_job.HasTick) yield return (JobFaults.SecondTransaction, Phase.After);
         if (_job.Form == Form.ExecuteOnce) yield return (JobFaults.UnsavedChange, Phase.Before);
@@ -148,6 +148,9 @@ internal sealed class JobGenerator : SeededChoices
         yield return (JobFaults.Commit, Phase.Inside);
         yield return (JobFaults.Rollback, Phase.Inside);
     }
+
+    /// <summary>Where a scope is fenced, it is one more write beside the tick.</summary>
+    private Statement InScope() => SideWrite.By(Writer.Handler, SideWrite.InScope, isUnfenced: !_job.HasTick);
 
     private Statement NextTransient()
     {

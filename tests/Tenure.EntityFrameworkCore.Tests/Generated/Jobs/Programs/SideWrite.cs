@@ -35,12 +35,13 @@ internal sealed record SideWrite(int Number, string Context, bool IsExempt, bool
             await transaction.CommitAsync();
         }));
 
-    public static Way InScope { get; } = new("a TransactionScope", async (context, number) =>
-    {
-        using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
-        await context.Database.ExecuteSqlRawAsync(Insert(number));
-        scope.Complete();
-    });
+    public static Way InScope { get; } = new("a TransactionScope", (context, number) =>
+        context.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+            await context.Database.ExecuteSqlRawAsync(Insert(number));
+            scope.Complete();
+        }));
 
     /// <summary>Before the tick's transaction, Tenure cannot know that the run will have one.</summary>
     public static Way Fenced { get; } = new("ExecuteFencedAsync", (context, number) =>

@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-public abstract partial class ServerWriteTests<TDatabase>
+public sealed partial class PostgresWriteTests
 {
     [SkippableFact]
     public async Task A_leader_that_is_paused_in_a_TransactionScope_commits_nothing()

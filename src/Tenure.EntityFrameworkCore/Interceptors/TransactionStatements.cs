@@ -1,0 +1,71 @@
+using System.Data.Common;
+using System.Text.RegularExpressions;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Tenure.EntityFrameworkCore;
+
+/// <summary>Finds raw SQL that controls transactions itself, and would give a wrong result inside a fenced one.</summary>
+internal static partial class TransactionStatements
+{
+    private const RegexOptions Sql = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace;
+
+    /// <summary>The start of a statement, also in one of MySQL's executable comments.</summary>
+    private const string Start = @"(^|;)\s*(/\*M?!\d*\s*)?";
+
+    /// <summary>The command's own fenced transaction would end this one at once, so a later ROLLBACK would undo nothing.</summary>
+    public static bool LeavesOpen(DbCommand command, CommandEventData eventData)
+    {
+        string code = CodeOf(command, eventData);
+        return Begin().Matches(code) is [.., Match last] && !AnyEnd().IsMatch(code, last.Index);
+    }
+
+    /// <summary>SQLite ignores this pragma in a transaction, so the rest of the text would cascade its deletions.</summary>
+    public static bool TurnsOffForeignKeys(DbCommand command, CommandEventData eventData) =>
+        ForeignKeysOff().IsMatch(CodeOf(command, eventData));
+
+    /// <summary>Returns the first statement that begins or ends a transaction, or null.</summary>
+    public static string? FindControl(DbCommand command, CommandEventData eventData)
+    {
+        string code = CodeOf(command, eventData);
+        // After another BEGIN, an END closes a block.
+        bool hasBlock = code.Contains("BEGIN", StringComparison.OrdinalIgnoreCase);
+        return VerbOf(Begin().Match(code)) ?? End().Matches(code).Select(VerbOf)
+            .FirstOrDefault(verb => !(hasBlock && "END".Equals(verb, StringComparison.OrdinalIgnoreCase)));
+    }
+
+    /// <summary>Returns the first statement before which MariaDB and MySQL commit, or null. It misses those in procedures.</summary>
+    public static string? FindImplicitCommit(DbCommand command, CommandEventData eventData) =>
+        VerbOf(ImplicitCommit().Match(CodeOf(command, eventData)));
+
+    private static string CodeOf(DbCommand command, CommandEventData eventData) => Writes.IsRaw(eventData)
+        ? StatementText.CodeOf(command.CommandText, Providers.Find(eventData.Context!)?.HasBackslashEscapes == true)
+        : "";
+
+    private static string? VerbOf(Match statement) => statement.Success ? statement.Groups["verb"].Value : null;
+
+    [GeneratedRegex(
+        $"""
+        {Start}(?<verb> BEGIN(?=\s*(;|\z)|\s+(WORK|TRAN|TRANSACTION|DEFERRED|IMMEDIATE|EXCLUSIVE|ISOLATION|READ)\b)
+        | START\s+TRANSACTION\b | SET\s+(SESSION\s+|@@)?autocommit(?=\s*=\s*(0|OFF)\b))
+        """,
+        Sql)]
+    private static partial Regex Begin();
+
+    [GeneratedRegex($@"{Start}(?<verb>COMMIT|ABORT|END|ROLLBACK(?!(\s+\w+)?\s+TO\b))\b", Sql)]
+    private static partial Regex End();
+
+    /// <summary>SQL Server needs no separator between statements.</summary>
+    [GeneratedRegex(@"\b(COMMIT(?<!\bON\s+COMMIT)|ROLLBACK|ABORT)\b | ;\s*END\b | \bautocommit\s*=\s*(1|ON)\b", Sql)]
+    private static partial Regex AnyEnd();
+
+    [GeneratedRegex($@"{Start}PRAGMA\s+foreign_keys\s*[=(]\s*(0|OFF|NO|FALSE)\b", Sql)]
+    private static partial Regex ForeignKeysOff();
+
+    [GeneratedRegex(
+        $"""
+        {Start}(?<verb>TRUNCATE|ALTER|RENAME|OPTIMIZE|LOCK|(ANALYZE|REPAIR)\s+TABLE|START\s+TRANSACTION
+        |(CREATE|DROP)(?!\s+((OR\s+REPLACE\s+)?TEMPORARY|PREPARE)\b))\b
+        """,
+        Sql)]
+    private static partial Regex ImplicitCommit();
+}
