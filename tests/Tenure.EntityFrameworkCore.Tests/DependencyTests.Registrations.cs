@@ -1,3 +1,4 @@
+using Autofac.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 
@@ -88,6 +89,74 @@ public sealed partial class DependencyTests
             .Services.AddSingleton<HostedQueue>().AddHostedService(services => services.GetRequiredService<HostedQueue>()));
 
         (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldContain("nothing would start");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_shared_http_handler_writes_for_its_caller(bool isPooled)
+    {
+        await using Leader leader = await StartAsync(
+            election => election.Services.AddTransient<Recorder>().AddHttpClient("bank").AddHttpMessageHandler<Recorder>(), isPooled);
+        await leader.InWork(() => CallAsync(leader.WorkServices, "leader"));
+        await leader.SupersedeAsync();
+
+        await CallAsync(leader.Services, "request");
+        await Should.ThrowAsync<FenceRefusedException>(() => leader.InWork(() => CallAsync(leader.WorkServices, "stale")));
+
+        (await database.ReadAsync()).ShouldBe(["seed", "leader", "request"]);
+
+        static Task CallAsync(IServiceProvider services, string text) =>
+            services.GetRequiredService<IHttpClientFactory>().CreateClient("bank").GetAsync($"http://127.0.0.1/{text}");
+    }
+
+    [Fact]
+    public async Task With_Autofac_the_works_provider_has_a_lifetime_scope_and_carries_the_leadership()
+    {
+        await using Leader leader = await Leader.StartAsync(
+            database,
+            election => election.FenceDbContext<Shop>().Services.AddDbContext<Shop>(options => database.Configure(options)),
+            host => host.ConfigureContainer(new AutofacServiceProviderFactory()));
+        await using Autofac.ILifetimeScope scope = leader.WorkServices.GetAutofacRoot().BeginLifetimeScope();
+        Shop ofAutofac = leader.InWork(() => Autofac.ResolutionExtensions.Resolve<Shop>(scope));
+        await ofAutofac.AddOrderAsync("leader");
+
+        await leader.SupersedeAsync();
+
+        await Should.ThrowAsync<FenceRefusedException>(() => ofAutofac.AddOrderAsync("stale"));
+        await Should.ThrowAsync<FenceRefusedException>(() => leader.WorkServices.GetRequiredService<Shop>().AddOrderAsync("stale"));
+    }
+
+    [Fact]
+    public async Task With_Autofac_a_job_and_a_partition_get_its_provider_too()
+    {
+        await using TracedHost host = new();
+        host.UseAutofac().Election.RunOnSchedule<AutofacUser>("* * * * * *");
+        host.Services.AddLeaderElection("group").RunForEachPartition<AutofacUser>(1);
+
+        await host.StartAsync();
+
+        await host.Trace.WaitForAsync("tick");
+        await host.Trace.WaitForAsync("partition");
+    }
+
+    private sealed class AutofacUser(IServiceProvider services) : IScheduledWork, IPartitionWork
+    {
+        private readonly ServiceTrace _trace = Autofac.ResolutionExtensions.Resolve<ServiceTrace>(services.GetAutofacRoot());
+
+        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) => _trace.AddAsync("tick");
+
+        public Task RunAsync(Partition partition, Leadership leadership, CancellationToken lost) => _trace.AddAsync("partition");
+    }
+
+    /// <summary>It responds by itself, so nothing is sent.</summary>
+    private sealed class Recorder(Shop shop) : DelegatingHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            await shop.AddOrderAsync(request.RequestUri!.Segments[^1]);
+            return new();
+        }
     }
 
     private sealed class IdleHandler : IHandler;

@@ -47,7 +47,7 @@ internal sealed class MemberWorkload(
             : AccessCheck.RunBesideAsync(hosted.Election, new GroupDocument(hosted.Election).ReadAsync, runner.RunAsync, stopping);
 
         Task<WorkOutcome> RunPartitionAsync(WorkRun run, Partition partition) =>
-            run.ExecuteAsync(hosted.WorkServices, (scope, lost) => work(scope, partition, run.Leadership, lost));
+            run.ExecuteAsync(hosted.WorkServices, (scope, lost) => work(scope.ServiceProvider, partition, run.Leadership, lost));
 
         Task<IEnumerable<string>> GetNamesAsync(CancellationToken abandoned) =>
             SourceScope.ReadAsync(hosted, async (scope, token) => NameList.Collect(await names!(scope, token)), abandoned);

@@ -21,4 +21,12 @@ internal static partial class HostLogMessages
         "Election '{Election}': {Fence} has not responded within {Limit}, so the host starts without its check. "
         + "Each leadership checks it again")]
     public static partial void FenceUnchecked(this ILogger logger, string election, string fence, TimeSpan limit);
+
+    [LoggerMessage(555, LogLevel.Warning,
+        "Election '{Election}': a decorator of IHostedService wraps Tenure's own service, so other hosted services may stop before "
+        + "the work has ended. Decorate before you add the election, or forward IHostedLifecycleService")]
+    public static partial void LifecycleHidden(this ILogger logger, string election);
+
+    [LoggerMessage(556, LogLevel.Critical, "Election '{Election}' cannot run in this host")]
+    public static partial void DecoratedElectionFailed(this ILogger logger, string election, Exception exception);
 }

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Http;
 using Microsoft.Extensions.Options;
 
 namespace Tenure;
@@ -177,9 +177,16 @@ public sealed partial class LeaderElectionBuilder
 
     private LeaderElectionBuilder AddService()
     {
-        Services.TryAddSingleton<StartupGate>();
-        if (!_hasService)
-            Services.AddSingleton<IHostedService>(provider => new WorkloadService(provider.GetRequiredKeyedService<HostedElection>(Name)));
+        if (_hasService) return this;
+        if (!Services.Any(service => service.ServiceType == typeof(DecoratorCheck)))
+        {
+            DecoratorCheck.AddTo(Services.AddSingleton<StartupGate>().AddTransient<DisposalSlot>());
+            // The first filter is the outermost.
+            Services.Insert(0, ServiceDescriptor.Singleton<IHttpMessageHandlerBuilderFilter, SharedHandlerFilter>());
+        }
+
+        Services.AddSingleton<IHostedService>(provider =>
+            provider.GetRequiredService<DecoratorCheck>().Watch(new(provider.GetRequiredKeyedService<HostedElection>(Name))));
         _hasService = true;
         return this;
     }

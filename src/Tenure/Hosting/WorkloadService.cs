@@ -8,7 +8,7 @@ namespace Tenure;
 /// Runs the workload of one registration as long as the host runs. Its works may need any other hosted service, such as a
 /// message bus or a migration. So it begins after all of them have started, and ends before any of them stops.
 /// </summary>
-internal sealed class WorkloadService(HostedElection hosted) : BackgroundService, IHostedLifecycleService
+internal sealed partial class WorkloadService(HostedElection hosted) : BackgroundService, IHostedLifecycleService
 {
     private readonly LeaderElection _election = hosted.Election;
     private readonly IReadOnlyList<IFence> _fences = hosted.Fences;
@@ -18,31 +18,23 @@ internal sealed class WorkloadService(HostedElection hosted) : BackgroundService
 
     /// <summary>Null if the caller knows only <see cref="IHostedService"/>, and so will never report the end of the startup.</summary>
     private StartupGate? _startup;
+    private bool _hasLifecycle;
+    private bool _areFencesChecked;
+
+    private bool FailureStopsHost => _host.BackgroundServiceExceptionBehavior == BackgroundServiceExceptionBehavior.StopHost;
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
-        StartupChecks.CheckBackend(hosted);
-        StartupChecks.CheckWorkload(hosted);
-        _startup = hosted.Services.GetRequiredService<StartupGate>();
-        _startup.Expect();
+        _hasLifecycle = true;
+        if (!_isDecorated) Prepare();
         return Task.CompletedTask;
     }
 
-    public async Task StartedAsync(CancellationToken cancellationToken)
+    public Task StartedAsync(CancellationToken cancellationToken) => RunCheckAsync(async () =>
     {
-        try
-        {
-            await Task.WhenAll(_fences.Select(fence => StartupChecks.CheckFenceAsync(hosted, fence, cancellationToken)));
-            _startup?.Pass();
-        }
-        catch (Exception exception)
-        {
-            _startup?.Fail();
-            // If a stop during the startup threw here, the process would crash, and hide the reason for the stop.
-            bool isStopping = _lifetime?.ApplicationStopping.IsCancellationRequested == true;
-            if (exception is not OperationCanceledException || !isStopping) throw;
-        }
-    }
+        await CheckFencesAsync(cancellationToken);
+        _startup?.Pass();
+    });
 
     public Task StoppingAsync(CancellationToken cancellationToken)
     {
@@ -79,13 +71,42 @@ internal sealed class WorkloadService(HostedElection hosted) : BackgroundService
         {
             // The host stops because of this exception, but the process would end with exit code 0. Then no supervisor
             // would start it again.
-            bool stopsHost = _host.BackgroundServiceExceptionBehavior == BackgroundServiceExceptionBehavior.StopHost;
-            if (stopsHost && Environment.ExitCode == 0) Environment.ExitCode = 1;
+            if (FailureStopsHost && Environment.ExitCode == 0) Environment.ExitCode = 1;
             if (exception is not LeaderElectionException failure) throw;
 
             // A host that ignores the exception keeps running without this workload, and its probes must show that.
             _election.Health.RequestFailed(failure.Message, isFatal: true);
             throw new FatalCampaignException(failure);
         }
+    }
+
+    private void Prepare()
+    {
+        StartupChecks.CheckBackend(hosted);
+        StartupChecks.CheckWorkload(hosted);
+        _startup = hosted.Services.GetRequiredService<StartupGate>();
+        _startup.Expect();
+    }
+
+    private async Task RunCheckAsync(Func<Task> check)
+    {
+        try
+        {
+            await check();
+        }
+        catch (Exception exception)
+        {
+            _startup?.Fail();
+            // If a stop during the startup threw here, the process would crash, and hide the reason for the stop.
+            bool isStopping = _lifetime?.ApplicationStopping.IsCancellationRequested == true;
+            if (exception is not OperationCanceledException || !isStopping) throw;
+        }
+    }
+
+    private async Task CheckFencesAsync(CancellationToken cancellationToken)
+    {
+        if (_areFencesChecked) return;
+        await Task.WhenAll(_fences.Select(fence => StartupChecks.CheckFenceAsync(hosted, fence, cancellationToken)));
+        _areFencesChecked = true;
     }
 }

@@ -35,7 +35,7 @@ public sealed partial class LeaderElectionBuilder
     public LeaderElectionBuilder RunWhileLeader(Func<IServiceProvider, Leadership, CancellationToken, Task> work)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return Add(new LeaderWork(work));
+        return Add(new LeaderWork((scope, leadership, lost) => work(scope.ServiceProvider, leadership, lost)));
     }
 
     /// <exception cref="InvalidOperationException">The name has another kind of workload.</exception>

@@ -12,6 +12,8 @@ internal sealed class SourceScope(AsyncServiceScope container, ElectionContext c
     // Never disposed of: that would drop the callbacks which have not run yet.
     private readonly CancellationTokenSource _ended = new();
 
+    public IServiceProvider ServiceProvider => field ??= AutofacProvider.Wrap(this, container.ServiceProvider);
+
     /// <summary>Reads a list for a <see cref="ListPoller{T}"/>, which limits the time.</summary>
     /// <param name="hosted">The election.</param>
     /// <param name="read">Must enumerate the source's result, which may be a query that needs the scope.</param>
@@ -25,7 +27,7 @@ internal sealed class SourceScope(AsyncServiceScope container, ElectionContext c
         T[] items;
         try
         {
-            items = await read(scope, scope._ended.Token);
+            items = await read(scope.ServiceProvider, scope._ended.Token);
         }
         catch (Exception exception)
         {

@@ -24,7 +24,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
 
     // A member of a group has thousands of scopes, and many of them create nothing.
     private Dictionary<ServiceNode, object?>? _scoped;
-    private Stack<object>? _disposables;
+    private Stack<DisposalSlot>? _disposables;
     private Stack<object>? _owned;
     private volatile bool _hasOwnServices;
     private volatile bool _isDisposed;
@@ -32,7 +32,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     /// <summary>What <see cref="BeginCall"/> has given to the calling flow, or to the scope that it has entered.</summary>
     public static object? CurrentCall => AmbientCall.Value;
 
-    public IServiceProvider ServiceProvider => this;
+    public IServiceProvider ServiceProvider => field ??= AutofacProvider.Wrap(this, container.ServiceProvider);
 
     public bool IsDisposed => _isDisposed;
 
@@ -77,14 +77,13 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     public object GetRequiredKeyedService(Type serviceType, object? serviceKey) =>
         GetKeyedService(serviceType, serviceKey) ?? container.ServiceProvider.GetRequiredKeyedService(serviceType, serviceKey);
 
+    /// <summary>Calls a registration's factory or constructor, whatever its lifetime. The caller disposes of the result.</summary>
+    public object? Instantiate(ServiceNode node) => node.Factory is { } factory ? factory(ServiceProvider) : Construct(node.Construction!);
+
     public void Dispose()
     {
-        using AsyncServiceScope last = container;
-        foreach (object service in TakeDisposables())
-        {
-            (service as IDisposable ?? throw new InvalidOperationException(
-                $"{service.GetType().Name} has only DisposeAsync, so dispose of its scope with DisposeAsync.")).Dispose();
-        }
+        TakeDisposables();
+        container.Dispose();
     }
 
     public async ValueTask DisposeAsync()
@@ -98,8 +97,10 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
     public async ValueTask DisposeAsync(Action<Exception> failed)
     {
         await Disposal.RunAsync(Interlocked.Exchange(ref _owned, null), failed).ConfigureAwait(false);
-        await Disposal.RunAsync(TakeDisposables(), failed).ConfigureAwait(false);
-        await Disposal.RunAsync([container], failed).ConfigureAwait(false);
+        Stack<DisposalSlot> slots = TakeDisposables();
+        foreach (DisposalSlot slot in slots) slot.Failed = failed;
+        // The slots are empty after the container's disposal, unless one of its own services has thrown.
+        await Disposal.RunAsync([container, .. slots], failed).ConfigureAwait(false);
     }
 
     private IDisposable? EnterIfElsewhere() =>
@@ -107,7 +108,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
 
     private object? Resolve(ServiceNode node)
     {
-        if (node.IsProvider) return this;
+        if (node.IsProvider) return node.Type == typeof(IServiceProvider) ? ServiceProvider : this;
         if (services.IsPerLeadership(node))
         {
             // Its loops outlast the call that needs it first.
@@ -130,7 +131,7 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
 
     private object? Create(ServiceNode node)
     {
-        object? service = node.Factory is { } factory ? factory(this) : Construct(node.Construction!);
+        object? service = Instantiate(node);
         if (node is { IsSingleton: true, Factory: not null } && service is not null) services.ThrowIfShared(node, service);
         if (service is IDisposable or IAsyncDisposable && service != this) Track(service);
         return services.Bind(node, service, this);
@@ -157,16 +158,18 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
             // The scope may have ended while the service was being created.
             if (_isDisposed) (service as IDisposable)?.Dispose();
             ThrowIfDisposed();
-            (_disposables ??= []).Push(service);
+            DisposalSlot slot = container.ServiceProvider.GetRequiredService<DisposalSlot>();
+            slot.Fill(service);
+            (_disposables ??= []).Push(slot);
         }
     }
 
     /// <summary>Returns the newest first, so that a service ends before its dependencies.</summary>
-    private Stack<object> TakeDisposables()
+    private Stack<DisposalSlot> TakeDisposables()
     {
         lock (_gate)
         {
-            Stack<object> taken = _disposables ?? [];
+            Stack<DisposalSlot> taken = _disposables ?? [];
             (_isDisposed, _disposables, _scoped) = (true, null, null);
             return taken;
         }

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Tenure;
 
@@ -15,23 +16,24 @@ internal static class WorkActivator
     }
 
     /// <summary>Returns the container's object of the type. If the container has none, creates one, which the scope then owns.</summary>
-    /// <param name="services">The <see cref="IOwningScope"/> of a work or a source.</param>
-    /// <param name="create">Creates the object; by default its constructor does.</param>
-    public static T Get<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
-        IServiceProvider services, Func<IServiceProvider, object>? create = null)
+    /// <param name="services">The provider of a work or a source.</param>
+    public static T Get<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(IServiceProvider services)
         where T : class
     {
-        WorkRun? run = (services as WorkScope)?.Run;
-        T? work = services.GetService<T>();
-        if (work is null)
-        {
-            using ITimer? limit = run?.LimitCreation(typeof(T));
-            work = (T?)create?.Invoke(services) ?? ActivatorUtilities.CreateInstance<T>(services);
-            if (work is IAsyncDisposable or IDisposable) ((IOwningScope)services).Own(work);
-        }
-
-        run?.ThrowIfGivenUp();
+        IOwningScope scope = AutofacProvider.Unwrap(services);
+        T work = scope.GetService<T>() ?? (T)Create(scope, typeof(T), provider => ActivatorUtilities.CreateInstance<T>(provider));
+        (scope as WorkScope)?.Run?.ThrowIfGivenUp();
         return work;
+    }
+
+    /// <summary>Calls a factory within the time limit. The scope owns the result, unless that is one of the host's singletons.</summary>
+    public static object Create(IOwningScope scope, Type type, Func<IServiceProvider, object> factory)
+    {
+        using ITimer? limit = (scope as WorkScope)?.Run?.LimitCreation(type);
+        object created = factory(scope.ServiceProvider);
+        bool isShared = created is IHostedService && (scope as WorkScope)?.Services.Graph.FindSingletons(created).Any() == true;
+        if (created is IAsyncDisposable or IDisposable && !isShared) scope.Own(created);
+        return created;
     }
 
     /// <summary>

@@ -60,7 +60,7 @@ internal sealed class JobTurn(
         async Task RunInScopeAsync(WorkScope scope, Tick tick, CancellationToken lost)
         {
             TickAttempt attempt = TickAttempt.Begin(tick, TickRun.OfCaller!, scope, lost);
-            await work(scope, tick, leadership, lost);
+            await work(scope.ServiceProvider, tick, leadership, lost);
             attempt.OnReturned();
         }
     }

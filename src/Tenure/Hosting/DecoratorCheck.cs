@@ -1,0 +1,32 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Tenure;
+
+/// <summary>
+/// Finds each <see cref="WorkloadService"/> that the host knows only through a decorator. It runs as a validation of options,
+/// which the host makes between the creation and the start of its services, and which no decorator hides.
+/// </summary>
+internal sealed class DecoratorCheck(IServiceProvider host)
+{
+    private readonly ConcurrentQueue<WorkloadService> _created = [];
+
+    public static void AddTo(IServiceCollection services) => services.AddSingleton<DecoratorCheck>()
+        .AddOptions<Trigger>().Configure<DecoratorCheck>((_, check) => check.Run()).ValidateOnStart();
+
+    public WorkloadService Watch(WorkloadService service)
+    {
+        _created.Enqueue(service);
+        return service;
+    }
+
+    private void Run()
+    {
+        if (_created.IsEmpty) return;
+        foreach (WorkloadService hidden in _created.Except(host.GetServices<IHostedService>().OfType<WorkloadService>()))
+            hidden.OnDecorated();
+    }
+
+    private sealed class Trigger;
+}

@@ -1,0 +1,177 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Quartz;
+
+namespace Tenure.EntityFrameworkCore.Tests.HostedServices;
+
+/// <summary>A host starts a service once, and a replica can lead many times.</summary>
+public sealed class RestartTests
+{
+    private static readonly Dictionary<string, Action<TracedHost>> Singletons = new()
+    {
+        ["a cancelled source"] = host => host.Run<Sender>().Services.AddSingleton<Sender>(),
+        ["two forwarding factories"] = host => host.Run<Sender>(all => all.AddSingleton<IPoller, Sender>()
+            .AddSingleton(services => (Sender)services.GetRequiredService<IPoller>())
+            .AddHostedService(services => services.GetRequiredService<Sender>())),
+        ["a BackgroundService"] = host => host.Run<Drainer>(all => all.AddSingleton(_ => new Drainer(host.Trace, new()))),
+        ["a start that throws"] = host => host.Run<Strict>(all => all.AddSingleton<Strict>()),
+    };
+
+    public static TheoryData<string> Names => [.. Singletons.Keys];
+
+    [Fact]
+    public void The_examples_of_the_manual_are_here() => new ManualPage("docs/library/hosted-services.md").ShouldHaveItsCodeInThisFile();
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public async Task A_singleton_that_cannot_start_twice_is_replaced_and_reported(string name)
+    {
+        await using TracedHost host = new();
+        Singletons[name](host);
+
+        await LeadTwiceAsync(host);
+
+        await host.Trace.WaitForAsync("start", count: 2);
+        await BecomesDegradedAsync(host, "cannot start twice, so a new one runs");
+        host.Warnings.ShouldContain(550);
+        await using (await host.TakeOverAsync()) (await host.CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task An_instance_that_cannot_start_twice_gives_up_the_leadership()
+    {
+        await using TracedHost host = new();
+        using Sender sender = new(host.Trace);
+
+        await LeadTwiceAsync(host.Run<Sender>(all => all.AddSingleton<IHostedService>(sender)));
+
+        await BecomesDegradedAsync(host, "the work failed with InvalidOperationException");
+    }
+
+    [Fact]
+    public async Task A_new_service_whose_singleton_was_closed_is_named()
+    {
+        await using TracedHost host = new();
+
+        await LeadTwiceAsync(host.Run<Drainer>(all => all.AddSingleton(new TaskCompletionSource())));
+
+        await Eventually.IsTrueAsync("it is logged", () => host.Warnings.Contains(551));
+    }
+
+    [Fact]
+    public async Task A_service_that_starts_again_shows_no_sign_of_idleness()
+    {
+        using Looper looper = new(new());
+        using CancellationTokenSource lost = new();
+        await looper.StartAsync(lost.Token);
+        ServiceActivity activity = new(looper, lost.Token);
+        await lost.CancelAsync();
+        await looper.StopAsync(default);
+        await Eventually.IsTrueAsync("it is idle", () => activity.Inspect(looper) == IdleEvidence.Strong);
+
+        await looper.StartAsync(default);
+
+        activity.Inspect(looper).ShouldBe(IdleEvidence.None);
+    }
+
+    [Fact]
+    public async Task Quartzs_hosted_service_is_named_at_startup_and_fails_its_second_leadership()
+    {
+        await using TracedHost host = new();
+
+        await LeadTwiceAsync(host.Run<QuartzHostedService>(all => AddQuartz(all).AddQuartzHostedService()));
+
+        host.Warnings.ShouldContain(554);
+        await BecomesDegradedAsync(host, "the work failed");
+    }
+
+    [Fact]
+    public async Task A_Quartz_scheduler_that_stands_by_writes_in_each_leadership()
+    {
+        await using TracedHost host = new();
+        LeaderElectionBuilder election = host.Election;
+        AddQuartz(host.Services);
+        election.Services.AddQuartzHostedService(options => options.AutoStart = false);
+        election.RunWhileLeader(async (services, _, lost) =>
+        {
+            IScheduler scheduler = await services.GetRequiredService<ISchedulerFactory>().GetScheduler(lost);
+            try
+            {
+                // The scheduler's threads outlive this leadership, so they must not inherit it.
+                Task started;
+                using (ExecutionContext.SuppressFlow()) started = Task.Run(async () => await scheduler.Start(), lost);
+                await started;
+                await Task.Delay(Timeout.Infinite, lost);
+            }
+            finally
+            {
+                await scheduler.Standby(CancellationToken.None);
+            }
+        });
+        await host.StartAsync();
+        await host.Trace.WaitForAsync("start");
+
+        await using (await host.TakeOverAsync())
+            (await host.Get<ISchedulerFactory>().GetScheduler()).Status.ShouldBe(SchedulerStatus.Standby);
+
+        await host.Trace.WaitForAsync("start", host.Trace.CountOf("start") + 2);
+    }
+
+    private static IServiceCollection AddQuartz(IServiceCollection services) => services.AddQuartz(quartz => quartz.ScheduleJob<Writes>(
+        trigger => trigger.WithSimpleSchedule(schedule => schedule.WithInterval(TimeSpan.FromMilliseconds(200)).RepeatForever())));
+
+    private static async Task LeadTwiceAsync(TracedHost host)
+    {
+        await host.StartAsync();
+        await host.Trace.WaitForAsync("start");
+        await (await host.TakeOverAsync()).DisposeAsync();
+    }
+
+    private static Task BecomesDegradedAsync(TracedHost host, string text) => Eventually.IsTrueAsync(text, async _ =>
+        await host.CheckHealthAsync() is { Status: HealthStatus.Degraded, Description: { } description }
+        && description.Contains(text, StringComparison.Ordinal));
+
+    private sealed class Sender(ServiceTrace trace) : IHostedService, IPoller, IDisposable
+    {
+        private readonly CancellationTokenSource _stop = new();
+
+        public Task StartAsync(CancellationToken cancellationToken) => trace.AddAsync(_stop.IsCancellationRequested ? "idle" : "start");
+
+        public Task StopAsync(CancellationToken cancellationToken) => _stop.CancelAsync();
+
+        public void Dispose() => _stop.Dispose();
+    }
+
+    private sealed class Drainer(ServiceTrace trace, TaskCompletionSource queue) : BackgroundService
+    {
+        public override Task StopAsync(CancellationToken cancellationToken)
+        {
+            queue.SetResult();
+            return base.StopAsync(cancellationToken);
+        }
+
+        protected override Task ExecuteAsync(CancellationToken stoppingToken)
+        {
+            if (!queue.Task.IsCompleted) trace.Add("start");
+            return queue.Task;
+        }
+    }
+
+    private sealed class Strict(ServiceTrace trace) : Poller(trace)
+    {
+        private int _starts;
+
+        public override Task StartAsync(CancellationToken cancellationToken) =>
+            ++_starts == 1 ? base.StartAsync(cancellationToken) : throw new InvalidOperationException("It was started before.");
+    }
+
+    [DisallowConcurrentExecution]
+    private sealed class Writes(ServiceTrace trace, Shop shop) : IJob
+    {
+        public async ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken = default)
+        {
+            await shop.AddOrderAsync("job");
+            trace.Add("start");
+        }
+    }
+}
