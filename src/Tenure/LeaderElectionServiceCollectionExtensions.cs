@@ -49,6 +49,7 @@ public static class LeaderElectionServiceCollectionExtensions
         });
         services.AddKeyedSingleton<ILeaderStatus>(name, (provider, _) => provider.Election(name).Monitor.StartObserving());
         services.TryAddSingleton(provider => new ServiceGraph(services, provider.GetService<IServiceProviderIsKeyedService>()));
+        services.TryAddTransient<DisposalSlot>();
         services.TryAddSingleton(provider => Single<ILeaderElection>(provider, services));
         services.TryAddSingleton(provider => Single<ILeaderStatus>(provider, services));
         services.TryAddSingleton(provider => new TenureRepair(provider));

@@ -180,7 +180,7 @@ public sealed partial class LeaderElectionBuilder
         if (_hasService) return this;
         if (!Services.Any(service => service.ServiceType == typeof(DecoratorCheck)))
         {
-            DecoratorCheck.AddTo(Services.AddSingleton<StartupGate>().AddTransient<DisposalSlot>());
+            DecoratorCheck.AddTo(Services.AddSingleton<StartupGate>());
             // The first filter is the outermost.
             Services.Insert(0, ServiceDescriptor.Singleton<IHttpMessageHandlerBuilderFilter, SharedHandlerFilter>());
         }

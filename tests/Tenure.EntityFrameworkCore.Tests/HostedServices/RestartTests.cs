@@ -48,6 +48,18 @@ public sealed class RestartTests
         await BecomesDegradedAsync(host, "the work failed with InvalidOperationException");
     }
 
+    [Theory]
+    [InlineData(false, "_hasStopped")]
+    [InlineData(true, "_hasStarted")]
+    public async Task A_singleton_whose_flag_stays_set_is_reported(bool guardsStart, string flag)
+    {
+        await using TracedHost host = new();
+
+        await LeadTwiceAsync(host.Run<Flagged>(all => all.AddSingleton(new Flagged(host.Trace, guardsStart))));
+
+        await BecomesDegradedAsync(host, flag);
+    }
+
     [Fact]
     public async Task A_new_service_whose_singleton_was_closed_is_named()
     {
@@ -154,6 +166,25 @@ public sealed class RestartTests
         {
             if (!queue.Task.IsCompleted) trace.Add("start");
             return queue.Task;
+        }
+    }
+
+    private sealed class Flagged(ServiceTrace trace, bool guardsStart) : IHostedService
+    {
+        private bool _hasStarted;
+        private bool _hasStopped;
+
+        public Task StartAsync(CancellationToken cancellationToken)
+        {
+            if (_hasStarted || _hasStopped) return Task.CompletedTask;
+            _hasStarted = guardsStart;
+            return trace.AddAsync("start");
+        }
+
+        public Task StopAsync(CancellationToken cancellationToken)
+        {
+            _hasStopped = !guardsStart;
+            return Task.CompletedTask;
         }
     }
 

@@ -55,7 +55,7 @@ public sealed partial class ParityTests
             host => host.Run<Looper>(all => all.AddHostedService<Poller>().AddHostedService<Looper>()), Until: "start looper"),
         ["a later service of every replica"] = new(
             host => host.Run<Poller>(all => all.AddHostedService<Poller>())
-                .Services.AddSingleton<IHostedService>(new Poller(host.Trace, "bus")),
+                .Services.AddSingleton<IHostedService>(new Decorator(new Phased(host.Trace, "bus"))),
             Until: "start poller")
         {
             Difference = new("The leader's services start last.", "start bus1, start poller1, stop poller1, stop bus1"),

@@ -31,10 +31,10 @@ internal sealed record InnerService(IHostedService Service, Type HeldAs)
         return found;
     }
 
-    /// <summary>Returns the fields that hold objects, also the private ones of base classes.</summary>
+    /// <summary>Returns all instance fields, also the private ones of base classes.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A field without metadata only escapes a diagnosis.")]
     public static IEnumerable<FieldInfo> FieldsOf(Type? type) =>
-        type is null ? [] : type.GetFields(Declared).Where(field => !field.FieldType.IsValueType).Concat(FieldsOf(type.BaseType));
+        type is null ? [] : type.GetFields(Declared).Concat(FieldsOf(type.BaseType));
 
     private static bool MayHoldService(object value) =>
         value is IHostedService or Delegate or IEnumerable<IHostedService> or Lazy<IHostedService>

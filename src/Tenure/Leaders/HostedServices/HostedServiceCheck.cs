@@ -33,7 +33,7 @@ internal sealed class HostedServiceCheck(HostedElection hosted, HostedServiceSou
     /// <summary>The registration of a factory or a decorator does not name the class, so this inspects the host's objects.</summary>
     private string? FindInHost()
     {
-        foreach (IHostedService outer in hosted.Services.GetServices<IHostedService>())
+        foreach (IHostedService outer in hosted.Services.GetServices<IHostedService>().Where(each => each is not WorkloadService))
         {
             if (IsOfClass(outer))
             {

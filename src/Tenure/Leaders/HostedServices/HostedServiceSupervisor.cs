@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Hosting;
 
 namespace Tenure;
@@ -8,7 +9,7 @@ namespace Tenure;
 /// </summary>
 internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServiceSource source)
 {
-    private readonly WeakReference _lastStarted = new(null);
+    private readonly ConditionalWeakTable<IHostedService, ServiceFlags> _flags = [];
     private ServiceActivity? _activity;
     private bool _hasWarned;
 
@@ -20,18 +21,34 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
         HostedServiceOrder order = new(hosted, source, scope.Leadership, lost);
         scope.Own(order);
         HostedServiceRun run = CreateRun(source.Get(scope));
-        if (_lastStarted.Target != run.Service)
+        ServiceFlags flags = _flags.GetValue(run.Service, service => new(service));
+        try
         {
-            await StartNewAsync(run, lost);
-        }
-        else if (await RestartAsync(run, lost) is not IdleEvidence.None and var evidence)
-        {
-            if (HostedServiceSource.CreateReplacement(scope, run.Service) is { } replacement)
-                run = await ReplaceAsync(run, CreateRun(replacement), lost);
-            else await GiveUpAsync(run, evidence, lost);
-        }
+            if (!flags.WasStarted)
+            {
+                await StartNewAsync(run, flags, lost);
+            }
+            else if (await RestartAsync(run, flags, lost) is not IdleEvidence.None and var evidence)
+            {
+                if (HostedServiceSource.CreateReplacement(scope, run.Service) is { } replacement)
+                    run = await ReplaceAsync(run, CreateRun(replacement), lost);
+                else await GiveUpAsync(run, evidence, lost);
+            }
+            else if (flags.FindStuck() is { } flag)
+            {
+                // A flag's meaning is unknown, so the service may work, and is not replaced.
+                await ReportDuringAsync(
+                    $"{Name} may not have started again, because its field {flag} is as its first leadership left it. "
+                    + "Reset that field, or do not register the service as a singleton",
+                    () => run.WaitAsync(Timeout.InfiniteTimeSpan, lost));
+            }
 
-        await run.WaitAsync(Timeout.InfiniteTimeSpan, lost);
+            await run.WaitAsync(Timeout.InfiniteTimeSpan, lost);
+        }
+        finally
+        {
+            if (flags.WasStarted) flags.OnStopping();
+        }
 
         HostedServiceRun CreateRun(IHostedService service)
         {
@@ -49,10 +66,10 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
 
     private static bool IsInherited(Func<CancellationToken, Task> method) => method.Method.DeclaringType == typeof(BackgroundService);
 
-    private async Task StartNewAsync(HostedServiceRun run, CancellationToken lost)
+    private async Task StartNewAsync(HostedServiceRun run, ServiceFlags flags, CancellationToken lost)
     {
         await run.StartAsync(lost);
-        _lastStarted.Target = run.Service;
+        flags.OnStarted();
         if (_activity is null)
         {
             _activity = new(run.Service, lost);
@@ -66,11 +83,12 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
         if (evidence == IdleEvidence.Strong) await ReportDuringAsync(problem, () => run.WaitAsync(Timeout.InfiniteTimeSpan, lost));
     }
 
-    private async Task<IdleEvidence> RestartAsync(HostedServiceRun run, CancellationToken lost)
+    private async Task<IdleEvidence> RestartAsync(HostedServiceRun run, ServiceFlags flags, CancellationToken lost)
     {
         bool hasOwnLifecycle = !IsInherited(run.Service.StartAsync) || !IsInherited(run.Service.StopAsync);
         if (hasOwnLifecycle && !_hasWarned) hosted.WorkServices.Logger.SingletonRestarted(hosted.Name, Name);
         _hasWarned = true;
+        flags.OnRestarting();
         try
         {
             await run.StartAsync(lost);
