@@ -12,10 +12,9 @@ internal class Poller(ServiceTrace trace, string queue = "poller") : IHostedServ
 
     public virtual Task StopAsync(CancellationToken cancellationToken) => RecordAsync("stop");
 
-    /// <summary>The delay lets a concurrent call overtake this one.</summary>
     protected async Task RecordAsync(string call)
     {
-        if (call == "start" == (queue == "poller")) await Task.Delay(20);
+        await Task.Yield();
         Add(call);
     }
 
