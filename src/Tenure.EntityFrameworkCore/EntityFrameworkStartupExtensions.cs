@@ -56,7 +56,7 @@ public static class EntityFrameworkStartupExtensions
 
             async Task RunAndSaveAsync()
             {
-                await step(services, context, lost);
+                await step(services.ServiceProvider, context, lost);
                 await context.SaveChangesAsync(lost);
             }
         }

@@ -29,4 +29,12 @@ internal static partial class HostLogMessages
         "Election '{Election}': its fence or a guard is missing; waiting up to {Limit} in case {Services} creates it. "
         + "Register a migration with RunAtStartup, so that requests and work wait for it")]
     public static partial void FenceAwaited(this ILogger logger, string election, TimeSpan limit, string services);
+
+    [LoggerMessage(555, LogLevel.Warning,
+        "Election '{Election}': a decorator of IHostedService wraps Tenure's own service, so other hosted services may stop before "
+        + "the work has ended. Decorate before you add the election, or forward IHostedLifecycleService")]
+    public static partial void LifecycleHidden(this ILogger logger, string election);
+
+    [LoggerMessage(556, LogLevel.Critical, "Election '{Election}' cannot run in this host")]
+    public static partial void DecoratedElectionFailed(this ILogger logger, string election, Exception exception);
 }
