@@ -1,25 +1,24 @@
-using Microsoft.EntityFrameworkCore;
 using Tenure;
 
-sealed class Relay(ShopContext context) : ILeaderWork
+/// <summary>Sends the outbox to its destination. After any error, Tenure reports Degraded and starts it again.</summary>
+sealed class Relay(Outbox outbox, IDestination destination) : ILeaderWork
 {
-    public async Task RunAsync(Leadership leadership, CancellationToken cancellationToken)
+    // A client that waits for a reconnection would look healthy.
+    static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    public async Task RunAsync(Leadership leadership, CancellationToken lost)
     {
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(250));
-        while (await timer.WaitForNextTickAsync(cancellationToken))
-        {
-            await context.Database.ExecuteFencedAsync(async token =>
-            {
-                var pending = context.Outbox.Where(message => !message.IsRelayed).OrderBy(message => message.Id);
-                foreach (OutboxMessage message in await pending.Take(100).ToListAsync(token))
-                {
-                    context.Shipments.Add(new Shipment { OrderId = message.OrderId, Token = leadership.Token.Number });
-                    message.IsRelayed = true;
-                }
+        while (await timer.WaitForNextTickAsync(lost)) await SendPendingAsync(lost);
+    }
 
-                await context.SaveChangesAsync(token);
-            }, cancellationToken);
-            context.ChangeTracker.Clear();
+    public async Task SendPendingAsync(CancellationToken lost)
+    {
+        Position position = await destination.ReadPositionAsync(lost).WaitAsync(Timeout, lost);
+        while (await outbox.NextBatchAsync(position, lost) is [.., var last] batch)
+        {
+            await destination.SendAsync(batch, lost).WaitAsync(Timeout, lost);
+            position = new Position(last.Number, last.Id);
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using Microsoft.EntityFrameworkCore;
 
 sealed class ShopContext(DbContextOptions<ShopContext> options) : DbContext(options)
@@ -6,42 +7,64 @@ sealed class ShopContext(DbContextOptions<ShopContext> options) : DbContext(opti
 
     public DbSet<OutboxMessage> Outbox => Set<OutboxMessage>();
 
+    // These two belong to the receiver, which is usually another service with its own database.
+    public DbSet<InboxPosition> Inbox => Set<InboxPosition>();
+
     public DbSet<Shipment> Shipments => Set<Shipment>();
 
-    // The database refuses all other changes of these tables, from any thread or program.
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
-        modelBuilder.Entity<Shipment>().WrittenOnlyByLeader("outbox");
+        // The database refuses all other changes of this table, from any thread or program.
         modelBuilder.Entity<OutboxMessage>().WrittenOnlyByLeader("outbox", allowInserts: true);
+        modelBuilder.Entity<OutboxMessage>(outbox =>
+        {
+            outbox.HasIndex(row => row.Id).HasFilter("\"Number\" IS NULL");
+            outbox.HasIndex(row => row.Number).HasFilter("\"Number\" IS NOT NULL").IsUnique();
+            outbox.HasIndex(row => row.ConfirmedAt).HasFilter("\"ConfirmedAt\" IS NOT NULL");
+        });
+        modelBuilder.Entity<InboxPosition>().HasData(new InboxPosition { Id = 1 });
     }
 }
 
 sealed class Order
 {
-    public long Id { get; set; }
+    public Guid Id { get; set; }
 
     public required string Product { get; set; }
 }
 
-[Index(nameof(IsRelayed), nameof(Id))]
 sealed class OutboxMessage
 {
     public long Id { get; set; }
 
-    public long OrderId { get; set; }
+    public required Guid MessageId { get; set; }
 
-    public Order? Order { get; set; }
+    /// <summary>A message that is too large for the destination would block all later ones, so its request fails instead.</summary>
+    [MaxLength(16_000)]
+    public required string Body { get; set; }
 
-    public bool IsRelayed { get; set; }
+    /// <summary>1, 2, 3 and so on. Only the relay sets it.</summary>
+    public long? Number { get; set; }
+
+    /// <summary>When the destination had all messages up to this one. Only the last row of a batch has a value.</summary>
+    public DateTime? ConfirmedAt { get; set; }
 }
 
-/// <summary>What the relay makes of an order. There is no unique key: only the fence prevents a second shipment.</summary>
+/// <summary>The last message that has had its effect.</summary>
+sealed class InboxPosition
+{
+    public int Id { get; set; }
+
+    [ConcurrencyCheck]
+    public long Number { get; set; }
+
+    public Guid? MessageId { get; set; }
+}
+
+/// <summary>The effect of a message. The order is no unique key: only the inbox prevents a second shipment.</summary>
 sealed class Shipment
 {
     public long Id { get; set; }
 
-    public long OrderId { get; set; }
-
-    /// <summary>The fencing token of the leader that wrote the row. The fence does not need it; it shows who wrote what.</summary>
-    public long Token { get; set; }
+    public Guid OrderId { get; set; }
 }

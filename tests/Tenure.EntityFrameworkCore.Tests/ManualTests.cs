@@ -3,14 +3,14 @@ using Microsoft.EntityFrameworkCore.Migrations;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
-/// <summary>Each example of the manual is a piece of the sample, which <see cref="OutboxServiceTests"/> runs, or of this file.</summary>
+/// <summary>Each example of the manual is a piece of a test.</summary>
 public sealed class ManualTests
 {
     [Theory]
     [InlineData("docs/fences/entity-framework.md")]
     [InlineData("src/Tenure.EntityFrameworkCore/README.md")]
     public void Every_example_is_code_that_a_test_runs(string page) => new ManualPage(page).ShouldHaveItsCodeIn(
-        "samples/OutboxService/Program.cs", "samples/OutboxService/Relay.cs", "samples/OutboxService/ShopContext.cs",
+        "tests/Tenure.Manual.Tests/EntityFrameworkPageTests.cs",
         "tests/Tenure.EntityFrameworkCore.Tests/ManualTests.cs",
         "tests/Tenure.EntityFrameworkCore.Tests/Effects/UnprotectedWriteTests.cs");
 

@@ -220,13 +220,18 @@ public sealed class LibraryPageTests : IAsyncLifetime
     public async Task A_test_moves_the_election_of_the_sample_to_memory()
     {
         string connectionString = await DatabaseAsync();
+        // A stand-in for the receiver, so that the sample needs no broker.
+        await using WebApplication inbox = Builder().Build();
+        inbox.MapGet("/", () => new { Number = 0 });
+        await inbox.StartAsync();
+        string url = inbox.Urls.Single();
         await using (ChildProcess setup = ChildProcess.Start(
-            "dotnet", [SampleSuite.Built("OutboxService"), "setup", $"--ConnectionStrings:Shop={connectionString}"]))
+            "dotnet", [SampleSuite.Built("OutboxService"), "setup", $"--ConnectionStrings:Shop={connectionString}", $"--InboxUrl={url}"]))
             (await setup.WaitForExitAsync()).ShouldBe(0);
         await using WebApplicationFactory<Program> sample = new();
         WebApplicationFactory<Program> factory = sample.WithWebHostBuilder(
             host => host.UseContentRoot(AppContext.BaseDirectory).UseSetting("ConnectionStrings:Shop", connectionString)
-                .UseSetting("Election:LeaseDuration", "00:00:30"));
+                .UseSetting("Election:LeaseDuration", "00:00:30").UseSetting("InboxUrl", url));
 
         InMemoryElections elections = new();
         await using WebApplicationFactory<Program> replica = factory.WithWebHostBuilder(

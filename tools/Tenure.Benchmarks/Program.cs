@@ -36,6 +36,9 @@ if (args is ["guards", "postgres" or "mysql" or "sqlite", _, _])
 if (args is ["fence-batches", var kind and ("postgres" or "mysql"), var server, var batches])
     return await FenceBatches.RunAsync(kind, server, int.Parse(batches, CultureInfo.InvariantCulture));
 
+if (args is ["relay", var shop, var broker, var pairs])
+    return await RelayedMessages.RunAsync(shop, broker, int.Parse(pairs, CultureInfo.InvariantCulture));
+
 if (args is ["handover", var members, var handovers])
     return await Handovers.RunAsync(members, int.Parse(handovers, CultureInfo.InvariantCulture));
 

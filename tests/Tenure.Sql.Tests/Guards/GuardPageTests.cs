@@ -17,7 +17,7 @@ public sealed class GuardPageTests(PostgresDatabase database) : IClassFixture<Po
     public void The_examples_are_those_of_the_page()
     {
         Page.ShouldHaveItsCodeIn(
-            "samples/OutboxService/ShopContext.cs",
+            "tests/Tenure.Manual.Tests/EntityFrameworkPageTests.cs",
             "tests/Tenure.Sql.Tests/Guards/GuardPageTests.cs",
             "tests/Tenure.EntityFrameworkCore.Tests/Guards/GuardModelTests.cs");
         Page.Blocks("text").Single().Trim().ShouldBe(new SqlFence("outbox").GuardOf("Shipments", new()).Refusal);
