@@ -23,8 +23,7 @@ sealed class Consumer(OrderStream stream, Inbox inbox) : ILeaderWork
             if (batch is [] || !await inbox.TryApplyAsync(batch, lost))
             {
                 position = await inbox.ReadPositionAsync(lost);
-                throw new InvalidOperationException(
-                    $"The stream does not continue the inbox after message {position.Number}. See docs/fences/relay.md#recovery.");
+                throw new OutOfSyncException($"The stream does not continue the inbox after message {position.Number}");
             }
         }
     }

@@ -55,7 +55,7 @@ sealed class Outbox(ShopContext shop)
         return batch;
     }
 
-    static InvalidOperationException Behind(long number) => Stop($"is behind, at message {number}, and needs deleted rows");
+    static OutOfSyncException Behind(long number) => Stop($"is behind, at message {number}, and needs deleted rows");
 
-    static InvalidOperationException Stop(string problem) => new($"The destination {problem}. See docs/fences/relay.md#recovery.");
+    static OutOfSyncException Stop(string problem) => new($"The destination {problem}");
 }
