@@ -46,7 +46,7 @@ sealed class OutboxMessage
     /// <summary>1, 2, 3 and so on. Only the relay sets it.</summary>
     public long? Number { get; set; }
 
-    /// <summary>When the destination had all messages up to this one. Only the last row of a batch has a value.</summary>
+    /// <summary>When the destination had all messages up to this one. The relay sets it only in the last row of a batch.</summary>
     public DateTime? ConfirmedAt { get; set; }
 }
 

@@ -96,7 +96,7 @@ public sealed class OutboxServiceTests(ITestOutputHelper output) : IAsyncLifetim
 
         if (signal == Signal.Stop)
         {
-            // It continues when its successor is at work.
+            // Its successor must not need it to continue.
             await WaitForLeaderAsync(election, except: leader);
             await (name == "outbox" ? Shop.WaitForRelayAsync() : Shop.WaitForInboxAsync());
             leader.Process.Send(Signal.Continue);

@@ -37,6 +37,22 @@ public sealed class RecoveryTests(SharedPostgres postgres) : SampleTestBase(post
     }
 
     [SkippableFact]
+    public async Task A_restored_database_is_reconciled_with_a_purged_stream()
+    {
+        await SetUpAsync();
+        await BackUpAsync();
+        await DeliverAsync(7);
+        await RestoreAsync();
+        await Shop.JetStream.PurgeStreamAsync(Shop.Stream, new());
+
+        await Shop.RunCommandAsync("reconcile");
+        await FollowPageAsync("Number");
+
+        await DeliverAsync(2);
+        await Shop.ShouldDeliverEachOnceAndInOrderAsync();
+    }
+
+    [SkippableFact]
     public async Task A_foreign_message_stops_the_relay_and_the_inbox()
     {
         await SetUpAsync();

@@ -74,7 +74,8 @@ internal sealed class Shop(string connectionString, NatsServer broker) : IAsyncD
     public Task WaitUntilAsync(string condition) => Eventually.IsTrueAsync(
         condition, async _ => await ExecuteAsync($"SELECT {condition}") is true, TimeSpan.FromMilliseconds(100));
 
-    public Task WaitForRelayAsync() => WaitUntilAsync("""(SELECT "ConfirmedAt" FROM "Outbox" ORDER BY "Number" DESC LIMIT 1) IS NOT NULL""");
+    public Task WaitForRelayAsync() =>
+        WaitUntilAsync("""(SELECT "ConfirmedAt" FROM "Outbox" ORDER BY "Number" DESC LIMIT 1) IS NOT NULL""");
 
     public async Task WaitForInboxAsync()
     {

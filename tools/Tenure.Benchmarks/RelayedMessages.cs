@@ -71,7 +71,11 @@ internal sealed class RelayedMessages(ShopContext shop, NatsJSContext jetStream)
             ANALYZE "Outbox"
             """);
         if (hasNumbers)
-            await shop.Database.ExecuteSqlAsync($"""CREATE UNIQUE INDEX "IX_Outbox_Number" ON "Outbox" ("Number") WHERE "Number" IS NOT NULL""");
+        {
+            await shop.Database.ExecuteSqlAsync(
+                $"""CREATE UNIQUE INDEX "IX_Outbox_Number" ON "Outbox" ("Number") WHERE "Number" IS NOT NULL""");
+        }
+
         await _stream.CreateAsync();
         try
         {
