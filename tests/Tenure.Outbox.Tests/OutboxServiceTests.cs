@@ -88,17 +88,16 @@ public sealed class OutboxServiceTests(ITestOutputHelper output) : IAsyncLifetim
         await Shop.WaitForInboxAsync();
     }
 
-    private async Task InterruptLeaderAsync(string name, Signal signal, int orders)
+    private async Task InterruptLeaderAsync(string election, Signal signal, int orders)
     {
-        using LeaderElection election = PostgresElection.Create(name, new() { ConnectionString = Server.ConnectionString });
         Replica leader = await WaitForLeaderAsync(election);
-        await (name == "outbox" ? SignalInPublicationAsync(leader, signal, orders) : SignalInShipmentAsync(leader, signal, orders));
+        await (election == "outbox" ? SignalInPublicationAsync(leader, signal, orders) : SignalInShipmentAsync(leader, signal, orders));
 
         if (signal == Signal.Stop)
         {
             // Its successor must not need it to continue.
             await WaitForLeaderAsync(election, except: leader);
-            await (name == "outbox" ? Shop.WaitForRelayAsync() : Shop.WaitForInboxAsync());
+            await (election == "outbox" ? Shop.WaitForRelayAsync() : Shop.WaitForInboxAsync());
             leader.Process.Send(Signal.Continue);
             return;
         }
@@ -110,12 +109,12 @@ public sealed class OutboxServiceTests(ITestOutputHelper output) : IAsyncLifetim
         if (TestRun.IsLong) _replicas.Add(new Replica($"{leader.Name}+", Server, _broker, PasswordFile));
     }
 
-    private Task<Replica> WaitForLeaderAsync(LeaderElection election, Replica? except = null) =>
-        Eventually.HasAsync("a living replica leads", async token =>
+    private Task<Replica> WaitForLeaderAsync(string election, Replica? except = null) =>
+        Eventually.HasAsync("a living replica leads", async _ =>
         {
-            LeaderInfo? leader = await election.GetLeaderAsync(token);
-            return _replicas.Find(replica => replica != except && replica.Name == leader?.CandidateId);
-        });
+            object? leader = await Server.AskAsync("SELECT holder FROM tenure_election WHERE election = $1 AND expires > now()", election);
+            return _replicas.Find(replica => replica != except && replica.Name == leader as string);
+        }, TimeSpan.FromMilliseconds(100));
 
     /// <summary>Signals the leader as soon as a message of a batch has reached the broker.</summary>
     private async Task SignalInPublicationAsync(Replica leader, Signal signal, int orders)

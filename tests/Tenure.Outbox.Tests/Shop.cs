@@ -30,7 +30,20 @@ internal sealed class Shop(string connectionString, NatsServer broker) : IAsyncD
             command, $"--ConnectionStrings:Shop={connectionString}", $"--ConnectionStrings:Nats={broker.Url}",
             "--Logging:Console:LogLevel:Default=None",
         ];
-        return Task.Run(() => typeof(Program).Assembly.EntryPoint!.Invoke(null, [arguments]));
+        var main = typeof(Program).Assembly.EntryPoint!.CreateDelegate<Action<string[]>>();
+        return Eventually.IsTrueAsync($"{command} reaches the broker", async token =>
+        {
+            try
+            {
+                await Task.Run(() => main(arguments), token);
+                return true;
+            }
+            catch (NatsException exception) when (exception is not NatsJSApiException)
+            {
+                // The sample keeps the client's default timeouts, which a busy machine can miss.
+                return false;
+            }
+        });
     }
 
     /// <summary>Adds orders with rising ids, and their messages.</summary>
