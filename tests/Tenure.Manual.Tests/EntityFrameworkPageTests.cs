@@ -12,6 +12,7 @@ public sealed class EntityFrameworkPageTests
     {
         await using PostgresServer server = await PostgresServer.StartAsync();
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
+        builder.Configuration["Election:LeaseDuration"] = "00:00:30";
         builder.Services.AddDbContext<ShopContext>(options => options.UseNpgsql(server.ConnectionString));
         builder.Services.AddLeaderElection("outbox")
             .UsePostgres()
