@@ -41,8 +41,11 @@ sealed class OrderStream(INatsJSContext jetStream, string name = "orders") : IDe
             // A duplicate is no error: another leader has stored the same message under the same number.
             foreach ((Envelope message, NatsJSPublishConcurrentFuture acknowledgement) in batch.Zip(acknowledgements))
             {
-                if ((await acknowledgement.GetResponseAsync(token)).Error is { } error)
-                    throw new InvalidOperationException($"The stream refused message {message.Number}: {error.Description}.");
+                // A cluster can also report a duplicate of a message that it has not stored.
+                PubAckResponse response = await acknowledgement.GetResponseAsync(token);
+                if (response.Error is null && (long)response.Seq == message.Number) continue;
+                string reason = response.Error?.Description ?? $"it was acknowledged as {response.Seq}";
+                throw new InvalidOperationException($"The stream refused message {message.Number}: {reason}.");
             }
         }
         finally
