@@ -56,11 +56,16 @@ public static class EntityFrameworkStartupExtensions
 
             async Task RunAndSaveAsync()
             {
-                await step(services.ServiceProvider, context, lost);
+                await CaughtErrors.RunAsync(() => step(services.ServiceProvider, context, lost), ExplainSecondTransaction);
                 await context.SaveChangesAsync(lost);
             }
         }
     }
+
+    private static string? ExplainSecondTransaction(Exception error) =>
+        error is InvalidOperationException && ContextTransaction.ConflictsWithOuterTransaction(error)
+            ? $"{nameof(ExecuteOnceAtStartup)} begins and commits the transaction, so remove the step's own."
+            : null;
 
     /// <summary>With <c>FenceDatabase</c>, the host's fence may be that of another context.</summary>
     private static DbContextFence<TContext>? FindFence<TContext>(HostedElection hosted)

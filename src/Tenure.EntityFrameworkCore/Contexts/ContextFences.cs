@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -48,7 +49,11 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
             type.GetMember(name) is not [var only] || only.DeclaringType!.Assembly != typeof(TInterceptor).Assembly;
     }
 
-    private Leadership? IfFencing(Leadership? leadership) => leadership is not null && FenceOf(leadership) is not null ? leadership : null;
+    private Leadership? IfFencing(Leadership? leadership)
+    {
+        bool isFenced = leadership is not null && FenceOf(leadership) is not null;
+        return isFenced && StepTransaction.Of(leadership!.Token)?.HasSucceeded != true ? leadership : null;
+    }
 
     private SqlFence? FenceOf(Leadership leadership) => SqlFence.FindFor(leadership.Token, ofElection);
 }

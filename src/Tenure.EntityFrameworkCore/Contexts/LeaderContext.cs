@@ -161,9 +161,9 @@ internal sealed partial class LeaderContext(
     /// <param name="statementAndFix">Completes the message.</param>
     public InvalidOperationException CannotRun(string statementAndFix) => Refuse($"In leader work, {Name} cannot run {statementAndFix}.");
 
-    private InvalidOperationException Refuse(string message)
+    private InvalidOperationException Refuse(string message, bool isTransient = false)
     {
-        FailedWrites.Report(Token, message);
+        FailedWrites.Report(Token, message, isTransient);
         return new(message);
     }
 
@@ -174,7 +174,8 @@ internal sealed partial class LeaderContext(
         if (present is null || present.Token == Token) return;
         FailedWrites.Report(
             present.Token,
-            $"{Name} belongs to an earlier leadership. Do not keep a context, or a loop that a work starts, in a singleton.");
+            $"{Name} belongs to an earlier leadership. Do not keep a context, or a loop that a work starts, in a singleton.",
+            isTransient: present != caller);
     }
 
     /// <summary>After a lost transaction, the fence checks each reopening. That must end when a pool hands the context on.</summary>
@@ -182,5 +183,6 @@ internal sealed partial class LeaderContext(
 
     private InvalidOperationException TransactionEnded() => Refuse(
         $"{Name} cannot write: its transaction has ended, or its connection was lost. "
-        + "Begin a new transaction, and repeat all of its statements. A second context joins a transaction with UseTransaction.");
+        + "Begin a new transaction, and repeat all of its statements. A second context joins a transaction with UseTransaction.",
+        isTransient: true);
 }

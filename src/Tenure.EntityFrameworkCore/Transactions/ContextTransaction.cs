@@ -143,7 +143,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         }
     }
 
-    private static bool ConflictsWithOuterTransaction(Exception exception) =>
+    public static bool ConflictsWithOuterTransaction(Exception exception) =>
         exception.Message == RelationalStrings.ConflictingAmbientTransaction
         || exception.Message == RelationalStrings.ConflictingEnlistedTransaction
         || exception.Message == RelationalStrings.TransactionAlreadyStarted;

@@ -22,6 +22,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         TickAttempt? attempt = state?.Attempt ?? TickAttempt.Current;
         RetryCheck.OnUsed(context, attempt);
         StepTransaction? step = StepTransaction.Of(token);
+        if (step?.HasSucceeded == true) return null;
         if (leader is not null && attempt is null && step is null) return null;
 
         CheckedTransaction? transaction = CheckedTransaction.Find(command.Connection!, command.Transaction);
@@ -47,7 +48,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     public static object SubjectOf(string context) => (typeof(DbContext), context);
 
     public static InvalidOperationException Beside(StepTransaction step, DbContext context) => step.Refuse(
-        $"The step writes with an instance of {context.GetType().Name} that has not joined its transaction");
+        $"The step writes with an instance of {context.GetType().Name} from another scope, or one that has not joined its transaction");
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {

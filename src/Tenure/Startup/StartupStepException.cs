@@ -9,8 +9,8 @@ public sealed class StartupStepException : Exception
         : base(OneLine.Of($"The startup step '{step.Name}' of '{step.Owner}' has not succeeded: {reason}"), cause) => Step = step.Name;
 
     /// <summary>An ORM's own message may only refer to its inner exception.</summary>
-    internal StartupStepException(StartupStep step, Exception cause)
-        : this(step, cause.InnerException is null || cause is FenceException ? cause.Message : WithRoot(cause), cause)
+    internal StartupStepException(StartupStep step, Exception cause, string advice = "")
+        : this(step, (cause is FenceException or LeaderElectionException ? cause.Message : WithRoot(cause)) + advice, cause)
     {
     }
 

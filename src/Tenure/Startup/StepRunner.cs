@@ -34,8 +34,10 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         }
         catch (Exception exception) when (exception is not StartupStepException)
         {
-            stopping.ThrowIfCancellationRequested();
-            throw new StartupStepException(step, exception);
+            if (!stopping.IsCancellationRequested) throw new StartupStepException(step, exception);
+            // Without an exception, the host would go on to start its services.
+            throw new OperationCanceledException(
+                $"The host was told to stop, or its start timed out, before the startup step '{step.Name}' had succeeded.", stopping);
         }
     }
 
@@ -104,9 +106,10 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
 
         stopping.ThrowIfCancellationRequested();
         // After a loss, errors are to be expected: the next replica ends this one's database connections.
-        if (outcome is WorkOutcome.Failed failed && leadership.Remaining > TimeSpan.Zero)
-            throw new StartupStepException(step, failed.Exception);
-        return false;
+        if (outcome is not WorkOutcome.Failed { Exception: var error } || leadership.Remaining == TimeSpan.Zero) return false;
+        bool mayBeBlocked = _holder is not null && error.GetBaseException() is TimeoutException;
+        throw new StartupStepException(
+            step, error, mayBeBlocked ? $" '{_holder!.CandidateId}' ran it before. If that replica is paused, it may hold a lock." : "");
 
         void OnRunning()
         {

@@ -28,6 +28,9 @@ internal sealed class StepTransaction
 
     public HostedElection Hosted => _turn.Hosted;
 
+    /// <summary>From then on, a singleton's loop or context that has inherited the step's leadership is ordinary code.</summary>
+    public bool HasSucceeded { get; set; }
+
     /// <summary>Returns null unless the token is that of a data step.</summary>
     public static StepTransaction? Of(FencingToken token) => OfTokens.TryGetValue(token, out StepTransaction? found) ? found : null;
 
@@ -43,7 +46,8 @@ internal sealed class StepTransaction
         if (!await TryClaimAsync(versions, transaction, kind, cancellationToken)) return;
         await row.ExecuteAsync(row.Table.Positions.BeginEffect, transaction);
         _turn.OnRunning();
-        await work();
+        await CaughtErrors.RunAsync(
+            work, error => GuardRefusals.IsRefusal(error) ? "A guard has refused a write of the step. Write in its transaction." : null);
         if (_refusal is { } caught) throw new InvalidOperationException(caught.Message, caught);
         cancellationToken.ThrowIfCancellationRequested();
         await row.RequireIntactAsync(Method, () => versions.EndEffectAsync(transaction, kind, Running, Done, last: null));
@@ -51,7 +55,8 @@ internal sealed class StepTransaction
 
     /// <summary>Returns the error for a write that could not have one effect. The step fails even if it catches this.</summary>
     public InvalidOperationException Refuse(string problem) => _refusal = new(
-        $"{problem}, so it could not have one effect. If it is safe to repeat, use RunAtStartup in place of {Method}.");
+        $"{problem}, so it could not have one effect. Write only in the transaction of {Method}, or use RunAtStartup if the step "
+        + "can continue after a crash at any point: see docs/library/startup.md.");
 
     /// <summary>A kind has 16 characters.</summary>
     private static string KindOf(string version) => "v." + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(version)), 0, 7);

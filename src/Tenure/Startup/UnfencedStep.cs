@@ -37,6 +37,8 @@ internal sealed class UnfencedStep(
         using IDisposable outside = Leadership.Leave();
         using EmptyDatabaseQuery query = new();
         await using AsyncServiceScope scope = host.CreateAsyncScope();
-        await step(scope.ServiceProvider, lost);
+        await CaughtErrors.RunAsync(
+            () => step(scope.ServiceProvider, lost),
+            error => GuardRefusals.IsRefusal(error) ? "RunAtStartup has no token for a guarded table. Use ExecuteOnceAtStartup." : null);
     }
 }

@@ -52,7 +52,7 @@ public sealed class DecoratorTests
     {
         await using TracedHost host = new();
 
-        await host.Run<Looper>(all => all.AddSingleton<Looper>().AddHostedService<Holder<Looper>>()).StartAsync();
+        await host.Run<Looper>(all => all.AddSingleton<Looper>().AddHostedService<Watcher<Looper>>()).StartAsync();
 
         host.Warnings.Count(id => id == 552).ShouldBe(1);
     }
@@ -116,6 +116,12 @@ public sealed class DecoratorTests
     private sealed class Holder<T>(T held) : Idle
     {
         public T Held => held;
+    }
+
+    private sealed class Watcher<T>(T watched) : Idle
+        where T : IHostedService
+    {
+        public T Watched => watched;
     }
 
     private sealed class Wrapper<T>(T inner) : Idle

@@ -13,8 +13,6 @@ public sealed class RestartTests
         ["two forwarding factories"] = host => host.Run<Sender>(all => all.AddSingleton<IPoller, Sender>()
             .AddSingleton(services => (Sender)services.GetRequiredService<IPoller>())
             .AddHostedService(services => services.GetRequiredService<Sender>())),
-        ["a BackgroundService"] = host => host.Run<Drainer>(all => all.AddSingleton(_ => new Drainer(host.Trace, new()))),
-        ["a start that throws"] = host => host.Run<Strict>(all => all.AddSingleton<Strict>()),
     };
 
     public static TheoryData<string> Names => [.. Singletons.Keys];
@@ -35,6 +33,27 @@ public sealed class RestartTests
         await BecomesDegradedAsync(host, "cannot start twice, so a new one runs");
         host.Warnings.ShouldContain(550);
         await using (await host.TakeOverAsync()) (await host.CheckHealthAsync()).Status.ShouldBe(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task A_singleton_that_refuses_its_second_start_gives_up_the_leadership()
+    {
+        await using TracedHost host = new();
+
+        await LeadTwiceAsync(host.Run<Strict>(all => all.AddSingleton<Strict>()));
+
+        await BecomesDegradedAsync(host, "the work failed with InvalidOperationException");
+    }
+
+    [Fact]
+    public async Task A_singleton_whose_task_ends_is_reported_but_does_not_run_twice()
+    {
+        await using TracedHost host = new();
+
+        await LeadTwiceAsync(host.Run<Drainer>(all => all.AddSingleton(_ => new Drainer(host.Trace, new()))));
+
+        await BecomesDegradedAsync(host, "Drainer has ended at once");
+        host.Trace.CountOf("start").ShouldBe(1);
     }
 
     [Fact]

@@ -69,6 +69,7 @@ public sealed class FailedWriteTests(SqliteDatabase database) : IClassFixture<Sq
         await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().Services
             .AddSingleton<TimeProvider>(clock).AddDbContext<Shop>(options => database.Configure(options)));
         await Should.ThrowAsync<InvalidOperationException>(() => leader.InWorkAsync(shop => shop.Database.ExecuteSqlRawAsync("BEGIN")));
+        await leader.InWorkAsync(shop => shop.AddOrderAsync("the record of the failure"));
 
         // Each step is followed by a renewal, and together they are longer than the quiet period.
         for (int step = 0; step < 3; step++)

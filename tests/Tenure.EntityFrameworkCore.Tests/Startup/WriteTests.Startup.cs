@@ -46,6 +46,39 @@ public abstract partial class WriteTests<TDatabase>
         (await database.ReadAsync()).ShouldBe(["seed"]);
     }
 
+    [SkippableFact]
+    public async Task A_data_step_that_catches_the_error_of_its_own_transaction_is_not_done()
+    {
+        string name = await NewStepFenceAsync();
+
+        Task start = StartWithStepAsync(
+            name, "1", (_, shop, lost) => Record.ExceptionAsync(() => shop.Database.BeginTransactionAsync(lost)));
+
+        (await Should.ThrowAsync<StartupStepException>(start)).Message.ShouldContain("remove the step's own");
+    }
+
+    [SkippableFact]
+    public async Task A_loop_that_a_data_step_has_started_writes_after_the_step()
+    {
+        TaskCompletionSource<IServiceProvider> started = new();
+        Task? loop = null;
+        using IHost host = Leader.Build(await NewStepFenceAsync(), election => election.FenceDbContext<Shop>().WithStrictFencing()
+            .ExecuteOnceAtStartup<Shop>("seed", "1", (_, _) => Task.FromResult(loop = WriteLaterAsync()))
+            .Services.AddDbContext<Shop>(options => database.Configure(options)));
+
+        await host.RunStartupStepsAsync();
+        started.SetResult(host.Services);
+        await loop!;
+
+        (await database.ReadAsync()).ShouldBe(["seed", "later"]);
+
+        async Task WriteLaterAsync()
+        {
+            await using AsyncServiceScope scope = (await started.Task).CreateAsyncScope();
+            await scope.ServiceProvider.GetRequiredService<Shop>().AddOrderAsync("later");
+        }
+    }
+
     private async Task<string> NewStepFenceAsync()
     {
         string name = $"steps-{Guid.NewGuid():N}";

@@ -12,6 +12,9 @@ internal sealed class FailedWrites(LeaderElection election) : IWorkloadMonitor
     /// <summary>Further partitions and jobs are only logged, because the health check has its problem by then.</summary>
     private const int MaxScopes = 100;
 
+    /// <summary>The next run may be on another replica, so this one cannot wait for its success.</summary>
+    private static readonly TimeSpan AfterRun = TimeSpan.FromHours(1);
+
     private static readonly ConditionalWeakTable<WorkServices, FailedWrites> OfHosts = [];
 
     private readonly ConcurrentDictionary<string, Failure> _failures = [];
@@ -21,22 +24,27 @@ internal sealed class FailedWrites(LeaderElection election) : IWorkloadMonitor
     /// <summary>Does nothing for a former leader, whose writes are meant to fail.</summary>
     /// <param name="token">The token of the write.</param>
     /// <param name="reason">It appears in the health check, so it must not contain the application's data.</param>
-    public static void Report(FencingToken token, string reason)
+    /// <param name="isTransient">Whether the same code may well succeed the next time.</param>
+    public static void Report(FencingToken token, string reason, bool isTransient = false)
     {
         if (WorkServices.Of(token) is not { } host || token.Hosted?.TryGetTarget(out Leadership? leadership) != true) return;
-        if (leadership!.Left > TimeSpan.Zero) OfHosts.GetValue(host, _ => new(host.Candidate)).Add(leadership, OneLine.Of(reason));
+        if (leadership!.Left <= TimeSpan.Zero) return;
+        OfHosts.GetValue(host, _ => new(host.Candidate)).Add(leadership, OneLine.Of(reason), isTransient);
     }
 
     /// <summary>Reports that a fence could not check a token. A refused token is a problem of its own.</summary>
     public static void Report(FencingToken token, FenceException exception)
     {
-        if (exception is not FenceRefusedException) Report(token, exception.Message);
+        bool needsRepair = exception.Problem is FenceProblem.NotProvisioned or FenceProblem.Damaged or FenceProblem.Denied;
+        if (exception is not FenceRefusedException) Report(token, exception.Message, isTransient: !needsRepair);
     }
 
+    /// <summary>A write just after a failure proves nothing, because it may only record that failure.</summary>
     public static void OnAccepted(FencingToken token)
     {
-        if (WorkServices.Of(token) is { } host && OfHosts.TryGetValue(host, out FailedWrites? writes))
-            writes._failures.GetValueOrDefault(token.Scope)?.IsLastWrite = false;
+        if (WorkServices.Of(token) is not { } host || !OfHosts.TryGetValue(host, out FailedWrites? writes)) return;
+        if (writes._failures.TryGetValue(token.Scope, out Failure? failure) && writes.IsQuietSince(failure))
+            writes._failures.TryRemove(new(token.Scope, failure));
     }
 
     public WorkloadStatus GetStatus()
@@ -47,12 +55,12 @@ internal sealed class FailedWrites(LeaderElection election) : IWorkloadMonitor
             : new([]);
     }
 
-    private void Add(Leadership leadership, string reason)
+    private void Add(Leadership leadership, string reason, bool isTransient)
     {
         string scope = leadership.Token.Scope;
         RemovePast();
         if (_failures.Count < MaxScopes || _failures.ContainsKey(scope))
-            _failures[scope] = new Failure(leadership, reason, election.Runtime.Time.GetTimestamp());
+            _failures[scope] = new Failure(leadership, reason, isTransient, election.Runtime.Time.GetTimestamp());
         election.Health.SetMonitor(this);
         election.Context.Failures.For(reason).FencedWriteFailed(scope, reason);
     }
@@ -63,13 +71,14 @@ internal sealed class FailedWrites(LeaderElection election) : IWorkloadMonitor
         foreach (KeyValuePair<string, Failure> entry in _failures)
         {
             Failure failure = entry.Value;
-            bool isStuck = failure.IsLastWrite && failure.Leadership.Left > TimeSpan.Zero;
-            if (!isStuck && election.Runtime.Time.GetElapsedTime(failure.At) >= election.Health.QuietPeriod) _failures.TryRemove(entry);
+            bool mayWriteAgain = failure.Leadership.Token.Origin?.LeadsPerRun == true
+                ? election.Runtime.Time.GetElapsedTime(failure.At) < AfterRun
+                : failure.Leadership.Left > TimeSpan.Zero;
+            if ((failure.IsTransient || !mayWriteAgain) && IsQuietSince(failure)) _failures.TryRemove(entry);
         }
     }
 
-    private sealed record Failure(Leadership Leadership, string Reason, long At)
-    {
-        public bool IsLastWrite { get; set; } = true;
-    }
+    private bool IsQuietSince(Failure failure) => election.Runtime.Time.GetElapsedTime(failure.At) >= election.Health.QuietPeriod;
+
+    private sealed record Failure(Leadership Leadership, string Reason, bool IsTransient, long At);
 }

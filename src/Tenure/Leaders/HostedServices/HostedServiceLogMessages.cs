@@ -11,7 +11,7 @@ internal static partial class HostedServiceLogMessages
     public static partial void SingletonRestarted(this ILogger logger, string election, string service);
 
     [LoggerMessage(551, LogLevel.Warning, "Election '{Election}': {Problem}")]
-    public static partial void ServiceDidNotRestart(this ILogger logger, string election, string problem, Exception? exception = null);
+    public static partial void ServiceDidNotRestart(this ILogger logger, string election, string problem);
 
     [LoggerMessage(552, LogLevel.Warning,
         "Election '{Election}': the hosted service {Holder} runs on every replica, and refers to {Service}. If it starts that "

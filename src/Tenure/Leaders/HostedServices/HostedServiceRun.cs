@@ -14,15 +14,12 @@ internal sealed class HostedServiceRun(IHostedService service, HostedServiceOrde
 
     public IHostedService Service => service;
 
-    public bool HasStarted { get; private set; }
-
     public async Task StartAsync(CancellationToken lost)
     {
         await CallAsync(LifecyclePhase.Starting, _lifecycle is null ? null : _lifecycle.StartingAsync, lost);
         await CallAsync(LifecyclePhase.Start, service.StartAsync, lost);
         _running = (service as BackgroundService)?.ExecuteTask ?? _running;
         await CallAsync(LifecyclePhase.Started, _lifecycle is null ? null : _lifecycle.StartedAsync, lost);
-        HasStarted = true;
     }
 
     /// <summary>Throws if the service fails. One that has finished does not end the wait, as it would not end a host.</summary>

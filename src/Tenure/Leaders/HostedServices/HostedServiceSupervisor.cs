@@ -5,7 +5,7 @@ namespace Tenure;
 
 /// <summary>
 /// Runs one hosted service in each leadership of a host. A host starts a service only once, so many cannot start twice. Such a
-/// service is replaced if possible, and is reported in any case.
+/// service is reported. It is replaced only on strong evidence, because a wrong guess would run its work twice.
 /// </summary>
 internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServiceSource source)
 {
@@ -28,11 +28,10 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
             {
                 await StartNewAsync(run, flags, lost);
             }
-            else if (await RestartAsync(run, flags, lost) is not IdleEvidence.None and var evidence)
+            else if (await RestartAsync(run, flags, lost) is var evidence && evidence == IdleEvidence.Strong)
             {
-                if (HostedServiceSource.CreateReplacement(scope, run.Service) is { } replacement)
-                    run = await ReplaceAsync(run, CreateRun(replacement), lost);
-                else await GiveUpAsync(run, evidence, lost);
+                IHostedService replacement = HostedServiceSource.CreateReplacement(scope, run.Service) ?? throw Irreplaceable();
+                await ReplaceAsync(run, CreateRun(replacement), lost);
             }
             else if (flags.FindStuck() is { } flag)
             {
@@ -41,6 +40,10 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
                     $"{Name} may not have started again, because its field {flag} is as its first leadership left it. "
                     + "Reset that field, or do not register the service as a singleton",
                     () => run.WaitAsync(Timeout.InfiniteTimeSpan, lost));
+            }
+            else if (evidence == IdleEvidence.Weak)
+            {
+                await ReportEndAsync(run, isProblem: HasOwnLifecycle(run.Service), lost);
             }
 
             await run.WaitAsync(Timeout.InfiniteTimeSpan, lost);
@@ -59,10 +62,7 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
         }
     }
 
-    /// <summary>An error of another system, which a retry may overcome, has another type or an inner exception.</summary>
-    private static bool RefusesRestart(HostedServiceRun run, Exception exception) =>
-        exception.InnerException is null && (exception is ObjectDisposedException or OperationCanceledException
-            || (!run.HasStarted && exception is InvalidOperationException or ThreadStateException));
+    private static bool HasOwnLifecycle(IHostedService service) => !IsInherited(service.StartAsync) || !IsInherited(service.StopAsync);
 
     private static bool IsInherited(Func<CancellationToken, Task> method) => method.Method.DeclaringType == typeof(BackgroundService);
 
@@ -77,28 +77,25 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
         }
 
         IdleEvidence evidence = await ObserveAsync(run, lost);
-        string problem = $"{Name} has ended at once, although it ran until the end of an earlier leadership. If its stop closes "
-            + "a singleton that it uses, add CreatePerLeadership for that singleton";
-        if (evidence == IdleEvidence.Weak) hosted.Logger.ServiceDidNotRestart(hosted.Name, problem);
-        if (evidence == IdleEvidence.Strong) await ReportDuringAsync(problem, () => run.WaitAsync(Timeout.InfiniteTimeSpan, lost));
+        if (evidence != IdleEvidence.None) await ReportEndAsync(run, isProblem: evidence == IdleEvidence.Strong, lost);
+    }
+
+    /// <summary>A plain <see cref="BackgroundService"/> that returns may be a one-time task which was interrupted before.</summary>
+    private async Task ReportEndAsync(HostedServiceRun run, bool isProblem, CancellationToken lost)
+    {
+        string problem = $"{Name} has ended at once, although it ran until the end of an earlier leadership. If its stop closes a "
+            + "queue or a singleton that it uses, renew that in StartAsync, or add CreatePerLeadership for it";
+        if (isProblem) await ReportDuringAsync(problem, () => run.WaitAsync(Timeout.InfiniteTimeSpan, lost));
+        else hosted.Logger.ServiceDidNotRestart(hosted.Name, problem);
     }
 
     private async Task<IdleEvidence> RestartAsync(HostedServiceRun run, ServiceFlags flags, CancellationToken lost)
     {
-        bool hasOwnLifecycle = !IsInherited(run.Service.StartAsync) || !IsInherited(run.Service.StopAsync);
-        if (hasOwnLifecycle && !_hasWarned) hosted.WorkServices.Logger.SingletonRestarted(hosted.Name, Name);
+        if (HasOwnLifecycle(run.Service) && !_hasWarned) hosted.WorkServices.Logger.SingletonRestarted(hosted.Name, Name);
         _hasWarned = true;
         flags.OnRestarting();
-        try
-        {
-            await run.StartAsync(lost);
-            return await ObserveAsync(run, lost);
-        }
-        catch (Exception exception) when (!lost.IsCancellationRequested && RefusesRestart(run, exception))
-        {
-            hosted.Logger.ServiceDidNotRestart(hosted.Name, $"{Name} threw an exception when it was started again", exception);
-            return IdleEvidence.Strong;
-        }
+        await run.StartAsync(lost);
+        return await ObserveAsync(run, lost);
     }
 
     private async Task<IdleEvidence> ObserveAsync(HostedServiceRun run, CancellationToken lost)
@@ -109,31 +106,21 @@ internal sealed class HostedServiceSupervisor(HostedElection hosted, HostedServi
         return evidence;
     }
 
-    /// <summary>Returns only if the replacement finishes too. Then that is the service's nature, and no problem.</summary>
-    private async Task<HostedServiceRun> ReplaceAsync(HostedServiceRun idle, HostedServiceRun replacement, CancellationToken lost)
-    {
-        string problem = $"the singleton {Name} cannot start twice, so a new one runs, but other services still get the stopped one. "
-            + "Remove its AddSingleton, or let StartAsync renew what StopAsync ends";
-        await ReportDuringAsync(problem, async () =>
+    private Task ReplaceAsync(HostedServiceRun idle, HostedServiceRun replacement, CancellationToken lost) => ReportDuringAsync(
+        $"the singleton {Name} cannot start twice, so a new one runs, but other services still get the stopped one. "
+        + "Remove its AddSingleton, or let StartAsync renew what StopAsync ends",
+        async () =>
         {
             // What cannot start twice often cannot stop twice either.
             await idle.DisposeAsync().AsTask().SuppressThrowing();
             await replacement.StartAsync(lost);
-            if (await ObserveAsync(replacement, lost) != IdleEvidence.Weak) await replacement.WaitAsync(Timeout.InfiniteTimeSpan, lost);
+            await replacement.WaitAsync(Timeout.InfiniteTimeSpan, lost);
         });
-        _activity = null;
-        return replacement;
-    }
 
-    /// <summary>A failure lets another replica lead. It also ends the election's other works, so it needs strong evidence.</summary>
-    private Task GiveUpAsync(HostedServiceRun idle, IdleEvidence evidence, CancellationToken lost)
-    {
-        string problem = $"{Name} has not started again, and its registration cannot create another one. Register it with "
-            + "AddHostedService and a factory that creates it, or let StartAsync renew what StopAsync ends";
-        return evidence == IdleEvidence.Strong
-            ? throw new InvalidOperationException($"{problem}.")
-            : ReportDuringAsync(problem, () => idle.WaitAsync(Timeout.InfiniteTimeSpan, lost));
-    }
+    /// <summary>A failure lets another replica lead.</summary>
+    private InvalidOperationException Irreplaceable() => new(
+        $"{Name} has not started again, and its registration cannot create another one. Register it with "
+        + "AddHostedService and a factory that creates it, or let StartAsync renew what StopAsync ends.");
 
     private async Task ReportDuringAsync(string problem, Func<Task> wait)
     {

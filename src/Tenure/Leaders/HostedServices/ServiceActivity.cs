@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Reflection;
 using Microsoft.Extensions.Hosting;
 
@@ -9,9 +8,10 @@ internal enum IdleEvidence
 {
     None,
 
-    /// <summary>Its tasks have ended, but its first leadership was too short to show that they are loops.</summary>
+    /// <summary>Its tasks have ended, but they may have finished their work.</summary>
     Weak,
 
+    /// <summary>A token source that its stop has cancelled is still in use.</summary>
     Strong,
 }
 
@@ -62,10 +62,9 @@ internal sealed class ServiceActivity
 
     private static async Task<IdleEvidence> WeighAsync(Task end, bool isTask, CancellationToken lost)
     {
-        long began = Stopwatch.GetTimestamp();
         // Unlike an await of the task itself, this leaves its exception unobserved.
         await Task.WhenAny(end);
         if (!lost.IsCancellationRequested) return IdleEvidence.None;
-        return isTask && Stopwatch.GetElapsedTime(began) < SettlingTime ? IdleEvidence.Weak : IdleEvidence.Strong;
+        return isTask ? IdleEvidence.Weak : IdleEvidence.Strong;
     }
 }

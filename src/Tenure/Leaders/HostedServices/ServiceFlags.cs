@@ -48,8 +48,9 @@ internal sealed class ServiceFlags
         bool WasSetByStop(int index) =>
             now[index] is bool && AreSame(now[index], _stopped![index]) && !AreSame(now[index], _stopping![index]);
 
-        // Interlocked.Exchange is commonly used with a number.
-        bool GuardsStart(int index) => hadNoEffect && now[index] is bool or 1 && AreSame(now[index], _started![index]);
+        // Interlocked.Exchange is commonly used with a number. A flag such as _initialized guards only a part of the start.
+        bool GuardsStart(int index) => hadNoEffect && now[index] is bool or 1 && AreSame(now[index], _started![index])
+            && !_fields[index].Name.Contains("init", StringComparison.OrdinalIgnoreCase);
     }
 
     private static bool AreSame(object? left, object? right) => left is ValueType ? left.Equals(right) : left == right;

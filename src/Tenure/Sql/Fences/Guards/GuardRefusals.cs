@@ -18,6 +18,8 @@ internal static partial class GuardRefusals
         };
     }
 
+    public static bool IsRefusal(Exception error) => error is DbException && Refusal().IsMatch(error.Message);
+
     /// <summary>Ignores all other errors.</summary>
     public static void Report(FencingToken token, DbException error)
     {

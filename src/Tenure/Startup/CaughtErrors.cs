@@ -1,0 +1,38 @@
+using System.Runtime.ExceptionServices;
+
+namespace Tenure.Startup;
+
+/// <summary>Seeders often log an error and return. If Tenure has caused that error, the step must not count as done.</summary>
+internal static class CaughtErrors
+{
+    private static readonly AsyncLocal<object> Flow = new();
+
+    /// <summary>Runs a step, and throws if an error with an explanation was thrown anywhere in its flow.</summary>
+    /// <param name="step">The user's code.</param>
+    /// <param name="explain">Returns the fix for an error that Tenure has caused, and null for all others.</param>
+    public static async Task RunAsync(Func<Task> step, Func<Exception, string?> explain)
+    {
+        object flow = Flow.Value = new();
+        InvalidOperationException? first = null;
+        AppDomain.CurrentDomain.FirstChanceException += OnThrown;
+        try
+        {
+            await step();
+        }
+        catch (Exception) when (first is not null)
+        {
+            // The explanation has the original error.
+        }
+        finally
+        {
+            AppDomain.CurrentDomain.FirstChanceException -= OnThrown;
+        }
+
+        if (first is not null) throw first;
+
+        void OnThrown(object? sender, FirstChanceExceptionEventArgs thrown)
+        {
+            if (Flow.Value == flow && explain(thrown.Exception) is { } fix) first ??= new(fix, thrown.Exception);
+        }
+    }
+}
