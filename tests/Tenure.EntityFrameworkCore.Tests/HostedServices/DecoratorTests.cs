@@ -14,7 +14,7 @@ public sealed class DecoratorTests
         ["Scrutor, also around the election"] = host => Decorate(host.Run<Poller>().Services.AddHostedService<Poller>()),
         ["Scrutor, around a singleton"] = host => host.Run<Poller>(all =>
             Decorate(all.AddSingleton<Poller>().AddHostedService(services => services.GetRequiredService<Poller>()))),
-        ["a generic wrapper"] = host => host.Run<Poller>(all => all.AddSingleton<Poller>().AddHostedService<Wrapper<Poller>>()),
+        ["a generic wrapper"] = host => host.Run<Poller>(all => all.AddHostedService(_ => new Wrapper<Poller>(new(host.Trace)))),
         ["a wrapper of the class"] = host => host.Run<Poller>(all => all.AddHostedService(_ => new Holder<Poller>(new(host.Trace)))),
         ["a list"] = host => host.Run<Poller>(all => all.AddHostedService(_ => new Holder<List<IHostedService>>([new Poller(host.Trace)]))),
         ["a delegate"] = host => host.Run<Poller>(all =>
@@ -52,7 +52,7 @@ public sealed class DecoratorTests
     {
         await using TracedHost host = new();
 
-        await host.Run<Looper>(all => all.AddSingleton<Looper>().AddHostedService<Watcher<Looper>>()).StartAsync();
+        await host.Run<Poller>(all => all.AddSingleton<Poller>().AddHostedService<Watcher<Poller>>()).StartAsync();
 
         host.Warnings.Count(id => id == 552).ShouldBe(1);
     }

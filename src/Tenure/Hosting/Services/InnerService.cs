@@ -46,18 +46,6 @@ internal sealed record InnerService(IHostedService Service, Type HeldAs)
             [(start.Target, typeof(IHostedService))],
         Delegate other => [(other.Target, typeof(object))],
         object?[] items => items.Select(item => (item, holder.GetType().GetElementType()!)),
-        _ => FieldsOf(holder.GetType()).Select(field => (field.GetValue(holder), DeclaredTypeOf(field))),
+        _ => FieldsOf(holder.GetType()).Select(field => (field.GetValue(holder), field.FieldType)),
     };
-
-    /// <summary>A generic wrapper knows its service only by the constraint of its type parameter.</summary>
-    private static Type DeclaredTypeOf(FieldInfo field)
-    {
-        // A watchdog looks the same, and such a service shows by its task whether it was started.
-        if (field.FieldType.IsSubclassOf(typeof(BackgroundService))) return field.FieldType;
-        Type holder = field.DeclaringType!;
-        int index = Array.IndexOf(holder.GenericTypeArguments, field.FieldType);
-        return index >= 0 && holder.GetGenericTypeDefinition().GetGenericArguments()[index].GetGenericParameterConstraints() is [var only]
-            ? only
-            : field.FieldType;
-    }
 }
