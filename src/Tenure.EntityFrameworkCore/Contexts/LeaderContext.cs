@@ -148,7 +148,7 @@ internal sealed partial class LeaderContext(
         // Oracle's driver for MySQL would commit the empty transaction of a reopened connection, and report success.
         if (context.Database.CurrentTransaction?.TransactionId != transactionId) throw TransactionEnded();
         if (FencedTransaction.On(context.Database.GetDbConnection()) is not { } owner) return;
-        throw Refuse(
+        throw StepTransaction.Of(Token)?.Refuse("The step commits its transaction itself") ?? Refuse(
             $"{Name} cannot commit inside {owner.Method}, which commits when its work returns. "
             + "Call only SaveChanges there. If an outbox or a unit of work has to commit, let it own the transaction, "
             + "and call ClaimOnceAsync in it.");

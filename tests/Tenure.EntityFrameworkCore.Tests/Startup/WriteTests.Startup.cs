@@ -33,6 +33,7 @@ public abstract partial class WriteTests<TDatabase>
             (services, _) => services.CreateScope().ServiceProvider.GetRequiredService<Shop>().AddOrderAsync("beside"),
             (_, _) => unregistered.Orders.ExecuteDeleteAsync(),
             (_, shop) => shop.Database.ExecuteSqlRawAsync("DELETE FROM orders; COMMIT"),
+            (_, shop) => shop.Database.CommitTransactionAsync(),
         ];
         if (Providers.Find(unregistered)!.CommitsEachSchemaChange)
             ways.Add((_, shop) => shop.Database.ExecuteSqlRawAsync("/*!40000 TRUNCATE orders */"));

@@ -102,8 +102,8 @@ public sealed class StartupStepTests : IDisposable
     {
         await using Leadership leader = await _elections.TakeOverAsync("work");
         using IHost host = TestHost.Build(election => election.RunWhileLeader(TestHost.IdleAsync)
-            .RunAtStartup("b", (_, _) => Task.Run(() => _events.Enqueue($"b{Leadership.Current}")))
-            .RunAtStartup<IHostEnvironment>("a", (_, _) => Task.Run(() => _events.Enqueue("a")))
+            .RunAtStartup("b", (_, token) => Task.Run(() => _events.Enqueue($"b{Leadership.Current}"), token))
+            .RunAtStartup<IHostEnvironment>("a", (_, token) => Task.Run(() => _events.Enqueue("a"), token))
             .Services.UseInMemoryElections(_elections));
 
         await host.RunStartupStepsAsync();
