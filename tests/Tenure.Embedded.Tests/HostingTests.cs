@@ -78,7 +78,7 @@ public sealed class HostingTests : IDisposable
 
         (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message.ShouldEndWith(
             "Elections: a group needs an election for each member, and a job set for each job, "
-            + "but the cluster's leader can decide only one: set it to OnStore.");
+            + "but the cluster's leader can decide only one: set it to OnStore. Startup steps need that too.");
     }
 
     [Fact]

@@ -184,6 +184,8 @@ internal static partial class TenureDialect
             "because the node was created without this candidate", ", which is not a candidate: ", "' did not raise the fence to token",
             "': the host stops its services after", ", so the host starts without its check", "': the configuration now names PostgreSQL",
             "call leadership.Enter() there", "add CreatePerLeadership for it", "': the new schedule repeats a period",
+            "': a fenced write of the leader has failed", "': a decorator of IHostedService", " is started a second time, which a host",
+            " shuts its scheduler down for good", "': this replica has lost its lease in the startup step",
             "': its jobs could not be compared with their fences", "': repaired ", "': its record is from before an operator "),
     ];
 

@@ -602,8 +602,20 @@ MOVE 0 IN tenure_tick
 DELETE FROM the_fences_log WHERE scope = @scope AND number BETWEEN @first AND @last
 
 -- PostgresProvider (literal)
+;SAVEPOINT tenure;RELEASE tenure
+
+-- PostgresProvider (literal)
+RELEASE tenure_refused
+
+-- PostgresProvider (literal)
+ROLLBACK;BEGIN ISOLATION LEVEL
+
+-- PostgresProvider (literal)
 SELECT CAST(proname AS text) FROM pg_catalog.pg_proc JOIN pg_catalog.pg_language ON pg_language.oid = prolang
 WHERE provolatile = 'v' AND pronamespace <> CAST('pg_catalog' AS regnamespace) AND lanname NOT IN ('c', 'internal')
+
+-- PostgresProvider (literal)
+SELECT current_setting('transaction_isolation') <> '
 
 -- PostgresRecord (literal)
 SELECT to_regclass($1) IS NOT NULL
