@@ -17,8 +17,6 @@ if (args is ["members", var host]) return await MemberHost.RunAsync(JsonSerializ
 if (args is ["node", var library, var own, var ports, var folder])
     return await EmbeddedMember.RunAsync(library, int.Parse(own), [.. ports.Split(',').Select(int.Parse)], folder);
 
-bool isAlone = args is ["jobs", .., "--alone"];
-if (isAlone) args = args[..^1];
 int? size = args is [.., var last] && int.TryParse(last, out int number) && number > 0 ? number : null;
 Func<Servers, CancellationToken, Task>? command = args[..^(size is null ? 0 : 1)] switch
 {
@@ -26,8 +24,7 @@ Func<Servers, CancellationToken, Task>? command = args[..^(size is null ? 0 : 1)
     ["crashes", var tenure] => async (servers, token) =>
         Console.WriteLine(await new CrashComparison(await servers.StartAsync(tenure, token), size ?? 20).RunAsync(token)),
     ["embedded"] => async (_, token) => Console.WriteLine(await EmbeddedComparison.RunAsync(size ?? 9, token)),
-    ["jobs"] when size is null => (servers, token) => CompareJobsAsync(servers, JobComparison.Parts.Keys, token),
-    ["jobs", var part] when JobComparison.Parts.ContainsKey(part) => (servers, token) => CompareJobsAsync(servers, [part], token),
+    ["jobs", ..] when JobSettings.Parse(args[1..]) is { } flags => (servers, token) => CompareJobsAsync(servers, flags, token),
     ["partitions", ..] when PartitionSettings.Parse(args[1..]) is { } flags => (_, token) => ComparePartitionsAsync(flags, token),
     ["tenants", ..] when TenantSettings.Parse(args[1..]) is { } flags =>
         (_, token) => CompareTenantsAsync(flags, token),
@@ -36,8 +33,7 @@ Func<Servers, CancellationToken, Task>? command = args[..^(size is null ? 0 : 1)
 if (command is null)
 {
     Console.Error.WriteLine(
-        "Usage: Tenure.Peers [TRIALS], or Tenure.Peers jobs [effects [FAULTS] | delay [TICKS] | takeover [KILLS] | idle [JOBS] "
-        + "| burst [JOBS] | many [COUNT]] [--alone], "
+        $"Usage: Tenure.Peers [TRIALS], or Tenure.Peers {JobSettings.Usage}, "
         + "or Tenure.Peers crashes TENURE [TRIALS], or Tenure.Peers embedded [TRIALS], "
         + $"or Tenure.Peers {PartitionSettings.Usage}, or Tenure.Peers {TenantSettings.Usage}, with positive numbers.");
     return 2;
@@ -66,14 +62,15 @@ async Task CompareElectionsAsync(Servers servers, CancellationToken cancellation
     Console.WriteLine(await new Comparison(addresses, trials).RunAsync(cancellationToken));
 }
 
-async Task CompareJobsAsync(Servers servers, IEnumerable<string> parts, CancellationToken cancellationToken)
+async Task CompareJobsAsync(Servers servers, JobSettings flags, CancellationToken cancellationToken)
 {
-    string postgres = await servers.StartPostgresAsync(cancellationToken);
-    foreach (string part in parts)
+    using ReleasedProgram? release = flags.Release is null ? null : new(flags.Release);
+    JobServer server = await servers.StartForJobsAsync(flags, cancellationToken);
+    foreach (string part in flags.Parts)
     {
         Console.Error.WriteLine($"Measuring {part}.");
-        using JobComparison comparison = new(postgres, isAlone, cancellationToken);
-        Console.WriteLine(await JobComparison.Parts[part](comparison, size));
+        using JobComparison comparison = new(server, flags, release, cancellationToken);
+        Console.WriteLine(await JobComparison.Parts[part](comparison, flags.Size));
     }
 }
 

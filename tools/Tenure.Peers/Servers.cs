@@ -13,11 +13,15 @@ namespace Tenure.Peers;
 /// PostgreSQL, Redis, etcd, Kubernetes' API server and <c>tenure serve</c>, on free loopback ports and in a temporary
 /// folder. They are the programs that the tests use, so this runs on Debian, from the root of the repository.
 /// </summary>
-internal sealed class Servers : IDisposable
+internal sealed partial class Servers : IDisposable
 {
     private const string PostgresPrograms = "/usr/lib/postgresql/15/bin";
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+
+    /// <summary>PostgreSQL and PgBouncer refuse to run as root.</summary>
+    private static readonly string[] Unprivileged =
+        Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"] : [];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("tenure-peers-").FullName;
     private readonly string _postgresFolder = Directory.CreateTempSubdirectory("tenure-peers-").FullName;
@@ -109,16 +113,12 @@ internal sealed class Servers : IDisposable
     public async Task<string> StartPostgresAsync(int maxConnections, CancellationToken cancellationToken)
     {
         string initdb = Installed($"{PostgresPrograms}/initdb", "install the Debian package postgresql-15");
-        // PostgreSQL refuses to run as root.
-        string[] user = Environment.IsPrivilegedProcess
-            ? ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"]
-            : [];
-        if (user.Length > 0) await Start("chown", "nobody", _postgresFolder).WaitForExitAsync(cancellationToken);
-        await Start([.. user, initdb, "-D", _postgresFolder, "-A", "trust", "-U", "postgres", "--no-sync"])
+        if (Unprivileged.Length > 0) await Start("chown", "nobody", _postgresFolder).WaitForExitAsync(cancellationToken);
+        await Start([.. Unprivileged, initdb, "-D", _postgresFolder, "-A", "trust", "-U", "postgres", "--no-sync"])
             .WaitForExitAsync(cancellationToken);
         int port = FreePort();
         Process server = Start([
-            .. user, $"{PostgresPrograms}/postgres", "-D", _postgresFolder, "-h", "127.0.0.1", "-p", $"{port}",
+            .. Unprivileged, $"{PostgresPrograms}/postgres", "-D", _postgresFolder, "-h", "127.0.0.1", "-p", $"{port}",
             "-k", "", "-N", $"{maxConnections}", "-c", "shared_preload_libraries=pg_stat_statements",
         ]);
         string connectionString = $"Host=127.0.0.1;Port={port};Username=postgres";

@@ -7,13 +7,9 @@ namespace Tenure.Peers.Jobs;
 /// Compares schedulers on one PostgreSQL server. Each part returns a Markdown table. Its rows run at the same time, so
 /// that they share the machine's conditions, unless each needs the whole machine. Ticks are whole seconds.
 /// </summary>
-/// <param name="isAlone">Whether to leave out the peers.</param>
-internal sealed class JobComparison(string server, bool isAlone, CancellationToken cancellationToken) : IDisposable
+internal sealed class JobComparison(
+    JobServer server, JobSettings settings, ReleasedProgram? release, CancellationToken cancellationToken) : IDisposable
 {
-    private const string OwnStatements = """
-        pg_stat_statements JOIN pg_database ON oid = dbid WHERE datname = current_database() AND query NOT LIKE '%pg_stat%'
-        """;
-
     private const int TicksPerFault = 10;
 
     /// <summary>Tenure's ticks are divided among groups, because one would need 1,000 seconds. Each peer has one group.</summary>
@@ -177,7 +173,7 @@ internal sealed class JobComparison(string server, bool isAlone, CancellationTok
     /// <summary>The schedulers start one after the other, and are then idle together.</summary>
     private async Task<string> IdleAsync(int jobs)
     {
-        const string RecordsRead = $"SELECT sum(rows) FROM {OwnStatements} AND query LIKE '%substr(content%'";
+        const string RecordsRead = $"SELECT sum(rows) FROM {JobServer.OwnStatements} AND query LIKE '%substr(content%'";
         List<string[]> starts = [];
         Scheduler[] schedulers = [Set, Set with { HasSource = true }, new(Library.Quartz, false), new(Library.Hangfire, false)];
         foreach (ReplicaGroup group in Add(schedulers))
@@ -208,47 +204,12 @@ internal sealed class JobComparison(string server, bool isAlone, CancellationTok
         }
     }
 
-    /// <summary>The schedulers run one after the other, because each takes all CPU time that it can get.</summary>
-    private async Task<string> BurstAsync(int jobs)
+    private Task<string> BurstAsync(int jobs)
     {
-        List<string[]> rows = [];
-        Scheduler[] schedulers = [Set, Set with { IsUnfenced = true }, new(Library.Quartz, true), new(Library.Hangfire, true)];
-        foreach (ReplicaGroup group in Add(schedulers))
-        {
-            using (group) rows.Add(await MeasureBurstAsync(group, jobs));
-        }
-
-        return Table(
-            $"{jobs:N0} jobs at one instant, on three replicas:",
-            ["scheduler", "jobs with one effect", "runs", "last effect, s", "runs of each replica", "statements for a job"],
-            rows);
-    }
-
-    private async Task<string[]> MeasureBurstAsync(ReplicaGroup group, int jobs)
-    {
-        const string Calls = $"SELECT sum(calls) FROM {OwnStatements}";
-        const string Results = """
-            SELECT count(*) FILTER (WHERE halves = 2), (SELECT count(*) FROM starts), extract(epoch FROM max(written) - $1)
-            FROM (SELECT count(*) AS halves, max(written) AS written FROM effects GROUP BY job) AS jobs
-            """;
-        DateTimeOffset due = Soon.AddSeconds(20 + (jobs / 100)), settled = due.AddSeconds(-3);
-        string cron = $"{due.Second} {due.Minute} * * * ?";
-        await group.StartAsync(replicas: 3, new Workload(jobs, cron) { Workers = 10, PoolSize = 20 });
-        if (DateTimeOffset.UtcNow > settled) throw new TimeoutException($"{group.Scheduler} was not ready for its tick.");
-        await DelayUntilAsync(settled);
-        double callsBefore = (await group.QueryAsync(Calls))[0][0];
-        await group.WaitUntilAsync(ReplicaGroup.StartTimeout, $"SELECT count(DISTINCT job) = {jobs} FROM effects");
-
-        // A second run of a job would come later.
-        await DelayUntilAsync(Soon);
-        double calls = (await group.QueryAsync(Calls))[0][0] - callsBefore;
-        double[] result = (await group.QueryAsync(Results, due))[0];
-        List<double[]> shares = await group.QueryAsync("SELECT count(*) FROM starts GROUP BY process ORDER BY 1");
-        return
-        [
-            $"{group.Scheduler}", $"{result[0]:N0}", $"{result[1]:N0}", $"{result[2]:0.0}",
-            string.Join(" / ", shares.Select(share => share[0])), $"{calls / jobs:0.0}",
-        ];
+        List<Scheduler> schedulers = [Set, new(Library.Quartz, true)];
+        if (release is not null) schedulers.Add(Set with { Release = release });
+        if (settings.HasAll) schedulers.AddRange(Set with { IsUnfenced = true }, new(Library.Hangfire, true));
+        return new BurstComparison(server, jobs, cancellationToken).RunAsync([.. schedulers.Where(TakesPart)], settings.Runs);
     }
 
     /// <summary>Measures only Tenure, one row after the other, so that the startup has the machine to itself.</summary>
@@ -282,7 +243,7 @@ internal sealed class JobComparison(string server, bool isAlone, CancellationTok
             SELECT sum(calls), sum(wal_bytes),
                 (SELECT count(*) FROM pg_stat_activity
                 WHERE datname = current_database() AND backend_type = 'client backend' AND application_name <> 'benchmark')
-            FROM {OwnStatements}
+            FROM {JobServer.OwnStatements}
             """;
         Process process = group.First.Process;
         double[] before = (await group.QueryAsync(Counters))[0];
@@ -299,10 +260,12 @@ internal sealed class JobComparison(string server, bool isAlone, CancellationTok
         ];
     }
 
+    private bool TakesPart(Scheduler scheduler) => scheduler.IsTenure || !settings.IsAlone;
+
     private ReplicaGroup[] Add(IEnumerable<Scheduler> schedulers)
     {
-        ReplicaGroup[] groups = [.. schedulers.Where(scheduler => scheduler.IsTenure || !isAlone)
-            .Select(scheduler => new ReplicaGroup(server, scheduler, cancellationToken))];
+        ReplicaGroup[] groups = [.. schedulers.Where(TakesPart)
+            .Select(scheduler => new ReplicaGroup(server, scheduler, cancellationToken) { Beside = release })];
         _groups.AddRange(groups);
         return groups;
     }

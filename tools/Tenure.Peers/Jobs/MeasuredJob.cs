@@ -1,4 +1,5 @@
 using System.Data.Common;
+using MySqlConnector;
 using Npgsql;
 
 namespace Tenure.Peers.Jobs;
@@ -15,7 +16,7 @@ internal enum FaultPoint
 /// The job, which is the same for all libraries. It stores its start, and inserts two rows as its effect. If a fault is
 /// planned for its tick, the first run of that tick sends the signal to its own process, so no fault misses its run.
 /// </summary>
-internal sealed class MeasuredJob(string connectionString)
+internal sealed class MeasuredJob(string connectionString, bool isMariaDb)
 {
     public const string Tables = """
         CREATE TABLE starts (tick timestamptz, started timestamptz, process int);
@@ -23,32 +24,38 @@ internal sealed class MeasuredJob(string connectionString)
         CREATE TABLE effects (tick timestamptz, job text, half int, written timestamptz DEFAULT clock_timestamp())
         """;
 
+    public const string MariaDbTables = """
+        CREATE TABLE starts (tick datetime(6), started datetime(6), process int);
+        CREATE TABLE effects (tick datetime(6), job varchar(100), half int, written datetime(6) DEFAULT now(6))
+        """;
+
     private const string Start = """
         WITH started AS (INSERT INTO starts VALUES ($1, $2, $3))
         UPDATE faults SET occurred = clock_timestamp(), process = $3 WHERE tick = $1 AND occurred IS NULL RETURNING signal, point
         """;
 
-    public NpgsqlDataSource Database { get; } = NpgsqlDataSource.Create(connectionString);
+    public DbDataSource Database { get; } = isMariaDb ? new MySqlDataSource(connectionString) : NpgsqlDataSource.Create(connectionString);
 
     /// <param name="job">The job's name.</param>
     /// <param name="tick">The planned instant.</param>
     /// <param name="transact">Calls its argument in a transaction, and commits.</param>
-    public async Task RunAsync(string job, DateTimeOffset tick, Func<Func<DbConnection, Task>, Task> transact)
+    public async Task RunAsync(string job, DateTimeOffset tick, Func<Func<DbTransaction, Task>, Task> transact)
     {
         (Signal Signal, FaultPoint Point)? fault = await StartAsync(tick, DateTimeOffset.UtcNow);
         await ReachAsync(FaultPoint.BeforeTransaction);
-        await transact(async connection =>
+        await transact(async transaction =>
         {
-            await InsertAsync(connection, half: 1);
+            await InsertAsync(transaction, half: 1);
             await ReachAsync(FaultPoint.InTransaction);
-            await InsertAsync(connection, half: 2);
+            await InsertAsync(transaction, half: 2);
         });
         await ReachAsync(FaultPoint.AfterCommit);
 
-        async Task InsertAsync(DbConnection connection, int half)
+        async Task InsertAsync(DbTransaction transaction, int half)
         {
-            await using NpgsqlCommand insert = new("INSERT INTO effects VALUES ($1, $2, $3)", (NpgsqlConnection)connection);
-            foreach (object value in (object[])[tick.ToUniversalTime(), job, half]) insert.Parameters.AddWithValue(value);
+            string text = $"INSERT INTO effects (tick, job, half) VALUES ({(isMariaDb ? "?, ?, ?" : "$1, $2, $3")})";
+            await using DbCommand insert = transaction.Connection!.CreateCommand().With(text, tick.ToUniversalTime(), job, half);
+            insert.Transaction = transaction;
             await insert.ExecuteNonQueryAsync();
         }
 
@@ -66,17 +73,17 @@ internal sealed class MeasuredJob(string connectionString)
 
     public Task RunUnfencedAsync(string job, DateTimeOffset tick) => RunAsync(job, tick, async write =>
     {
-        await using NpgsqlConnection connection = await Database.OpenConnectionAsync();
-        await using NpgsqlTransaction transaction = await connection.BeginTransactionAsync();
-        await write(connection);
+        await using DbConnection connection = await Database.OpenConnectionAsync();
+        await using DbTransaction transaction = await connection.BeginTransactionAsync();
+        await write(transaction);
         await transaction.CommitAsync();
     });
 
     private async Task<(Signal, FaultPoint)?> StartAsync(DateTimeOffset tick, DateTimeOffset now)
     {
-        await using NpgsqlCommand start = Database.CreateCommand(Start);
-        foreach (object value in (object[])[tick.ToUniversalTime(), now, Environment.ProcessId]) start.Parameters.AddWithValue(value);
-        await using NpgsqlDataReader fault = await start.ExecuteReaderAsync();
+        string text = isMariaDb ? "INSERT INTO starts VALUES (?, ?, ?)" : Start;
+        await using DbCommand start = Database.CreateCommand().With(text, tick.ToUniversalTime(), now, Environment.ProcessId);
+        await using DbDataReader fault = await start.ExecuteReaderAsync();
         return await fault.ReadAsync() ? ((Signal)fault.GetInt32(0), (FaultPoint)fault.GetInt32(1)) : null;
     }
 }

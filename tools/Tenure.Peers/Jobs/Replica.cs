@@ -20,7 +20,7 @@ internal static class Replica
 
     public static async Task<int> RunAsync(ReplicaSettings settings)
     {
-        _job = new MeasuredJob(settings.ConnectionString);
+        _job = new MeasuredJob(settings.ConnectionString, settings.IsMariaDb);
         Controls controls = settings.Scheduler.Library switch
         {
             Library.Tenure or Library.RunOnSchedule => await StartTenureAsync(settings),
@@ -80,7 +80,8 @@ internal static class Replica
 
     private static async Task ConnectAsync(LeaderElectionBuilder election, ReplicaSettings settings, bool hasFence)
     {
-        election.UsePostgres(settings.ConnectionString);
+        if (settings.IsMariaDb) election.UseSql(_job.Database);
+        else election.UsePostgres(settings.ConnectionString);
         if (settings.Scheduler.IsTuned) election.Configure(options => options.LeaseDuration = 2 * Second);
         if (!hasFence) return;
         election.WithSqlFence(_ => _job.Database);
@@ -94,7 +95,7 @@ internal static class Replica
     /// <summary>It ignores the token, which would cancel a paused leader's write before the database can refuse it.</summary>
     private static Task RunOnceAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost) =>
         _job.RunAsync(leadership.Token.Scope, tick.Time, write => services.GetRequiredService<SqlFence>()
-            .ExecuteOnceAsync(_job.Database, leadership.Token, tick, (connection, _, _) => write(connection), default));
+            .ExecuteOnceAsync(_job.Database, leadership.Token, tick, (_, transaction, _) => write(transaction), default));
 
     private static async Task<Controls> StartQuartzAsync(ReplicaSettings settings)
     {
@@ -108,7 +109,7 @@ internal static class Replica
                 // Its thread pool has ten workers, but by default it acquires one trigger at a time.
                 if (isTuned && settings.Workload.Workers is { } workers) options.MaxBatchSize = workers;
             })
-            .UsePersistentStore(store => store.UsePostgres(settings.ConnectionString).ProvisionSchema().UseClustering(cluster =>
+            .UsePersistentStore(store => Connect(store).ProvisionSchema().UseClustering(cluster =>
             {
                 if (isTuned) (cluster.CheckinInterval, cluster.CheckinMisfireThreshold) = (Second, Second);
             }))).BuildScheduler();
@@ -125,6 +126,9 @@ internal static class Replica
         return new Controls(
             async () => await scheduler.Shutdown(waitForJobsToComplete: true),
             async () => await scheduler.DeleteJob(new JobKey(Workload.Probe)));
+
+        IPersistentStoreBuilder Connect(IPersistentStoreBuilder store) =>
+            settings.IsMariaDb ? store.UseMySqlConnector(settings.ConnectionString) : store.UsePostgres(settings.ConnectionString);
     }
 
     private static Controls StartHangfire(ReplicaSettings settings)

@@ -1,15 +1,17 @@
+using System.Data.Common;
 using System.Diagnostics;
-using Npgsql;
 
 namespace Tenure.Peers.Jobs;
 
 /// <summary>Replicas of one scheduler with a database of their own.</summary>
-internal sealed class ReplicaGroup(string server, Scheduler scheduler, CancellationToken cancellationToken) : IDisposable
+internal sealed class ReplicaGroup(JobServer server, Scheduler scheduler, CancellationToken cancellationToken) : IDisposable
 {
     /// <summary>Three times the tuned schedulers' timeout, so that another replica takes over.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(6);
 
     public static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly string _database = $"jobs_{Guid.NewGuid():n}";
     private readonly List<SupervisedReplica> _replicas = [];
@@ -19,27 +21,38 @@ internal sealed class ReplicaGroup(string server, Scheduler scheduler, Cancellat
 
     public SupervisedReplica First => _replicas[0];
 
-    private string ConnectionString => $"{server};Database={_database}";
+    /// <summary>The version that every second replica runs.</summary>
+    public ReleasedProgram? Beside { get; init; }
+
+    public TimeSpan ProcessorTime => TimeSpan.FromTicks(_replicas.Sum(replica => replica.Process.TotalProcessorTime.Ticks));
 
     /// <summary>The replicas start one after the other, because the first creates the tables.</summary>
     public async Task StartAsync(int replicas, Workload workload)
     {
-        await QueryAsync(server, $"CREATE DATABASE {_database}", []);
-        await QueryAsync($"CREATE EXTENSION pg_stat_statements; {MeasuredJob.Tables}");
+        await QueryAsync(database: "", $"CREATE DATABASE {_database}", []);
+        await QueryAsync(server.IsMariaDb ? MeasuredJob.MariaDbTables : $"CREATE EXTENSION pg_stat_statements; {MeasuredJob.Tables}");
         _workload = workload;
         for (int replica = 0; replica < replicas; replica++) await AddReplicaAsync();
         if (!scheduler.IsTenure) return;
 
         // Tenure's host does not wait until its jobs are stored.
+        if (server.IsMariaDb)
+        {
+            await ExpectAsync($"SELECT count(*) FROM information_schema.tables WHERE (table_schema, table_name) = ('{_database}', 'tenure_record')");
+            await ExpectAsync($"SELECT count(*) >= {workload.Count} FROM tenure_record WHERE name LIKE '%schedule'");
+            return;
+        }
+
         bool hasJobs = workload.Crons[0].Length > 0;
         string table = hasJobs ? "tenure_election_record" : "tenure_election";
         await ExpectAsync($"SELECT to_regclass('{table}') IS NOT NULL");
         await ExpectAsync($"SELECT count(*) >= {workload.Jobs().Count()} FROM {table} {(hasJobs ? "WHERE key = 'schedule'" : "")}");
     }
 
-    public async Task ExpectAsync(string query)
+    public async Task ExpectAsync(string query, TimeSpan? interval = null)
     {
-        if (!await WaitUntilAsync(StartTimeout, query)) throw new TimeoutException($"{scheduler} did not reach: {query}");
+        if (!await PollAsync(StartTimeout, interval ?? PollInterval, query, []))
+            throw new TimeoutException($"{scheduler} did not reach: {query}");
     }
 
     /// <summary>Starts a second replica of Tenure, and waits until it has tried to take each election.</summary>
@@ -59,28 +72,33 @@ internal sealed class ReplicaGroup(string server, Scheduler scheduler, Cancellat
     public async Task<List<double[]>> QueryAsync(string query, params object[] values)
     {
         if (_replicas.Find(replica => replica.Supervision.IsFaulted) is { } failed) await failed.Supervision;
-        return await QueryAsync(ConnectionString, query, values);
+        return await QueryAsync(_database, query, values);
     }
 
     /// <summary>Returns whether a query has returned true in time.</summary>
-    public async Task<bool> WaitUntilAsync(TimeSpan timeout, string query, params object[] values)
+    public Task<bool> WaitUntilAsync(TimeSpan timeout, string query, params object[] values) =>
+        PollAsync(timeout, PollInterval, query, values);
+
+    public void Dispose() => _replicas.ForEach(replica => replica.Dispose());
+
+    private async Task<bool> PollAsync(TimeSpan timeout, TimeSpan interval, string query, object[] values)
     {
         for (long began = Stopwatch.GetTimestamp(); await QueryAsync(query, values) is not [[1]];)
         {
             if (Stopwatch.GetElapsedTime(began) > timeout) return false;
-            await Task.Delay(TimeSpan.FromMilliseconds(250), cancellationToken);
+            await Task.Delay(interval, cancellationToken);
         }
 
         return true;
     }
 
-    public void Dispose() => _replicas.ForEach(replica => replica.Dispose());
-
     private Task AddReplicaAsync()
     {
-        string pooled = $"{ConnectionString};Maximum Pool Size={_workload.PoolSize}";
-        ReplicaSettings settings = new(scheduler, pooled, _workload, IsFirst: _replicas.Count == 0);
-        _replicas.Add(new SupervisedReplica(settings, cancellationToken) { DeploymentDue = first => _ = DeployAsync(first) });
+        string pooled = $"{server.ForReplicas};Database={_database};Maximum Pool Size={_workload.PoolSize}";
+        ReplicaSettings settings = new(scheduler, pooled, server.IsMariaDb, _workload, IsFirst: _replicas.Count == 0);
+        ReleasedProgram? version = scheduler.Release ?? (_replicas.Count % 2 == 1 ? Beside : null);
+        string assembly = version?.Assembly ?? typeof(Replica).Assembly.Location;
+        _replicas.Add(new SupervisedReplica(settings, assembly, cancellationToken) { DeploymentDue = first => _ = DeployAsync(first) });
         return _replicas[^1].StartAsync();
     }
 
@@ -90,14 +108,12 @@ internal sealed class ReplicaGroup(string server, Scheduler scheduler, Cancellat
         foreach (SupervisedReplica replica in _replicas.OrderBy(replica => replica != first)) await replica.ReplaceAsync();
     }
 
-    private async Task<List<double[]>> QueryAsync(string connectionString, string query, object[] values)
+    private async Task<List<double[]>> QueryAsync(string database, string query, object[] values)
     {
-        // A pool's connections would be counted as the scheduler's.
-        await using NpgsqlConnection connection = new($"{connectionString};Pooling=false;Application Name=benchmark");
+        await using DbConnection connection = server.CreateConnection(database);
         await connection.OpenAsync(cancellationToken);
-        await using NpgsqlCommand command = new(query, connection);
-        foreach (object value in values) command.Parameters.AddWithValue(value);
-        await using NpgsqlDataReader reader = await command.ExecuteReaderAsync(cancellationToken);
+        await using DbCommand command = connection.CreateCommand().With(query, values);
+        await using DbDataReader reader = await command.ExecuteReaderAsync(cancellationToken);
         List<double[]> rows = [];
         while (await reader.ReadAsync(cancellationToken))
         {

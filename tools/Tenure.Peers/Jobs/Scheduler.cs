@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Tenure.Peers.Jobs;
 
 internal enum Library
@@ -20,10 +22,15 @@ internal sealed record Scheduler(Library Library, bool IsTuned)
     /// <summary>Whether a set runs the peers' job, which has a plain transaction.</summary>
     public bool IsUnfenced { get; init; }
 
+    /// <summary>The version that all replicas run; null for the present one.</summary>
+    [JsonIgnore]
+    public ReleasedProgram? Release { get; init; }
+
     public bool IsTenure => Library is Library.Tenure or Library.RunOnSchedule;
 
     private string Name => Library switch
     {
+        _ when Release is not null => $"Tenure {Release.Name}",
         _ when HasSource => "Tenure's `AddForEach`",
         _ when IsUnfenced => "Tenure without a fence",
         Library.Quartz => "Quartz.NET",
@@ -59,4 +66,4 @@ internal sealed record Workload(int Count, params string[] Crons)
 
 /// <summary>What a replica is started with.</summary>
 /// <param name="IsFirst">Whether it must create the fence, or store a peer's jobs.</param>
-internal sealed record ReplicaSettings(Scheduler Scheduler, string ConnectionString, Workload Workload, bool IsFirst);
+internal sealed record ReplicaSettings(Scheduler Scheduler, string ConnectionString, bool IsMariaDb, Workload Workload, bool IsFirst);

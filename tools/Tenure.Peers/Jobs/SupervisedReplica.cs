@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Tenure.Peers.Jobs;
 
 /// <summary>Keeps one replica running: it replaces a process that was killed or shut down, and resumes a paused one.</summary>
-internal sealed class SupervisedReplica(ReplicaSettings settings, CancellationToken cancellationToken) : IDisposable
+internal sealed class SupervisedReplica(ReplicaSettings settings, string assembly, CancellationToken cancellationToken) : IDisposable
 {
     private readonly Lock _gate = new();
     private TaskCompletionSource _nextReady = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -83,7 +83,7 @@ internal sealed class SupervisedReplica(ReplicaSettings settings, CancellationTo
             StartedAt = Stopwatch.GetTimestamp();
 
             // This project turns the concurrent collector off, but memory must be measured with an application's default.
-            string[] command = ["dotnet", typeof(Replica).Assembly.Location, "replica", JsonSerializer.Serialize(next)];
+            string[] command = ["dotnet", assembly, "replica", JsonSerializer.Serialize(next)];
             Process = Processes.Start("env", ["DOTNET_gcConcurrent=1", .. command]);
             return true;
         }

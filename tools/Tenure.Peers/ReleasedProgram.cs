@@ -1,4 +1,4 @@
-namespace Tenure.Peers.Tenants;
+namespace Tenure.Peers;
 
 /// <summary>A temporary copy of this program, in which Tenure's assemblies are those of a release.</summary>
 internal sealed class ReleasedProgram : IDisposable

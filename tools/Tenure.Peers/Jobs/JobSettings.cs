@@ -1,0 +1,47 @@
+namespace Tenure.Peers.Jobs;
+
+/// <summary>The command line of the command <c>jobs</c>.</summary>
+/// <param name="Size">The size of the only part; null for the full size.</param>
+internal sealed record JobSettings(string[] Parts, int? Size = null)
+{
+    public const string Usage = "jobs [effects [FAULTS] | delay [TICKS] | takeover [KILLS] | idle [JOBS] | many [COUNT] "
+        + "| burst [JOBS] [--runs N] [--all] [--mariadb]] [--alone] [--pgbouncer] [--release FOLDER]";
+
+    /// <summary>Whether to leave out the peers.</summary>
+    public bool IsAlone { get; init; }
+
+    /// <summary>Whether a burst also has Hangfire, and Tenure without a fence.</summary>
+    public bool HasAll { get; init; }
+
+    public bool UsesMariaDb { get; init; }
+
+    public bool UsesPooler { get; init; }
+
+    public int Runs { get; init; } = 5;
+
+    /// <summary>The folder with the assemblies of a release. A burst gets a row for it. Elsewhere, every second replica runs it.</summary>
+    public string? Release { get; init; }
+
+    /// <summary>Returns null if the arguments are not valid.</summary>
+    public static JobSettings? Parse(string[] arguments)
+    {
+        if (arguments is not [var part, .. var rest] || !JobComparison.Parts.ContainsKey(part))
+            return new JobSettings([.. JobComparison.Parts.Keys]).With(arguments);
+        int? size = Positive(rest.FirstOrDefault());
+        return new JobSettings([part], size).With(size is null ? rest : rest[1..]);
+    }
+
+    private static int? Positive(string? text) => int.TryParse(text, out int number) && number > 0 ? number : null;
+
+    private JobSettings? With(string[] flags) => flags switch
+    {
+        [] => UsesMariaDb && (Parts is not ["burst"] || UsesPooler || HasAll) ? null : this,
+        ["--alone", .. var rest] => (this with { IsAlone = true }).With(rest),
+        ["--all", .. var rest] => (this with { HasAll = true }).With(rest),
+        ["--mariadb", .. var rest] => (this with { UsesMariaDb = true }).With(rest),
+        ["--pgbouncer", .. var rest] => (this with { UsesPooler = true }).With(rest),
+        ["--release", var folder, .. var rest] => (this with { Release = folder }).With(rest),
+        ["--runs", var text, .. var rest] when Positive(text) is { } runs => (this with { Runs = runs }).With(rest),
+        _ => null,
+    };
+}
