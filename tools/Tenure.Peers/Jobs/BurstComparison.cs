@@ -41,11 +41,18 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
         ];
     }
 
+    /// <summary>A burst that takes longer runs into the next tick, which ends the comparison.</summary>
+    private int MaxMillisecondsPerJob(Scheduler scheduler) => scheduler switch
+    {
+        { Library: Library.Hangfire } => 50,
+        { Library: Library.Tenure, Release: null } when !server.IsMariaDb => 11,
+        _ => 18,
+    };
+
     private async Task<Burst[]> MeasureRunAsync(Scheduler scheduler)
     {
-        DateTimeOffset first = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 14 + (jobs / 300));
-        int millisecondsPerJob = scheduler.Library == Library.Hangfire ? 50 : server.IsMariaDb || scheduler.Release is not null ? 25 : 11;
-        int period = 5 + (jobs * millisecondsPerJob / 1000);
+        DateTimeOffset first = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 13 + (jobs / 500));
+        int period = 5 + (jobs * MaxMillisecondsPerJob(scheduler) / 1000);
 
         // An expression can list two seconds of each minute, or one second of two minutes.
         bool isShort = period <= SecondsPerMinute / 2;
@@ -78,7 +85,11 @@ internal sealed class BurstComparison(JobServer server, int jobs, CancellationTo
         return burst;
 
         async Task<double[]> CountAsync() =>
-            [.. (await group.QueryAsync(server.Counters))[0], group.ProcessorTime.TotalMilliseconds, server.ProcessorTime.TotalMilliseconds];
+        [
+            .. (await group.QueryAsync(server.Counters))[0],
+            group.ProcessorTime.TotalMilliseconds,
+            server.ProcessorTime.TotalMilliseconds,
+        ];
     }
 
     private sealed record Burst(Scheduler Scheduler, bool IsFirst, double Seconds, double[] Costs);

@@ -38,7 +38,8 @@ internal sealed class ReplicaGroup(JobServer server, Scheduler scheduler, Cancel
         // Tenure's host does not wait until its jobs are stored.
         if (server.IsMariaDb)
         {
-            await ExpectAsync($"SELECT count(*) FROM information_schema.tables WHERE (table_schema, table_name) = ('{_database}', 'tenure_record')");
+            await ExpectAsync(
+                $"SELECT count(*) FROM information_schema.tables WHERE (table_schema, table_name) = ('{_database}', 'tenure_record')");
             await ExpectAsync($"SELECT count(*) >= {workload.Count} FROM tenure_record WHERE name LIKE '%schedule'");
             return;
         }
