@@ -25,6 +25,7 @@ public sealed class SqlServerSyntaxTests
         foreach (string statement in Statements(table.Partitions)) ShouldParse(statement, "@scope", "@batch");
         foreach (string statement in Statements(table.Positions).Append(table.Positions.Grant("[app]")))
             ShouldParse(statement, "@scope", "@kind", "@first", "@step", "@seen", "@next", "@content", "@after", "@count", "@last");
+        ShouldParse(table.Positions.Put([("@kind", "@next"), ("'tick'", "1")]), "@scope", "@kind", "@next");
         ShouldParse(new SqlFence(Token.Scope, new() { Table = name }).ProvisionScript(SqlDialect.SqlServer));
         ShouldParse($"UPDATE job SET done = 1 WHERE id = 1 AND {table.Condition(scope, Token)}");
     }

@@ -96,7 +96,8 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
     protected virtual Task CommitAsync(DbTransaction transaction) => Row.RequireIntactAsync(Method, async () =>
     {
-        await CompleteAsync(transaction, Row.Table.CommitIfIntact);
+        string? afterEffect = HasTick ? Row.Table.Positions.CommitAfterEffect : null;
+        await CompleteAsync(transaction, afterEffect ?? Row.Table.CommitIfIntact);
         if (Row.Table.CommitIfIntact is null) await transaction.CommitAsync();
         else _isMarked = false;
     });

@@ -21,10 +21,8 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
     /// <remarks>A proxy sends a statement that begins with SELECT to a replica, whose lag would look like a restore.</remarks>
     public override string ReadLatest => $"({base.ReadLatest})";
 
-    public override string Put => $"""
-        INSERT INTO {PositionName} (scope, kind, number) VALUES (@scope, @kind, @next)
-        ON DUPLICATE KEY UPDATE number = @next
-        """;
+    public override string LockClaim =>
+        field ??= $"INSERT INTO {PositionName} {Values(ClaimRows)} ON DUPLICATE KEY UPDATE number = number{AndReadClaim}";
 
     /// <remarks>
     /// The rollback fails if a deadlock or TRUNCATE has ended the transaction. Each statement would then commit by itself.
@@ -51,6 +49,10 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
     protected override string InsertEntry =>
         $"INSERT INTO {LogName} (scope, number, content) "
         + $"SELECT scope, number, COALESCE(UNHEX(@content), x'') FROM {PositionName} WHERE {IsPosition}";
+
+    /// <remarks>MySQL deprecates the function VALUES, and MariaDB lacks its successor. So each row has a statement.</remarks>
+    public override string Put(IEnumerable<(string Kind, string Number)> rows) => string.Join(
+        ";\n", rows.Select(row => $"INSERT INTO {PositionName} {Values([row])}\nON DUPLICATE KEY UPDATE number = {row.Number}"));
 
     /// <remarks>Oracle's driver does not notice USE, so this cannot wait for a sign of one.</remarks>
     public override string RestoreDatabase(string session) =>

@@ -19,6 +19,9 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
 
     public override string AdvanceAndRead => $"{Advance} RETURNING number, {Now}{AndSession}";
 
+    /// <remarks>An upsert returns the newest row, or fails if the isolation level forbids that.</remarks>
+    public override bool MayReadOldSnapshot => false;
+
     public override string Replace => $"""
         INSERT INTO {PositionName} AS present (scope, kind, number) VALUES (@scope, @kind, @next)
         ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @seen
@@ -37,6 +40,8 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
 
     public override string EndEffect => "CLOSE tenure_tick";
 
+    public override string CommitAfterEffect => "COMMIT";
+
     public override string Append => $"""
         WITH advanced AS ({Advance} RETURNING scope, number)
         INSERT INTO {LogName} (scope, number, content) SELECT scope, number, @content FROM advanced RETURNING number, {Now}
@@ -46,6 +51,8 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
 
     protected override string Now => "CAST(extract(epoch FROM clock_timestamp()) AS bigint)";
 
+    protected override string AndReadClaim => $" RETURNING number, {Now}{AndSession}, kind";
+
     protected override string AndSession => ", CAST(json_build_object("
         + "'role', current_setting('role'), 'search_path', current_setting('search_path')) AS text)";
 
@@ -54,11 +61,12 @@ internal sealed class PostgresPositionTables(string fences) : PositionTables(fen
     /// apply again until the commit, which runs its deferred triggers. In a joined transaction, the first settings may
     /// have been local ones, which must not reach the session.
     /// </remarks>
-    public override string ReplaceAfterWork => $"""
+    public override string ReplaceAfterWork => field ??= $"""
         SELECT set_config('tenure.work_' || key, current_setting(key), true),
             CASE WHEN current_setting(key) <> value THEN set_config(key, value, @joined) END
         FROM json_each_text(CAST(@session AS json));
-        {Replace};
-        SELECT set_config(key, current_setting('tenure.work_' || key), true) FROM json_each_text(CAST(@session AS json))
+        {Replace}
+        RETURNING set_config('role', current_setting('tenure.work_role'), true),
+            set_config('search_path', current_setting('tenure.work_search_path'), true)
         """;
 }

@@ -15,22 +15,13 @@ internal sealed class SqlServerPositionTables(string fences) : PositionTables(fe
         {SqlServer.CreateIfMissing(LogName, "id binary(32), number bigint, content varbinary(max) NOT NULL, PRIMARY KEY (id, number)")}
         """;
 
-    /// <remarks>
-    /// A range lock for a missing row would cover the next key, which is another job's, until the commit. The hint prevents
-    /// one also at <c>Serializable</c>, and an application lock orders the first two transactions instead. If that lock is not
-    /// granted, the primary key still refuses a second row.
-    /// </remarks>
-    public override string Advance => $"""
-        DECLARE @position nvarchar(255) = CONCAT(@kind, '.', OBJECT_ID('{PositionName}'), '.', CONVERT(char(64), {Id}, 2));
-        EXEC sys.sp_getapplock @position, 'Exclusive', 'Transaction';
-        UPDATE {PositionName} WITH (REPEATABLEREAD, ROWLOCK) SET number = number + @step WHERE {IsPosition};
-        IF @@ROWCOUNT = 0 INSERT INTO {PositionName} (id, kind, scope, number) VALUES ({Id}, @kind, @scope, @first)
-        """;
+    public override string Advance => AdvanceRow("@position", "@kind", "@first", "@step");
 
-    public override string Put => $"""
-        UPDATE {PositionName} WITH (REPEATABLEREAD, ROWLOCK) SET number = @next WHERE {IsPosition};
-        IF @@ROWCOUNT = 0 INSERT INTO {PositionName} (id, kind, scope, number) VALUES ({Id}, @kind, @scope, @next)
-        """;
+    /// <remarks>A query for several kinds could scan a range, so each row has its own.</remarks>
+    public override string LockClaim => field ??= string.Join(";\n", ClaimRows.Select((row, index) => $"""
+        {AdvanceRow($"@position{index}", row.Kind, row.Number, step: "0")};
+        SELECT number, {Now}{AndSession}, kind FROM {PositionName} WHERE {IsElection} AND kind = {row.Kind}
+        """));
 
     /// <remarks>The setting lets each error and each timeout of this batch roll the transaction back.</remarks>
     public override string Append => $"""
@@ -55,4 +46,23 @@ internal sealed class SqlServerPositionTables(string fences) : PositionTables(fe
 
     protected override string InsertEntry =>
         $"INSERT INTO {LogName} (id, number, content) SELECT id, number, @content FROM {PositionName} WHERE {IsPosition}";
+
+    public override string Put(IEnumerable<(string Kind, string Number)> rows) =>
+        string.Join(";\n", rows.Select(row => SetOrInsert(row.Kind, row.Number, first: row.Number)));
+
+    /// <remarks>
+    /// A range lock for a missing row would cover the next key, which is another job's, until the commit. The hint prevents
+    /// one also at <c>Serializable</c>, and an application lock orders the first two transactions instead. If that lock is not
+    /// granted, the primary key still refuses a second row.
+    /// </remarks>
+    private string AdvanceRow(string variable, string kind, string first, string step) => $"""
+        DECLARE {variable} nvarchar(255) = CONCAT({kind}, '.', OBJECT_ID('{PositionName}'), '.', CONVERT(char(64), {Id}, 2));
+        EXEC sys.sp_getapplock {variable}, 'Exclusive', 'Transaction';
+        {SetOrInsert(kind, $"number + {step}", first)}
+        """;
+
+    private string SetOrInsert(string kind, string number, string first) => $"""
+        UPDATE {PositionName} WITH (REPEATABLEREAD, ROWLOCK) SET number = {number} WHERE {IsElection} AND kind = {kind};
+        IF @@ROWCOUNT = 0 INSERT INTO {PositionName} (id, kind, scope, number) VALUES ({Id}, {kind}, @scope, {first})
+        """;
 }

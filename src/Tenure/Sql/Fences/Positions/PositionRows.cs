@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using Tenure.Protocols.Schedules;
 
 namespace Tenure;
 
@@ -45,6 +46,27 @@ internal sealed class PositionRows(FenceRow fence)
         return await ReadPairAsync(command, cancellationToken);
     }
 
+    /// <summary>Locks the rows of a tick's claim. Returns those that the transaction sees, and the database's time.</summary>
+    public async Task<(Dictionary<string, long> Rows, long Now)> LockClaimAsync(
+        DbTransaction transaction, CancellationToken cancellationToken)
+    {
+        await using DbCommand command = Command(_tables.LockClaim, transaction, ("@first", CommitHistory.NoTick));
+        await using DbDataReader row = await command.ExecuteReaderAsync(cancellationToken);
+        Dictionary<string, long> numbers = [];
+        long now = 0;
+        do
+        {
+            while (await row.ReadAsync(cancellationToken))
+            {
+                numbers[row.GetString(3)] = row.GetInt64(0);
+                now = row.GetInt64(1);
+                _session = row.GetValue(2) as string ?? "";
+            }
+        }
+        while (await row.NextResultAsync(cancellationToken));
+        return (numbers, now);
+    }
+
     /// <summary>Returns false if the row is newer than the transaction's snapshot.</summary>
     public async Task<bool> TryReplaceAsync(
         DbTransaction transaction, string kind, long seen, long next, CancellationToken cancellationToken)
@@ -62,24 +84,24 @@ internal sealed class PositionRows(FenceRow fence)
     public Task<Dictionary<string, long>> ReadLatestAsync(DbTransaction? transaction, CancellationToken cancellationToken) =>
         ReadByKindAsync(_tables.ReadLatest, transaction, cancellationToken);
 
-    /// <summary>Sets several rows, and runs a last statement, in one round trip.</summary>
-    public async Task PutAsync(
+    /// <summary>Sets several rows, and runs a last statement, in one round trip. Returns the driver's count of rows.</summary>
+    public async Task<int> PutAsync(
         DbTransaction transaction, List<(string Kind, long Number)> rows, string? last,
         CancellationToken cancellationToken)
     {
-        IEnumerable<string?> puts = rows.Select((_, index) => Put($"@kind{index}", $"@next{index}"));
-        await using DbCommand command = Command(string.Join(";\n", puts.Append(last).OfType<string>()), transaction);
+        string put = _tables.Put(rows.Select((_, index) => ($"@kind{index}", $"@next{index}")));
+        await using DbCommand command = Command(last is null ? put : $"{put};\n{last}", transaction);
         for (int index = 0; index < rows.Count; index++)
         {
             command.AddParameter($"@kind{index}", rows[index].Kind);
             command.AddParameter($"@next{index}", rows[index].Number);
         }
 
-        await command.ExecuteNonQueryAsync(cancellationToken);
+        return await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
     /// <summary>Returns one line with which an operator sets a row.</summary>
-    public string PutScript(string kind, long number) => Put($"'{kind}'", number.ToString(CultureInfo.InvariantCulture))
+    public string PutScript(string kind, long number) => _tables.Put([($"'{kind}'", number.ToString(CultureInfo.InvariantCulture))])
         .Replace("@scope", $"'{Uri.EscapeDataString(fence.Scope)}'", StringComparison.Ordinal).ReplaceLineEndings(" ");
 
     /// <summary>Replaces a row's sign of a partial effect, and runs a last statement. It is not cancelled, because it may commit.</summary>
@@ -192,9 +214,6 @@ internal sealed class PositionRows(FenceRow fence)
             // Without the savepoint, the append has not begun, is complete, or was rolled back with its transaction.
         }
     }
-
-    private string Put(string kind, string number) =>
-        _tables.Put.Replace("@kind", kind, StringComparison.Ordinal).Replace("@next", number, StringComparison.Ordinal);
 
     private DbCommand Command(string text, DbTransaction? transaction, params ReadOnlySpan<(string Name, object Value)> parameters)
     {

@@ -45,17 +45,23 @@ internal abstract class PositionTables(string fences)
     /// <summary><see cref="Advance"/>, and then <see cref="Read"/>.</summary>
     public virtual string AdvanceAndRead => $"{Advance};\n{Read}";
 
+    /// <summary>
+    /// Locks the <see cref="ClaimRows"/> in their order, and inserts those that are missing. Selects the columns of
+    /// <see cref="Read"/> and the kind.
+    /// </summary>
+    public virtual string LockClaim => field ??= $"""
+        INSERT INTO {PositionName} AS present {Values(ClaimRows)}
+        ON CONFLICT (scope, kind) DO UPDATE SET number = present.number{AndReadClaim}
+        """;
+
+    /// <summary>Whether <see cref="LockClaim"/> can select older values than those of the rows that it has locked.</summary>
+    public virtual bool MayReadOldSnapshot => true;
+
     /// <summary>Changes no row if the transaction's snapshot has an older position than the locked row.</summary>
     public virtual string Replace => $"UPDATE {PositionName} SET number = @next WHERE {IsPosition} AND number = @seen";
 
     /// <summary><see cref="Replace"/>, with the settings <c>@session</c> that a work may have changed since.</summary>
     public virtual string ReplaceAfterWork => Replace;
-
-    /// <summary>Sets a row to <c>@next</c>, or inserts it. One command can have several of these statements.</summary>
-    public virtual string Put => $"""
-        INSERT INTO {PositionName} (scope, kind, number) VALUES (@scope, @kind, @next)
-        ON CONFLICT (scope, kind) DO UPDATE SET number = excluded.number
-        """;
 
     public string ReadAll => $"SELECT kind, number FROM {PositionName} WHERE {IsElection}";
 
@@ -69,6 +75,9 @@ internal abstract class PositionTables(string fences)
 
     /// <summary>Follows the work of a tick, and fails unless the transaction is still that of <see cref="BeginEffect"/>.</summary>
     public virtual string? EndEffect => "RELEASE SAVEPOINT tenure_tick";
+
+    /// <summary>Replaces <see cref="FenceTable.CommitIfIntact"/> after <see cref="EndEffect"/>, if that has made the check.</summary>
+    public virtual string? CommitAfterEffect => null;
 
     /// <summary>Advances the log's position, inserts an entry there, and selects its number.</summary>
     public virtual string Append => $"{Advance};\n{InsertEntry};\n{Read}";
@@ -96,7 +105,7 @@ internal abstract class PositionTables(string fences)
     protected abstract string Now { get; }
 
     /// <summary>A further column with the session's settings that decide which table a name means.</summary>
-    protected virtual string AndSession => "";
+    protected virtual string AndSession => ", NULL";
 
     protected virtual string IsElection => "scope = @scope";
 
@@ -114,12 +123,29 @@ internal abstract class PositionTables(string fences)
         ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step
         """;
 
+    /// <summary>The rows that each tick locks, with the numbers of a job that has none. All versions lock them in this order.</summary>
+    protected static (string Kind, string Number)[] ClaimRows =>
+        [($"'{TickKind}'", "@first"), ($"'{TransactionKind}'", "0"), ($"'{CommitRing.HeadKind}'", "0")];
+
+    /// <summary>Ends <see cref="LockClaim"/>.</summary>
+    protected virtual string AndReadClaim => $";\nSELECT number, {Now}{AndSession}, kind FROM {PositionName} "
+        + $"WHERE {IsElection} AND kind IN ({string.Join(", ", ClaimRows.Select(row => row.Kind))})";
+
+    /// <summary>Sets rows of different kinds, or inserts them. Each kind and number is an expression.</summary>
+    public virtual string Put(IEnumerable<(string Kind, string Number)> rows) => $"""
+        INSERT INTO {PositionName} {Values(rows)}
+        ON CONFLICT (scope, kind) DO UPDATE SET number = excluded.number
+        """;
+
     public string Grant(string user) =>
         $"GRANT SELECT, INSERT, UPDATE ON {PositionName} TO {user}; GRANT SELECT, INSERT, DELETE ON {LogName} TO {user}";
 
     /// <summary>Undoes a work's USE, which no rollback does; null if the database needs no such statement.</summary>
     /// <param name="session">The value of <see cref="AndSession"/> before the work.</param>
     public virtual string? RestoreDatabase(string session) => null;
+
+    protected static string Values(IEnumerable<(string Kind, string Number)> rows) =>
+        $"(scope, kind, number) VALUES {string.Join(", ", rows.Select(row => $"(@scope, {row.Kind}, {row.Number})"))}";
 
     private string End(string function) => $"coalesce((SELECT {function}(number) FROM {LogName} WHERE {IsElection}), 0)";
 

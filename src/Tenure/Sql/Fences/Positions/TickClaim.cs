@@ -193,13 +193,12 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     /// <summary>Returns null if a row is newer than the transaction's snapshot.</summary>
     private async Task<Stored?> LockAsync(DbTransaction transaction, CancellationToken cancellationToken)
     {
-        if (await LockRowAsync(PositionTables.TickKind, first: CommitHistory.NoTick) is not var (last, now)) return null;
-        if (await LockRowAsync(PositionTables.TransactionKind, first: 0) is not var (lastId, _)) return null;
-        if (await LockRowAsync(CommitRing.HeadKind, first: 0) is not var (head, _)) return null;
-        return new Stored(last, lastId, new CommitRing(head), now);
-
-        Task<(long, long)?> LockRowAsync(string kind, long first) =>
-            _positions.LockAsync(transaction, kind, first, cancellationToken);
+        (Dictionary<string, long> rows, long now) = await _positions.LockClaimAsync(transaction, cancellationToken);
+        return rows.TryGetValue(PositionTables.TickKind, out long last)
+            && rows.TryGetValue(PositionTables.TransactionKind, out long lastId)
+            && rows.TryGetValue(CommitRing.HeadKind, out long head)
+            ? new Stored(last, lastId, new CommitRing(head), now)
+            : null;
     }
 
     private async Task<TickEffect> FindEffectAsync(
@@ -226,18 +225,15 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         return tick.IsRerun || (stored.Last != _time && (attempt is not null || isPositionAhead));
     }
 
-    private async Task<bool> TryAdvanceAsync(
-        DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
+    private Task<bool> TryAdvanceAsync(DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
     {
-        bool isAdvanced = await _positions.TryReplaceAsync(
-            transaction, PositionTables.TickKind, stored.Last, _time, cancellationToken);
-        if (!isAdvanced) return false;
         // A caller who commits the transaction also decides when the effect is whole.
         long id = row.OwnsTransaction ? -_id : _id;
         _completion = (PositionTables.TransactionKind, -_id, _id);
         TickCommit? position = stored.WasDeleted ? null : stored.Position;
         TickCommit[] entries = CommitHistory.Advance(_time, position, stored.Commits.Recorded);
-        return await TryStoreAsync(transaction, stored, id, stored.Commits.Append(entries, _time), cancellationToken);
+        Replacement[] replaced = [new(PositionTables.TickKind, stored.Last, _time), new(PositionTables.TransactionKind, stored.LastId, id)];
+        return TryStoreAsync(transaction, replaced, stored.Commits.Append(entries, _time), cancellationToken);
     }
 
     private Task<bool> TryStoreRerunAsync(DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
@@ -250,18 +246,25 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         List<(string, long)> rows = stored.Commits.Append([begun], stored.Commits.Recorded);
         // An operator's confirmation must not outlast the entry.
         rows.Add((PositionTables.MissingKind, CommitHistory.NoTick));
-        return TryStoreAsync(transaction, stored, id, rows, cancellationToken);
+        return TryStoreAsync(transaction, [new(PositionTables.TransactionKind, stored.LastId, id)], rows, cancellationToken);
     }
 
     /// <summary>Each commit changes the id, so replacing it fails if the commit history was read in an old snapshot.</summary>
     private async Task<bool> TryStoreAsync(
-        DbTransaction transaction, Stored stored, long id, List<(string, long)> rows,
-        CancellationToken cancellationToken)
+        DbTransaction transaction, Replacement[] replaced, List<(string, long)> rows, CancellationToken cancellationToken)
     {
-        bool isCurrent = await _positions.TryReplaceAsync(
-            transaction, PositionTables.TransactionKind, stored.LastId, id, cancellationToken);
-        if (!isCurrent) return false;
         string? beginEffect = row.OwnsTransaction ? row.Table.Positions.BeginEffect : null;
+        if (!row.Table.Positions.MayReadOldSnapshot)
+        {
+            foreach ((string kind, _, long next) in replaced) rows.Add((kind, next));
+            return await _positions.PutAsync(transaction, rows, beginEffect, cancellationToken) == rows.Count;
+        }
+
+        foreach ((string kind, long seen, long next) in replaced)
+        {
+            if (!await _positions.TryReplaceAsync(transaction, kind, seen, next, cancellationToken)) return false;
+        }
+
         await _positions.PutAsync(transaction, rows, beginEffect, cancellationToken);
         return true;
     }
@@ -322,6 +325,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         + $"Put all of the tick's writes into one call of {nameof(SqlFence.ExecuteOnceAsync)}, "
         + $"{nameof(SqlFence.BeginOnceAsync)} or {nameof(SqlFence.ClaimOnceAsync)}, which a second context joins with "
         + "SetDbConnection and UseTransaction, or give each schema or context a table of fences of its own.");
+
+    private sealed record Replacement(string Kind, long Seen, long Next);
 
     /// <param name="Last">The latest committed tick, in milliseconds.</param>
     /// <param name="LastId">The id of the last transaction; 0 if there is none, or its version stored no id.</param>
