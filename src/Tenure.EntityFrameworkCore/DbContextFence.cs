@@ -19,6 +19,10 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
 
     protected SqlFence Fence => fence;
 
+    public bool BatchesRaises => Jobs.Works;
+
+    private JobRaiser Jobs => LazyInitializer.EnsureInitialized(ref field, () => new JobRaiser(fence, this));
+
     /// <exception cref="InvalidOperationException">The context's writes would not be fenced.</exception>
     public static IFence Create(IServiceProvider services, SqlFence fence, SqlFenceOptions? options)
     {
@@ -44,8 +48,13 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
         return fence.IsGroup ? new DbContextGroupFence<TContext>(services, fence) : new DbContextFence<TContext>(services, fence);
     }
 
-    public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => UseConnectionAsync(
-        connection => fence.EnsureRaisedAsync(connection, token, cancellationToken), withoutDatabase: false, cancellationToken);
+    public async Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        if (await Jobs.TryRaiseAsync(token, cancellationToken)) return;
+        await UseConnectionAsync(
+            connection => fence.EnsureRaisedAsync(connection, token, cancellationToken), withoutDatabase: false, cancellationToken);
+    }
 
     public Task<ServerStatus?> ReadServerAsync(CancellationToken cancellationToken) => fence.ReadServerAsync(this, cancellationToken);
 

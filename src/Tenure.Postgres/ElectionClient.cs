@@ -33,6 +33,9 @@ internal sealed class ElectionClient : IDisposable
 
     public AdmissionQueue Admission => _shared.Pool.Admission;
 
+    /// <summary>Whether its writes share their commits with those of its siblings, of which thousands can be due at once.</summary>
+    public bool BatchesWrites => _context.IsShortLived;
+
     public bool IsClosed => _closing.IsCancellationRequested;
 
     public PostgresErrors Errors(PostgresTable table) => new(Settings.Place, table, _createsTable);
@@ -45,6 +48,7 @@ internal sealed class ElectionClient : IDisposable
             Timeout = AttemptTimeout,
             QueueTimeout = Settings.ConnectTimeout,
             AwaitsBurst = statement.AwaitsBurst && !_context.IsShortLived,
+            Linger = _context.IsInBurst && statement.IsBatched ? statement.Linger.AtMost(AttemptTimeout / 4) : TimeSpan.Zero,
             CancellationToken = cancellationToken,
             Closing = _closing.Token,
         };
@@ -66,6 +70,23 @@ internal sealed class ElectionClient : IDisposable
         catch (Exception exception) when (exception is not OperationCanceledException || !request.CancellationToken.IsCancellationRequested)
         {
             throw Errors(table).Of(exception);
+        }
+    }
+
+    /// <summary>
+    /// Repeats a request while its result is <see cref="Request.Skipped"/>. A statement that also serves other elections skips a
+    /// locked row, so the wait for the lock happens here.
+    /// </summary>
+    public async Task<object?> ExecuteWhenFreeAsync(PostgresTable table, Func<Request> create, CancellationToken cancellationToken)
+    {
+        // A test's clock may stand still.
+        ElectionRuntime machine = _shared.Runtime;
+        long start = machine.Time.GetTimestamp();
+        for (Backoff backoff = new(machine); ; await backoff.PauseAsync(cancellationToken))
+        {
+            object? result = await ExecuteAsync(table, create());
+            if (result != Request.Skipped) return result;
+            if (machine.Time.GetElapsedTime(start) >= AttemptTimeout) throw Errors(table).Locked();
         }
     }
 

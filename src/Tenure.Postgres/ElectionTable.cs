@@ -50,12 +50,43 @@ internal sealed class ElectionTable(string schema, string table, string? fences 
         """,
         StatementKind.Single);
 
+    /// <summary>
+    /// <see cref="Take"/> for a batch, without fences. A request gets no row if another campaign has the lease, and a row without a
+    /// token if it was skipped. The order keeps the insertions of two processes from a deadlock.
+    /// </summary>
+    public Statement TakeMany => field ??= Statement.BatchedWrite($"""
+        {Terms}, request AS MATERIALIZED (
+            SELECT request.*, (
+                SELECT ((expires <= clock_timestamp() OR lease_id = request.lease_id) AND token BETWEEN 0 AND {ElectionRow.LastUsableToken}) IS TRUE
+                FROM {QuotedName} WHERE election = request.election) AS available
+            FROM terms, unnest($1, $2, $3::uuid[], $4::interval[], $5, $6::bigint[])
+                WITH ORDINALITY AS request (election, holder, lease_id, duration, channel, above, position)
+        ), taken AS (
+            INSERT INTO {QuotedName} AS held (election, token, holder, lease_id, expires)
+            SELECT DISTINCT ON (election) election, above + 1, holder, lease_id, clock_timestamp() + duration FROM request
+            WHERE CASE WHEN available THEN (SELECT true FROM {QuotedName} WHERE election = request.election FOR NO KEY UPDATE SKIP LOCKED)
+                ELSE available IS NULL END
+            ORDER BY election, position
+            ON CONFLICT (election) DO UPDATE SET
+                token = CASE WHEN held.lease_id = excluded.lease_id AND held.expires > clock_timestamp() THEN held.token ELSE greatest(held.token + 1, excluded.token) END,
+                holder = excluded.holder, lease_id = excluded.lease_id, expires = excluded.expires
+            WHERE (held.expires <= clock_timestamp() OR held.lease_id = excluded.lease_id) AND held.token BETWEEN 0 AND {ElectionRow.LastUsableToken}
+            RETURNING election, lease_id, token
+        )
+        SELECT position, token, CASE WHEN token IS NOT NULL THEN pg_notify(channel, '{Taken}')::text END
+        FROM request LEFT JOIN taken USING (election, lease_id) WHERE token IS NOT NULL OR available
+        """);
+
     /// <summary>Renews leases. The third parameter is the duration.</summary>
     public Statement Renew => field ??= ChangeLeases("clock_timestamp() + locked.argument::interval", effect: "NULL");
 
     /// <summary>Ends leases and notifies the listeners. The third parameter is the channel.</summary>
     public Statement Free =>
-        field ??= ChangeLeases("clock_timestamp()", effect: $"pg_notify(locked.argument, '{Freed}')");
+        field ??= ChangeLeases("clock_timestamp()", effect: $"pg_notify(locked.argument, '{Freed}')") with
+        {
+            // The record already shows the end of the run, so nobody waits for this.
+            Linger = TimeSpan.FromMilliseconds(100),
+        };
 
     /// <summary>
     /// Reads rows, with the remaining time in seconds. The remaining time is at most an hour, because somebody may
@@ -67,7 +98,11 @@ internal sealed class ElectionTable(string schema, string table, string? fences 
             extract(epoch FROM greatest(least(expires, clock.time + interval '1 hour'), clock.time) - clock.time)::float8
         FROM unnest($1) WITH ORDINALITY AS request (election, position) JOIN {QuotedName} USING (election), (SELECT clock_timestamp() AS time) AS clock
         """,
-        StatementKind.Read);
+        StatementKind.Read)
+    {
+        // Other replicas have run most of the jobs that are read together. The rest form a group here, which then stays together.
+        Linger = TimeSpan.FromMilliseconds(100),
+    };
 
     /// <summary>
     /// Raises the election's fence to the token that was taken. The former leader's lease is over, so its open

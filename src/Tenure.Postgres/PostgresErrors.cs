@@ -35,7 +35,7 @@ internal sealed class PostgresErrors(string place, PostgresTable table, bool cre
         failure.InnerException is PostgresException refused && states.Contains(refused.SqlState);
 
     public LeaderElectionException Locked() =>
-        new($"{place}: another transaction holds a lock on the election's row in {table.QuotedName}", isTransient: true);
+        new($"{place}: another transaction holds a lock on the {table.Subject}'s row in {table.QuotedName}", isTransient: true);
 
     public LeaderElectionException InTwoTables(string election, ElectionTable other) => new(
         $"{place}: the election '{election}' has a row in {table.QuotedName} and in {other.QuotedName}, which Search Path selects; "

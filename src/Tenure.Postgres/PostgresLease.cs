@@ -1,4 +1,5 @@
 using System.Globalization;
+using Npgsql;
 using Tenure.Leases;
 
 namespace Tenure.Postgres;
@@ -84,27 +85,35 @@ internal sealed class PostgresLease(ElectionContext context, Guid id, PostgresLe
         string[] values = [context.Name, candidate, id.ToString(), _duration, table.Channel(context.Name), Text(above)];
         if (table.Fences is not null)
             values = [.. values, Uri.EscapeDataString(context.Name), Uri.EscapeDataString(candidate)];
-        Request request = client.NewRequest(table.Take, values, row => new Taken(row.GetInt64(0), row.GetBoolean(2)), cancellationToken);
-        request.OnSend = () => _mayHold = true; // Until then, there is nothing to release.
-        request.OnLateRow = FreeInBackground;
-        return (Taken?)await client.ExecuteAsync(table, request);
+        bool isBatched = client.BatchesWrites && table.Fences is null;
+        return (Taken?)await client.ExecuteWhenFreeAsync(table, CreateRequest, cancellationToken);
+
+        Request CreateRequest()
+        {
+            Request request = client.NewRequest(isBatched ? table.TakeMany : table.Take, values, Read, cancellationToken);
+            request.OnSend = () => _mayHold = true; // Until then, there is nothing to release.
+            request.OnLateRow = FreeInBackground;
+            return request;
+        }
+
+        object Read(NpgsqlDataReader row)
+        {
+            if (!isBatched) return new Taken(row.GetInt64(0), row.GetBoolean(2));
+            return row.IsDBNull(1) ? Request.Skipped : new Taken(row.GetInt64(1), IsFenceRaised: true);
+        }
     }
 
-    /// <summary>
-    /// Returns whether the lease still existed. The statement skips a locked row, because it also serves other elections.
-    /// So the wait for a lock happens here.
-    /// </summary>
+    /// <summary>Returns whether the lease still existed.</summary>
     private async Task<bool> ChangeAsync(Statement statement, string argument, TimeSpan? queueTimeout, CancellationToken cancellationToken)
     {
-        long start = context.Runtime.Time.GetTimestamp();
-        for (Backoff backoff = new(context.Runtime); ; await backoff.PauseAsync(cancellationToken))
+        return await client.ExecuteWhenFreeAsync(store.Locator.Table, CreateRequest, cancellationToken) is true;
+
+        Request CreateRequest()
         {
             Request request = client.NewRequest(
-                statement, [context.Name, id.ToString(), argument], row => row.GetBoolean(1), cancellationToken);
+                statement, [context.Name, id.ToString(), argument], row => row.GetBoolean(1) ? true : Request.Skipped, cancellationToken);
             request.QueueTimeout = queueTimeout ?? request.QueueTimeout;
-            if (await client.ExecuteAsync(store.Locator.Table, request) is not bool isChanged) return false;
-            if (isChanged) return true;
-            if (context.Runtime.Time.GetElapsedTime(start) >= client.AttemptTimeout) throw store.Errors.Locked();
+            return request;
         }
     }
 

@@ -51,14 +51,17 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
             return await AttemptAsync();
         }
 
-        async Task<string?> AttemptAsync()
+        async Task<string?> AttemptAsync() => (string?)await client.ExecuteWhenFreeAsync(table, CreateRequest, cancellationToken);
+
+        Request CreateRequest()
         {
+            Statement update = client.BatchesWrites ? table.UpdateMany : table.Update;
             string[] values = [election, key, text, ChannelIn(table)];
             Request write = expected is null
                 ? client.NewRequest(table.Insert, values, VersionOf, cancellationToken)
-                : client.NewRequest(table.Update, [.. values, expected], VersionOf, cancellationToken);
+                : client.NewRequest(update, [.. values, expected], VersionOf, cancellationToken);
             write.IsIsolated |= content.Length > RecordTable.MaxSmallContent;
-            return (string?)await client.ExecuteAsync(table, write);
+            return write;
         }
     }
 
@@ -78,7 +81,7 @@ internal sealed class PostgresRecord(ElectionClient client, PostgresOptions opti
 
     private static bool IsLarge(VersionedContent? found) => found?.Content.Length > RecordTable.MaxSmallContent;
 
-    private static string VersionOf(NpgsqlDataReader row) => RecordVersion.Of(row.GetInt64(1));
+    private static object VersionOf(NpgsqlDataReader row) => row.IsDBNull(1) ? Request.Skipped : RecordVersion.Of(row.GetInt64(1));
 
     private static VersionedContent ContentOf(NpgsqlDataReader row) => new(row.GetFieldValue<byte[]>(2), RecordVersion.Of(row.GetInt64(1)));
 

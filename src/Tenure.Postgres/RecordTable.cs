@@ -44,7 +44,7 @@ internal sealed class RecordTable(ElectionTable elections)
     /// The further parameters are the content in Base64, and the channel. Of several requests for one record, only the
     /// first can succeed. The order keeps the batches of two processes from a deadlock.
     /// </summary>
-    public Statement Insert => field ??= new(
+    public Statement Insert => field ??= Statement.BatchedWrite(
         $"""
         {Terms}, request AS MATERIALIZED (
             SELECT DISTINCT ON (election, key) request.*
@@ -56,13 +56,7 @@ internal sealed class RecordTable(ElectionTable elections)
             ON CONFLICT (election, key) DO NOTHING RETURNING election, key, version
         )
         SELECT position, version, pg_notify(channel, '')::text FROM written JOIN request USING (election, key)
-        """,
-        StatementKind.Single)
-    {
-        IsBatched = true,
-        AwaitsBurst = false,
-        MaxBatch = MaxBatchBytes / MaxSmallContent,
-    };
+        """);
 
     /// <summary>The further parameters are those of <see cref="Insert"/>, and the expected version.</summary>
     public Statement Update => field ??= new(
@@ -74,6 +68,32 @@ internal sealed class RecordTable(ElectionTable elections)
         SELECT 1 AS position, version, pg_notify($4, '')::text FROM written
         """,
         StatementKind.Single);
+
+    /// <summary>
+    /// <see cref="Update"/> for a batch. A request gets no row if its record has another version, and a row without a version if it
+    /// was skipped. Of several requests for one record, all but one are skipped.
+    /// </summary>
+    public Statement UpdateMany => field ??= Statement.BatchedWrite($"""
+        {Terms}, request AS MATERIALIZED (
+            SELECT request.*
+            FROM terms, unnest($1, $2, $3, $4, $5::bigint[]) WITH ORDINALITY AS request (election, key, content, channel, version, position)
+        ), locked AS MATERIALIZED (
+            SELECT * FROM request WHERE ({FindExpected} FOR NO KEY UPDATE SKIP LOCKED)
+        ), written AS (
+            UPDATE {QuotedName} AS stored SET version = greatest(stored.version + 1, {Date}), content = decode(locked.content, 'base64')
+            FROM locked WHERE stored.election = locked.election AND stored.key = locked.key AND stored.version = locked.version
+            RETURNING position, stored.version, pg_notify(channel, '')::text
+        )
+        SELECT position, written.version FROM request LEFT JOIN written USING (position)
+        WHERE written.version IS NOT NULL OR ({FindExpected})
+        """) with
+    {
+        // A job's start and result keep its slot.
+        Linger = TimeSpan.FromMilliseconds(10),
+    };
+
+    private string FindExpected =>
+        $"SELECT true FROM {QuotedName} WHERE election = request.election AND key = request.key AND version = request.version";
 
     /// <summary>
     /// Always returns a row; its version is 0 if there is no record. A standby may be behind, so there the statement

@@ -3,10 +3,17 @@ namespace Tenure.Sql.Tests;
 internal static class JobTokens
 {
     /// <summary>Returns the token of a job that is registered under another name, and whose leaderships last for many ticks.</summary>
-    public static FencingToken Create(string registration, string job, long number)
+    public static FencingToken Create(string registration, string job, long number) =>
+        Create(new TokenOrigin(registration, LeadsPerRun: false), job, number);
+
+    /// <summary>Returns the token of a set's job whose raise waits for those of others.</summary>
+    public static FencingToken InBurst(string set, string job, long number) =>
+        Create(new TokenOrigin(set, LeadsPerRun: true) { IsInBurst = true }, job, number);
+
+    private static FencingToken Create(TokenOrigin origin, string job, long number)
     {
         FencingToken token = FencingToken.Create(job, number, "a");
-        token.SetOrigin(new TokenOrigin(registration, LeadsPerRun: false));
+        token.SetOrigin(origin);
         return token;
     }
 }

@@ -68,7 +68,7 @@ public sealed class PostgresSetupTests(PostgresDatabase database) : IClassFixtur
     [SkippableFact]
     public async Task A_token_that_no_synchronous_standby_has_is_not_reported_as_raised()
     {
-        await ProvisionAsync();
+        await ProvisionAsync($"GRANT INSERT ON {_name} TO PUBLIC");
         await using DbConnection admin = await database.OpenAsync();
         await SetStandbysAsync("away");
         try
@@ -77,6 +77,8 @@ public sealed class PostgresSetupTests(PostgresDatabase database) : IClassFixtur
             for (int attempt = 0; attempt < 2; attempt++)
                 (await Should.ThrowAsync<FenceException>(Fence.RaiseAsync(connection, Token(1)))).Message
                     .ShouldContain("synchronous standbys");
+            await connection.ExecuteAsync("SET synchronous_commit = off");
+            await Should.ThrowAsync<FenceException>(Fence.RaiseTogetherAsync(connection, [JobTokens.InBurst(_name, "job", 1)], default));
         }
         finally
         {

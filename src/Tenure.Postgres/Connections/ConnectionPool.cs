@@ -71,7 +71,7 @@ internal sealed class ConnectionPool : IDisposable
         _timer = runtime.Time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Each attempt to take a lease is a statement of its own, so these wait before they enter the pool.</summary>
+    /// <summary>Most attempts to take a lease are statements of their own, so they wait before they enter the pool.</summary>
     public AdmissionQueue Admission { get; }
 
     private long Now => _runtime.Time.GetTimestamp();
@@ -139,6 +139,10 @@ internal sealed class ConnectionPool : IDisposable
     {
         if (_isDisposed) _queue.FailAll(new ObjectDisposedException(nameof(ConnectionPool)));
         while (_slots.Find(slot => slot.IsIdle && slot.IsReplaced) is { } replaced) Close(replaced);
+
+        // It is read first, so that a linger cannot end unnoticed during this call.
+        TimeSpan? linger = _queue.NextLinger;
+
         // A spare connection is used only while those before it are blocked. Otherwise steady traffic would keep it open.
         while (_slots.Find(slot => slot.Connection is not null && !IsBlocked(slot)) is { IsIdle: true } idle && Next() is { } first)
             Send(idle, first);
@@ -146,7 +150,7 @@ internal sealed class ConnectionPool : IDisposable
         while (_slots.FindLast(slot => slot.IsIdle) is { } spare && IsSurplus(spare)) Close(spare);
 
         // A periodic timer would pile up ticks while the process is too busy to run them.
-        TimeSpan delay = TimerDelay();
+        TimeSpan delay = linger?.RoundUpToMilliseconds().AtMost(TickInterval) ?? TimerDelay();
         if (delay == _timerDelay) return;
         _timerDelay = delay;
         _timer.Change(delay, Timeout.InfiniteTimeSpan);

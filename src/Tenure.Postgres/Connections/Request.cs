@@ -8,6 +8,9 @@ namespace Tenure.Postgres;
 /// </summary>
 internal sealed class Request(Statement statement, string[] values, Func<NpgsqlDataReader, object> read)
 {
+    /// <summary>The result of a request whose row another transaction has locked.</summary>
+    public static readonly object Skipped = new();
+
     public Statement Statement => statement;
 
     public string[] Values => values;
@@ -22,6 +25,9 @@ internal sealed class Request(Statement statement, string[] values, Func<NpgsqlD
 
     /// <inheritdoc cref="Statement.AwaitsBurst"/>
     public required bool AwaitsBurst { get; init; }
+
+    /// <inheritdoc cref="Statement.Linger"/>
+    public TimeSpan Linger { get; init; }
 
     public required CancellationToken CancellationToken { get; init; }
 

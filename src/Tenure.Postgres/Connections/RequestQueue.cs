@@ -14,6 +14,9 @@ internal sealed class RequestQueue(TimeProvider time)
     /// <summary>So many requests in a lane show that more are on their way. Fewer are sent at once.</summary>
     private const int MinBurst = 4;
 
+    /// <summary>So many requests do not linger, because further ones would save little.</summary>
+    private const int MinFullBatch = 24;
+
     /// <summary>A burst is over after this time without a request.</summary>
     private static readonly TimeSpan BurstGap = TimeSpan.FromMilliseconds(10);
 
@@ -30,6 +33,9 @@ internal sealed class RequestQueue(TimeProvider time)
 
     public int Count => _lanes.Sum(lane => lane.Count);
 
+    /// <summary>The time until the next lane has lingered for long enough; null if none lingers.</summary>
+    public TimeSpan? NextLinger => _lanes.Min(lane => LingerLeft(lane) is var left && left > TimeSpan.Zero ? left : (TimeSpan?)null);
+
     public void Add(Request request)
     {
         request.QueuedAt = time.GetTimestamp();
@@ -41,7 +47,7 @@ internal sealed class RequestQueue(TimeProvider time)
 
     /// <summary>Returns the oldest request of these kinds that should be sent now.</summary>
     public Request? Peek(Func<StatementKind, bool> isAllowed) => _lanes
-        .Where(lane => isAllowed(lane[0].Statement.Kind) && !AwaitsEndOfBurst(lane))
+        .Where(lane => isAllowed(lane[0].Statement.Kind) && !AwaitsEndOfBurst(lane) && LingerLeft(lane) <= TimeSpan.Zero)
         .Select(lane => lane[0])
         .MinBy(request => request.QueuedAt);
 
@@ -86,6 +92,12 @@ internal sealed class RequestQueue(TimeProvider time)
     private bool AwaitsEndOfBurst(List<Request> lane) =>
         lane[0].AwaitsBurst && lane.Count >= MinBurst && lane.Count < MaxBatchOf(lane[0])
         && Waited(lane[^1]) < BurstGap && Waited(lane[0]) < MaxBurstWait;
+
+    /// <summary>A request that does not linger takes the others along.</summary>
+    private TimeSpan LingerLeft(List<Request> lane) =>
+        lane.Count < MinFullBatch && lane.TrueForAll(request => request.Linger > TimeSpan.Zero)
+            ? lane[0].Linger - Waited(lane[0])
+            : TimeSpan.Zero;
 
     private List<Request> LaneOf(Request request)
     {

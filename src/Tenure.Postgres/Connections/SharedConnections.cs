@@ -18,21 +18,22 @@ internal sealed class SharedConnections : IDisposable
 
     private SharedConnections(Key key)
     {
-        // The connections belong to no election, so they use no election's clock.
-        ElectionRuntime machine = ElectionRuntime.Of(null);
         ApplicationDataSource? application = key.DataSource is null ? null : new ApplicationDataSource(key.DataSource);
         Pool = new ConnectionPool(
             new ConnectionFactory(Members().Select(member => member.Statements.Read()), application),
             ConnectionFactory.LifetimeOf(key.Statements),
-            machine);
+            Runtime);
         Listener = new NotificationListener(
             new ConnectionFactory(
                 Members().Select(member => member.Listener.Read()),
                 key.Listener is null ? application : null,
                 ListenerKeepAlive),
             ConnectionFactory.LifetimeOf(key.Listener ?? key.Statements),
-            machine);
+            Runtime);
     }
+
+    /// <summary>The connections belong to no election, so they use no election's clock.</summary>
+    public ElectionRuntime Runtime { get; } = ElectionRuntime.Of(null);
 
     public ConnectionPool Pool { get; }
 

@@ -9,7 +9,7 @@ internal enum StatementKind
     /// <summary>Reads rows. It is batched.</summary>
     Read,
 
-    /// <summary>May wait for a lock, so it is seldom batched. Once it is sent, its caller waits for it even if cancelled.</summary>
+    /// <summary>May wait for a lock. Once it is sent, its caller waits for it even if cancelled.</summary>
     Single,
 }
 
@@ -27,6 +27,13 @@ internal sealed record Statement(string Text, StatementKind Kind)
     /// <summary>Whether timers send it for many elections at once, so that a short wait saves statements.</summary>
     public bool AwaitsBurst { get; init; } = true;
 
+    /// <summary>How long the request of a candidate that is in a burst waits for those of its siblings.</summary>
+    public TimeSpan Linger { get; init; } = TimeSpan.FromMilliseconds(20);
+
     /// <summary>The limit for one batch; null for the default of its kind.</summary>
     public int? MaxBatch { get; init; }
+
+    /// <summary>With 128 small records, a batch has about 1 MiB.</summary>
+    public static Statement BatchedWrite(string text) =>
+        new(text, StatementKind.Single) { IsBatched = true, AwaitsBurst = false, MaxBatch = 128 };
 }

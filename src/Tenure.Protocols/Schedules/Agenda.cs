@@ -18,6 +18,8 @@ internal sealed class Agenda<TJob>(int slots, ulong seed)
     private SplitMix64 _random = new(seed);
     private int _usedSlots;
 
+    public int FreeSlots => slots - _usedSlots;
+
     private bool HasFreeSlot => _usedSlots < slots;
 
     /// <summary>When <see cref="TakeNext"/> or <see cref="FindWaiting"/> next has a job; null if there is none.</summary>
@@ -56,7 +58,10 @@ internal sealed class Agenda<TJob>(int slots, ulong seed)
     }
 
     /// <summary>Returns a job that should have started by this instant, and has no slot.</summary>
-    public TJob? FindWaiting(long by) => !HasFreeSlot && WakeAt <= by ? _order.Min!.Job : null;
+    public TJob? FindWaiting(long by) => HasFreeSlot ? null : FindLate(by);
+
+    /// <summary>Returns the first job if it should have started by this instant.</summary>
+    public TJob? FindLate(long by) => _order.Min is { } first && first.At + OnDemandRules.LeadTime <= by ? first.Job : null;
 
     public bool TryTakeSlot()
     {

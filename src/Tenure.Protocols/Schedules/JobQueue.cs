@@ -15,7 +15,7 @@ internal enum JobPhase
     /// <summary>A visit without a slot reads its record.</summary>
     Reading,
 
-    /// <summary>A visit that began with a slot campaigns, stands by or leads.</summary>
+    /// <summary>A visit that may lead campaigns, stands by or leads.</summary>
     Campaigning,
 
     /// <summary>It is due, and returns to the agenda when no other retry after a crash runs.</summary>
@@ -31,7 +31,7 @@ internal enum JobPhase
 /// </summary>
 /// <remarks>Each collection has at most one entry for each job.</remarks>
 /// <inheritdoc cref="Agenda{TJob}" path="/param"/>
-internal sealed class JobQueue(int slots, ulong seed)
+internal sealed class JobQueue(int slots, ulong seed, Lookahead lookahead)
 {
     private const int MaxReads = 32;
 
@@ -90,13 +90,21 @@ internal sealed class JobQueue(int slots, ulong seed)
         if (_unswept.TryDequeue(out string? job) && _entries.ContainsKey(job)) RequestRead(job);
     }
 
-    /// <summary>Begins a visit: with a slot for a job that is due, or else a read. Returns null if none can begin.</summary>
-    public (string Job, bool HasSlot)? TakeNext(long now)
+    /// <summary>Begins a visit: for a job that is due, or else a read. Returns null if none can begin.</summary>
+    public (string Job, VisitKind Kind)? TakeNext(long now)
     {
-        if (_agenda.TakeNext(now) is { } due) return Begin(due, JobPhase.Campaigning);
+        if (lookahead.IsActive(now) && _agenda.FindLate(now) is { } late)
+        {
+            if (lookahead.TryBegin(_agenda.FreeSlots)) return Begin(late, VisitKind.Ahead);
+        }
+        else if (_agenda.TakeNext(now) is { } due)
+        {
+            return Begin(due, VisitKind.WithSlot);
+        }
+
         while (_reads < MaxReads && _unread.TryDequeue(out string? job))
         {
-            if (_entries.GetValueOrDefault(job) is { NeedsRead: true, IsVisited: false }) return Begin(job, JobPhase.Reading);
+            if (_entries.GetValueOrDefault(job) is { NeedsRead: true, IsVisited: false }) return Begin(job, VisitKind.Read);
         }
 
         return null;
@@ -162,14 +170,14 @@ internal sealed class JobQueue(int slots, ulong seed)
         if (phase == JobPhase.Observing) _observing.Add(job, entry);
     }
 
-    private (string Job, bool HasSlot) Begin(string job, JobPhase phase)
+    private (string Job, VisitKind Kind) Begin(string job, VisitKind kind)
     {
         Entry entry = _entries[job];
-        Enter(job, entry, phase);
+        Enter(job, entry, kind == VisitKind.Read ? JobPhase.Reading : JobPhase.Campaigning);
         entry.NeedsRead = false;
         entry.LastVisit = ++_visits;
-        if (phase == JobPhase.Reading) _reads++;
-        return (job, HasSlot: phase == JobPhase.Campaigning);
+        if (kind == VisitKind.Read) _reads++;
+        return (job, kind);
     }
 
     private sealed class Entry

@@ -18,16 +18,22 @@ internal sealed class OnDemandReplica : ScheduleCandidate
     private const long ResponseTime = 20_000;
 
     private readonly JobDispatcher _dispatcher;
-    private int _usedSlots;
+    private readonly bool _looksAhead;
+    private readonly List<CancellationToken> _runs = [];
+    private int _turns;
     private bool _hasSeenOwnSchedule;
 
     public OnDemandReplica(
         RecordWorld world, ScheduleScenario job, ScheduleChecker checker, string name, ProcessClock clock)
-        : base(world, job, checker, name, clock, election: "set") =>
-        _dispatcher = new JobDispatcher(Election, site: this, new JobSetOptions { MaxConcurrentRuns = job.Slots }, Time)
+        : base(world, job, checker, name, clock, election: "set")
+    {
+        // Replicas with and without a lookahead run together, as two versions do.
+        _looksAhead = job.OtherJobs > 0 && Random.Chance(500);
+        _dispatcher = new JobDispatcher(Election, site: this, new JobSetOptions { MaxConcurrentRuns = job.Slots }, Time, _looksAhead)
         {
-            TurnBegan = (leadership, turn) => _ = UseSlotAsync(leadership, turn),
+            TurnBegan = (leadership, turn) => _ = WatchTurnAsync(leadership, turn),
         };
+    }
 
     protected override ScheduleState? Known => _dispatcher.Find(RecordScenario.Election)?.State;
 
@@ -66,12 +72,13 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         return _dispatcher.RunAsync(stopping);
 
         JobDefinition Define(string name, ScheduleOptions options) =>
-            new(name, options, options.ToPlan(Election.Options), name == RecordScenario.Election ? WorkAsync : RunOtherAsync);
+            new(name, options, options.ToPlan(Election.Options), RunAsync);
     }
 
-    private async Task UseSlotAsync(Leadership leadership, Task turn)
+    private async Task WatchTurnAsync(Leadership leadership, Task turn)
     {
-        if (++_usedSlots > Job.Slots) World.Report("run-limit", $"{Name} leads {_usedSlots} jobs at a time");
+        if (++_turns > Job.Slots && !_looksAhead) World.Report("run-limit", $"{Name} leads {_turns} jobs at a time");
+        if (_turns > Job.Slots) World.Reach("lease ahead of a slot");
         if (_dispatcher.HasWaiting) World.Reach("job waits for a slot");
         if (leadership.Token.Scope == RecordScenario.Election)
         {
@@ -81,10 +88,25 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         }
 
         await turn.SuppressThrowing();
-        _usedSlots--;
+        _turns--;
     }
 
-    private Task RunOtherAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken cancelled)
+    private async Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken cancelled)
+    {
+        // Work that ignores its cancellation is given up, and loses its slot.
+        if (_runs.Count(run => !run.IsCancellationRequested) >= Job.Slots) World.Report("run-limit", $"{Name} runs a job without a slot");
+        _runs.Add(cancelled);
+        try
+        {
+            await (tick.Job == RecordScenario.Election ? WorkAsync(services, tick, leadership, cancelled) : RunOtherAsync(tick, cancelled));
+        }
+        finally
+        {
+            _runs.Remove(cancelled);
+        }
+    }
+
+    private Task RunOtherAsync(Tick tick, CancellationToken cancelled)
     {
         Checker.Others.Began(tick, Name);
         return Task.Delay(Random.Between(TimeSpan.Zero, OtherJobs.MaxDuration), Time, cancelled);

@@ -32,6 +32,12 @@ internal sealed class ElectionContext(string name, LeaderElectionOptions options
     /// </summary>
     public bool IsShortLived { get; init; }
 
+    /// <summary>Whether many siblings make the same requests at about the same time, so that a short wait fills a batch.</summary>
+    public bool IsInBurst { get; init; }
+
+    /// <summary>Most short-lived candidates end within this time, so they begin to watch the service only then.</summary>
+    public TimeSpan UsualShortLife => TimeSpan.FromMilliseconds(IsInBurst ? 1250 : 250);
+
     /// <summary>Creates the context of a candidate without a host.</summary>
     public static ElectionContext Create(
         string name, LeaderElectionOptions options, TimeProvider? timeProvider, ILoggerFactory? loggerFactory)
@@ -51,6 +57,7 @@ internal sealed class ElectionContext(string name, LeaderElectionOptions options
         Log = Log,
         Family = sibling.Family,
         IsShortLived = sibling.IsShortLived,
+        IsInBurst = sibling.IsInBurst,
     };
 
     /// <summary>

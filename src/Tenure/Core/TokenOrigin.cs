@@ -6,4 +6,8 @@ namespace Tenure;
 /// </summary>
 /// <param name="Registration">The name in the host whose fences and services apply.</param>
 /// <param name="LeadsPerRun">Whether each run usually has a leadership of its own, and so raises the fences again.</param>
-internal sealed record TokenOrigin(string Registration, bool LeadsPerRun);
+internal sealed record TokenOrigin(string Registration, bool LeadsPerRun)
+{
+    /// <inheritdoc cref="ElectionContext.IsInBurst"/>
+    public bool IsInBurst { get; init; }
+}

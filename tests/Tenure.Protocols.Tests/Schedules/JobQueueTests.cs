@@ -6,26 +6,82 @@ public sealed class JobQueueTests
 {
     private const long Now = 10 * OnDemandRules.LeadTime;
 
-    private readonly JobQueue _queue = new(slots: 1, seed: 1);
+    private readonly Lookahead _lookahead = new(Lookahead.DefaultMinRuns);
+    private readonly JobQueue _queue;
+
+    public JobQueueTests() => _queue = new(slots: 1, seed: 1, _lookahead);
 
     [Fact]
     public void A_job_whose_campaign_has_failed_loses_its_place()
     {
         Plan("broken", at: 1);
         Plan("sound", at: 2);
-        _queue.TakeNext(Now).ShouldBe(("broken", true));
+        _queue.TakeNext(Now).ShouldBe(("broken", VisitKind.WithSlot));
         _queue.ReleaseSlot();
 
         _queue.End("broken", new VisitResult.Failed());
         Plan("broken", at: 3);
 
-        _queue.TakeNext(Now).ShouldBe(("sound", true));
+        _queue.TakeNext(Now).ShouldBe(("sound", VisitKind.WithSlot));
+    }
+
+    [Theory]
+    [InlineData(Lookahead.DefaultMinRuns - 1, 0, 0)]
+    [InlineData(20, 0, 20)]
+    [InlineData(20, 1000, 0)]
+    [InlineData(20, -1000, 0)]
+    [InlineData(1000, 0, Lookahead.MaxJobs)]
+    public void A_full_replica_takes_as_many_late_jobs_ahead_as_it_has_just_run(int runs, int age, int ahead)
+    {
+        BeginBurst(runs, endedAt: Now - age, plannedAt: 1);
+
+        TakeAll().ShouldBe(Enumerable.Repeat(VisitKind.Ahead, ahead));
+    }
+
+    [Fact]
+    public void A_job_that_is_not_late_is_not_taken_ahead()
+    {
+        BeginBurst(runs: 20, endedAt: Now, plannedAt: Now - OnDemandRules.LeadTime + 1);
+
+        TakeAll().ShouldBeEmpty();
+    }
+
+    [Fact]
+    public void The_lookahead_is_refilled_when_half_of_it_is_free_unless_a_job_has_waited_in_vain()
+    {
+        BeginBurst(runs: 20, endedAt: Now, plannedAt: 1);
+        TakeAll();
+
+        TakeAfter(ends: 9).ShouldBe(0);
+        TakeAfter(ends: 1).ShouldBe(10);
+        _lookahead.OnStalled();
+        TakeAfter(ends: 20).ShouldBe(0);
+
+        int TakeAfter(int ends)
+        {
+            for (int end = 0; end < ends; end++) _lookahead.End();
+            return TakeAll().Count;
+        }
+    }
+
+    private void BeginBurst(int runs, long endedAt, long plannedAt)
+    {
+        for (int job = 0; job < 100; job++) Plan($"{job}", plannedAt);
+        for (int run = 0; run < runs; run++) _lookahead.OnTurnEnded(endedAt);
+        _queue.TryTakeSlot().ShouldBeTrue();
+    }
+
+    private List<VisitKind> TakeAll()
+    {
+        List<VisitKind> kinds = [];
+        while (_queue.TakeNext(Now) is var (_, kind)) kinds.Add(kind);
+        return kinds;
     }
 
     private void Plan(string job, long at)
     {
         _queue.RequestRead(job);
-        _queue.TakeNext(now: 0).ShouldBe((job, false));
+        _queue.TakeNext(now: 0).ShouldBe((job, VisitKind.Read));
         _queue.End(job, new VisitResult.WaitsForSlot(at));
     }
 }

@@ -26,7 +26,7 @@ internal sealed class SetReplica(Shop shop, Release release, string name) : Libr
     protected override Task ServeAsync(CancellationToken stopping)
     {
         JobSetOptions options = new() { MaxConcurrentRuns = Shop.Scenario.Slots, SourceInterval = AuditScenario.SourceInterval };
-        JobDispatcher dispatcher = new(Election, site: this, options, Time);
+        JobDispatcher dispatcher = new(Election, site: this, options, Time, forcesLookahead: Election.Runtime.Random.Next(2) == 0);
         if (Shop.Scenario.Tenants > 0)
         {
             JobDefinition template = Define(AuditScenario.Source, Shop.SourcePolicy, Schedule.Never);

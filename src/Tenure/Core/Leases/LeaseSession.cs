@@ -67,6 +67,7 @@ internal sealed class LeaseSession<T>(
     public async Task WaitForRemovalAsync(CancellationToken cancellationToken)
     {
         using LeaseReader<T> disposed = _reader;
+        if (context.IsShortLived) await context.Runtime.DelayAsync(context.UsualShortLife, cancellationToken);
         while (true)
         {
             try

@@ -3,6 +3,9 @@ namespace Tenure;
 /// <summary>A fence that also keeps a token for each election whose <see cref="TokenOrigin"/> names the fence's scope.</summary>
 internal interface IMultiElectionFence : IFence
 {
+    /// <summary>Whether many raises at once currently need no more of the resource than one.</summary>
+    bool BatchesRaises => false;
+
     /// <summary>Returns the highest token of each election in the fence's resource. Any of them may have such an origin.</summary>
     Task<List<FencingToken>> ListTokensAsync(CancellationToken cancellationToken);
 }

@@ -17,6 +17,7 @@ internal sealed class JobTurn(
     : IEndPolicy
 {
     private LeaderPolicy? _policy;
+    private Task? _former;
     private WorkOutcome? _reported;
 
     /// <inheritdoc cref="LeaderPolicy.SharedFailures"/>
@@ -28,6 +29,9 @@ internal sealed class JobTurn(
     /// <summary>Takes all steps. The caller resigns afterwards.</summary>
     public async Task<WorkOutcome> RunAsync(IWorkSite site, Leadership leadership, CancellationToken stopping)
     {
+        // The notice is read beside the first steps, so that it costs no round trip of its own.
+        _former = WaitForFormerAsync(leadership, stopping);
+
         // No group has the name of a tenant's job.
         bool isAdmitted = runner.ScheduleName is not null || await CampaignLoop.AdmitAsync(election, leadership, stopping);
         if (!isAdmitted) return new WorkOutcome.Cancelled(Thrown: null);
@@ -50,7 +54,7 @@ internal sealed class JobTurn(
     /// <param name="stopping">No tick starts after this.</param>
     public async Task RunTicksAsync(WorkScope? services, Leadership leadership, CancellationToken stopping)
     {
-        await new DepositionNotice(election).WaitForFormerAsync(leadership, stopping);
+        await (_former ?? WaitForFormerAsync(leadership, stopping));
         await runner.RunAsync(leadership, RunTickAsync, stopping);
 
         Task<WorkOutcome> RunTickAsync(WorkRun run, Tick tick) => services is null
@@ -70,6 +74,9 @@ internal sealed class JobTurn(
         Report(outcome);
         return Task.CompletedTask;
     }
+
+    private Task WaitForFormerAsync(Leadership leadership, CancellationToken stopping) =>
+        new DepositionNotice(election).WaitForFormerAsync(leadership, stopping);
 
     private void Report(WorkOutcome outcome)
     {

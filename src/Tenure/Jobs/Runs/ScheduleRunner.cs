@@ -54,6 +54,9 @@ internal sealed class ScheduleRunner
     /// <summary>Called during a run if the record gets another schedule, or a report of one. It must not block.</summary>
     public Action? ConflictFound { get; init; }
 
+    /// <summary>Called after the disposal of a run, before its result is stored. It must not block.</summary>
+    public Action? WorkEnded { get; init; }
+
     /// <summary>Called when a leadership has ended against its will, as it does in a restore. It must not block.</summary>
     public Action? LeaseLost { get; init; }
 
@@ -62,6 +65,12 @@ internal sealed class ScheduleRunner
 
     /// <summary>Replaces <see cref="SchedulePlan.Since"/> in a plan that was made before the clock was checked.</summary>
     public Moment? Given { get; init; }
+
+    /// <summary>Saves the first read. It may be outdated, because a leader's first step is a conditional write.</summary>
+    public Versioned<ScheduleState?>? AlreadyRead { get; init; }
+
+    /// <summary>Precedes the first step. If it returns false, the runner ends without a write.</summary>
+    public Func<CancellationToken, Task<bool>>? WaitForSlot { get; init; }
 
     /// <summary>Makes the runner return before its next start. Unlike a stop, it never limits a run.</summary>
     public CancellationToken Yielding { get; init; }
@@ -104,9 +113,10 @@ internal sealed class ScheduleRunner
         {
             IsJobNew = IsJobNew(),
         };
-        Versioned<ScheduleState?>? seen = null;
+        Versioned<ScheduleState?>? seen = AlreadyRead;
         Exception? refusal = null;
         MarkIdle(leadership);
+        if (WaitForSlot is not null && !await WaitForSlot(stop.Token)) return;
         while (true)
         {
             (ScheduleStep step, seen) = await SettleAsync(scheduler, seen, leadership, stop.Token);
@@ -116,6 +126,7 @@ internal sealed class ScheduleRunner
                     leadership.IdleSince = null;
                     (TickResult result, bool isHung, seen) = await RunTickAsync(scheduler, seen!, leadership, work, stop.Token);
                     if (!isHung) MarkIdle(leadership);
+                    if (!isHung) WorkEnded?.Invoke();
                     // The host explains a refused token, and resigns. The result is stored first.
                     if (result.Outcome is WorkOutcome.Refused) refusal = result.Outcome.Thrown;
                     // Only under a new token do the fences refuse the writes of work that still runs.

@@ -5,8 +5,16 @@ namespace Tenure;
 /// <summary>A fence in a database, for code that knows only <see cref="IFence"/>. It opens a connection for each call.</summary>
 internal class DataSourceFence(SqlFence sqlFence, DbDataSource source) : IDatabaseFence
 {
-    public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) =>
-        UseAsync((fence, connection) => fence.EnsureRaisedAsync(connection, token, cancellationToken), cancellationToken);
+    public bool BatchesRaises => Jobs.Works;
+
+    private JobRaiser Jobs => LazyInitializer.EnsureInitialized(ref field, () => new JobRaiser(sqlFence, this));
+
+    public async Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        if (await Jobs.TryRaiseAsync(token, cancellationToken)) return;
+        await UseAsync((fence, connection) => fence.EnsureRaisedAsync(connection, token, cancellationToken), cancellationToken);
+    }
 
     public Task<ServerStatus?> ReadServerAsync(CancellationToken cancellationToken) => sqlFence.ReadServerAsync(this, cancellationToken);
 

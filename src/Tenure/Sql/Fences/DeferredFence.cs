@@ -3,6 +3,8 @@ namespace Tenure;
 /// <summary>What a host raises if only the work knows its databases. The work then raises the fence of each.</summary>
 internal sealed class DeferredFence(string scope) : IMultiElectionFence
 {
+    public bool BatchesRaises => true;
+
     public Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default) => Task.CompletedTask;
 
     public Task<FenceStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>

@@ -9,7 +9,9 @@ internal sealed partial class FenceRow
     /// <summary>For a job, the name under which its fence was provisioned.</summary>
     public string? JobSet { get; init; }
 
-    private string MembershipKey => MembershipPrefix(JobSet!) + Uri.EscapeDataString(scope);
+    private string MembershipKey => MembershipKeyOf(JobSet!, scope);
+
+    public static string MembershipKeyOf(string set, string job) => MembershipPrefix(set) + Uri.EscapeDataString(job);
 
     /// <summary>Precedes the job's key in a membership's. No percent-encoded name contains the separator.</summary>
     public static string MembershipPrefix(string set) => $"{Uri.EscapeDataString(set)}#";
@@ -42,6 +44,36 @@ internal sealed partial class FenceRow
             + $"To commit by yourself, {Provider.FindPoolFix(connection)}";
         FailedWrites.Report(token, problem);
         throw new NotSupportedException(problem);
+    }
+
+    /// <summary>On the row of a set, returns the jobs for which <see cref="PartitionStatements.RaiseJobs"/> has done all.</summary>
+    public async Task<HashSet<string>> RaiseJobsAsync(IEnumerable<FencingToken> tokens, CancellationToken cancellationToken)
+    {
+        if (table.Partitions.RaiseJobs is not { } statement) return [];
+        await using DbCommand command = BatchCommand(statement, tokens);
+        try
+        {
+            return await WaitForStandbysAsync(command, ReadRaisedAsync, cancellationToken);
+        }
+        catch (DbException exception) when (exception.SqlState is not null)
+        {
+            // The raise of each job finds out whether the server's error concerns it, and explains it.
+            return [];
+        }
+
+        // The commit follows the rows, so they count only when the last result has ended without an error.
+        async Task<HashSet<string>> ReadRaisedAsync(CancellationToken limited)
+        {
+            HashSet<string> raised = [];
+            await using DbDataReader rows = await command.ExecuteReaderAsync(limited);
+            while (await rows.ReadAsync(limited)) raised.Add(Uri.UnescapeDataString(rows.GetString(0)));
+            while (await rows.NextResultAsync(limited))
+            {
+                while (await rows.ReadAsync(limited)) raised.Remove(Uri.UnescapeDataString(rows.GetString(0)));
+            }
+
+            return raised;
+        }
     }
 
     /// <exception cref="FenceException">The job has no rows yet, and the set has no fence.</exception>

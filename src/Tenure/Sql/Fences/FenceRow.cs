@@ -122,7 +122,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         await KeepSessionAsync(transaction, cancellationToken);
         int changed = table.ConfirmDurable is null
             ? await command.ExecuteNonQueryAsync(cancellationToken)
-            : await WaitForStandbysAsync(command, cancellationToken);
+            : await WaitForStandbysAsync(command, command.ExecuteNonQueryAsync, cancellationToken);
         if (!table.RaiseCommits) await transaction!.CommitAsync(cancellationToken);
         return changed;
     }
@@ -132,7 +132,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     {
         if (table.ConfirmDurable is not { } statement) return;
         await using DbCommand command = Command(statement);
-        await WaitForStandbysAsync(command, cancellationToken);
+        await WaitForStandbysAsync(command, command.ExecuteNonQueryAsync, cancellationToken);
     }
 
     /// <summary>Checks the token outside a transaction, with a statement that selects the row. Blocks, for an event handler.</summary>
@@ -210,7 +210,8 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     /// Runs a command that commits. If its wait for a standby is cancelled, PostgreSQL reports success with a warning, and
     /// the driver hides its own timeout. So this method keeps the time itself.
     /// </summary>
-    private async Task<int> WaitForStandbysAsync(DbCommand command, CancellationToken cancellationToken)
+    private async Task<T> WaitForStandbysAsync<T>(
+        DbCommand command, Func<CancellationToken, Task<T>> execute, CancellationToken cancellationToken)
     {
         int seconds = command.CommandTimeout;
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -218,9 +219,9 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         command.CommandTimeout = 0;
         try
         {
-            int changed = await command.ExecuteNonQueryAsync(timeout.Token);
+            T result = await execute(timeout.Token);
             timeout.Token.ThrowIfCancellationRequested();
-            return changed;
+            return result;
         }
         catch (OperationCanceledException exception)
         {
@@ -337,6 +338,17 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
             command.AddParameter("@token", token.ToString());
         }
 
+        return command;
+    }
+
+    /// <summary>Creates a command of <see cref="PartitionStatements"/>. The order keeps two insertions from deadlocking.</summary>
+    public DbCommand BatchCommand(string text, IEnumerable<FencingToken> tokens)
+    {
+        DbCommand command = Command(text);
+        DbParameter batch = command.CreateParameter();
+        batch.ParameterName = "@batch";
+        table.Partitions.SetBatch(batch, tokens.OrderBy(token => token.Scope, StringComparer.Ordinal));
+        command.Parameters.Add(batch);
         return command;
     }
 }

@@ -8,6 +8,29 @@ public sealed partial class SqlFence
     /// <summary>Whether a host has registered this object for such jobs, so that its own log stays empty.</summary>
     internal bool ServesJobs { get; init; }
 
+    /// <summary>Whether the token is a job's that needs nothing but its own row, in a database that may raise many together.</summary>
+    internal bool CanRaiseTogether(FencingToken? token) =>
+        token is { Origin.LeadsPerRun: true, OtherKindBelow: 0 } && !IsGroup && TargetOf(token).Kind == FenceRowKind.Job
+        && FenceRow.MembershipKeyOf(Scope, token.Scope).Length <= FenceTable.MaxScopeLength
+        && _sharedTable is not { Partitions.RaiseJobs: null };
+
+    /// <summary>Returns the jobs whose raises are complete: see <see cref="JobRaiser"/>.</summary>
+    internal async Task<HashSet<string>> RaiseTogetherAsync(
+        DbConnection connection, IReadOnlyCollection<FencingToken> tokens, CancellationToken cancellationToken)
+    {
+        FenceRow set = new(Scope, Table(connection, sharesSessions: true), connection);
+        HashSet<string> raised = await set.RaiseJobsAsync(tokens, cancellationToken);
+        foreach (FencingToken token in tokens.Where(token => raised.Contains(token.Scope)))
+        {
+            // The row was behind, which means a restore if this token was raised before.
+            Raiser(token).Forget(set.Place, token);
+            Raiser(token).OnRaised(set.Place, token);
+            FailedWrites.OnAccepted(token);
+        }
+
+        return raised;
+    }
+
     /// <inheritdoc cref="IMultiElectionFence.ListTokensAsync"/>
     internal async Task<List<FencingToken>> ListTokensAsync(
         DbConnection connection, CancellationToken cancellationToken)

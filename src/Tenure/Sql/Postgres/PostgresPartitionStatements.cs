@@ -39,5 +39,27 @@ internal sealed class PostgresPartitionStatements(string table) : PartitionState
         WHERE {PostgresFenceTable.SessionKey}::oid IN (SELECT classid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2)
         """;
 
+    /// <remarks>
+    /// Both statements share one implicit transaction, so the rows are locked while the marks are read. A session that is marked
+    /// later waits for that lock, and then finds the new token.
+    /// </remarks>
+    public override string RaiseJobs => field ??= $"""
+        WITH terms AS MATERIALIZED (
+            SELECT {PostgresFenceTable.RaiseSettings} FROM {Table} AS fence WHERE scope = @scope AND {PostgresFenceTable.IsWhole}
+        ), raised AS (
+            INSERT INTO {Table} AS fence (scope, format, number, token)
+            SELECT scope, {FenceRow.CurrentFormat}, number, token FROM terms, {Wanted} WHERE coalesce(
+                (SELECT true FROM {Table} WHERE scope = wanted.scope FOR NO KEY UPDATE SKIP LOCKED),
+                (SELECT false FROM {Table} WHERE scope = wanted.scope), true)
+            ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token
+            WHERE fence.number < excluded.number AND {PostgresFenceTable.IsWhole} RETURNING scope
+        ), members AS (
+            INSERT INTO {Table} (scope, format, number) SELECT @scope || '#' || scope, {FenceRow.CurrentFormat}, 0 FROM raised
+            ON CONFLICT DO NOTHING
+        )
+        SELECT scope FROM raised;
+        {Marked}
+        """;
+
     protected override string Wanted => "json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text)";
 }

@@ -7,7 +7,7 @@ namespace Tenure.Jobs;
 /// Runs the jobs of a set on one replica, with one timer and one watch. It starts the visits that the pure
 /// <see cref="JobQueue"/> chooses, and passes their results back. It is the same for a host and the simulator.
 /// </summary>
-internal sealed class JobDispatcher
+internal sealed partial class JobDispatcher
 {
     /// <summary>How many failed jobs are retried in each interval. Each one that recovers lets two more follow at once.</summary>
     private const int RetriesPerInterval = 4;
@@ -36,8 +36,9 @@ internal sealed class JobDispatcher
     /// <param name="site">Has the fences and the scopes of the runs.</param>
     /// <param name="options">Valid options.</param>
     /// <param name="clock">The clock of the ticks. Leases and timeouts follow the election's clock.</param>
+    /// <param name="forcesLookahead">Lets a simulation reach the lookahead with few jobs, on any backend.</param>
     /// <exception cref="NotSupportedException">The backend has no records.</exception>
-    public JobDispatcher(LeaderElection set, IWorkSite site, JobSetOptions options, TimeProvider clock)
+    public JobDispatcher(LeaderElection set, IWorkSite site, JobSetOptions options, TimeProvider clock, bool forcesLookahead = false)
     {
         Set = set;
         Site = site;
@@ -47,7 +48,9 @@ internal sealed class JobDispatcher
         Journal = new JobSetJournal(set);
         Catalog = new CatalogChannel(set, Journal);
         if (options.TenantRetention is { } period) Retention = new TenantRetention(this, period, options.SourceInterval);
-        _queue = new JobQueue(options.MaxConcurrentRuns, (ulong)set.Runtime.Random.NextInt64());
+        _isLookaheadForced = forcesLookahead;
+        _lookahead = new Lookahead(forcesLookahead ? 1 : Lookahead.DefaultMinRuns);
+        _queue = new JobQueue(options.MaxConcurrentRuns, (ulong)set.Runtime.Random.NextInt64(), _lookahead);
     }
 
     public LeaderElection Set { get; }
@@ -81,16 +84,6 @@ internal sealed class JobDispatcher
         get
         {
             lock (_gate) return _stoppedSince;
-        }
-    }
-
-    /// <summary>Whether a job should have started, and waits for a slot.</summary>
-    public bool HasWaiting
-    {
-        get
-        {
-            long now = Now;
-            lock (_gate) return _queue.HasWaiting(now);
         }
     }
 
@@ -199,33 +192,6 @@ internal sealed class JobDispatcher
         }
     }
 
-    public bool TryTakeSlot()
-    {
-        lock (_gate) return _queue.TryTakeSlot();
-    }
-
-    public void ReleaseSlot()
-    {
-        lock (_gate) _queue.ReleaseSlot();
-        Wake();
-    }
-
-    public bool Admits(CrashRetry retry)
-    {
-        lock (_gate) return _queue.Admits(retry);
-    }
-
-    public bool TryBeginRetry(CrashRetry retry)
-    {
-        lock (_gate) return _queue.TryBeginRetry(retry);
-    }
-
-    public void EndRetry()
-    {
-        lock (_gate) _queue.EndRetry();
-        Wake();
-    }
-
     public void Wake() => _wake.Post(null);
 
     private async Task DispatchAsync(CancellationToken stopping)
@@ -264,10 +230,10 @@ internal sealed class JobDispatcher
     {
         lock (_gate)
         {
-            while (_queue.TakeNext(now) is var (job, hasSlot)) Start(_jobs[job], hasSlot, stopping);
+            while (_queue.TakeNext(now) is var (job, kind)) Start(_jobs[job], kind, stopping);
 
             // A leader that only waits for its tick must not keep the slot from a job that is due.
-            if (_queue.HasWaiting(now)) _visits.Keys.FirstOrDefault(visit => visit.IdleUntil > now)?.Yield();
+            if (HasWaitingAt(now)) _visits.Keys.FirstOrDefault(visit => visit.IdleUntil > now)?.Yield();
             return _queue.WakeAt;
         }
     }
@@ -288,9 +254,9 @@ internal sealed class JobDispatcher
         }
     }
 
-    private void Start(TrackedJob job, bool hasSlot, CancellationToken stopping)
+    private void Start(TrackedJob job, VisitKind kind, CancellationToken stopping)
     {
-        JobVisit visit = new(this, job, hasSlot);
+        JobVisit visit = new(this, job, kind);
         _jobs[job.Name] = job with { Visit = visit };
         _visits.Add(visit, Runtime.Run(async () =>
         {

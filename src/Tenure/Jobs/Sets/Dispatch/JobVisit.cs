@@ -4,9 +4,10 @@ namespace Tenure.Jobs;
 
 /// <summary>
 /// The time in which a replica attends to one job. It reads the record. If it has a slot and the job is due, it also campaigns,
-/// and then leads, or stands by without the slot until the record shows that no leader is needed.
+/// and then leads, or stands by without the slot until the record shows that no leader is needed. A visit of the
+/// <see cref="Lookahead"/> campaigns before it has its slot.
 /// </summary>
-internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool hasSlot)
+internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, VisitKind kind)
 {
     /// <summary>How often a campaign with a slot checks whether another replica has won.</summary>
     private static readonly TimeSpan RivalPoll = TimeSpan.FromMilliseconds(100);
@@ -19,10 +20,12 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
 
     // Never disposed of, because the dispatcher may cancel it at any time.
     private readonly CancellationTokenSource _yielding = new();
-    private readonly RecordSync _record = new(dispatcher, job);
+    private readonly RecordSync _record = new(dispatcher, job) { IsInBurst = kind == VisitKind.Ahead };
     private readonly SideReader _beside = new(dispatcher, job);
-    private readonly bool _mayLead = hasSlot;
-    private bool _hasSlot = hasSlot;
+    private readonly bool _mayLead = kind != VisitKind.Read;
+    private bool _hasSlot = kind == VisitKind.WithSlot;
+    private bool _isAhead = kind == VisitKind.Ahead;
+    private bool _hasStarted;
     private bool _hasCrashRetry;
     private bool _hasLed;
     private bool _hasLostRecord;
@@ -39,6 +42,8 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     private ElectionRuntime Runtime => dispatcher.Set.Runtime;
 
     private LeaderElectionOptions Options => dispatcher.Set.Options;
+
+    private bool IsStandby => !_hasSlot && !_isAhead;
 
     private bool IsHeldBack => !dispatcher.Admits(NextRetry);
 
@@ -107,7 +112,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
         LeaderElection candidate = Candidate = _record.Candidate;
         await using Leadership? leadership = await TryWinAsync(stopping);
         if (leadership is null) return null;
-        if (!_hasSlot)
+        if (IsStandby)
         {
             await _record.RefreshAsync(isStandby: false, stopping);
             _hasSlot = _record.NeedsLease && dispatcher.TryTakeSlot();
@@ -178,7 +183,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     /// <summary>Runs beside the campaign, and returns when that is no longer needed.</summary>
     private async Task WatchAsStandbyAsync(CancellationToken over)
     {
-        if (_hasSlot) await WaitForRivalAsync(_record.Candidate, over);
+        if (!IsStandby) await WaitForRivalAsync(_record.Candidate, over);
         ReleaseSlot();
         long began = Runtime.Time.GetTimestamp();
         while (_record.NeedsLease)
@@ -204,7 +209,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     {
         long began = Runtime.Time.GetTimestamp();
         LeaderInfo? last = null;
-        for (TimeSpan pause = RivalPoll; ; pause = (pause * 2).AtMost(Backoff.DefaultMaxPause))
+        for (TimeSpan pause = _isAhead ? ShortRun : RivalPoll; ; pause = (pause * 2).AtMost(Backoff.DefaultMaxPause))
         {
             await Runtime.DelayAsync(pause, over);
             LeaderInfo? leader = await candidate.GetLeaderAsync(over);
@@ -220,9 +225,11 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     private async Task LeadAsync(Leadership leadership, CancellationToken stopping)
     {
         long began = Runtime.Time.GetTimestamp();
-        bool hasStarted = false;
         ScheduleRunner runner = new(_record.Candidate, job.Definition.Options, dispatcher.Clock, logger: null, _record.Known.Rules!.Plan)
         {
+            AlreadyRead = _record.LastRead,
+            WaitForSlot = _isAhead ? WaitForSlotAsync : null,
+            WorkEnded = _isAhead ? PassSlotOn : null,
             Observed = Observe,
             ConflictFound = _beside.Wake,
             Yielding = _yielding.Token,
@@ -232,7 +239,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
         };
         try
         {
-            leadership.Admit(new TokenOrigin(dispatcher.Set.Name, LeadsPerRun: true));
+            leadership.Admit(new TokenOrigin(dispatcher.Set.Name, LeadsPerRun: true) { IsInBurst = _isAhead });
             JobTurn turn = new(_record.Candidate, runner, job.Definition.Work) { SharedFailures = dispatcher.Set.Context.Failures };
             Task turning = turn.RunAsync(dispatcher.Site, leadership, stopping);
             dispatcher.TurnBegan?.Invoke(leadership, turning);
@@ -241,7 +248,7 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
         finally
         {
             Volatile.Write(ref _idleUntil, 0);
-            _hasLed = true;
+            _hasLed = _hasSlot || _hasStarted;
             bool isResultStored = _record.Known.State?.Last is not { Status: RunStatus.Running };
             _record.Known = _record.Known with { LastEnded = isResultStored ? null : runner.LastEnded };
         }
@@ -259,9 +266,9 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
             SetFailure(null);
             _record.Observe(state);
             bool isRunning = state.Last is { Status: RunStatus.Running };
-            hasStarted |= isRunning && state.Token == leadership.Token.Number;
+            _hasStarted |= isRunning && state.Token == leadership.Token.Number;
             bool mustMakeRoom = dispatcher.HasWaiting || _hasCrashRetry || Runtime.Time.GetElapsedTime(began) > MaxTurn;
-            bool hasHadTurn = hasStarted && !isRunning && mustMakeRoom;
+            bool hasHadTurn = _hasStarted && !isRunning && mustMakeRoom;
             if (hasHadTurn || !_record.NeedsLease || !TryBeginRetry()) _yielding.Cancel();
 
             long now = dispatcher.Now;
@@ -269,6 +276,28 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
             Volatile.Write(ref _idleUntil, due > now ? due : 0);
             if (due > now) dispatcher.Wake();
         }
+    }
+
+    private async Task<bool> WaitForSlotAsync(CancellationToken stop)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, _yielding.Token);
+        _hasSlot = await dispatcher.WaitForSlotAsync(either.Token);
+        LeaveLookahead();
+        return _hasSlot;
+    }
+
+    /// <summary>The next job's start can then share its commit with this job's result.</summary>
+    private void PassSlotOn()
+    {
+        if (_hasCrashRetry || !dispatcher.HasWaiting) return;
+        _yielding.Cancel();
+        ReleaseSlot();
+    }
+
+    private void LeaveLookahead()
+    {
+        if (_isAhead) dispatcher.LeaveLookahead();
+        _isAhead = false;
     }
 
     /// <summary>Returns false if the next start is a retry after a crash, and must wait for others of that kind.</summary>
@@ -283,7 +312,8 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
     {
         if (_hasCrashRetry) dispatcher.EndRetry();
         _hasCrashRetry = false;
-        if (_hasSlot) dispatcher.ReleaseSlot();
+        if (_hasSlot) dispatcher.ReleaseSlot(_hasStarted);
         _hasSlot = false;
+        LeaveLookahead();
     }
 }

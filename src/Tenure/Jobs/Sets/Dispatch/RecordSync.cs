@@ -10,14 +10,19 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     private volatile JobKnowledge _known = job.Known;
     private LeaderElection? _candidate;
     private ScheduleDocument? _document;
-    private string? _version;
     private bool _hasLeftAlias;
 
     /// <summary>The candidate of the job's election, after the first read.</summary>
     public LeaderElection Candidate => _candidate!;
 
+    /// <inheritdoc cref="ElectionContext.IsInBurst"/>
+    public bool IsInBurst { get; init; }
+
     /// <summary>Any thread may read it.</summary>
     public JobKnowledge Known { get => _known; set => _known = value; }
+
+    /// <summary>The whole record, as it was last read or corrected.</summary>
+    public Versioned<ScheduleState?>? LastRead { get; private set; }
 
     public bool NeedsLease => Known is { State: { } state, Rules: { } rules } && rules.NeedsLease(state, dispatcher.Now);
 
@@ -67,7 +72,8 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         await CorrectAsync(await _document!.ReadAsync(cancellationToken), isStandby, cancellationToken);
     }
 
-    public Task WaitForChangeAsync(CancellationToken cancellationToken) => _document!.WaitForChangeAsync(_version, cancellationToken);
+    public Task WaitForChangeAsync(CancellationToken cancellationToken) =>
+        _document!.WaitForChangeAsync(LastRead?.Version, cancellationToken);
 
     /// <summary>Takes note of a state that this replica has read or written, also as the leader.</summary>
     public void Observe(ScheduleState state)
@@ -93,7 +99,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     private Task<Versioned<ScheduleState?>> ReadFirstAsync(string election, CancellationToken cancellationToken)
     {
         _candidate?.Dispose();
-        _candidate = Set.OpenJob(election);
+        _candidate = Set.OpenJob(election, isInBurst: IsInBurst);
         _document = new ScheduleDocument(_candidate);
         return _document.ReadAsync(cancellationToken);
     }
@@ -168,7 +174,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
 
     private ScheduleState? Correct(Versioned<ScheduleState?> seen, bool isStandby)
     {
-        _version = seen.Version;
+        LastRead = seen;
         if (seen.State is not { } state) return Known.Rules is { } rules ? Create(rules.Plan) : null;
         if (state.AliasOf is not null) throw new LeaderElectionException("the job has just been renamed", isTransient: true);
 

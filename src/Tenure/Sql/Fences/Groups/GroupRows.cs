@@ -36,7 +36,7 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
     public async Task<Dictionary<string, StoredFence>> ReadAsync(IEnumerable<FencingToken> tokens, CancellationToken cancellationToken)
     {
         Dictionary<string, StoredFence> found = [];
-        await using DbCommand command = Command(_statements.Read, tokens);
+        await using DbCommand command = Own.BatchCommand(_statements.Read, tokens);
         await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
         do
         {
@@ -84,7 +84,7 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
     {
         HashSet<string> scopes = [];
         if (_statements.Marked is not { } statement) return scopes;
-        await using DbCommand command = Command(statement, tokens);
+        await using DbCommand command = Own.BatchCommand(statement, tokens);
         await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
         while (await rows.ReadAsync(cancellationToken)) scopes.Add(Uri.UnescapeDataString(rows.GetString(0)));
         return scopes;
@@ -94,7 +94,7 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
     {
         try
         {
-            await using DbCommand command = Command(statement, tokens);
+            await using DbCommand command = Own.BatchCommand(statement, tokens);
             await Own.CommitAsync(command, cancellationToken);
         }
         catch (DbException exception) when (table.Provider.Classify(exception) == SqlErrorKind.Denied)
@@ -104,16 +104,5 @@ internal sealed class GroupRows(string group, FenceTable table, DbConnection con
                 $"This database user cannot raise the fences of the partitions of '{group}'. Grant it INSERT and UPDATE on {table.Name}.",
                 exception);
         }
-    }
-
-    /// <summary>The order keeps two insertions from deadlocking.</summary>
-    private DbCommand Command(string text, IEnumerable<FencingToken> tokens)
-    {
-        DbCommand command = Own.Command(text);
-        DbParameter batch = command.CreateParameter();
-        batch.ParameterName = "@batch";
-        _statements.SetBatch(batch, tokens.OrderBy(token => token.Scope, StringComparer.Ordinal));
-        command.Parameters.Add(batch);
-        return command;
     }
 }

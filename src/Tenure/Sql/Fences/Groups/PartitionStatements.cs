@@ -37,6 +37,12 @@ internal abstract class PartitionStatements(string table)
     /// <summary>Selects at least those scopes that have <see cref="FenceTable.Stragglers"/>; null without sessions.</summary>
     public virtual string? Marked => null;
 
+    /// <summary>
+    /// Creates or raises the free rows of jobs, with their memberships, if the set <c>@scope</c> has a fence. It selects their scopes,
+    /// then those of <see cref="Marked"/>, and commits. Null if each job needs its own raise.
+    /// </summary>
+    public virtual string? RaiseJobs => null;
+
     /// <summary>The batch as a table with the name <c>wanted</c>.</summary>
     protected abstract string Wanted { get; }
 

@@ -1,0 +1,106 @@
+using Tenure.Protocols.Schedules;
+
+namespace Tenure.Jobs;
+
+// How visits get and return their slots.
+internal sealed partial class JobDispatcher
+{
+    /// <summary>The visits of the <see cref="Lookahead"/> that lack only a slot. No slot is free while there is one.</summary>
+    private readonly List<TaskCompletionSource<bool>> _ready = [];
+
+    private readonly Lookahead _lookahead;
+    private readonly bool _isLookaheadForced;
+
+    /// <summary>Whether a job should have started, and waits for a slot.</summary>
+    public bool HasWaiting
+    {
+        get
+        {
+            long now = Now;
+            lock (_gate) return HasWaitingAt(now);
+        }
+    }
+
+    /// <summary>Without batches, a lookahead would only take more connections than there are slots.</summary>
+    private bool MayLookAhead => _isLookaheadForced
+        || (Set.Backend.Capabilities.BatchesRequests && Site.Fences.All(fence => fence is IMultiElectionFence { BatchesRaises: true }));
+
+    public bool TryTakeSlot()
+    {
+        lock (_gate) return _queue.TryTakeSlot();
+    }
+
+    /// <summary>For a visit of the lookahead. Returns false if it has got no slot in time, or before the cancellation.</summary>
+    public async Task<bool> WaitForSlotAsync(CancellationToken cancellationToken)
+    {
+        TaskCompletionSource<bool> slot = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_gate)
+        {
+            if (_queue.TryTakeSlot()) return true;
+            _ready.Add(slot);
+
+            // A leader that only waits for its tick may have to make room.
+            if (_ready.Count == 1) Wake();
+        }
+
+        using (Runtime.StartTimer(TimeSpan.FromMilliseconds(Lookahead.MaxWait), GiveUp))
+        using (cancellationToken.Register(GiveUp))
+            return await slot.Task;
+
+        void GiveUp()
+        {
+            lock (_gate)
+            {
+                if (!_ready.Remove(slot)) return;
+                _lookahead.OnStalled();
+                slot.SetResult(false);
+            }
+        }
+    }
+
+    /// <param name="hasRun">Whether the slot has served a run.</param>
+    public void ReleaseSlot(bool hasRun)
+    {
+        bool countsForLookahead = hasRun && MayLookAhead;
+        long now = Now;
+        lock (_gate)
+        {
+            if (countsForLookahead) _lookahead.OnTurnEnded(now);
+            if (_ready is [var first, ..])
+            {
+                _ready.RemoveAt(0);
+                first.SetResult(true);
+                return;
+            }
+
+            _queue.ReleaseSlot();
+        }
+
+        Wake();
+    }
+
+    /// <inheritdoc cref="Lookahead.End"/>
+    public void LeaveLookahead()
+    {
+        lock (_gate) _lookahead.End();
+        Wake();
+    }
+
+    public bool Admits(CrashRetry retry)
+    {
+        lock (_gate) return _queue.Admits(retry);
+    }
+
+    public bool TryBeginRetry(CrashRetry retry)
+    {
+        lock (_gate) return _queue.TryBeginRetry(retry);
+    }
+
+    public void EndRetry()
+    {
+        lock (_gate) _queue.EndRetry();
+        Wake();
+    }
+
+    private bool HasWaitingAt(long now) => _ready.Count > 0 || _queue.HasWaiting(now);
+}

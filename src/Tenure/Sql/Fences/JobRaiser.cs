@@ -1,0 +1,73 @@
+using System.Transactions;
+
+namespace Tenure;
+
+/// <summary>
+/// Raises the fences of jobs that start together with one command and one commit. A raise that finds no batch under way begins
+/// at once, and those that arrive meanwhile form the next batch. It serves only the usual case of a free row without a former
+/// leader's session, so no job waits for another's row. <see cref="FenceRaiser"/> does the rest.
+/// </summary>
+/// <remarks>The queue has at most one entry for each job of the set.</remarks>
+internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
+{
+    /// <summary>After this time, the next batch begins beside the last one, whose connection may hang.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>How long a batch collects the raises of a burst.</summary>
+    private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(20);
+
+    private readonly Lock _gate = new();
+    private Batch? _collecting;
+    private Task _last = Task.CompletedTask;
+
+    /// <summary>Whether the last batch has raised anything.</summary>
+    public bool Works { get; private set; }
+
+    /// <summary>Returns false if the token needs a raise of its own.</summary>
+    public async Task<bool> TryRaiseAsync(FencingToken token, CancellationToken cancellationToken)
+    {
+        // The rollback of a caller's transaction would undo the raises of other jobs.
+        if (!fence.CanRaiseTogether(token) || Transaction.Current is not null) return false;
+        Batch batch;
+        Task? previous = null;
+        lock (_gate)
+        {
+            if (_collecting is null) previous = token.Origin!.IsInBurst ? Task.WhenAll(_last, Task.Delay(Linger, cancellationToken)) : _last;
+            batch = _collecting ??= new Batch();
+            _last = batch.Raised.Task;
+            if (!batch.Tokens.TryAdd(token.Scope, token)) return false;
+        }
+
+        if (previous is not null) await RunAsync(batch, previous, cancellationToken);
+        return (await batch.Raised.Task.WaitAsync(cancellationToken)).Contains(token.Scope);
+    }
+
+    /// <summary>If the batch's first caller fails or is cancelled, each of the others tries by itself.</summary>
+    private async Task RunAsync(Batch batch, Task previous, CancellationToken cancellationToken)
+    {
+        HashSet<string>? raised = null;
+        try
+        {
+            await previous.WaitAsync(MaxWait, cancellationToken).SuppressThrowing();
+            lock (_gate) _collecting = null;
+            raised = await database.UseAsync(
+                (_, connection) => fence.RaiseTogetherAsync(connection, batch.Tokens.Values, cancellationToken), cancellationToken);
+
+            // Without a default database, the works raise their own fences.
+            raised ??= [.. batch.Tokens.Keys];
+        }
+        finally
+        {
+            Works = raised is { Count: > 0 };
+            batch.Raised.SetResult(raised ?? []);
+        }
+    }
+
+    private sealed class Batch
+    {
+        public Dictionary<string, FencingToken> Tokens { get; } = [];
+
+        /// <summary>The jobs whose raises are complete.</summary>
+        public TaskCompletionSource<HashSet<string>> Raised { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}
