@@ -25,7 +25,12 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     # With `--schedule`, add report.tenure-record.schedule.
-    resourceNames: [report, report.tenure-record.tenure-deposed]
+    resourceNames:
+      - report
+      - report.tenure-record.tenure-deposed
+      # These two are for a fast takeover.
+      - report.tenure-record.tenure-beacon
+      - report.tenure-record.tenure-peers
     verbs: [get, update, watch]
   # A rule that names objects cannot permit to create them.
   - apiGroups: [coordination.k8s.io]
@@ -72,6 +77,7 @@ spec:
         - name: report
           image: report:latest
           imagePullPolicy: IfNotPresent
+          # If the program's writes are fenced, add `--fast-takeover-endpoint, "0.0.0.0:7400"`: see worker-beacons.yaml.
           command: [tenure, run, report, --backend, kubernetes, --, /app/report]
           env:
             # `tenure run` locks a file here while the program runs.

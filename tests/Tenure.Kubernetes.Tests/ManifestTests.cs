@@ -33,9 +33,7 @@ public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared)
     public async Task The_worker_may_do_what_its_election_needs_and_nothing_else()
     {
         ApiServer server = await shared.Server;
-        (await ApplyAsync(server, "worker.yaml")).ErrorText.ShouldBeEmpty();
-        await Eventually.IsTrueAsync("the role counts", _ => MayAsync(server, "update", "leases/report"));
-        string account = server.WriteKubeConfig($"token: {ApiServer.Admin}, as: '{Worker}'");
+        string account = await ApplyWorkerAsync(server);
 
         LeaderElection candidate = Candidate(
             new KubernetesCoordinator(server, kubernetes => (kubernetes.KubeConfig, kubernetes.Namespace) = (account, "reports")),
@@ -45,6 +43,42 @@ public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared)
 
         leadership.Token.Holder.ShouldBe("pod");
         (await MayAsync(server, "update", "leases/other")).ShouldBeFalse();
+    }
+
+    /// <summary>The API server validates the policy, but only a network plugin would enforce it.</summary>
+    [SkippableFact]
+    [Trait("Category", "Liveness")]
+    public async Task The_role_of_the_worker_permits_a_fast_takeover()
+    {
+        ApiServer server = await shared.Server;
+        string account = await ApplyWorkerAsync(server);
+        (await ApplyAsync(server, "worker-beacons.yaml")).Lines.ShouldBe(["networkpolicy.networking.k8s.io/report-beacons created"]);
+        using TakeoverCandidates pods = new("report", "--backend", "kubernetes", "--kubeconfig", account, "--namespace", "reports");
+        try
+        {
+            await using ChildProcess first = pods.Start("first");
+            CommandStart before = await TakeoverCandidates.StartOfAsync(first);
+            first.Errors.ToString().ShouldNotContain("waits for the lease");
+            await using ChildProcess second = pods.Start("second");
+            await TakeoverCandidates.ReadyAsync(second);
+
+            first.Send(Signal.Kill);
+
+            (await TakeoverCandidates.StartOfAsync(second)).Token.ShouldBeGreaterThan(before.Token);
+            second.Errors.ToString().ShouldNotContain("waits for the lease");
+        }
+        finally
+        {
+            await KubectlAsync(server, "delete", "lease", "report", "--namespace", "reports");
+        }
+    }
+
+    /// <summary>Returns the kubeconfig of the worker's service account.</summary>
+    private static async Task<string> ApplyWorkerAsync(ApiServer server)
+    {
+        (await ApplyAsync(server, "worker.yaml")).ErrorText.ShouldBeEmpty();
+        await Eventually.IsTrueAsync("the role counts", _ => MayAsync(server, "update", "leases/report"));
+        return server.WriteKubeConfig($"token: {ApiServer.Admin}, as: '{Worker}'");
     }
 
     private static Task<CommandOutput> ApplyAsync(ApiServer server, string manifest) =>

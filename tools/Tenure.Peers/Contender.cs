@@ -18,6 +18,8 @@ internal sealed record Contender(string Store, string Name, Func<Candidate, Task
     public static IReadOnlyList<Contender> All { get; } =
     [
         new("PostgreSQL", "Tenure", c => TenureAsync(c, PostgresElection.Create(c.Election, c.Database))),
+        new("PostgreSQL", "Tenure, fast takeover",
+            c => TenureAsync(c, PostgresElection.Create(c.Election, c.Database, options: CrashComparison.Options()))),
         new("PostgreSQL", "DistributedLock", c => PostgresLockAsync(c, "", lossToken: false)),
         new("PostgreSQL", "DistributedLock, loss token", c => PostgresLockAsync(c, "", lossToken: true)),
         new("PostgreSQL", "DistributedLock, loss token, connection check of 1 s",

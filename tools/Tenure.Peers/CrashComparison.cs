@@ -66,7 +66,7 @@ internal sealed class CrashComparison(Addresses addresses, int trials)
             ]));
     }
 
-    private static LeaderElectionOptions Options() => new() { FastTakeover = true, FastTakeoverEndpoint = new(IPAddress.Loopback, 0) };
+    public static LeaderElectionOptions Options() => new() { FastTakeover = true, FastTakeoverEndpoint = new(IPAddress.Loopback, 0) };
 
     private static LeaderElection OnEtcd(Candidate candidate, string[] endpoints)
     {

@@ -5,6 +5,7 @@ using Tenure.Peers.Embedded;
 using Tenure.Peers.Jobs;
 using Tenure.Peers.Partitions;
 using Tenure.Peers.Tenants;
+using Tenure.Peers.Ticks;
 
 if (args is ["candidate", var index, var election, var json])
 {
@@ -14,6 +15,7 @@ if (args is ["candidate", var index, var election, var json])
 
 if (args is ["replica", var settings]) return await Replica.RunAsync(JsonSerializer.Deserialize<ReplicaSettings>(settings)!);
 if (args is ["members", var host]) return await MemberHost.RunAsync(JsonSerializer.Deserialize<HostSettings>(host)!);
+if (args is ["crashing", var kind, var job, var cron, var database]) return await CrashingReplica.RunAsync(kind, job, cron, database);
 if (args is ["node", var library, var own, var ports, var folder])
     return await EmbeddedMember.RunAsync(library, int.Parse(own), [.. ports.Split(',').Select(int.Parse)], folder);
 
@@ -25,6 +27,7 @@ Func<Servers, CancellationToken, Task>? command = args[..^(size is null ? 0 : 1)
     [] => CompareElectionsAsync,
     ["crashes", var tenure] => async (servers, token) =>
         Console.WriteLine(await new CrashComparison(await servers.StartAsync(tenure, token), size ?? 20).RunAsync(token)),
+    ["early-crashes"] => (servers, token) => EarlyCrashComparison.RunAsync(servers, size ?? 9, token),
     ["embedded"] => async (_, token) => Console.WriteLine(await EmbeddedComparison.RunAsync(size ?? 9, token)),
     ["jobs"] when size is null => (servers, token) => CompareJobsAsync(servers, JobComparison.Parts.Keys, token),
     ["jobs", var part] when JobComparison.Parts.ContainsKey(part) => (servers, token) => CompareJobsAsync(servers, [part], token),
@@ -38,7 +41,7 @@ if (command is null)
     Console.Error.WriteLine(
         "Usage: Tenure.Peers [TRIALS], or Tenure.Peers jobs [effects [FAULTS] | delay [TICKS] | takeover [KILLS] | idle [JOBS] "
         + "| burst [JOBS] | many [COUNT]] [--alone], "
-        + "or Tenure.Peers crashes TENURE [TRIALS], or Tenure.Peers embedded [TRIALS], "
+        + "or Tenure.Peers crashes TENURE [TRIALS], or Tenure.Peers early-crashes [TRIALS], or Tenure.Peers embedded [TRIALS], "
         + $"or Tenure.Peers {PartitionSettings.Usage}, or Tenure.Peers {TenantSettings.Usage}, with positive numbers.");
     return 2;
 }

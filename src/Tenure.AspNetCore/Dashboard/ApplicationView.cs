@@ -70,7 +70,7 @@ internal sealed class ApplicationView
 
     /// <summary>Leaves out what the list of jobs shows.</summary>
     private static IEnumerable<ProblemRow> ProblemsOf(HostedElection hosted) =>
-        from problem in hosted.Election.Health.GetStatus().Problems
+        from problem in hosted.Election.Health.GetStatus().ProblemsAndWarnings
         where !ApplicationJob.Shows(problem)
         select new ProblemRow(hosted.Name, problem.Kind, OneLine.Of(problem.Message));
 

@@ -186,6 +186,7 @@ internal static partial class TenureDialect
             "call leadership.Enter() there", "add CreatePerLeadership for it", "': the new schedule repeats a period",
             "': a fenced write of the leader has failed", "': a decorator of IHostedService", " is started a second time, which a host",
             " shuts its scheduler down for good", "': this replica has lost its lease in the startup step",
+            "': cannot join the list of replicas",
             "': its jobs could not be compared with their fences", "': repaired ", "': its record is from before an operator "),
     ];
 

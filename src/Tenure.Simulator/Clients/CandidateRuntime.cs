@@ -24,6 +24,8 @@ internal sealed class CandidateRuntime(SimulatedTime time, ProcessTasks tasks, R
 
     public override IBeaconNetwork Beacons => Sockets ?? throw new InvalidOperationException("This process has no simulated sockets.");
 
+    public override PeerWatches Peers => field ??= new(this);
+
     /// <summary>A callback calls this method if it would block for a time and then continue.</summary>
     public void Block(TimeSpan time, Action rest) => _rest = async () =>
     {

@@ -39,7 +39,7 @@ internal sealed class SimulatedBeacon : IBeaconNetwork
     }
 
     /// <summary>Whether a living process has received the greeting on a connection that is still open.</summary>
-    public bool IsWatched => _accepted.Any(each => each is { IsGreeted: true, IsOver: false });
+    public bool IsWatched => CountWatchers(_address) > 0;
 
     private TimeSpan Now => _world.Scheduler.Now;
 
@@ -47,6 +47,8 @@ internal sealed class SimulatedBeacon : IBeaconNetwork
     public bool HasMisled(RecordProcess standby) => _misled.Contains(standby);
 
     public BeaconAddress Listen(IPEndPoint? endpoint) => _address;
+
+    public int CountWatchers(BeaconAddress own) => _accepted.Count(each => each is { IsGreeted: true, IsOver: false });
 
     public async Task<ConnectionEnd> ConnectAsync(IPEndPoint endpoint, Action<Guid> greeted, CancellationToken cancellationToken)
     {

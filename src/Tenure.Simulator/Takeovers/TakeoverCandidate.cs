@@ -10,6 +10,9 @@ internal sealed class TakeoverCandidate(RecordWorld world, TakeoverChecker check
     /// <summary>The token with which the process works; null after it was notified of the end.</summary>
     public long? Token { get; private set; }
 
+    /// <summary>Ends the present leadership after its next write.</summary>
+    public bool ShallResign { get; set; }
+
     public override void OnRequest(SimulatedObject record, ReadOnlyMemory<byte> content, bool isFaulty)
     {
         if (record == World.Store.Lease && !content.IsEmpty) checker.Sent(content, this);
@@ -31,13 +34,15 @@ internal sealed class TakeoverCandidate(RecordWorld world, TakeoverChecker check
     private async Task LeadAsync(Leadership leadership)
     {
         Token = leadership.Token.Number;
+        ShallResign = false;
+        checker.WorkBegan?.Invoke(this);
         do
         {
             await Task.Delay(Random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(500)), Time, leadership.Lost)
                 .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
             checker.Write(leadership.Token);
         }
-        while (!leadership.Lost.IsCancellationRequested && (World.IsCalm || !Random.Chance(10)));
+        while (!leadership.Lost.IsCancellationRequested && !ShallResign && (World.IsCalm || !Random.Chance(10)));
 
         Token = null;
         World.Narrate($"{Name} ends its leadership: {leadership.LossReason ?? LossReason.Resigned}");

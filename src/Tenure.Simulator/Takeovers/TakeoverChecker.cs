@@ -41,6 +41,9 @@ internal sealed class TakeoverChecker
     /// <summary>The process that the record names.</summary>
     public TakeoverCandidate? Holder { get; private set; }
 
+    /// <summary>Called in the first line of a leader's work.</summary>
+    public Action<TakeoverCandidate>? WorkBegan { get; set; }
+
     private TimeSpan Now => _world.Scheduler.Now;
 
     private TimeSpan RoundTrip => _world.Scenario.MaxLatency * 2;
@@ -64,6 +67,14 @@ internal sealed class TakeoverChecker
         // A firewall affects no request to the store.
         TimeSpan end = Now + (kind is "kill" or "reset" ? TimeSpan.Zero : duration) + Recovery;
         if (kind != "false evidence" && end > _recoveredAt) _recoveredAt = end;
+    }
+
+    /// <summary>The standbys may have to poll for the consent, and the former leader pauses for up to a second.</summary>
+    public void KilledInFirstLine(TakeoverCandidate victim)
+    {
+        int leaderships = _order.Count;
+        TimeSpan within = SimulatedBeacon.MaxLinger + MaxPollInterval + TimeSpan.FromSeconds(1) + (RoundTrip * 10);
+        Expect("slow-takeover", within, () => _order.Count > leaderships, $"nobody follows {victim.Name} from its first line");
     }
 
     /// <summary>A write through a model of the fence. It must fail once a later leadership has written.</summary>

@@ -60,8 +60,23 @@ internal sealed class TakeoverSimulation
         RunFor(_world.Scenario.Unrest + Calm);
         if (_hasFalseEvidence) InjectAtRest("false evidence");
         InjectAtRest("kill");
+        KillNextLeaderInFirstLine();
         return _world.Result();
     }
+
+    private void KillNextLeaderInFirstLine()
+    {
+        _checker.Holder?.ShallResign = true;
+        _checker.WorkBegan = leader => _world.Scheduler.After(TimeSpan.Zero, () =>
+        {
+            _checker.WorkBegan = null;
+            if (leader.Beacon is not null && HasFastStandby(leader)) _checker.KilledInFirstLine(leader);
+            _fleet.Inject("kill", leader, TimeSpan.FromSeconds(1));
+        });
+        RunFor(Lease);
+    }
+
+    private bool HasFastStandby(TakeoverCandidate leader) => _fleet.Current.Any(other => other != leader && other.Beacon is not null);
 
     private void InjectAtRest(string kind)
     {
@@ -71,7 +86,7 @@ internal sealed class TakeoverSimulation
             return;
         }
 
-        if (leader.Beacon is { IsWatched: false } && _fleet.Current.Any(other => other != leader && other.Beacon is not null))
+        if (leader.Beacon is { IsWatched: false } && HasFastStandby(leader))
             _world.Report("progress", $"no standby is connected to {leader.Name} after the faults");
         Inject(kind, leader, TimeSpan.FromSeconds(1));
         RunFor(Lease * 2);

@@ -115,7 +115,7 @@ public sealed partial class LeaderElection
         CustomBackend? preferenceBackend = board is null ? null : new(board, context.Runtime);
         return new LeaderElection(context, new CustomBackend(backend, context.Runtime), preferenceBackend)
         {
-            DefaultWarmUp = InMemoryWarmUp.RunAsync,
+            WarmUpTakeover = TakeoverWarmUp.RunAsync,
         };
     }
 
@@ -148,7 +148,7 @@ public sealed partial class LeaderElection
         backend ??= connect(context);
         bool hasPreference = context.Options.Preference != Preference.None;
         IElectionBackend? preferenceBackend = hasPreference ? connect(context.For(PreferenceElection.NameOf(context.Name))) : null;
-        return new LeaderElection(context, backend, preferenceBackend, connect) { DefaultWarmUp = InMemoryWarmUp.RunAsync };
+        return new LeaderElection(context, backend, preferenceBackend, connect) { WarmUpTakeover = TakeoverWarmUp.RunAsync };
     }
 
     private static void ThrowIfBroken(string name, IEnumerable<string> problems)

@@ -16,7 +16,6 @@ namespace Tenure;
 public sealed partial class LeaderElection : ILeaderElection, IDisposable
 {
     private readonly PreferenceElection? _preference;
-    private readonly FastTakeover? _takeover;
     private readonly BackendFactory? _connect;
     private readonly CancellationTokenSource _disposed = new();
     private int _isDisposed;
@@ -24,7 +23,8 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     /// <param name="preferenceBackend">The backend of the preference election; null if the candidate has no preference.</param>
     /// <param name="connect">Connects this candidate to another election at the same service.</param>
     internal LeaderElection(
-        ElectionContext context, IElectionBackend backend, IElectionBackend? preferenceBackend = null, BackendFactory? connect = null)
+        ElectionContext context, IElectionBackend backend, IElectionBackend? preferenceBackend = null, BackendFactory? connect = null,
+        PeerList? peers = null)
     {
         Context = context;
         Backend = backend;
@@ -35,7 +35,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
         Monitor = new LeaderMonitor(context, backend, Health);
         if (preferenceBackend is not null && Options.Preference != Preference.None)
             _preference = new PreferenceElection(context, preferenceBackend, RunCampaignAsync);
-        if (Options.FastTakeover && !backend.Capabilities.DetectsCrashes) _takeover = new FastTakeover(this, _disposed.Token);
+        if (Options.FastTakeover && !backend.Capabilities.DetectsCrashes) Peers = peers ?? new PeerList(this);
     }
 
     /// <inheritdoc/>
@@ -53,16 +53,20 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
 
     internal ElectionJournal Journal { get; }
 
+    /// <summary>Null without a fast takeover. Siblings share it.</summary>
+    internal PeerList? Peers { get; }
+
     /// <summary>Whether <see cref="OpenSibling"/> works.</summary>
     internal bool HasSiblings => _connect is not null;
 
-    /// <summary>The warm-up for a fast takeover on a backend that has none of its own.</summary>
-    internal Func<Task>? DefaultWarmUp { get; init; }
+    /// <summary>The warm-up for a fast takeover. It includes that of the backend.</summary>
+    internal Func<LeaderElection, Task>? WarmUpTakeover { get; init; }
 
     /// <summary>A clock of the caller's own rules out a warm-up, because only the caller advances that clock.</summary>
     internal bool WarmsUp => Options.WarmUp && Runtime.Time == MachineTime.Instance && ChosenWarmUp is not null;
 
-    private Func<Task>? ChosenWarmUp => Backend.Capabilities.WarmUpAsync ?? (Options.FastTakeover ? DefaultWarmUp : null);
+    private Func<Task>? ChosenWarmUp =>
+        Peers is not null && WarmUpTakeover is { } warmUp ? () => warmUp(this) : Backend.Capabilities.WarmUpAsync;
 
     /// <summary>What this candidate does now, and which problems it has.</summary>
     internal ElectionHealth Health => Journal.Health;
@@ -80,7 +84,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     public async ValueTask<Leadership> CampaignAsync(CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        if (WarmsUp) WarmUp.Schedule(ChosenWarmUp!);
+        if (Peers is null) ScheduleWarmUp();
         if (Journal.IsHosted) Monitor.StartPolling();
         return await (_preference?.CampaignAsync(cancellationToken) ?? RunCampaignAsync(cancellationToken));
     }
@@ -129,9 +133,8 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     {
         BackendFactory connect = _connect ?? throw new NotSupportedException(
             $"Election '{Name}' also needs a backend for '{sibling.Name}'. Add it to a host with UseBackend.");
-        return new(sibling, connect(Context.ForBackendOf(sibling)), connect: connect)
+        return new(sibling, connect(Context.ForBackendOf(sibling)), connect: connect, peers: Peers)
         {
-            DefaultWarmUp = DefaultWarmUp,
             Journal = { RefusedWrites = Journal.RefusedWrites },
         };
     }
@@ -154,8 +157,15 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
         _preference?.Dispose();
     }
 
-    private ValueTask<Leadership> RunCampaignAsync(CancellationToken cancellationToken) =>
-        _takeover is null ? RunCandidacyAsync(cancellationToken) : _takeover.CampaignAsync(RunCandidacyAsync, cancellationToken);
+    /// <summary>With a fast takeover, the <see cref="PeerList"/> calls it for its owner, which outlives the siblings.</summary>
+    internal void ScheduleWarmUp()
+    {
+        if (WarmsUp) WarmUp.Schedule(ChosenWarmUp!);
+    }
+
+    private ValueTask<Leadership> RunCampaignAsync(CancellationToken cancellationToken) => Peers is null
+        ? RunCandidacyAsync(cancellationToken)
+        : new FastTakeover(this, Peers).CampaignAsync(RunCandidacyAsync, cancellationToken);
 
     private ValueTask<Leadership> RunCandidacyAsync(CancellationToken cancellationToken) =>
         new Candidacy(Context, Backend, Journal).RunAsync(cancellationToken);

@@ -42,8 +42,10 @@ public sealed class CrashDetectorTests
     [InlineData("none:Refused", true)]
     [InlineData("none:Failed", false)]
     [InlineData("own:Closed", false)]
-    public async Task Only_another_refusal_confirms_old_evidence(string connection, bool isConfirmed) =>
-        (await new CrashDetector(Beacon, new Runtime(new(connection))).IsStillRefusedAsync(Beacon.Endpoints[0], default))
+    [InlineData("none:Closed", false)]
+    [InlineData("other:Failed", true)]
+    public async Task Only_another_refusal_or_a_new_process_confirms_old_evidence(string connection, bool isConfirmed) =>
+        (await new CrashDetector(Beacon, new Runtime(new(connection))).IsStillGoneAsync(Beacon.Endpoints[0], default))
             .ShouldBe(isConfirmed);
 
     private sealed class Runtime(ScriptedNetwork network) : ElectionRuntime(TimeProvider.System, TaskScheduler.Default, Random.Shared)
@@ -57,6 +59,8 @@ public sealed class CrashDetectorTests
         public Queue<string> Steps { get; } = new(script.Split(' '));
 
         public BeaconAddress Listen(IPEndPoint? endpoint) => throw new NotSupportedException();
+
+        public int CountWatchers(BeaconAddress own) => throw new NotSupportedException();
 
         public Task<ConnectionEnd> ConnectAsync(IPEndPoint endpoint, Action<Guid> greeted, CancellationToken cancellationToken)
         {

@@ -78,6 +78,7 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
         return new WorkloadStatus([.. OwnProblems, .. readings.SelectMany(reading => reading.Problems)])
         {
             Role = readings.Select(reading => reading.Role).FirstOrDefault(role => role is not null),
+            Warnings = [.. readings.SelectMany(reading => reading.Warnings)],
             Details = readings.SelectMany(reading => reading.Details),
             Data = readings.SelectMany(reading => reading.Data),
         };

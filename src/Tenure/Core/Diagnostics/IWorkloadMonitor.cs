@@ -16,6 +16,11 @@ internal sealed record WorkloadStatus(IReadOnlyList<ElectionProblem> Problems)
     /// <summary>What this process does, in place of "leads" or "stands by".</summary>
     public string? Role { get; init; }
 
+    /// <summary>The health check and the dashboard show them, but they change neither the status nor the gauge.</summary>
+    public IReadOnlyList<ElectionProblem> Warnings { get; init; } = [];
+
+    public IEnumerable<ElectionProblem> ProblemsAndWarnings => Problems.Concat(Warnings);
+
     /// <summary>Further parts of the health check's description.</summary>
     public IEnumerable<string> Details { get; init; } = [];
 

@@ -34,6 +34,8 @@ internal partial class ElectionRuntime(TimeProvider time, TaskScheduler tasks, R
 
     public virtual IBeaconNetwork Beacons => TcpBeaconNetwork.Instance;
 
+    public virtual PeerWatches Peers => PeerWatches.OfProcess;
+
     /// <summary>
     /// The machine's runtime with the given clock. Many hosts register the system's clock as a service. This
     /// method replaces it by the clock that also counts suspended time.

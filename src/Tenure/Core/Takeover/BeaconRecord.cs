@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -21,10 +20,8 @@ internal sealed record BeaconRecord(LeaderInfo Leader, BeaconAddress Beacon)
         {
             StoredBeacon? stored = JsonSerializer.Deserialize(content, BeaconJson.Default.StoredBeacon);
             if (stored is null || stored.Format != CurrentFormat) return null;
-            if (stored.Endpoints.Length is 0 or > BeaconAddress.MaxEndpoints) return null;
-            IPEndPoint[] endpoints = [.. stored.Endpoints.Select(EndpointOf).OfType<IPEndPoint>()];
-            return endpoints.Length == stored.Endpoints.Length && FencingToken.IsName(stored.Holder)
-                ? new(new LeaderInfo(stored.Holder, stored.Token), new BeaconAddress(stored.Id, endpoints))
+            return BeaconAddress.Parse(stored.Id, stored.Endpoints) is { } beacon && FencingToken.IsName(stored.Holder)
+                ? new(new LeaderInfo(stored.Holder, stored.Token), beacon)
                 : null;
         }
         catch (JsonException)
@@ -34,12 +31,8 @@ internal sealed record BeaconRecord(LeaderInfo Leader, BeaconAddress Beacon)
     }
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(
-        new StoredBeacon(CurrentFormat, Leader.CandidateId, Leader.TokenNumber, Beacon.Id, [.. Beacon.Endpoints.Select(each => $"{each}")]),
+        new StoredBeacon(CurrentFormat, Leader.CandidateId, Leader.TokenNumber, Beacon.Id, Beacon.ToTexts()),
         BeaconJson.Default.StoredBeacon);
-
-    private static IPEndPoint? EndpointOf(string? text) =>
-        IPEndPoint.TryParse(text ?? "", out IPEndPoint? endpoint) && endpoint.Port > 0
-        && BeaconAddress.IsRoutable(endpoint.Address) && !BeaconAddress.IsWildcard(endpoint.Address) ? endpoint : null;
 }
 
 internal sealed record StoredBeacon(int Format, string Holder, long Token, Guid Id, string?[] Endpoints);
@@ -50,4 +43,6 @@ internal sealed record StoredBeacon(int Format, string Holder, long Token, Guid 
     RespectNullableAnnotations = true,
     AllowDuplicateProperties = false)]
 [JsonSerializable(typeof(StoredBeacon))]
+[JsonSerializable(typeof(StoredFormat))]
+[JsonSerializable(typeof(StoredPeers))]
 internal sealed partial class BeaconJson : JsonSerializerContext;

@@ -29,11 +29,11 @@ internal sealed class CrashDetector(BeaconAddress beacon, ElectionRuntime runtim
         return null;
     }
 
-    /// <summary>Whether the address that gave the evidence still refuses connections.</summary>
-    public async Task<bool> IsStillRefusedAsync(IPEndPoint endpoint, CancellationToken cancellationToken)
+    /// <summary>Whether the address that gave the evidence still refuses connections, or belongs to a new process.</summary>
+    public async Task<bool> IsStillGoneAsync(IPEndPoint endpoint, CancellationToken cancellationToken)
     {
-        using TimeoutScope timeout = runtime.StartTimeout(GreetingTimeout, cancellationToken);
-        return await runtime.Beacons.ConnectAsync(endpoint, _ => { }, timeout.Token) == ConnectionEnd.Refused;
+        (ConnectionEnd end, Guid? id) = await ConnectAsync(endpoint, needsGreeting: true, stays: false, cancellationToken);
+        return id is null ? end == ConnectionEnd.Refused : id != beacon.Id;
     }
 
     private async Task<bool> WatchAsync(IPEndPoint endpoint, CancellationToken cancellationToken)
@@ -42,7 +42,7 @@ internal sealed class CrashDetector(BeaconAddress beacon, ElectionRuntime runtim
         for (int closes = 0; ; closes++)
         {
             // A reconnection needs no greeting: a child process may keep the port open until it has ended too.
-            (ConnectionEnd end, Guid? id) = await ConnectAsync(endpoint, needsGreeting: closes == 0, cancellationToken);
+            (ConnectionEnd end, Guid? id) = await ConnectAsync(endpoint, needsGreeting: closes == 0, stays: true, cancellationToken);
             if (end == ConnectionEnd.Refused) return closes > 0;
             bool isSameBeacon = id is null ? closes > 0 : id == beacon.Id;
             if (end != ConnectionEnd.Closed || !isSameBeacon) return false;
@@ -51,7 +51,7 @@ internal sealed class CrashDetector(BeaconAddress beacon, ElectionRuntime runtim
     }
 
     private async Task<(ConnectionEnd End, Guid? Id)> ConnectAsync(
-        IPEndPoint endpoint, bool needsGreeting, CancellationToken cancellationToken)
+        IPEndPoint endpoint, bool needsGreeting, bool stays, CancellationToken cancellationToken)
     {
         using CancellationTokenSource timeout = new(needsGreeting ? GreetingTimeout : Timeout.InfiniteTimeSpan, runtime.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -63,8 +63,9 @@ internal sealed class CrashDetector(BeaconAddress beacon, ElectionRuntime runtim
         void Greeted(Guid id)
         {
             greeting = id;
-            timeout.CancelAfter(id == beacon.Id ? Timeout.InfiniteTimeSpan : TimeSpan.Zero);
-            if (id == beacon.Id) Reached?.Invoke(endpoint);
+            bool isWatched = stays && id == beacon.Id;
+            timeout.CancelAfter(isWatched ? Timeout.InfiniteTimeSpan : TimeSpan.Zero);
+            if (isWatched) Reached?.Invoke(endpoint);
         }
     }
 }

@@ -1,38 +1,48 @@
-using System.Net;
-using System.Net.NetworkInformation;
-using System.Net.Sockets;
-using Microsoft.Extensions.Logging;
 using Tenure.Records;
 
 namespace Tenure.Takeover;
 
 /// <summary>
-/// Runs beside the campaigns of a candidate with <see cref="LeaderElectionOptions.FastTakeover"/>. As a leader, it
-/// publishes the beacon of this process. As a standby, it watches the leader's beacon, and evicts a leader whose process
-/// has ended. The campaign then wins as after a release. No failure here ends a campaign.
+/// Runs beside one campaign of a candidate with <see cref="LeaderElectionOptions.FastTakeover"/>. As a standby, it follows the
+/// leaders' consent, and passes it to an <see cref="Evictor"/>. After the victory, it publishes this process's consent. No failure
+/// here ends the campaign.
 /// </summary>
-internal sealed class FastTakeover(LeaderElection election, CancellationToken disposed)
+internal sealed class FastTakeover(LeaderElection election, PeerList peers)
 {
+    /// <summary>A slow record delays the work by at most this time. The consent then follows in the background.</summary>
+    private static readonly TimeSpan ConsentTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Most campaigns for a tick have won by then, and need no watch of the record.</summary>
+    private static readonly TimeSpan QuickVictory = TimeSpan.FromMilliseconds(100);
+
     private readonly ElectionRuntime _runtime = election.Runtime;
-    private readonly ILogger _logger = election.Context.Log;
+    private readonly Evictor _evictor = new(election, peers.Monitor);
 
-    /// <summary>A lasting cause would otherwise be logged for each campaign.</summary>
-    private volatile string? _lastProblem;
+    /// <summary>The standby's last read, which saves the leader one.</summary>
+    private Task<Versioned<BeaconRecord?>>? _lastRead;
 
-    private ILogger SetupLog => election.Context.OncePerFamily(_logger);
+    private volatile bool _hasWon;
 
     /// <param name="campaign">Waits for the leadership.</param>
-    /// <param name="cancellationToken">Ends the campaign.</param>
+    /// <param name="cancellationToken">Ends the campaign. A victory still counts, so it does not end the wait for the consent.</param>
     public async ValueTask<Leadership> CampaignAsync(
         Func<CancellationToken, ValueTask<Leadership>> campaign, CancellationToken cancellationToken)
     {
-        BeaconAddress? beacon = Listen();
+        BeaconAddress? own = peers.Listen();
+        peers.Join();
         CancellationTokenSource over = new();
-        Start(FollowAsync, over.Token);
+        Start(TakeoverPart.Standby, alive => FollowAsync(own, alive), settled: null, over.Token);
         try
         {
             Leadership leadership = await campaign(cancellationToken);
-            if (beacon is not null) Start(alive => PublishAsync(leadership, beacon, alive), leadership.Lost);
+            _hasWon = true;
+
+            // The work may crash in its first line. By then, the consent must be stored, and the peers must be connected.
+            TaskCompletionSource published = new();
+            Start(TakeoverPart.Consent, alive => PublishAsync(leadership, alive), () => published.TrySetResult(), leadership.Lost);
+            TimeSpan timeout = own is null ? TimeSpan.Zero : ConsentTimeout.AtMost(election.Options.LeaseDuration / 2);
+            await Task.WhenAll(published.Task, peers.Introduced)
+                .WaitAsync(timeout, _runtime.Peers.Runtime.Time, leadership.Lost).SuppressThrowing();
             return leadership;
         }
         finally
@@ -41,123 +51,56 @@ internal sealed class FastTakeover(LeaderElection election, CancellationToken di
         }
     }
 
-    private BeaconAddress? Listen()
-    {
-        try
-        {
-            return _runtime.Beacons.Listen(election.Options.FastTakeoverEndpoint);
-        }
-        catch (Exception exception) when (exception is SocketException or NetworkInformationException)
-        {
-            Report($"cannot listen on {election.Options.FastTakeoverEndpoint?.ToString() ?? "a free port"}: {exception.Message}");
-            return null;
-        }
-    }
+    private void Start(TakeoverPart part, Func<CancellationToken, Task> work, Action? settled, CancellationToken over) =>
+        _ = _runtime.Run(() => peers.Monitor.GuardAsync(election, part, work, settled, over));
 
-    private void Start(Func<CancellationToken, Task> work, CancellationToken over) => _ = _runtime.Run(() => GuardAsync(work, over));
-
-    /// <summary>Retries the work after transient errors, which the campaign reports itself.</summary>
-    private async Task GuardAsync(Func<CancellationToken, Task> work, CancellationToken over)
+    private async Task PublishAsync(Leadership leadership, CancellationToken cancellationToken)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(over, disposed);
-        RetryPolicy policy = new()
-        {
-            MaxPause = election.Options.RetryDelay,
-            OnRetry = exception => _logger.FastTakeoverRetries(election.Name, exception.Message),
-        };
-        try
-        {
-            await _runtime.RetryAsync(work, policy, either.Token);
-        }
-        catch (Exception exception)
-        {
-            if (!either.IsCancellationRequested && !disposed.IsCancellationRequested) Report(exception.Message);
-        }
-    }
-
-    private Task PublishAsync(Leadership leadership, BeaconAddress beacon, CancellationToken cancellationToken)
-    {
+        BeaconAddress? beacon;
+        while ((beacon = peers.Listen()) is null) await _runtime.DelayAsync(Backoff.DefaultMaxPause, cancellationToken);
         BeaconRecord own = new(new LeaderInfo(leadership.Token.Holder, leadership.Token.Number), beacon);
+        BeaconDocument document = new(election);
+        Task<Versioned<BeaconRecord?>>? read = Interlocked.Exchange(ref _lastRead, null);
+        if (read is not null) await read.SuppressThrowing();
+
         // A leader that was paused before the read must not replace its successor's beacon.
-        return new BeaconDocument(election).UpdateAsync(_ => leadership.Remaining > TimeSpan.Zero ? own : null, cancellationToken);
+        bool isWritten = read is { IsCompletedSuccessfully: true } && leadership.Remaining > TimeSpan.Zero
+            && await document.TryWriteAsync(own, (await read).Version, cancellationToken) is not null;
+        if (!isWritten) await document.UpdateAsync(_ => leadership.Remaining > TimeSpan.Zero ? own : null, cancellationToken);
+        peers.Monitor.Succeeded(TakeoverPart.Consent);
+        peers.Monitor.Succeeded(TakeoverPart.Standby);
     }
 
-    /// <summary>Watches the beacon that the record names, until the record names another one.</summary>
-    private async Task FollowAsync(CancellationToken cancellationToken)
+    /// <summary>Watches the leadership that the record names, until the record names another one.</summary>
+    private async Task FollowAsync(BeaconAddress? own, CancellationToken cancellationToken)
     {
         BeaconDocument document = new(election);
-        string? version = RecordVersion.Unknown;
+        bool isShortLived = election.Context.IsShortLived;
+        Task mayWatch = _runtime.Peers.Runtime.DelayAsync(isShortLived ? QuickVictory : TimeSpan.Zero, cancellationToken);
         CancellationTokenSource replaced = new();
         try
         {
-            while (true)
+            Versioned<BeaconRecord?> found = await (_lastRead = document.ReadAsync(cancellationToken));
+            peers.Monitor.Succeeded(TakeoverPart.Standby);
+            while (!_hasWon)
             {
-                Versioned<BeaconRecord?> found = await document.ReadNextAsync(version, responded: null, cancellationToken);
-                version = found.Version;
-                // A store that has lost the record says nothing about the leader.
-                if (found.State is null) continue;
-                _ = _runtime.CancelWorkAsync(replaced);
-                replaced = new();
-                Start(alive => WatchAsync(found.State, alive), replaced.Token);
+                // A store that has lost the record says nothing about the leader. Nor does this process's last tick.
+                if (found.State is { } consent && !(isShortLived && consent.Beacon == own))
+                {
+                    _ = _runtime.CancelWorkAsync(replaced);
+                    replaced = new();
+                    Start(TakeoverPart.Standby, alive => _evictor.WatchAsync(consent, alive), settled: null, replaced.Token);
+                }
+
+                await mayWatch.SuppressThrowing();
+                if (_hasWon) return;
+                found = await document.ReadNextAsync(found.Version, responded: null, cancellationToken);
+                _lastRead = Task.FromResult(found);
             }
         }
         finally
         {
             _ = _runtime.CancelWorkAsync(replaced);
         }
-    }
-
-    /// <summary>Returns when the published leadership is over.</summary>
-    private async Task WatchAsync(BeaconRecord published, CancellationToken cancellationToken)
-    {
-        LeaderInfo leader = published.Leader;
-        bool isReached = false;
-        int failures = 0;
-        CrashDetector detector = new(published.Beacon, _runtime)
-        {
-            Reached = endpoint =>
-            {
-                if (!isReached) _logger.BeaconReached(election.Name, leader.CandidateId, leader.TokenNumber, endpoint);
-                isReached = true;
-                failures = 0;
-            },
-        };
-        for (Backoff backoff = new(election.Options.LeaseDuration, _runtime); ; await backoff.PauseAsync(cancellationToken))
-        {
-            IPEndPoint? endpoint = await detector.WatchAsync(cancellationToken);
-            if (endpoint is not null && await TryEvictAsync(leader, detector, endpoint, cancellationToken)) return;
-            if (await election.Backend.GetLeaderAsync(cancellationToken) != leader) return;
-            isReached = false;
-            if (++failures == 2) SetupLog.BeaconUnreachable(election.Name, leader.CandidateId, published.Beacon);
-        }
-    }
-
-    /// <summary>Returns false if the evidence no longer holds after the service has failed.</summary>
-    private async Task<bool> TryEvictAsync(
-        LeaderInfo leader, CrashDetector detector, IPEndPoint endpoint, CancellationToken cancellationToken)
-    {
-        Backoff backoff = new(_runtime);
-        while (true)
-        {
-            try
-            {
-                // The victory that follows ends the watch, possibly before the response arrives. The log needs the response.
-                if (await election.Backend.TryEvictAsync(leader, disposed))
-                    _logger.LeaderEvicted(election.Name, leader.CandidateId, leader.TokenNumber, endpoint);
-                return true;
-            }
-            catch (LeaderElectionException exception) when (exception.IsTransient)
-            {
-                _logger.FastTakeoverRetries(election.Name, exception.Message);
-                await backoff.PauseAsync(cancellationToken);
-                if (!await detector.IsStillRefusedAsync(endpoint, cancellationToken)) return false;
-            }
-        }
-    }
-
-    private void Report(string problem)
-    {
-        if (_lastProblem != problem) SetupLog.FastTakeoverFailed(election.Name, OneLine.Of(problem));
-        _lastProblem = problem;
     }
 }

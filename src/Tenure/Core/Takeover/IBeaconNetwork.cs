@@ -13,6 +13,9 @@ internal interface IBeaconNetwork
     /// <exception cref="System.Net.Sockets.SocketException">The process cannot listen there.</exception>
     BeaconAddress Listen(IPEndPoint? endpoint);
 
+    /// <summary>Returns how many open connections have got the greeting of a beacon of this process.</summary>
+    int CountWatchers(BeaconAddress own);
+
     /// <summary>Connects to a beacon, sends nothing, and returns when the connection has ended.</summary>
     /// <param name="endpoint">One of the beacon's addresses.</param>
     /// <param name="greeted">Called with the id that the other side has sent, if it sends one and is not behind a proxy.</param>
@@ -33,7 +36,25 @@ internal sealed record BeaconAddress(Guid Id, IReadOnlyList<IPEndPoint> Endpoint
 
     public static bool IsWildcard(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
+    /// <summary>Returns null for stored addresses that no beacon has.</summary>
+    public static BeaconAddress? Parse(Guid id, string?[] texts)
+    {
+        if (texts.Length is 0 or > MaxEndpoints) return null;
+        IPEndPoint[] endpoints = [.. texts.Select(EndpointOf).OfType<IPEndPoint>()];
+        return endpoints.Length == texts.Length ? new BeaconAddress(id, endpoints) : null;
+    }
+
+    public string[] ToTexts() => [.. Endpoints.Select(each => $"{each}")];
+
+    public bool Equals(BeaconAddress? other) => Id == other?.Id && Endpoints.SequenceEqual(other.Endpoints);
+
+    public override int GetHashCode() => Id.GetHashCode();
+
     public override string ToString() => string.Join(", ", Endpoints);
+
+    private static IPEndPoint? EndpointOf(string? text) =>
+        IPEndPoint.TryParse(text ?? "", out IPEndPoint? endpoint) && endpoint.Port > 0
+        && IsRoutable(endpoint.Address) && !IsWildcard(endpoint.Address) ? endpoint : null;
 }
 
 internal enum ConnectionEnd

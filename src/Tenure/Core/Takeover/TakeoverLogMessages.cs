@@ -23,4 +23,12 @@ internal static partial class TakeoverLogMessages
 
     [LoggerMessage(254, LogLevel.Debug, "Election '{Election}': a request for the fast takeover failed: {Trouble}; trying again")]
     public static partial void FastTakeoverRetries(this ILogger logger, string election, string trouble);
+
+    [LoggerMessage(570, LogLevel.Warning,
+        "Election '{Election}': cannot join the list of replicas, so a takeover after an early crash waits for the lease: {Error}")]
+    public static partial void PeerListFailed(this ILogger logger, string election, string error);
+
+    [LoggerMessage(571, LogLevel.Warning,
+        "Election '{Election}': cannot reach the replica '{Replica}' at {Endpoints}, so a takeover from it waits for its lease")]
+    public static partial void PeerUnreachable(this ILogger logger, string election, string replica, BeaconAddress endpoints);
 }

@@ -20,6 +20,7 @@ internal sealed class TcpBeacon
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
 
     private int _connections;
+    private int _watchers;
 
     /// <inheritdoc cref="IBeaconNetwork.Listen"/>
     public TcpBeacon(IPEndPoint? endpoint)
@@ -46,6 +47,9 @@ internal sealed class TcpBeacon
     }
 
     public BeaconAddress Address { get; }
+
+    /// <inheritdoc cref="IBeaconNetwork.CountWatchers"/>
+    public int Watchers => Volatile.Read(ref _watchers);
 
     /// <summary>A child process that inherits this socket delays the takeover until it has ended too.</summary>
     public Socket Listener { get; }
@@ -92,7 +96,9 @@ internal sealed class TcpBeacon
             if (Interlocked.Increment(ref _connections) > MaxConnections) return;
             KeepAlive(standby);
             await standby.SendAsync(Greeting(Address.Id, standby));
-            await standby.ReceiveAsync(new byte[1]);
+            Interlocked.Increment(ref _watchers);
+            await standby.ReceiveAsync(new byte[1]).SuppressThrowing();
+            Interlocked.Decrement(ref _watchers);
         }
         catch (SocketException)
         {

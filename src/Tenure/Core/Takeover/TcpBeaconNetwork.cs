@@ -18,6 +18,11 @@ internal sealed class TcpBeaconNetwork : IBeaconNetwork
 
     public BeaconAddress Listen(IPEndPoint? endpoint) => Open(endpoint).Address;
 
+    public int CountWatchers(BeaconAddress own)
+    {
+        lock (_gate) return _beacons.Values.First(beacon => beacon.Address == own).Watchers;
+    }
+
     /// <inheritdoc cref="IBeaconNetwork.Listen"/>
     public TcpBeacon Open(IPEndPoint? endpoint)
     {

@@ -157,6 +157,7 @@ internal sealed class JobDispatcher
     public Task RunAsync(CancellationToken stopping) => Runtime.Run(async () =>
     {
         Journal.Started(GetJobs().Select(job => job.Definition), _sources.Count, _disabledSources, _options.MaxConcurrentRuns);
+        Set.Peers?.Join();
         foreach (ScheduleList source in _sources) source.Start(stopping);
         await using CancellationTokenRegistration stopped = stopping.Register(() => _stopping.TrySetResult());
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);

@@ -160,12 +160,13 @@ internal sealed class JobVisit(JobDispatcher dispatcher, TrackedJob job, bool ha
 
     private async Task PrepareAsync(CancellationToken over)
     {
-        if (await _record.Candidate.GetLeaderAsync(over) is not null)
+        if (await _record.Candidate.GetLeaderAsync(over) is { } leader)
         {
             ReleaseSlot();
             long now = dispatcher.Now;
             long untilDue = Math.Clamp((Known.Rules!.DueAt(Known.State!, now) ?? now) - now, 0, OnDemandRules.LeadTime);
-            await Runtime.DelayAsync(TimeSpan.FromMilliseconds(untilDue) + ShortRun, over);
+            Task shortRun = Runtime.DelayAsync(TimeSpan.FromMilliseconds(untilDue) + ShortRun, over);
+            await (dispatcher.Set.Peers?.WaitUnlessCrashedAsync(shortRun, leader) ?? shortRun);
             await _record.RefreshAsync(isStandby: false, over);
         }
         else if (_record.Candidate.Backend.Capabilities.MissingLease is { } missing && Known.Unclaimed.Version is not null)
