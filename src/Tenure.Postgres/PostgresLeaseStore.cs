@@ -1,5 +1,6 @@
 using Tenure.Leases;
 using Tenure.Records;
+using Tenure.Takeover;
 
 namespace Tenure.Postgres;
 
@@ -64,7 +65,7 @@ internal sealed class PostgresLeaseStore(ElectionContext context, ElectionClient
 
     public ILeaseWatch<ElectionRow> CreateWatch() => new ElectionWatch(this, client, postgres.PollInterval);
 
-    public ILease<ElectionRow> CreateLease() => LeaseOf(context.Runtime.NewGuid());
+    public ILease<ElectionRow> CreateLease() => LeaseOf(LeaseIds.Create(context));
 
     public async Task<bool> TryDeposeAsync(ElectionRow snapshot, CancellationToken cancellationToken)
     {

@@ -4,9 +4,10 @@ using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using Tenure.Contract;
+using Microsoft.Extensions.Logging.Abstractions;
 using Tenure.InMemory;
 using Tenure.Jobs;
+using Tenure.Records;
 using Tenure.Takeover;
 using Tenure.Tests.Records;
 
@@ -85,6 +86,33 @@ public sealed class PeerListTests : IDisposable
         await PeerIsRemovedAsync();
 
         (await standby.GetLeaderAsync()).ShouldBe(new LeaderInfo("peer", namesake.Token.Number));
+    }
+
+    [Fact]
+    public async Task A_lease_whose_id_names_the_beacon_needs_no_record_of_the_consent()
+    {
+        await ListPeerAsync();
+        LeaderElection standby = Joined();
+        LeaderElectionOptions options = new() { LeaseDuration = Lease, FastTakeover = true };
+        using IElectionBackend peer = RecordLeaseStore.Connect(
+            new("shop", options, new PeerRuntime(_peer.Address), NullLogger.Instance), Record, new());
+        (await peer.OpenSession().TryAcquireLeaseAsync(default)).ShouldNotBeNull();
+
+        await _peer.CrashWhenWatchedAsync();
+
+        await standby.CampaignAsync().AsTask().WaitAsync(Eventually.Deadline);
+    }
+
+    [Fact]
+    public async Task The_work_starts_after_its_consent_is_stored()
+    {
+        StandInRecord slow = new() { BeforeRead = () => Task.Delay(500) };
+        _records["job.record.tenure-beacon"] = slow;
+        using LeaderElection job = Joined().OpenJob("job");
+
+        await job.CampaignAsync();
+
+        slow.Text.ShouldNotBeNull().ShouldContain("\"holder\":\"own\"");
     }
 
     [Fact]
@@ -261,4 +289,17 @@ public sealed class PeerListTests : IDisposable
     }
 
     private IVersionedObject Record(string name) => _records.GetOrAdd(name, _ => new InMemoryRecord(name));
+
+    private sealed class PeerRuntime(BeaconAddress beacon)
+        : ElectionRuntime(TimeProvider.System, TaskScheduler.Default, Random.Shared), IBeaconNetwork
+    {
+        public override IBeaconNetwork Beacons => this;
+
+        public BeaconAddress Listen(IPEndPoint? endpoint) => beacon;
+
+        public int CountWatchers(BeaconAddress own) => throw new NotSupportedException();
+
+        public Task<ConnectionEnd> ConnectAsync(IPEndPoint endpoint, Action<Guid> greeted, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
+    }
 }

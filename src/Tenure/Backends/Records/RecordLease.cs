@@ -1,4 +1,5 @@
 using Tenure.Leases;
+using Tenure.Takeover;
 
 namespace Tenure.Records;
 
@@ -11,7 +12,7 @@ internal sealed class RecordLease(ElectionContext context, RecordLeaseStore stor
     /// <summary>A write conflicts only with this campaign's own overlapping requests, so a few attempts do.</summary>
     private const int MaxAttempts = 5;
 
-    private readonly Guid _campaign = context.Runtime.NewGuid();
+    private readonly Guid _campaign = LeaseIds.Create(context);
     private long _token;
     private int _refusals;
 

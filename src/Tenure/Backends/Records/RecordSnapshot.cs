@@ -10,4 +10,6 @@ internal sealed record RecordSnapshot(ElectionRecord? Record, string? Version, T
 {
     public LeaderInfo? Leader =>
         Record is { Holder: { } holder } && Remaining > TimeSpan.Zero ? new LeaderInfo(holder, Record.Token) : null;
+
+    public Guid? LeaseId => Record?.Campaign;
 }

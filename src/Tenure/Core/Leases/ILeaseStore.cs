@@ -80,6 +80,9 @@ internal interface ILeaseSnapshot
 
     /// <summary>Distinguishes the leaderships of a holder that has no token.</summary>
     string? AcquireTime => null;
+
+    /// <summary>The holder's id from <see cref="Takeover.LeaseIds"/>; null unless each take replaces it.</summary>
+    Guid? LeaseId => null;
 }
 
 /// <summary>Waits for changes of the lease on behalf of one caller.</summary>

@@ -94,7 +94,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
     {
         T snapshot = await store.ReadAsync(cancellationToken);
         TimeSpan? remaining = snapshot.Remaining == TimeSpan.MaxValue ? null : snapshot.Remaining;
-        return new LeaseReading(LeaderIn(snapshot), remaining, snapshot.Version);
+        return new LeaseReading(LeaderIn(snapshot), remaining, snapshot.Version) { LeaseId = snapshot.LeaseId };
     }
 
     private LeaderInfo? LeaderIn(T snapshot)

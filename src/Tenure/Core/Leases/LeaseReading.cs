@@ -6,6 +6,9 @@ namespace Tenure.Leases;
 /// <param name="Version">Changes with each renewal; null if the store itself ends a lease that is not renewed.</param>
 internal sealed record LeaseReading(LeaderInfo? Holder, TimeSpan? Remaining = null, string? Version = null)
 {
+    /// <inheritdoc cref="ILeaseSnapshot.LeaseId"/>
+    public Guid? LeaseId { get; init; }
+
     public static async Task<LeaseReading> ReadAsync(IElectionBackend backend, CancellationToken cancellationToken) =>
         backend.Capabilities.ReadLeaseAsync is { } read
             ? await read(cancellationToken)

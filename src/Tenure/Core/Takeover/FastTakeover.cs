@@ -1,5 +1,3 @@
-using Tenure.Records;
-
 namespace Tenure.Takeover;
 
 /// <summary>
@@ -16,7 +14,7 @@ internal sealed class FastTakeover(LeaderElection election, PeerList peers)
     private static readonly TimeSpan QuickVictory = TimeSpan.FromMilliseconds(100);
 
     private readonly ElectionRuntime _runtime = election.Runtime;
-    private readonly Evictor _evictor = new(election, peers.Monitor);
+    private readonly Evictor _evictor = new(election, peers);
 
     /// <summary>The standby's last read, which saves the leader one.</summary>
     private Task<Versioned<BeaconRecord?>>? _lastRead;
@@ -32,6 +30,7 @@ internal sealed class FastTakeover(LeaderElection election, PeerList peers)
         peers.Join();
         CancellationTokenSource over = new();
         Start(TakeoverPart.Standby, alive => FollowAsync(own, alive), settled: null, over.Token);
+        Start(TakeoverPart.Standby, _evictor.WatchLeaseIdAsync, settled: null, over.Token);
         try
         {
             Leadership leadership = await campaign(cancellationToken);

@@ -1,6 +1,5 @@
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Tenure.Records;
 
 namespace Tenure.Takeover;
 
@@ -33,6 +32,8 @@ internal sealed class PeerList
     }
 
     public TakeoverMonitor Monitor { get; }
+
+    public IEnumerable<PeerWatch> Watches => _table.Peers.Select(peer => peer.Watch);
 
     /// <summary>Completes when the peers have connected to this process, or are no longer waited for.</summary>
     public Task Introduced => _introduced.Task;
