@@ -79,7 +79,7 @@ internal sealed class ElectionClient : IDisposable
     /// </summary>
     public async Task<object?> ExecuteWhenFreeAsync(PostgresTable table, Func<Request> create, CancellationToken cancellationToken)
     {
-        // A test's clock may stand still.
+        // A test's clock may be paused.
         ElectionRuntime machine = _shared.Runtime;
         long start = machine.Time.GetTimestamp();
         for (Backoff backoff = new(machine); ; await backoff.PauseAsync(cancellationToken))

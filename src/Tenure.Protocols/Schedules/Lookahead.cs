@@ -29,7 +29,7 @@ internal sealed class Lookahead(int minRuns)
         _ends.Enqueue(now);
     }
 
-    /// <summary>A job has waited in vain. The clock need not show that, because it can be set or stand still.</summary>
+    /// <summary>A job has waited in vain. The clock need not show that, because it can be set or paused.</summary>
     public void OnStalled() => _ends.Clear();
 
     public bool IsActive(long now)

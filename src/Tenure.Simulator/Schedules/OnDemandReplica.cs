@@ -18,7 +18,7 @@ internal sealed class OnDemandReplica : ScheduleCandidate
     private const long ResponseTime = 20_000;
 
     private readonly JobDispatcher _dispatcher;
-    private readonly bool _looksAhead;
+    private readonly bool _hasLookahead;
     private readonly List<CancellationToken> _runs = [];
     private int _turns;
     private bool _hasSeenOwnSchedule;
@@ -28,8 +28,8 @@ internal sealed class OnDemandReplica : ScheduleCandidate
         : base(world, job, checker, name, clock, election: "set")
     {
         // Replicas with and without a lookahead run together, as two versions do.
-        _looksAhead = job.OtherJobs > 0 && Random.Chance(500);
-        _dispatcher = new JobDispatcher(Election, site: this, new JobSetOptions { MaxConcurrentRuns = job.Slots }, Time, _looksAhead)
+        _hasLookahead = job.OtherJobs > 0 && Random.Chance(500);
+        _dispatcher = new JobDispatcher(Election, site: this, new JobSetOptions { MaxConcurrentRuns = job.Slots }, Time, _hasLookahead)
         {
             TurnBegan = (leadership, turn) => _ = WatchTurnAsync(leadership, turn),
         };
@@ -77,7 +77,7 @@ internal sealed class OnDemandReplica : ScheduleCandidate
 
     private async Task WatchTurnAsync(Leadership leadership, Task turn)
     {
-        if (++_turns > Job.Slots && !_looksAhead) World.Report("run-limit", $"{Name} leads {_turns} jobs at a time");
+        if (++_turns > Job.Slots && !_hasLookahead) World.Report("run-limit", $"{Name} leads {_turns} jobs at a time");
         if (_turns > Job.Slots) World.Reach("lease ahead of a slot");
         if (_dispatcher.HasWaiting) World.Reach("job waits for a slot");
         if (leadership.Token.Scope == RecordScenario.Election)

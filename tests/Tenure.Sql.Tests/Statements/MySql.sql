@@ -762,6 +762,10 @@ RELEASE SAVEPOINT tenure_tick
 -- MySqlPositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
 
+-- MySqlPositionTables LockClaim
+INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, 'tick', @first), (@scope, 'transaction', 0), (@scope, 'ledger', 0) ON DUPLICATE KEY UPDATE number = number;
+SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind IN ('tick', 'transaction', 'ledger')
+
 -- MySqlPositionTables LogName
 the_fences_log
 
@@ -769,8 +773,10 @@ the_fences_log
 the_fences_position
 
 -- MySqlPositionTables Put
-INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @next)
-ON DUPLICATE KEY UPDATE number = @next
+INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind0, @next0)
+ON DUPLICATE KEY UPDATE number = @next0;
+INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind1, @next1)
+ON DUPLICATE KEY UPDATE number = @next1
 
 -- MySqlPositionTables ReadAll
 SELECT kind, number FROM the_fences_position WHERE scope = @scope

@@ -120,6 +120,33 @@ WITH terms AS MATERIALIZED (
 )
 SELECT token, pg_notify($5, 'held')::text, EXISTS (SELECT FROM raised) FROM taken
 
+-- ElectionTable TakeMany
+WITH terms AS MATERIALIZED (
+    SELECT set_config('lock_timeout', '4000', true),
+        set_config('synchronous_commit',
+            CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on'
+            ELSE current_setting('synchronous_commit') END, true)
+), request AS MATERIALIZED (
+    SELECT request.*, (
+        SELECT ((expires <= clock_timestamp() OR lease_id = request.lease_id) AND token BETWEEN 0 AND 9223372036854775806) IS TRUE
+        FROM "the_schema"."the_table" WHERE election = request.election) AS available
+    FROM terms, unnest($1, $2, $3::uuid[], $4::interval[], $5, $6::bigint[])
+        WITH ORDINALITY AS request (election, holder, lease_id, duration, channel, above, position)
+), taken AS (
+    INSERT INTO "the_schema"."the_table" AS held (election, token, holder, lease_id, expires)
+    SELECT DISTINCT ON (election) election, above + 1, holder, lease_id, clock_timestamp() + duration FROM request
+    WHERE CASE WHEN available THEN (SELECT true FROM "the_schema"."the_table" WHERE election = request.election FOR NO KEY UPDATE SKIP LOCKED)
+        ELSE available IS NULL END
+    ORDER BY election, position
+    ON CONFLICT (election) DO UPDATE SET
+        token = CASE WHEN held.lease_id = excluded.lease_id AND held.expires > clock_timestamp() THEN held.token ELSE greatest(held.token + 1, excluded.token) END,
+        holder = excluded.holder, lease_id = excluded.lease_id, expires = excluded.expires
+    WHERE (held.expires <= clock_timestamp() OR held.lease_id = excluded.lease_id) AND held.token BETWEEN 0 AND 9223372036854775806
+    RETURNING election, lease_id, token
+)
+SELECT position, token, CASE WHEN token IS NOT NULL THEN pg_notify(channel, 'held')::text END
+FROM request LEFT JOIN taken USING (election, lease_id) WHERE token IS NOT NULL OR available
+
 -- HostChoice (literal)
 SELECT CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE current_setting('transaction_read_only') END
 
@@ -515,6 +542,27 @@ SELECT wanted.scope, free.format, wanted.number, wanted.token FROM json_to_recor
 ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token;
 COMMIT
 
+-- PostgresPartitionStatements RaiseJobs
+WITH terms AS MATERIALIZED (
+    SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
+    CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true) FROM the_table AS fence WHERE scope = @scope AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
+    ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END
+), raised AS (
+    INSERT INTO the_table AS fence (scope, format, number, token)
+    SELECT scope, 1, number, token FROM terms, json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) WHERE coalesce(
+        (SELECT true FROM the_table WHERE scope = wanted.scope FOR NO KEY UPDATE SKIP LOCKED),
+        (SELECT false FROM the_table WHERE scope = wanted.scope), true)
+    ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token
+    WHERE fence.number < excluded.number AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
+    ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END RETURNING scope
+), members AS (
+    INSERT INTO the_table (scope, format, number) SELECT @scope || '#' || scope, 1, 0 FROM raised
+    ON CONFLICT DO NOTHING
+)
+SELECT scope FROM raised;
+SELECT fence.scope FROM (SELECT scope, CAST(CAST('the_table' AS regclass) AS oid) AS tableoid FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text)) AS fence
+WHERE hashtext(fence.tableoid || '.' || fence.scope)::oid IN (SELECT classid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2)
+
 -- PostgresPartitionStatements Read
 SELECT 1 WHERE set_config('enable_seqscan', 'off', true) IS NULL;
 SELECT fence.format, fence.number, fence.token, fence.scope FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text), LATERAL (SELECT * FROM the_table WHERE scope = wanted.scope OFFSET 0) AS fence
@@ -542,6 +590,9 @@ INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, @conte
 DECLARE tenure_tick CURSOR WITH HOLD FOR
 SELECT CAST('The work of ExecuteOnceAsync must not commit' || left(CAST(random() AS text), 0) AS integer)
 
+-- PostgresPositionTables CommitAfterEffect
+COMMIT
+
 -- PostgresPositionTables Create
 DO $$ BEGIN IF has_table_privilege(to_regclass('the_fences_position'), 'INSERT') IS NOT TRUE
     OR (current_schema <> current_user AND EXISTS (SELECT FROM pg_settings WHERE name = 'search_path' AND source IN ('client', 'session')))
@@ -561,6 +612,10 @@ CLOSE tenure_tick
 -- PostgresPositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
 
+-- PostgresPositionTables LockClaim
+INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, 'tick', @first), (@scope, 'transaction', 0), (@scope, 'ledger', 0)
+ON CONFLICT (scope, kind) DO UPDATE SET number = present.number RETURNING number, CAST(extract(epoch FROM clock_timestamp()) AS bigint), CAST(json_build_object('role', current_setting('role'), 'search_path', current_setting('search_path')) AS text), kind
+
 -- PostgresPositionTables LogName
 the_fences_log
 
@@ -568,7 +623,7 @@ the_fences_log
 the_fences_position
 
 -- PostgresPositionTables Put
-INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @next)
+INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind0, @next0), (@scope, @kind1, @next1)
 ON CONFLICT (scope, kind) DO UPDATE SET number = excluded.number
 
 -- PostgresPositionTables ReadAll
@@ -592,8 +647,9 @@ SELECT set_config('tenure.work_' || key, current_setting(key), true),
     CASE WHEN current_setting(key) <> value THEN set_config(key, value, @joined) END
 FROM json_each_text(CAST(@session AS json));
 INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @next)
-ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @seen;
-SELECT set_config(key, current_setting('tenure.work_' || key), true) FROM json_each_text(CAST(@session AS json))
+ON CONFLICT (scope, kind) DO UPDATE SET number = @next WHERE present.number = @seen
+RETURNING set_config('role', current_setting('tenure.work_role'), true),
+    set_config('search_path', current_setting('tenure.work_search_path'), true)
 
 -- PostgresPositionTables RequireEffect
 MOVE 0 IN tenure_tick
@@ -727,6 +783,25 @@ WITH terms AS MATERIALIZED (
     WHERE election = $1 AND key = $2 AND version = $5::bigint RETURNING version
 )
 SELECT 1 AS position, version, pg_notify($4, '')::text FROM written
+
+-- RecordTable UpdateMany
+WITH terms AS MATERIALIZED (
+    SELECT set_config('lock_timeout', '4000', true),
+        set_config('synchronous_commit',
+            CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on'
+            ELSE current_setting('synchronous_commit') END, true)
+), request AS MATERIALIZED (
+    SELECT request.*
+    FROM terms, unnest($1, $2, $3, $4, $5::bigint[]) WITH ORDINALITY AS request (election, key, content, channel, version, position)
+), locked AS MATERIALIZED (
+    SELECT * FROM request WHERE (SELECT true FROM "the_schema"."the_table_record" WHERE election = request.election AND key = request.key AND version = request.version FOR NO KEY UPDATE SKIP LOCKED)
+), written AS (
+    UPDATE "the_schema"."the_table_record" AS stored SET version = greatest(stored.version + 1, ((extract(epoch FROM clock_timestamp()) - 1577836800) * 100000)::bigint), content = decode(locked.content, 'base64')
+    FROM locked WHERE stored.election = locked.election AND stored.key = locked.key AND stored.version = locked.version
+    RETURNING position, stored.version, pg_notify(channel, '')::text
+)
+SELECT position, written.version FROM request LEFT JOIN written USING (position)
+WHERE written.version IS NOT NULL OR (SELECT true FROM "the_schema"."the_table_record" WHERE election = request.election AND key = request.key AND version = request.version)
 
 -- TableLocator (literal)
 WITH existing AS (

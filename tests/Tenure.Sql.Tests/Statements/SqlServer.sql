@@ -224,7 +224,7 @@ DECLARE @position nvarchar(255) = CONCAT(@kind, '.', OBJECT_ID('the_fences_posit
 EXEC sys.sp_getapplock @position, 'Exclusive', 'Transaction';
 UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
 IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind, @scope, @first);
-SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()) FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind
+SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()), NULL FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind
 
 -- SqlServerPositionTables Append
 SET XACT_ABORT ON;
@@ -234,7 +234,7 @@ EXEC sys.sp_getapplock @position, 'Exclusive', 'Transaction';
 UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = number + @step WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
 IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind, @scope, @first);
 INSERT INTO the_fences_log (id, number, content) SELECT id, number, @content FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
-SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()) FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind
+SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()), NULL FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind
 
 -- SqlServerPositionTables Create
 BEGIN TRY IF OBJECT_ID('the_fences_position', 'U') IS NULL CREATE TABLE the_fences_position (
@@ -251,6 +251,23 @@ SELECT QUOTENAME(USER_NAME())
 -- SqlServerPositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
 
+-- SqlServerPositionTables LockClaim
+DECLARE @position0 nvarchar(255) = CONCAT('tick', '.', OBJECT_ID('the_fences_position'), '.', CONVERT(char(64), HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), 2));
+EXEC sys.sp_getapplock @position0, 'Exclusive', 'Transaction';
+UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = number + 0 WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = 'tick';
+IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), 'tick', @scope, @first);
+SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()), NULL, kind FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = 'tick';
+DECLARE @position1 nvarchar(255) = CONCAT('transaction', '.', OBJECT_ID('the_fences_position'), '.', CONVERT(char(64), HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), 2));
+EXEC sys.sp_getapplock @position1, 'Exclusive', 'Transaction';
+UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = number + 0 WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = 'transaction';
+IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), 'transaction', @scope, 0);
+SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()), NULL, kind FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = 'transaction';
+DECLARE @position2 nvarchar(255) = CONCAT('ledger', '.', OBJECT_ID('the_fences_position'), '.', CONVERT(char(64), HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), 2));
+EXEC sys.sp_getapplock @position2, 'Exclusive', 'Transaction';
+UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = number + 0 WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = 'ledger';
+IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), 'ledger', @scope, 0);
+SELECT number, DATEDIFF_BIG(second, '19700101', SYSUTCDATETIME()), NULL, kind FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = 'ledger'
+
 -- SqlServerPositionTables LogName
 the_fences_log
 
@@ -258,8 +275,10 @@ the_fences_log
 the_fences_position
 
 -- SqlServerPositionTables Put
-UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = @next WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind;
-IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind, @scope, @next)
+UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = @next0 WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind0;
+IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind0, @scope, @next0);
+UPDATE the_fences_position WITH (REPEATABLEREAD, ROWLOCK) SET number = @next1 WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))) AND kind = @kind1;
+IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALUES (HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048))), @kind1, @scope, @next1)
 
 -- SqlServerPositionTables ReadAll
 SELECT kind, number FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))

@@ -128,7 +128,7 @@ ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step
 -- SqlitePositionTables AdvanceAndRead
 INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, @kind, @first)
 ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step;
-SELECT number, CAST(strftime('%s', 'now') AS INTEGER) FROM the_fences_position WHERE scope = @scope AND kind = @kind
+SELECT number, CAST(strftime('%s', 'now') AS INTEGER), NULL FROM the_fences_position WHERE scope = @scope AND kind = @kind
 
 -- SqlitePositionTables Append
 SAVEPOINT tenure_log;
@@ -136,7 +136,7 @@ INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope,
 ON CONFLICT (scope, kind) DO UPDATE SET number = present.number + @step;
 INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, @content FROM the_fences_position WHERE scope = @scope AND kind = @kind;
 RELEASE tenure_log;
-SELECT number, CAST(strftime('%s', 'now') AS INTEGER) FROM the_fences_position WHERE scope = @scope AND kind = @kind
+SELECT number, CAST(strftime('%s', 'now') AS INTEGER), NULL FROM the_fences_position WHERE scope = @scope AND kind = @kind
 
 -- SqlitePositionTables BeginEffect
 SAVEPOINT tenure_tick
@@ -151,6 +151,11 @@ RELEASE SAVEPOINT tenure_tick
 -- SqlitePositionTables Grant
 GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, INSERT, DELETE ON the_fences_log TO the_user
 
+-- SqlitePositionTables LockClaim
+INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, 'tick', @first), (@scope, 'transaction', 0), (@scope, 'ledger', 0)
+ON CONFLICT (scope, kind) DO UPDATE SET number = present.number;
+SELECT number, CAST(strftime('%s', 'now') AS INTEGER), NULL, kind FROM the_fences_position WHERE scope = @scope AND kind IN ('tick', 'transaction', 'ledger')
+
 -- SqlitePositionTables LogName
 the_fences_log
 
@@ -158,7 +163,7 @@ the_fences_log
 the_fences_position
 
 -- SqlitePositionTables Put
-INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @next)
+INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind0, @next0), (@scope, @kind1, @next1)
 ON CONFLICT (scope, kind) DO UPDATE SET number = excluded.number
 
 -- SqlitePositionTables ReadAll

@@ -35,7 +35,7 @@ internal static class TakeoverWarmUp
     private static async Task EvictInMemoryAsync()
     {
         ConcurrentDictionary<string, IVersionedObject> records = [];
-        StandInRuntime runtime = new();
+        PrivateRuntime runtime = new();
         using LeaderElection first = Candidate("first");
         using LeaderElection second = Candidate("second");
         await using Leadership evicted = await first.CampaignAsync();
@@ -53,7 +53,7 @@ internal static class TakeoverWarmUp
     }
 
     /// <summary>Has a beacon without a socket, which greets once.</summary>
-    private sealed class StandInRuntime() : ElectionRuntime(MachineTime.Instance, TaskScheduler.Default, Random.Shared), IBeaconNetwork
+    private sealed class PrivateRuntime() : ElectionRuntime(MachineTime.Instance, TaskScheduler.Default, Random.Shared), IBeaconNetwork
     {
         private readonly BeaconAddress _beacon = new(Guid.Empty, [new IPEndPoint(IPAddress.Loopback, 1)]);
         private readonly TaskCompletionSource<ConnectionEnd> _closed = new();

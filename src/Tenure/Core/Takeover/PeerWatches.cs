@@ -8,7 +8,7 @@ internal sealed class PeerWatches(ElectionRuntime runtime)
 
     public static PeerWatches OfProcess { get; } = new(ElectionRuntime.Of(time: null));
 
-    /// <summary>Waits for other processes use its clock, because that of an election may be a test's, and stand still.</summary>
+    /// <summary>Waits for other processes use its clock, because a test may pause that of an election.</summary>
     public ElectionRuntime Runtime => runtime;
 
     /// <summary>The watch and its evidence last until each caller has called <see cref="Release"/>.</summary>

@@ -32,7 +32,8 @@ internal sealed class JobRaiser(SqlFence fence, IDatabaseFence database)
         Task? previous = null;
         lock (_gate)
         {
-            if (_collecting is null) previous = token.Origin!.IsInBurst ? Task.WhenAll(_last, Task.Delay(Linger, cancellationToken)) : _last;
+            if (_collecting is null)
+                previous = token.Origin!.IsInBurst ? Task.WhenAll(_last, Task.Delay(Linger, cancellationToken)) : _last;
             batch = _collecting ??= new Batch();
             _last = batch.Raised.Task;
             if (!batch.Tokens.TryAdd(token.Scope, token)) return false;

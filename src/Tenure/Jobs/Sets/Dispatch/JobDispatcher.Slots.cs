@@ -22,7 +22,7 @@ internal sealed partial class JobDispatcher
     }
 
     /// <summary>Without batches, a lookahead would only take more connections than there are slots.</summary>
-    private bool MayLookAhead => _isLookaheadForced
+    private bool AllowsLookahead => _isLookaheadForced
         || (Set.Backend.Capabilities.BatchesRequests && Site.Fences.All(fence => fence is IMultiElectionFence { BatchesRaises: true }));
 
     public bool TryTakeSlot()
@@ -61,7 +61,7 @@ internal sealed partial class JobDispatcher
     /// <param name="hasRun">Whether the slot has served a run.</param>
     public void ReleaseSlot(bool hasRun)
     {
-        bool countsForLookahead = hasRun && MayLookAhead;
+        bool countsForLookahead = hasRun && AllowsLookahead;
         long now = Now;
         lock (_gate)
         {
