@@ -21,6 +21,7 @@ public sealed partial class TidyTests
         "tests/Tenure.EndToEnd.Tests/Doctor/SlowLink.cs", "tests/Tenure.Node.Tests/Peers/Middlebox.cs", // Stand-ins for a slow network.
         "tests/Tenure.Node.Tests/Peers/DeadConnectionSuite.cs", // In the stand-in for a stalled sender.
         "tests/Tenure.Tests/Fences/WriteGapsTests.cs", "tests/Tenure.Tests/JobSets/JobSetStoreTests.cs", // Stand-ins for a slow store.
+        "tests/Tenure.Tests/Takeover/PeerListTests.cs", // In the stand-in for a slow record.
         "tests/Tenure.AspNetCore.Tests/Routing/UnservedRequestTests.cs", // In the stand-in for an earlier version's timeout.
         // In the code that is analyzed.
         "tests/Tenure.Analyzers.Tests/IgnoredLossTests.cs", "tests/Tenure.Analyzers.Tests/SwallowedLossTests.cs",

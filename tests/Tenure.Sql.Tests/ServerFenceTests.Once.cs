@@ -41,6 +41,25 @@ public abstract partial class ServerFenceTests<TDatabase>
 
     [SkippableFact]
     [Trait("Category", "Liveness")]
+    [Trait("Category", "Liveness")]
+    public async Task The_first_serializable_tick_in_an_empty_table_blocks_no_other_job()
+    {
+        await using DbConnection one = await Database.OpenAsync(), two = await Database.OpenAsync();
+        SqlFenceOptions options = new() { Table = $"empty_{Guid.NewGuid():n}" };
+        SqlFence a = new("a", options), b = new("b", options);
+        await a.ProvisionAsync(one);
+        await b.ProvisionAsync(one);
+
+        await using DbTransaction? first = await BeginAsync(a, one);
+        await using DbTransaction? second = await BeginAsync(b, two).WaitAsync(Eventually.Deadline);
+
+        second.ShouldNotBeNull();
+
+        static Task<DbTransaction?> BeginAsync(SqlFence fence, DbConnection connection) => fence.BeginOnceAsync(
+            connection, TokenOf(fence), new Tick(fence.Scope, DateTimeOffset.UnixEpoch.AddDays(1)), IsolationLevel.Serializable);
+    }
+
+    [SkippableFact]
     public async Task Serializable_transactions_of_different_jobs_do_not_conflict()
     {
         await using DbConnection one = await Database.OpenAsync(), two = await Database.OpenAsync();

@@ -72,6 +72,7 @@ internal sealed class Comparison(Addresses addresses, int trials)
         using CandidateProcess standby = await StartAsync(index, election, cancellationToken);
         Task<long> won = standby.WaitUntilLeaderAsync(cancellationToken);
         await Task.Delay(SettlingTime + (FaultInterval * Random.Shared.NextDouble()), cancellationToken);
+        if (won.IsFaulted) await won;
         if (won.IsCompleted) throw new InvalidOperationException($"{election}: the standby stopped waiting too early.");
 
         long signalled = Stopwatch.GetTimestamp();

@@ -41,6 +41,7 @@ internal sealed class CrashComparison(Addresses addresses, int trials)
                 await Task.Delay(SettlingTime, cancellationToken);
                 for (int row = 0; row < leaders.Length; row++)
                 {
+                    if (won[row].IsFaulted) await won[row];
                     if (won[row].IsCompleted) throw new InvalidOperationException($"Row {row + 1}: the standby stopped waiting too early.");
                     long signalled = Stopwatch.GetTimestamp();
                     leaders[row].Send(Signal.Kill);

@@ -32,6 +32,7 @@ public sealed class JobRaiserTests(SharedPostgres shared) : BurstTestBase(shared
         await Task.WhenAll(RaiseAsync("locked", 1), RaiseAsync("ahead", 9), RaiseAsync("damaged", 1), RaiseAsync("sound", 1));
         await AskAsync("UPDATE tenure_fence SET token = 'nonsense' WHERE scope = 'damaged'");
         await using NpgsqlConnection locks = await LockAsync("tenure_fence WHERE scope = 'locked'");
+        await locks.ExecuteAsync("UPDATE tenure_fence SET number = 0 WHERE scope = 'shop#sound'");
         await using NpgsqlConnection connection = await Source.OpenConnectionAsync();
         string[] jobs = ["locked", "ahead", "damaged", "sound", "new"];
 
@@ -102,6 +103,17 @@ public sealed class JobRaiserTests(SharedPostgres shared) : BurstTestBase(shared
 
         await second.WaitAsync(Eventually.Deadline);
         (await AskAsync("SELECT number FROM tenure_fence WHERE scope = 'second'")).ShouldBe(1);
+    }
+
+    [SkippableFact]
+    public async Task A_multiplexed_data_source_raises_each_job_by_itself()
+    {
+        await using NpgsqlDataSource multiplexed = NpgsqlDataSource.Create($"{ConnectionString};Pooling=true;Multiplexing=true");
+        IFence fence = Fence.Over(multiplexed);
+
+        await Task.WhenAll(Jobs(3).Select(job => fence.RaiseAsync(Token(job, 1))));
+
+        (await CountCommitsAsync("tenure_fence WHERE number = 1")).ShouldBe(3);
     }
 
     private static FencingToken Token(string job, long number) => JobTokens.InBurst("shop", job, number);

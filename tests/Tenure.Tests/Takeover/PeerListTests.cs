@@ -226,6 +226,23 @@ public sealed class PeerListTests : IDisposable
     }
 
     [Fact]
+    public async Task A_list_that_keeps_failing_delays_no_work_and_is_reported_until_it_works()
+    {
+        StandInRecord list = new() { BeforeRead = () => throw new LeaderElectionException("locked", isTransient: true) };
+        _records["shop.record.tenure-peers"] = list;
+        using LeaderElection replica = RecordElection.Create(
+            "shop", Record, new RecordElectionOptions(),
+            new() { LeaseDuration = TimeSpan.FromSeconds(2), FastTakeoverEndpoint = Loopback });
+
+        replica.Peers!.Join();
+
+        await replica.Peers.Introduced.WaitAsync(Eventually.Deadline);
+        await WarningsAsync(replica, "beacon_failing");
+        list.BeforeRead = () => Task.CompletedTask;
+        await WarningsAsync(replica, null);
+    }
+
+    [Fact]
     public async Task Without_the_option_no_record_is_opened()
     {
         await Candidate("shop").CampaignAsync();

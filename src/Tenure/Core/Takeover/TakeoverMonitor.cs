@@ -14,6 +14,9 @@ internal sealed class TakeoverMonitor(LeaderElection owner, PeerTable table) : I
     private readonly Lock _gate = new();
     private readonly string?[] _failures = new string?[(int)TakeoverPart.List + 1];
 
+    /// <summary>The timestamp of each part's first transient error since its last success.</summary>
+    private readonly Dictionary<TakeoverPart, long> _failingSince = [];
+
     /// <summary>Has at most one entry for each waiting campaign.</summary>
     private readonly List<BeaconRecord> _unreachableLeaders = [];
 
@@ -38,17 +41,13 @@ internal sealed class TakeoverMonitor(LeaderElection owner, PeerTable table) : I
         static ElectionProblem Warning(string kind, string cause) => new(kind, $"a takeover may wait for the lease: {cause}");
     }
 
-    /// <summary>Repeats the work until it returns or is cancelled, and never throws. Campaigns report transient errors.</summary>
+    /// <summary>Repeats the work until it returns or is cancelled, and never throws. Brief errors are not reported.</summary>
     /// <param name="settled">Called after each lasting failure, and at the end.</param>
     public async Task GuardAsync(
         LeaderElection election, TakeoverPart part, Func<CancellationToken, Task> work, Action? settled, CancellationToken over)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(over, election.Disposed);
-        RetryPolicy policy = new()
-        {
-            MaxPause = election.Options.RetryDelay,
-            OnRetry = exception => election.Context.Log.FastTakeoverRetries(election.Name, exception.Message),
-        };
+        RetryPolicy policy = new() { MaxPause = election.Options.RetryDelay, OnRetry = OnRetry };
         do
         {
             Task attempt = election.Runtime.RetryAsync(work, policy, either.Token);
@@ -59,6 +58,15 @@ internal sealed class TakeoverMonitor(LeaderElection owner, PeerTable table) : I
             if (isOver || attempt.IsCompletedSuccessfully) return;
         }
         while (await election.Runtime.TryDelayAsync(election.Options.LeaseDuration, either.Token));
+
+        void OnRetry(Exception exception)
+        {
+            election.Context.Log.FastTakeoverRetries(election.Name, exception.Message);
+
+            // Every leadership would otherwise wait for a list that may never work.
+            if (part == TakeoverPart.List) settled?.Invoke();
+            if (part != TakeoverPart.Standby && HasFailedForALease(part)) Failed(election, part, exception.Message);
+        }
     }
 
     /// <summary>Logs only the first failure after a success, because each campaign finds a lasting cause again.</summary>
@@ -78,7 +86,11 @@ internal sealed class TakeoverMonitor(LeaderElection owner, PeerTable table) : I
 
     public void Succeeded(TakeoverPart part)
     {
-        lock (_gate) _failures[(int)part] = null;
+        lock (_gate)
+        {
+            _failures[(int)part] = null;
+            _failingSince.Remove(part);
+        }
     }
 
     /// <summary>A leader of an earlier version is in no list, so the campaign that waits for it reports it.</summary>
@@ -99,6 +111,16 @@ internal sealed class TakeoverMonitor(LeaderElection owner, PeerTable table) : I
         foreach (PeerEntry peer in peers.ExceptBy(_logged, peer => peer.Beacon))
             owner.Context.Log.PeerUnreachable(owner.Name, OneLine.Of(peer.Name), peer.Beacon);
         _logged = [.. peers.Select(peer => peer.Beacon)];
+    }
+
+    private bool HasFailedForALease(TakeoverPart part)
+    {
+        TimeProvider time = owner.Runtime.Time;
+        lock (_gate)
+        {
+            _failingSince.TryAdd(part, time.GetTimestamp());
+            return time.GetElapsedTime(_failingSince[part]) >= owner.Options.LeaseDuration;
+        }
     }
 }
 

@@ -49,7 +49,8 @@ internal sealed partial class FenceRow
     /// <summary>On the row of a set, returns the jobs for which <see cref="PartitionStatements.RaiseJobs"/> has done all.</summary>
     public async Task<HashSet<string>> RaiseJobsAsync(IEnumerable<FencingToken> tokens, CancellationToken cancellationToken)
     {
-        if (table.Partitions.RaiseJobs is not { } statement) return [];
+        // Outside a transaction, a multiplexed command cannot be cancelled while it waits for a standby.
+        if (table.Partitions.RaiseJobs is not { } statement || Provider.IsMultiplexed(connection)) return [];
         await using DbCommand command = BatchCommand(statement, tokens);
         try
         {
@@ -66,10 +67,9 @@ internal sealed partial class FenceRow
         {
             HashSet<string> raised = [];
             await using DbDataReader rows = await command.ExecuteReaderAsync(limited);
-            while (await rows.ReadAsync(limited)) raised.Add(Uri.UnescapeDataString(rows.GetString(0)));
             while (await rows.NextResultAsync(limited))
             {
-                while (await rows.ReadAsync(limited)) raised.Remove(Uri.UnescapeDataString(rows.GetString(0)));
+                while (await rows.ReadAsync(limited)) raised.Add(Uri.UnescapeDataString(rows.GetString(0)));
             }
 
             return raised;

@@ -9,6 +9,9 @@ internal sealed class PostgresPartitionStatements(string table) : PartitionState
 {
     private const string UseIndex = "set_config('enable_seqscan', 'off', true)";
 
+    private const string IsMarked =
+        $"{PostgresFenceTable.SessionKey}::oid IN (SELECT classid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2)";
+
     /// <remarks>The setting lasts until the end of the command, whose statements share one implicit transaction.</remarks>
     public override string Read => $"""
         SELECT 1 WHERE {UseIndex} IS NULL;
@@ -36,29 +39,29 @@ internal sealed class PostgresPartitionStatements(string table) : PartitionState
 
     public override string Marked => $"""
         SELECT fence.scope FROM (SELECT scope, CAST(CAST('{Table}' AS regclass) AS oid) AS tableoid FROM {Wanted}) AS fence
-        WHERE {PostgresFenceTable.SessionKey}::oid IN (SELECT classid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2)
+        WHERE {IsMarked}
         """;
 
     /// <remarks>
-    /// Both statements share one implicit transaction, so the rows are locked while the marks are read. A session that is marked
-    /// later waits for that lock, and then finds the new token.
+    /// Both statements share one implicit transaction. The CASE makes the second lock all its rows before it reads the marks. A
+    /// session that is marked later waits for that lock, and then finds the new token.
     /// </remarks>
     public override string RaiseJobs => field ??= $"""
-        WITH terms AS MATERIALIZED (
-            SELECT {PostgresFenceTable.RaiseSettings} FROM {Table} AS fence WHERE scope = @scope AND {PostgresFenceTable.IsWhole}
+        SELECT {PostgresFenceTable.RaiseSettings}, {UseIndex};
+        WITH provisioned AS MATERIALIZED (
+            SELECT FROM {Table} AS fence WHERE scope = @scope AND {PostgresFenceTable.IsWhole}
         ), raised AS (
             INSERT INTO {Table} AS fence (scope, format, number, token)
-            SELECT scope, {FenceRow.CurrentFormat}, number, token FROM terms, {Wanted} WHERE coalesce(
+            SELECT scope, {FenceRow.CurrentFormat}, number, token FROM provisioned, {Wanted} WHERE coalesce(
                 (SELECT true FROM {Table} WHERE scope = wanted.scope FOR NO KEY UPDATE SKIP LOCKED),
                 (SELECT false FROM {Table} WHERE scope = wanted.scope), true)
             ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token
-            WHERE fence.number < excluded.number AND {PostgresFenceTable.IsWhole} RETURNING scope
+            WHERE fence.number < excluded.number AND {PostgresFenceTable.IsWhole} RETURNING scope, tableoid
         ), members AS (
             INSERT INTO {Table} (scope, format, number) SELECT @scope || '#' || scope, {FenceRow.CurrentFormat}, 0 FROM raised
-            ON CONFLICT DO NOTHING
+            WHERE (SELECT true FROM {Table} WHERE scope = @scope || '#' || raised.scope) IS NULL ON CONFLICT DO NOTHING
         )
-        SELECT scope FROM raised;
-        {Marked}
+        SELECT scope FROM raised AS fence WHERE CASE WHEN (SELECT count(*) FROM raised) > 0 THEN NOT {IsMarked} END
         """;
 
     protected override string Wanted => "json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text)";

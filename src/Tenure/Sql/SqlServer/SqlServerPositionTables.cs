@@ -17,10 +17,9 @@ internal sealed class SqlServerPositionTables(string fences) : PositionTables(fe
 
     public override string Advance => AdvanceRow("@position", "@kind", "@first", "@step");
 
-    /// <remarks>A query for several kinds could scan a range, so each row has its own.</remarks>
     public override string LockClaim => field ??= string.Join(";\n", ClaimRows.Select((row, index) => $"""
         {AdvanceRow($"@position{index}", row.Kind, row.Number, step: "0")};
-        SELECT number, {Now}{AndSession}, kind FROM {PositionName} WHERE {IsElection} AND kind = {row.Kind}
+        {ReadClaimRow(row.Kind)}
         """));
 
     /// <remarks>The setting lets each error and each timeout of this batch roll the transaction back.</remarks>

@@ -38,8 +38,8 @@ internal abstract class PartitionStatements(string table)
     public virtual string? Marked => null;
 
     /// <summary>
-    /// Creates or raises the free rows of jobs, with their memberships, if the set <c>@scope</c> has a fence. It selects their scopes,
-    /// then those of <see cref="Marked"/>, and commits. Null if each job needs its own raise.
+    /// Creates or raises the free rows of jobs, with their memberships, if the set <c>@scope</c> has a fence. It commits, and its
+    /// second result has those of their scopes that are not <see cref="Marked"/>. Null if each job needs its own raise.
     /// </summary>
     public virtual string? RaiseJobs => null;
 

@@ -128,8 +128,7 @@ internal abstract class PositionTables(string fences)
         [($"'{TickKind}'", "@first"), ($"'{TransactionKind}'", "0"), ($"'{CommitRing.HeadKind}'", "0")];
 
     /// <summary>Ends <see cref="LockClaim"/>.</summary>
-    protected virtual string AndReadClaim => $";\nSELECT number, {Now}{AndSession}, kind FROM {PositionName} "
-        + $"WHERE {IsElection} AND kind IN ({string.Join(", ", ClaimRows.Select(row => row.Kind))})";
+    protected virtual string AndReadClaim => string.Concat(ClaimRows.Select(row => $";\n{ReadClaimRow(row.Kind)}"));
 
     /// <summary>Sets rows of different kinds, or inserts them. Each kind and number is an expression.</summary>
     public virtual string Put(IEnumerable<(string Kind, string Number)> rows) => $"""
@@ -146,6 +145,10 @@ internal abstract class PositionTables(string fences)
 
     protected static string Values(IEnumerable<(string Kind, string Number)> rows) =>
         $"(scope, kind, number) VALUES {string.Join(", ", rows.Select(row => $"(@scope, {row.Kind}, {row.Number})"))}";
+
+    /// <summary>A query for several kinds could scan a range, and at <c>Serializable</c> lock the rows of other jobs.</summary>
+    protected string ReadClaimRow(string kind) =>
+        $"SELECT number, {Now}{AndSession}, kind FROM {PositionName} WHERE {IsElection} AND kind = {kind}";
 
     private string End(string function) => $"coalesce((SELECT {function}(number) FROM {LogName} WHERE {IsElection}), 0)";
 
