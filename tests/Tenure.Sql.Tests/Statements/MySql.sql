@@ -764,7 +764,9 @@ GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, I
 
 -- MySqlPositionTables LockClaim
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, 'tick', @first), (@scope, 'transaction', 0), (@scope, 'ledger', 0) ON DUPLICATE KEY UPDATE number = number;
-SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind IN ('tick', 'transaction', 'ledger')
+SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'tick';
+SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'transaction';
+SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'ledger'
 
 -- MySqlPositionTables LogName
 the_fences_log

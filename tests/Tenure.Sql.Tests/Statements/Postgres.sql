@@ -543,25 +543,24 @@ ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.tok
 COMMIT
 
 -- PostgresPartitionStatements RaiseJobs
-WITH terms AS MATERIALIZED (
-    SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
-    CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true) FROM the_table AS fence WHERE scope = @scope AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
+SELECT set_config('lock_timeout', '250', true), set_config('statement_timeout', '0', true), set_config('synchronous_commit',
+    CASE WHEN current_setting('synchronous_commit') IN ('off', 'local') THEN 'on' ELSE current_setting('synchronous_commit') END, true), set_config('enable_seqscan', 'off', true);
+WITH provisioned AS MATERIALIZED (
+    SELECT FROM the_table AS fence WHERE scope = @scope AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
     ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END
 ), raised AS (
     INSERT INTO the_table AS fence (scope, format, number, token)
-    SELECT scope, 1, number, token FROM terms, json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) WHERE coalesce(
+    SELECT scope, 1, number, token FROM provisioned, json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text) WHERE coalesce(
         (SELECT true FROM the_table WHERE scope = wanted.scope FOR NO KEY UPDATE SKIP LOCKED),
         (SELECT false FROM the_table WHERE scope = wanted.scope), true)
     ON CONFLICT (scope) DO UPDATE SET number = excluded.number, token = excluded.token
     WHERE fence.number < excluded.number AND fence.format = 1 AND CASE WHEN fence.token IS NULL THEN fence.number = 0
-    ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END RETURNING scope
+    ELSE fence.number > 0 AND starts_with(fence.token, fence.scope || '#' || fence.number || '@') AND fence.token NOT LIKE '%@' END RETURNING scope, tableoid
 ), members AS (
     INSERT INTO the_table (scope, format, number) SELECT @scope || '#' || scope, 1, 0 FROM raised
-    ON CONFLICT DO NOTHING
+    WHERE (SELECT true FROM the_table WHERE scope = @scope || '#' || raised.scope) IS NULL ON CONFLICT DO NOTHING
 )
-SELECT scope FROM raised;
-SELECT fence.scope FROM (SELECT scope, CAST(CAST('the_table' AS regclass) AS oid) AS tableoid FROM json_to_recordset(CAST(@batch AS json)) AS wanted (scope text, number bigint, token text)) AS fence
-WHERE hashtext(fence.tableoid || '.' || fence.scope)::oid IN (SELECT classid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2)
+SELECT scope FROM raised AS fence WHERE CASE WHEN (SELECT count(*) FROM raised) > 0 THEN NOT hashtext(fence.tableoid || '.' || fence.scope)::oid IN (SELECT classid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2) END
 
 -- PostgresPartitionStatements Read
 SELECT 1 WHERE set_config('enable_seqscan', 'off', true) IS NULL;

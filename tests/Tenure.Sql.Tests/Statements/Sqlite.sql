@@ -154,7 +154,9 @@ GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, I
 -- SqlitePositionTables LockClaim
 INSERT INTO the_fences_position AS present (scope, kind, number) VALUES (@scope, 'tick', @first), (@scope, 'transaction', 0), (@scope, 'ledger', 0)
 ON CONFLICT (scope, kind) DO UPDATE SET number = present.number;
-SELECT number, CAST(strftime('%s', 'now') AS INTEGER), NULL, kind FROM the_fences_position WHERE scope = @scope AND kind IN ('tick', 'transaction', 'ledger')
+SELECT number, CAST(strftime('%s', 'now') AS INTEGER), NULL, kind FROM the_fences_position WHERE scope = @scope AND kind = 'tick';
+SELECT number, CAST(strftime('%s', 'now') AS INTEGER), NULL, kind FROM the_fences_position WHERE scope = @scope AND kind = 'transaction';
+SELECT number, CAST(strftime('%s', 'now') AS INTEGER), NULL, kind FROM the_fences_position WHERE scope = @scope AND kind = 'ledger'
 
 -- SqlitePositionTables LogName
 the_fences_log
