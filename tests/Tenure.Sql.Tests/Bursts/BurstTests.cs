@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Tenure.Sql.Tests;
 
-/// <summary>Hosts on PostgreSQL with many jobs at one instant. Their clock stands still, so they look ahead on any machine.</summary>
+/// <summary>Hosts on PostgreSQL with many jobs at one instant. Their clock is paused, so they look ahead on any machine.</summary>
 public sealed class BurstTests(SharedPostgres shared) : BurstTestBase(shared), IClassFixture<SharedPostgres>
 {
     private const int Count = 80;
