@@ -45,8 +45,8 @@ public static class Fuzz
     {
         long max = always + ((long)allocation * input.Length);
         (bool isAccepted, long allocated) = Measure(decode, input);
-        // The runtime itself allocates a little, once, when it compiles a method anew; a decoder allocates for an input every time.
-        if (allocated > max) (isAccepted, allocated) = Measure(decode, input);
+        // One reading can be too high, but most inputs need no second one.
+        if (allocated > max) allocated = Allocations.Of(() => decode(input));
         return allocated <= max ? isAccepted : throw new FuzzException($"The decoder allocates {allocated} bytes at {Repeat(input)}");
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Tenure.Laws;
 using Tenure.Store.Tests.Model;
 using static Tenure.Store.Tests.StoreTestExtensions;
 
@@ -85,9 +86,8 @@ public class CodecTests
         {
             byte[] written = Write(commands.Draw(1000));
             for (int flips = random.Next(1, 4); flips > 0; flips--) written[random.Next(written.Length)] ^= (byte)(1 << random.Next(8));
-            long before = GC.GetAllocatedBytesForCurrentThread();
             bool isRead = CommandCodec.TryRead(written, out Command? read, out string? reason);
-            (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(2000 + 200 * written.Length);
+            Allocations.Of(() => _ = CommandCodec.TryRead(written, out _, out _)).ShouldBeLessThan(2000 + 200 * written.Length);
             isRead.ShouldBe(reason is null);
             if (isRead) Write(read!).Length.ShouldBeLessThanOrEqualTo(written.Length, "what was read is what was there");
         }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Tenure.Laws;
 using Tenure.Node.Peers;
 using Tenure.Raft;
 
@@ -91,9 +92,7 @@ public sealed class PeerFrameCodecTests
             random.NextBytes(bytes);
             if (bytes.Length > 0) bytes[0] = (byte)random.Next(10);
             if (bytes.Length > 1) bytes[1] = (byte)random.Next(12);
-            long before = GC.GetAllocatedBytesForCurrentThread();
-            _ = PeerFrameCodec.TryRead(bytes);
-            (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(4096);
+            Allocations.Of(() => _ = PeerFrameCodec.TryRead(bytes)).ShouldBeLessThan(4096);
         }
     }
 

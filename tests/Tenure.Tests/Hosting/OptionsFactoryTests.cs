@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Tenure.Laws;
 
 namespace Tenure.Tests.Hosting;
 
@@ -97,11 +98,7 @@ public sealed class OptionsFactoryTests
         for (int number = 0; number < elections; number++) services.AddLeaderElection($"{number}").UseEtcd("127.0.0.1:1");
         using ServiceProvider provider = services.BuildServiceProvider();
         var factory = provider.GetRequiredService<IOptionsFactory<EtcdOptions>>().ShouldBeOfType<IndexedOptionsFactory<EtcdOptions>>();
-        factory.Create("0");
-
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        factory.Create("0");
-        return GC.GetAllocatedBytesForCurrentThread() - before;
+        return Allocations.Of(() => factory.Create("0"));
     }
 
     private static Action<LeaderElectionOptions> Append(string step) => options => options.CandidateId += step;

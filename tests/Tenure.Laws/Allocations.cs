@@ -1,0 +1,23 @@
+namespace Tenure.Laws;
+
+/// <summary>Measures small allocations, for which one reading of the thread's counter is not exact enough.</summary>
+/// <remarks>
+/// A background collection, which any other test can cause, counts the unused rest of the thread's allocation buffer as allocated.
+/// That adds up to 8 KB to a reading.
+/// </remarks>
+public static class Allocations
+{
+    /// <summary>Returns the fewest bytes that one of three calls allocates on this thread.</summary>
+    public static long Of(Action repeatable)
+    {
+        long fewest = long.MaxValue;
+        for (int call = 0; call < 3; call++)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            repeatable();
+            fewest = Math.Min(fewest, GC.GetAllocatedBytesForCurrentThread() - before);
+        }
+
+        return fewest;
+    }
+}
