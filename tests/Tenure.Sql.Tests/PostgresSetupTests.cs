@@ -64,21 +64,27 @@ public sealed class PostgresSetupTests(PostgresDatabase database) : IClassFixtur
         error.Message.ShouldContain("row-level security");
     }
 
-    /// <summary>The first attempt stores the token on the primary, and the second finds it there.</summary>
+    /// <summary>The first attempt stores the token on the primary, and the later ones find it there.</summary>
     [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task A_token_that_no_synchronous_standby_has_is_not_reported_as_raised()
     {
+        const string ShortTimeout = ";Command Timeout=3;Cancellation Timeout=60000";
         await ProvisionAsync($"GRANT INSERT ON {_name} TO PUBLIC");
         await using DbConnection admin = await database.OpenAsync();
+        await using NpgsqlDataSource source = NpgsqlDataSource.Create(
+            $"{await database.ConnectionStringAsync()};Pooling=true;Multiplexing=true{ShortTimeout}");
+        await using DbConnection multiplexed = await source.OpenConnectionAsync();
         await SetStandbysAsync("away");
         try
         {
-            await using DbConnection connection = await OpenAsUserAsync(";Command Timeout=3;Cancellation Timeout=60000");
+            await using DbConnection connection = await OpenAsUserAsync(ShortTimeout);
             for (int attempt = 0; attempt < 2; attempt++)
                 (await Should.ThrowAsync<FenceException>(Fence.RaiseAsync(connection, Token(1)))).Message
                     .ShouldContain("synchronous standbys");
             await connection.ExecuteAsync("SET synchronous_commit = off");
             await Should.ThrowAsync<FenceException>(Fence.RaiseTogetherAsync(connection, [JobTokens.InBurst(_name, "job", 1)], default));
+            await Should.ThrowAsync<FenceException>(Fence.RaiseAsync(multiplexed, Token(1)).WaitAsync(Eventually.Deadline));
         }
         finally
         {

@@ -131,8 +131,12 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     public async Task ConfirmDurableAsync(CancellationToken cancellationToken)
     {
         if (table.ConfirmDurable is not { } statement) return;
-        await using DbCommand command = Command(statement);
-        await WaitForStandbysAsync(command, command.ExecuteNonQueryAsync, cancellationToken);
+
+        // Outside a transaction, a multiplexed command cannot be cancelled while it waits for a standby.
+        bool needsTransaction = open is null && Provider.IsMultiplexed(connection);
+        await using DbCommand command = Command(needsTransaction ? $"{statement};{table.CommitIfIntact}" : statement);
+        if (needsTransaction) await CommitAsync(command, cancellationToken);
+        else await WaitForStandbysAsync(command, command.ExecuteNonQueryAsync, cancellationToken);
     }
 
     /// <summary>Checks the token outside a transaction, with a statement that selects the row. Blocks, for an event handler.</summary>
