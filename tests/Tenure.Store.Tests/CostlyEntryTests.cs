@@ -87,7 +87,7 @@ public sealed class CostlyEntryTests
         long before = GC.GetAllocatedBytesForCurrentThread();
         int count = machine.Root.Changes(deleted, Keys, 1000).Groups.Sum(group => group.Changes.Count());
 
-        // A copy takes at least eight bytes for each change. Only the first call shows one that the store keeps.
+        // A copy takes at least four bytes for each change. Only the first call shows one that the store keeps.
         (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(100_000);
         count.ShouldBe(100_000);
     }
