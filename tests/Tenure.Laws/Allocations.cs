@@ -2,8 +2,8 @@ namespace Tenure.Laws;
 
 /// <summary>Measures small allocations, for which one reading of the thread's counter is not exact enough.</summary>
 /// <remarks>
-/// A background collection, which any other test can cause, counts the unused rest of the thread's allocation buffer as allocated.
-/// That adds up to 8 KB to a reading.
+/// A reading depends on other tests. The first call in a process also initializes types. And a background collection counts the
+/// unused rest of the thread's allocation buffer, which adds up to 8 KB.
 /// </remarks>
 public static class Allocations
 {
