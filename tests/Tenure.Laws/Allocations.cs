@@ -7,11 +7,13 @@ namespace Tenure.Laws;
 /// </remarks>
 public static class Allocations
 {
-    /// <summary>Returns the fewest bytes that one of three calls allocates on this thread.</summary>
+    public const int Readings = 3;
+
+    /// <summary>Returns the fewest bytes that one of <see cref="Readings"/> calls allocates on this thread.</summary>
     public static long Of(Action repeatable)
     {
         long fewest = long.MaxValue;
-        for (int call = 0; call < 3; call++)
+        for (int call = 0; call < Readings; call++)
         {
             long before = GC.GetAllocatedBytesForCurrentThread();
             repeatable();

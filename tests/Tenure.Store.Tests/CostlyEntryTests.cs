@@ -1,4 +1,5 @@
 using System.Buffers;
+using Tenure.Laws;
 using Tenure.Store.Tests.Model;
 using static Tenure.Store.Tests.StoreTestExtensions;
 
@@ -81,14 +82,16 @@ public sealed class CostlyEntryTests
     [Fact]
     public void The_changes_of_a_large_revision_are_not_copied_for_a_watcher()
     {
-        StoreMachine machine = Filled(100_000);
-        Revision deleted = machine.Apply(new DeleteRangeCommand(Keys)).Revision;
+        // Each reading has a new store, because only a first call would show a copy that the store keeps.
+        Queue<StoreMachine> machines = new(Enumerable.Range(0, Allocations.Readings).Select(_ => Filled(100_000)));
+        foreach (StoreMachine machine in machines) machine.Apply(new DeleteRangeCommand(Keys));
+        Revision deleted = machines.Peek().Root.Revision;
+        int count = 0;
 
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        int count = machine.Root.Changes(deleted, Keys, 1000).Groups.Sum(group => group.Changes.Count());
+        long allocated = Allocations.Of(
+            () => count = machines.Dequeue().Root.Changes(deleted, Keys, 1000).Groups.Sum(group => group.Changes.Count()));
 
-        // A copy takes at least four bytes for each change. Only the first call shows one that the store keeps.
-        (GC.GetAllocatedBytesForCurrentThread() - before).ShouldBeLessThan(100_000);
+        allocated.ShouldBeLessThan(10_000);
         count.ShouldBe(100_000);
     }
 
