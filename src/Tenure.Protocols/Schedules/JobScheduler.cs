@@ -126,10 +126,15 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         bool wasReset = ended.Tick > state.Cursor;
         if (!isRepeated || wasReset || ended.IsCancelled) return null;
         if (ended.Status != RunStatus.Failed) return ended.Started;
+        if (ended.IsFinal) return null;
 
         long retryAt = ended.Ended!.Value + plan.DelayAfter(ended.UsedAttempts);
         return IsSuperseded(state, ended, retryAt) ? null : retryAt;
     }
+
+    /// <summary>Whether a run's tick would start again if the run ended now. Any thread may ask.</summary>
+    public bool WouldRetry(ScheduleState state, RunState running, RunStatus status, long now) =>
+        RetryAt(state, WithStatus(running, status) with { Ended = now }) is not null;
 
     /// <summary>The write changes the record's version, so no write of a former leader can follow it.</summary>
     private ScheduleState Claim(ScheduleState? stored, long now)

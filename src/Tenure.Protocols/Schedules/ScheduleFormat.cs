@@ -162,4 +162,5 @@ internal static class ScheduleFormat
     UseStringEnumConverter = true)]
 [JsonSerializable(typeof(ScheduleState))]
 [JsonSerializable(typeof(HistoryPage))]
+[JsonSerializable(typeof(OutputPage))]
 internal sealed partial class ScheduleJson : JsonSerializerContext;

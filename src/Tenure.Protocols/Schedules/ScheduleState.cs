@@ -275,6 +275,10 @@ internal sealed record RunState(
     [JsonIgnore]
     public IReadOnlyList<FoundPosition>? Positions { get; init; }
 
+    /// <summary>Whether the application has ended the retries of a failed run. Only the missing retry is stored.</summary>
+    [JsonIgnore]
+    public bool IsFinal { get; init; }
+
     /// <summary>When a run that is over has ended, at the latest; null if it has neither a result nor a heartbeat.</summary>
     [JsonIgnore]
     public long? EndedBy => Ended ?? (AliveAt + HeartbeatInterval);

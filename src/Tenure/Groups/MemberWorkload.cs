@@ -47,11 +47,14 @@ internal sealed class MemberWorkload(
             : AccessCheck.RunBesideAsync(hosted.Election, new GroupDocument(hosted.Election).ReadAsync, runner.RunAsync, stopping);
 
         Task<WorkOutcome> RunPartitionAsync(WorkRun run, Partition partition) =>
-            run.ExecuteAsync(hosted.WorkServices, (scope, lost) => work(scope.ServiceProvider, partition, run.Leadership, lost));
+            run.ExecuteAsync(hosted.WorkServices, (scope, lost) => CallAsync(scope, partition, lost));
 
         Task<IEnumerable<string>> GetNamesAsync(CancellationToken abandoned) =>
             SourceScope.ReadAsync(hosted, async (scope, token) => NameList.Collect(await names!(scope, token)), abandoned);
     }
+
+    public Task CallAsync(WorkScope scope, Partition partition, CancellationToken lost) =>
+        new FilteredCall(scope, partition, () => work(scope.ServiceProvider, partition, scope.Leadership, lost), lost).RunAsync();
 
     protected override string? FindProblem(HostedElection hosted) => problem?.Invoke(hosted) ?? FindUnfitFence(hosted);
 

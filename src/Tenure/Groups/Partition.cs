@@ -28,6 +28,9 @@ public sealed class Partition
     /// <summary>The name from the list of <c>RunForEachName</c>. In other groups it is the number as text.</summary>
     public string Name => _name ?? Number.ToString(CultureInfo.InvariantCulture);
 
+    /// <summary>Null unless the group is one of names.</summary>
+    internal string? ListedName => _name;
+
     internal PartitionRun? Run { get; init; }
 
     /// <summary>

@@ -139,6 +139,8 @@ public sealed partial class LeaderElectionBuilder
         return this;
     }
 
+    internal void AddFilter(WorkFilter filter) => Update(Registration with { Filters = [.. Registration.Filters, filter] });
+
     /// <summary>Gives the candidate the address that a function finds, unless its options have one.</summary>
     internal void UseDefaultAddress(Func<IServiceProvider, Uri?> find) => Update(Registration with { FindAddress = find });
 

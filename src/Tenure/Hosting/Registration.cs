@@ -19,6 +19,9 @@ internal sealed record Registration(string Name)
     /// <summary>One entry for each call of <c>WithFence</c>.</summary>
     public IReadOnlyList<Func<IServiceProvider, IFence>> Fences { get; init; } = [];
 
+    /// <summary>The outermost first.</summary>
+    public IReadOnlyList<WorkFilter> Filters { get; init; } = [];
+
     /// <summary>The singletons of <c>CreatePerLeadership</c>.</summary>
     public HashSet<Type> PerLeadership { get; private init; } = [];
 

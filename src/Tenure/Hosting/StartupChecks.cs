@@ -30,7 +30,8 @@ internal static class StartupChecks
     public static void CheckWorkload(HostedElection hosted)
     {
         string election = hosted.Name;
-        string?[] found = [.. hosted.Registration.Workload?.StartupProblems(hosted) ?? [], hosted.WorkServices.CheckContainer()];
+        IEnumerable<string?> ofFilters = hosted.Registration.Filters.Select(filter => filter.Problem?.Invoke(hosted));
+        string?[] found = [.. hosted.Registration.Workload?.StartupProblems(hosted) ?? [], .. ofFilters, hosted.WorkServices.CheckContainer()];
         string[] problems = [.. found.OfType<string>().Select(problem => $"Election '{election}': {problem}")];
         if (problems.Length > 0) throw new BrokenOptionsException(election, typeof(LeaderElectionOptions), problems);
     }

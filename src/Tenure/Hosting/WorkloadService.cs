@@ -48,7 +48,7 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         IWorkload? workload = hosted.Registration.Workload;
-        if (workload is null) return;
+        if (workload is null || hosted.Services.GetService<ManualRuns>() is not null) return;
         TimeSpan drainTimeout = _election.Options.DrainTimeout;
         if (_host.ShutdownTimeout < drainTimeout) hosted.Logger.DrainCutShort(_election.Name, _host.ShutdownTimeout, drainTimeout);
         using CancellationTokenSource stopping = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);

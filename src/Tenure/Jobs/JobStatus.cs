@@ -149,6 +149,13 @@ public sealed class JobRun
     /// </summary>
     public string? ErrorMessage { get; internal init; }
 
+    /// <summary>
+    /// The run's stack trace, last log lines and progress. Only <see cref="ScheduledJob.GetHistoryAsync"/> returns it, for the last
+    /// runs and failures of a job with <see cref="ScheduleOptions.KeepOutput"/>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RunOutput? Output { get; internal init; }
+
     internal RunState State => _run;
 }
 

@@ -63,6 +63,12 @@ public sealed class ScheduleOptions : IOptionTable
     /// <summary>Whether the history keeps the message of a failed run's exception. By default it keeps only the type.</summary>
     public bool KeepErrorMessages { get; set; }
 
+    /// <summary>
+    /// Whether the last runs keep their stack trace, last log lines, progress and trace id; by default false. This includes the
+    /// error messages. Anybody who can read the backend or the dashboard can then read them.
+    /// </summary>
+    public bool KeepOutput { get; set; }
+
     string IOptionTable.Title => "a schedule";
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
@@ -85,6 +91,7 @@ public sealed class ScheduleOptions : IOptionTable
         Setting.WholeNumber<int>(HistoryLength, value => HistoryLength = value)
             .Must(length => length is >= ScheduleState.MaxRuns and <= MaxHistory, $"be from {ScheduleState.MaxRuns} to {MaxHistory}"),
         Setting.Switch(KeepErrorMessages, value => KeepErrorMessages = value),
+        Setting.Switch(KeepOutput, value => KeepOutput = value),
     ];
 
     string IOptionTable.Subject(string election) => $"Job '{election}'";

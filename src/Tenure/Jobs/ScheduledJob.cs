@@ -78,16 +78,16 @@ public sealed class ScheduledJob
     }
 
     /// <summary>
-    /// Returns up to <see cref="ScheduleOptions.HistoryLength"/> runs, the newest first, with their error messages if
-    /// the job keeps them. The list is empty if the job is not stored yet, or was removed.
+    /// Returns up to <see cref="ScheduleOptions.HistoryLength"/> runs, the newest first, with their error messages and output
+    /// if the job keeps them. Older runs of <see cref="JobStatus.FailedTicks"/> follow while they have output.
+    /// The list is empty if the job is not stored yet, or was removed.
     /// </summary>
     public async Task<IReadOnlyList<JobRun>> GetHistoryAsync(CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
         using JobHandle job = await ReadAsync(cancellationToken);
         if (job.State is not { IsRemoved: false } state) return [];
-        IEnumerable<HistoryEntry> entries = await new JobHistory(job.Election).ReadAsync(state, cancellationToken);
-        return [.. entries.Select(entry => new JobRun(job.Name, entry.Run) { ErrorMessage = entry.Message })];
+        return await new JobHistory(job.Election).ReadRunsAsync(job.Name, state, cancellationToken);
     }
 
     /// <summary>

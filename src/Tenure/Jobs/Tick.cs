@@ -1,4 +1,5 @@
 using System.Globalization;
+using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 
 namespace Tenure;
@@ -45,6 +46,16 @@ public sealed record Tick
     /// on every replica, so it can serve as an idempotency key.
     /// </summary>
     public string Id => $"{Job}/{Format(Time)}";
+
+    /// <summary>
+    /// Shows on the dashboard how far this run is, if the job has <see cref="ScheduleOptions.KeepOutput"/>. It only changes
+    /// memory, so you can call it for each item and on any thread.
+    /// </summary>
+    /// <param name="done">How many items are done.</param>
+    /// <param name="total">How many there are; 0 if that is unknown.</param>
+    /// <param name="text">Is shown instead of the two numbers.</param>
+    public void ReportProgress(long done, long total, string? text = null) =>
+        TickAttempt.Of(this)?.Run.Output?.ReportProgress(done, total, text);
 
     /// <summary>Ticks are equal if they have the same job, instant and attempt.</summary>
     public bool Equals(Tick? other) =>

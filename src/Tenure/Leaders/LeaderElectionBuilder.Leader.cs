@@ -19,7 +19,8 @@ public sealed partial class LeaderElectionBuilder
         where TWork : class, ILeaderWork =>
         Add(new LeaderWork(
             (services, leadership, lost) => WorkActivator.Get<TWork>(services).RunAsync(leadership, lost),
-            WorkActivator.Check<TWork>));
+            WorkActivator.Check<TWork>)
+        { IsUserCode = true });
 
     /// <inheritdoc cref="RunWhileLeader{TWork}" path="/*[not(self::typeparam)]"/>
     /// <param name="work">Gets the leadership, and a token that is cancelled when the work has to end.</param>
@@ -35,7 +36,7 @@ public sealed partial class LeaderElectionBuilder
     public LeaderElectionBuilder RunWhileLeader(Func<IServiceProvider, Leadership, CancellationToken, Task> work)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return Add(new LeaderWork((scope, leadership, lost) => work(scope.ServiceProvider, leadership, lost)));
+        return Add(new LeaderWork((scope, leadership, lost) => work(scope.ServiceProvider, leadership, lost)) { IsUserCode = true });
     }
 
     /// <exception cref="InvalidOperationException">The name has another kind of workload.</exception>

@@ -13,4 +13,11 @@ internal record LeaderWork(Func<WorkScope, Leadership, CancellationToken, Task> 
 
     /// <summary>Wraps the host's campaigns, for a work that also acts on a standby. An election has one such work at most.</summary>
     public Func<HostedElection, Func<CancellationToken, Task>, CancellationToken, Task>? TakePartAsync { get; init; }
+
+    /// <summary>Whether it is the application's code itself. A work of the library filters the code that it calls.</summary>
+    public bool IsUserCode { get; init; }
+
+    public Task CallAsync(WorkScope scope, CancellationToken lost) => IsUserCode
+        ? new FilteredCall(scope, subject: null, () => RunAsync(scope, scope.Leadership, lost), lost).RunAsync()
+        : RunAsync(scope, scope.Leadership, lost);
 }

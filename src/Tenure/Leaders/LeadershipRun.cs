@@ -50,7 +50,7 @@ internal sealed class LeadershipRun(
             using (run)
             {
                 run.EndPolicy = this;
-                WorkOutcome outcome = await run.ExecuteAsync(root, (scope, lost) => work.RunAsync(scope, run.Leadership, lost));
+                WorkOutcome outcome = await run.ExecuteAsync(root, work.CallAsync);
                 if (!ReferenceEquals(outcome, _reported)) await OnEndedAsync(outcome);
                 return outcome;
             }

@@ -15,6 +15,9 @@ internal static class Untraced
     private const string ConnectionSetup = "Experimental.System.Net.Http.Connections.ConnectionSetup";
     private const int PrefixLength = 16;
 
+    /// <summary>Whether the application has OpenTelemetry's SDK.</summary>
+    public static readonly bool HasSampler = Type.GetType("OpenTelemetry.Sdk, OpenTelemetry") is not null;
+
     private static readonly string Prefix = ActivityTraceId.CreateRandom().ToHexString()[..PrefixLength];
 
     /// <summary>
@@ -27,7 +30,7 @@ internal static class Untraced
     static Untraced()
     {
         // A listener makes libraries prepare their spans, which would be wasted in a process without a sampler.
-        if (Type.GetType("OpenTelemetry.Sdk, OpenTelemetry") is null) return;
+        if (!HasSampler) return;
         // Without a callback for sampling, it creates no span. It runs twice, because OpenTelemetry's may come before or after it.
         ActivitySource.AddActivityListener(
             new ActivityListener { ShouldListenTo = _ => true, ActivityStarted = OnStarted, ActivityStopped = DropIfOurs });

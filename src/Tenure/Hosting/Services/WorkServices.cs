@@ -26,6 +26,10 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
 
     public UnprotectedWrites Unprotected { get; } = new(election, CreateLogger(host));
 
+    public ILoggerFactory Loggers => host.GetRequiredService<ILoggerFactory>();
+
+    public IReadOnlyList<WorkFilter> Filters => election.Filters;
+
     public bool HasBinding => _binding is not null;
 
     public ServiceGraph Graph { get; } = host.GetRequiredService<ServiceGraph>();

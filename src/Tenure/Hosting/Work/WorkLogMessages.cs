@@ -21,4 +21,7 @@ internal static partial class WorkLogMessages
         "Election '{Election}': {Service} was not created within {Limit}, so the work of token {Token} is given up. "
         + "A constructor or a factory blocks: move what it waits for into the work")]
     public static partial void CreationHangs(this ILogger logger, string election, string service, TimeSpan limit, long token);
+
+    [LoggerMessage(581, LogLevel.Warning, "Election '{Election}': a run filter has replaced this exception of the work with {Error}")]
+    public static partial void ExceptionReplaced(this ILogger logger, string election, string error, Exception exception);
 }

@@ -7,22 +7,26 @@ namespace Tenure.Jobs;
 /// <summary>The activity and the log scope of one run. Both are current in the method that creates this, and in the work.</summary>
 internal sealed class RunScope : IDisposable
 {
+    private const string Name = "tenure.job.run";
+
     private static readonly Func<ILogger, string, string, int, IDisposable?> BeginLogScope =
         LoggerMessage.DefineScope<string, string, int>("Job '{Job}': tick {Tick}, attempt {Attempt}");
 
     private readonly Activity? _activity;
     private IDisposable? _logScope;
 
-    public RunScope(LeaderElection election, string job, ILogger logger, RunState run, long token)
+    public RunScope(LeaderElection election, string job, ILogger logger, RunState run, long token, bool needsTraceId)
     {
         string tick = RunText.Instant(run.Tick);
         // Each run is a trace of its own, also if the host was started within an activity.
         Activity.Current = null;
-        _activity = election.Journal.Begin("tenure.job.run")
+        _activity = election.Journal.Begin(Name)
             ?.SetTag(TenureDiagnostics.ElectionTag, job)
             .SetTag(TenureDiagnostics.TokenTag, token)
             .SetTag(TenureDiagnostics.TickTag, tick)
             .SetTag(TenureDiagnostics.AttemptTag, run.Attempt);
+        // As for a request in ASP.NET Core, the id then links the log's lines. But a sampler would drop this activity's children.
+        if (needsTraceId && !Untraced.HasSampler) _activity ??= new Activity(Name).Start();
         UseLog(() => _logScope = BeginLogScope(logger, job, tick, run.Attempt));
     }
 

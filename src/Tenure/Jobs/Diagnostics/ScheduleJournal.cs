@@ -14,6 +14,9 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
     /// <inheritdoc cref="Tick.ScheduleName"/>
     public string? ScheduleName { get; set; }
 
+    /// <summary>Whether each run has an activity even if nothing listens.</summary>
+    public bool NeedsTraceId { get; init; }
+
     private FailureLog Failures => field ??= new FailureLog(_job, _log, election.Runtime.Time);
 
     private JobInstruments Instruments { get; } = JobInstruments.Default;
@@ -75,7 +78,7 @@ internal sealed class ScheduleJournal(LeaderElection election, SchedulePlan plan
         _log.RunStarted(_job, RunText.Instant(run.Tick), run.Attempt, token);
         // The tick of a requested run is its start, and a later attempt is delayed on purpose.
         if (run is { Attempt: 1, IsManual: false }) Instruments.StartDelay.Record((run.Started - run.Tick) / 1000.0, Tags);
-        return new RunScope(election, _job, logger, run, token);
+        return new RunScope(election, _job, logger, run, token, NeedsTraceId);
     }
 
     /// <param name="scope">What <see cref="Started"/> has returned.</param>

@@ -34,15 +34,22 @@ internal sealed class HistoryWriter
 
     /// <summary>Returns null if the job's record is all the history that the options need.</summary>
     public static HistoryWriter? For(LeaderElection election, ScheduleOptions options, ILogger logger) =>
-        IsLong(options) || options.KeepErrorMessages ? new HistoryWriter(election, options, logger) : null;
+        IsLong(options) || KeepsMessages(options) ? new HistoryWriter(election, options, logger) : null;
+
+    /// <summary>Returns null if the job keeps no output.</summary>
+    /// <param name="started">The job's record with the run's start.</param>
+    public OutputWriter? StartOutput(ScheduleState started) => _options.KeepOutput ? new OutputWriter(_election, started, _log) : null;
 
     /// <param name="ended">The run with its result.</param>
     /// <param name="thrown">What the work threw.</param>
-    public void Add(RunState ended, Exception? thrown)
+    /// <param name="output">What <see cref="StartOutput"/> has returned.</param>
+    public void Add(RunState ended, Exception? thrown, OutputWriter? output)
     {
-        bool hasMessage = _options.KeepErrorMessages && ended.Status == RunStatus.Failed
+        output?.Dispose();
+        bool hasMessage = KeepsMessages(_options) && ended.Status == RunStatus.Failed
             && thrown is not (null or RunFailedException);
-        if (!hasMessage && !IsLong(_options)) return;
+        bool hasEntry = hasMessage || IsLong(_options);
+        if (!hasEntry && output is null) return;
         if (Volatile.Read(ref _waiting) == MaxWaiting)
         {
             Log(ended, $"{MaxWaiting} earlier runs still wait for the store");
@@ -52,11 +59,21 @@ internal sealed class HistoryWriter
         Interlocked.Increment(ref _waiting);
         IEnumerable<RunState> known = IsLong(_options) ? Record?.Runs ?? [] : [];
         RunState[] earlier = [.. known.SkipWhile(run => !run.IsSameRun(ended)).Skip(1)];
-        _written = WriteAsync(_written, ended, hasMessage ? thrown : null, earlier);
+        _written = WriteAfterAsync(_written);
+
+        async Task WriteAfterAsync(Task before)
+        {
+            await before;
+            if (output is not null) await output.TryStoreAsync(ended, thrown);
+            if (hasEntry) await WriteAsync(ended, hasMessage ? thrown : null, earlier);
+            Interlocked.Decrement(ref _waiting);
+        }
     }
 
     /// <summary>Call it before the resignation, because the candidate may be disposed of then.</summary>
     public async Task FlushAsync() => await _written.WaitAsync(FlushTime, _election.Runtime.Time).SuppressThrowing();
+
+    private static bool KeepsMessages(ScheduleOptions options) => options.KeepErrorMessages || options.KeepOutput;
 
     private static bool IsLong(ScheduleOptions options) => options.HistoryLength > ScheduleState.MaxRuns;
 
@@ -75,10 +92,9 @@ internal sealed class HistoryWriter
         return string.Concat(messages.Select((text, i) => HistoryFormat.Shorten(i == 0 ? text : Separator + text, share)));
     }
 
-    private async Task WriteAsync(Task before, RunState ended, Exception? failure, RunState[] earlier)
+    private async Task WriteAsync(RunState ended, Exception? failure, RunState[] earlier)
     {
         using Activity untraced = Untraced.Start();
-        await before;
         using TimeoutScope timeout = _election.Runtime.StartTimeout(_election.Options.LeaseDuration, default);
         try
         {
@@ -90,8 +106,6 @@ internal sealed class HistoryWriter
         {
             Log(ended, exception is OperationCanceledException ? "the store did not respond in time" : exception.Message);
         }
-
-        Interlocked.Decrement(ref _waiting);
     }
 
     private void Log(RunState run, string reason) => _log.HistoryNotWritten(_election.Name, RunText.Instant(run.Tick), reason);

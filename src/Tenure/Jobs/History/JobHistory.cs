@@ -3,16 +3,17 @@ using Tenure.Records;
 
 namespace Tenure.Jobs;
 
-/// <summary>The records with a job's older runs and error messages. No guarantee depends on them.</summary>
+/// <summary>The records with a job's older runs, error messages and output. No guarantee depends on them.</summary>
 /// <remarks>The methods throw <see cref="LeaderElectionException"/> if a request fails.</remarks>
 internal sealed class JobHistory(ILeaderElection election)
 {
     private const int MaxConcurrentReads = 8;
 
     private readonly PageDocument _head = new(election, HistoryFormat.HeadKey);
+    private readonly OutputDocument _output = new(election);
 
     /// <summary>Returns the runs of the job's record and of the history, the newest first.</summary>
-    public async Task<IEnumerable<HistoryEntry>> ReadAsync(ScheduleState job, CancellationToken cancellationToken)
+    public async Task<JobRun[]> ReadRunsAsync(string name, ScheduleState job, CancellationToken cancellationToken)
     {
         HistoryPage head = (await _head.ReadAsync(cancellationToken)).State;
         List<HistoryEntry> stored = [.. head.Entries];
@@ -24,7 +25,21 @@ internal sealed class JobHistory(ILeaderElection election)
 
         // Runs that have ended since the job's record was read would appear among the old ones.
         int newer = stored.FindIndex(entry => job.Runs.Any(entry.Run.IsSameRun));
-        return HistoryPage.Merge(job.Runs, stored[Math.Max(newer, 0)..]).Take(head.Length);
+        HistoryEntry[] entries = [.. HistoryPage.Merge(job.Runs, stored[Math.Max(newer, 0)..]).Take(head.Length)];
+
+        // The successes of a frequent job must not hide why a tick that is still listed has failed.
+        OutputPage output = await _output.ReadOrEmptyAsync(cancellationToken);
+        IEnumerable<HistoryEntry> olderFailures = output.Entries.Select(entry => entry.Run)
+            .Where(run => run.Status == RunStatus.Failed && job.FailedTicks?.Contains(run.Tick) == true)
+            .Where(run => entries.All(entry => entry.Run.Started >= run.Started && !entry.Run.IsSameRun(run)))
+            .Select(run => stored.Find(entry => entry.Run.IsSameRun(run)) ?? new HistoryEntry(run));
+        return [.. entries.Concat(olderFailures).Select(ToRun)];
+
+        JobRun ToRun(HistoryEntry entry) => new(name, entry.Run)
+        {
+            ErrorMessage = entry.Message,
+            Output = output.Find(entry.Run) is { } kept ? new RunOutput(kept) : null,
+        };
     }
 
     /// <summary>Adds a run, and those before it that the history lacks: see <see cref="HistoryPage.Add"/>.</summary>
@@ -62,7 +77,7 @@ internal sealed class JobHistory(ILeaderElection election)
         }
 
         await _head.ClearAsync(cancellationToken);
-        return hadEntries;
+        return await _output.ClearAsync(cancellationToken) || hadEntries;
     }
 
     private PageDocument Page(int number) => new(election, HistoryFormat.PageKey(number));

@@ -19,6 +19,9 @@ internal static partial class OperationLogMessages
     [LoggerMessage(363, LogLevel.Warning, "Job '{Election}': tick {Tick} was not added to the history: {Reason}")]
     public static partial void HistoryNotWritten(this ILogger logger, string election, string tick, string reason);
 
+    [LoggerMessage(580, LogLevel.Warning, "Job '{Election}': the output of tick {Tick} was not stored: {Reason}")]
+    public static partial void OutputNotStored(this ILogger logger, string election, string tick, string reason);
+
     [LoggerMessage(364, LogLevel.Warning, "Job '{Election}': resigning, because the leadership of '{FirstName}' has ended")]
     public static partial void FirstElectionLost(this ILogger logger, string election, string firstName);
 

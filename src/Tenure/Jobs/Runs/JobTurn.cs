@@ -59,14 +59,7 @@ internal sealed class JobTurn(
 
         Task<WorkOutcome> RunTickAsync(WorkRun run, Tick tick) => services is null
             ? run.ExecuteAsync(lost => work(null!, tick, leadership, lost))
-            : run.ExecuteAsync(services, (scope, lost) => RunInScopeAsync(scope, tick, lost));
-
-        async Task RunInScopeAsync(WorkScope scope, Tick tick, CancellationToken lost)
-        {
-            TickAttempt attempt = TickAttempt.Begin(tick, TickRun.OfCaller!, scope, lost);
-            await work(scope.ServiceProvider, tick, leadership, lost);
-            attempt.OnReturned();
-        }
+            : run.ExecuteAsync(services, (scope, lost) => TickAttempt.RunAsync(work, scope, tick, lost));
     }
 
     Task IEndPolicy.OnEndedAsync(WorkOutcome outcome)

@@ -42,7 +42,7 @@ internal sealed class ScheduleRunner
         _election = election;
         _clock = clock;
         _plan = plan ?? options.ToPlan(election.Options) with { Election = election.Name };
-        _journal = new ScheduleJournal(election, _plan, logger ?? election.Logger);
+        _journal = new ScheduleJournal(election, _plan, logger ?? election.Logger) { NeedsTraceId = options.KeepOutput };
         _history = HistoryWriter.For(election, options, logger ?? election.Logger);
         _record = new ScheduleDocument(election);
         Health = election.Health;
@@ -272,23 +272,34 @@ internal sealed class ScheduleRunner
         bool isStopped = false;
         using TickRun tickRun = new(_election, leadership, stop) { IsCommand = RunsCommands };
         using RunWatch watch = new(_election, _record, seen);
+        tickRun.IsRetried = IsRetried;
         watch.Watch(CheckForConflict, () => tickRun.Abort("a cancellation by an operator"));
         if (_plan.NeedsHeartbeat) watch.SendHeartbeats(_clock);
         using RunScope scope = _journal.Started(run, leadership.Token.Number);
+        using OutputWriter? output = _history?.StartOutput(seen.State);
+        tickRun.Output = output?.Buffer;
         await using CancellationTokenRegistration draining = stop.Register(OnStop);
         TickResult result = await tickRun.ExecuteAsync(work, tick, _plan.Timeout);
 
         seen = watch.Seen;
-        // The work may have ended before the callback of the stop.
-        RunState stored = seen.State!.Last! with { IsStopped = isStopped || IsPlannedStop(leadership, stop) };
+        RunState stored = WithStop(seen.State!.Last!) with { IsFinal = tickRun.StopsRetries };
         LastEnded = scheduler.Ended(stored with { Positions = tickRun.Positions }, result.Status, result.Error, Now);
         Exception? thrown = result.Outcome.Thrown;
         bool isRepeated = scheduler.RetryAt(seen.State, LastEnded) is not null;
         _journal.Ended(scope, LastEnded, thrown, isRepeated, seen.State.IsRemoved);
-        _history?.Add(LastEnded with { Positions = null }, thrown);
+        _history?.Add(LastEnded with { Positions = null }, thrown, output);
         Task? hung = await tickRun.FindHungAsync();
         if (hung is not null) _ = _journal.ReportHungAsync(run, hung, Health);
         return (result, IsHung: hung is not null, seen);
+
+        // The work may have ended before the callback of the stop.
+        RunState WithStop(RunState last) => last with { IsStopped = isStopped || IsPlannedStop(leadership, stop) };
+
+        bool IsRetried(RunStatus status)
+        {
+            ScheduleState state = watch.Seen.State!;
+            return scheduler.WouldRetry(state, WithStop(state.Last!), status, Now);
+        }
 
         void OnStop()
         {

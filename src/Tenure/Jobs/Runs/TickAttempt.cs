@@ -50,6 +50,10 @@ internal sealed class TickAttempt
     public static TickAttempt? Current =>
         WorkScope.CurrentCall is TickAttempt attempt && attempt._token == Leadership.Current?.Token ? attempt : null;
 
+    public Tick Tick => _tick;
+
+    public TickRun Run => _run;
+
     /// <summary>Counts the writes that a rollback of the tick's transaction does not undo.</summary>
     public int WritesBeside { get; private set; }
 
@@ -58,14 +62,20 @@ internal sealed class TickAttempt
         ? _tick.Job[..^name.Length]
         : _tick.Job;
 
-    /// <summary>Call it in the async method that runs the work.</summary>
-    public static TickAttempt Begin(Tick tick, TickRun run, WorkScope scope, CancellationToken lost)
+    /// <summary>Runs the work and its filters, within a <see cref="TickRun"/>.</summary>
+    public static async Task RunAsync(
+        Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> work, WorkScope scope, Tick tick, CancellationToken lost)
     {
-        TickAttempt attempt = new(tick, run, scope, lost);
+        TickAttempt attempt = new(tick, TickRun.OfCaller!, scope, lost);
+        attempt.Run.Output?.ListenTo(scope.Services.Loggers);
         TickUses.Track(tick);
         OfTicks.AddOrUpdate(tick, attempt);
         scope.BeginCall(attempt);
-        return attempt;
+        if (scope.Services.Filters.Count == 0) await WorkAsync();
+        else await new FilteredCall(scope, attempt, () => attempt.RunInFiltersAsync(WorkAsync), lost).RunAsync();
+        attempt.OnReturned();
+
+        Task WorkAsync() => work(scope.ServiceProvider, tick, scope.Leadership, lost);
     }
 
     /// <summary>Finds the run on any thread. In the run's own flow, a copy of its tick is enough.</summary>
@@ -147,8 +157,18 @@ internal sealed class TickAttempt
         ThrowIfRefused();
     }
 
+    /// <summary>A filter must also see an exception if the work returns, but has not succeeded.</summary>
+    private async Task RunInFiltersAsync(Func<Task> work)
+    {
+        bool commitsInFilter;
+        lock (_gate) commitsInFilter = _outstanding.Count > 0;
+        await work();
+        if (_run.IsCancelled) throw new OperationCanceledException($"The run of the tick {_tick} has returned after its cancellation.");
+        if (!commitsInFilter) OnReturned();
+    }
+
     /// <summary>Call it when the work has returned without an exception.</summary>
-    public void OnReturned()
+    private void OnReturned()
     {
         if (_run.IsCancelled) return;
         ThrowIfRefused();

@@ -53,6 +53,18 @@ internal sealed class TickRun : IEndPolicy, IDisposable
     /// <inheritdoc cref="ScheduleRunner.RunsCommands"/>
     public bool IsCommand { get; init; }
 
+    /// <summary>Null unless the job keeps its output.</summary>
+    public OutputBuffer? Output { get; set; }
+
+    /// <summary>Whether the job's options give the tick another attempt if this one ends now, with the given status.</summary>
+    public Func<RunStatus, bool> IsRetried { private get; set; } = _ => false;
+
+    /// <summary>Whether the application wants no further attempt after a failure.</summary>
+    public bool StopsRetries { get; set; }
+
+    /// <summary>Whether the tick gets no further attempt if the work throws now.</summary>
+    public bool IsLastAttempt => !IsRetriedAfter(IsInterrupted && AbortReason is null ? RunStatus.Interrupted : RunStatus.Failed);
+
     /// <summary>One entry for each database in which the work has looked up its tick; null if there is none.</summary>
     public FoundPosition[]? Positions => _positions.IsEmpty
         ? null
@@ -103,6 +115,8 @@ internal sealed class TickRun : IEndPolicy, IDisposable
         _ = _run.CancelAsync();
         _ending.TrySetResult();
     }
+
+    public bool IsRetriedAfter(RunStatus status) => !(StopsRetries && status == RunStatus.Failed) && IsRetried(status);
 
     public void OnPosition(FoundPosition found) => _positions.Enqueue(found);
 

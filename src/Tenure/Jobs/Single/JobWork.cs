@@ -9,6 +9,9 @@ internal sealed record JobWork : LeaderWork
     private JobWork(Func<WorkScope, Leadership, CancellationToken, Task> run, Func<HostedElection, string?> problem)
         : base(run, problem) => Drains = true;
 
+    /// <summary>The application's code.</summary>
+    public required Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> RunTickAsync { get; init; }
+
     public static bool IsIn(Registration registration) =>
         registration.Workload is LeaderWorkload leader && leader.Works.OfType<JobWork>().Any();
 
@@ -32,7 +35,7 @@ internal sealed record JobWork : LeaderWork
 
         builder.AddOptions(configure);
         AddServices(builder.Services, name);
-        return builder.Add(new JobWork(RunAsync, FindProblem) { TakePartAsync = CampaignAsync, NeedsDate = true });
+        return builder.Add(new JobWork(RunAsync, FindProblem) { RunTickAsync = work, TakePartAsync = CampaignAsync, NeedsDate = true });
 
         string? FindProblem(HostedElection hosted) =>
             problem?.Invoke(hosted) ?? hosted.CheckRecords<SingleJob>("RunOnSchedule") ?? ProblemOfOptions(hosted);

@@ -8,7 +8,11 @@ internal sealed record HostedServiceWork : LeaderWork
     private readonly HostedServiceSource _source;
 
     public HostedServiceWork(HostedServiceSource source, Func<HostedElection, string?> checkConstructor)
-        : base(CreateRun(source), hosted => new HostedServiceCheck(hosted, source).FindProblem(checkConstructor)) => _source = source;
+        : base(CreateRun(source), hosted => new HostedServiceCheck(hosted, source).FindProblem(checkConstructor))
+    {
+        _source = source;
+        IsUserCode = true;
+    }
 
     /// <summary>Returns an election's hosted services in the order of their start.</summary>
     public static HostedServiceSource[] In(Registration election) =>

@@ -1,0 +1,36 @@
+using System.Diagnostics.CodeAnalysis;
+using Tenure;
+using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
+
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Adds filters around the runs of a job set, a group or an election.</summary>
+public static class RunFilterLeaderElectionBuilderExtensions
+{
+    /// <summary>
+    /// Adds a filter around each run of this builder's jobs or works, also of those that were added before. The first filter is
+    /// the outermost. Sources, startup steps and endpoints are not filtered.
+    /// </summary>
+    /// <typeparam name="TFilter">Each run gets a new object from its scope, when the filter before it calls <c>next</c>.</typeparam>
+    public static LeaderElectionBuilder AddRunFilter<[DynamicallyAccessedMembers(PublicConstructors)] TFilter>(
+        this LeaderElectionBuilder builder)
+        where TFilter : class, IRunFilter => Add(
+        builder,
+        (context, next) => WorkActivator.Get<TFilter>(context.Services).InvokeAsync(context, next),
+        hosted => WorkActivator.MissingService<TFilter>(hosted.Services));
+
+    /// <inheritdoc cref="AddRunFilter{TFilter}" path="/summary"/>
+    /// <param name="builder">The result of <c>AddJobs</c> or <c>AddLeaderElection</c>.</param>
+    /// <param name="filter">Works like <see cref="IRunFilter.InvokeAsync"/>.</param>
+    public static LeaderElectionBuilder AddRunFilter(
+        this LeaderElectionBuilder builder, Func<RunFilterContext, RunFilterDelegate, Task> filter) => Add(builder, filter, problem: null);
+
+    private static LeaderElectionBuilder Add(
+        LeaderElectionBuilder builder, Func<RunFilterContext, RunFilterDelegate, Task> filter, Func<HostedElection, string?>? problem)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(filter);
+        builder.AddFilter(new WorkFilter((call, rest) => filter(new RunFilterContext(call), _ => rest()), problem));
+        return builder;
+    }
+}

@@ -1,0 +1,45 @@
+using Tenure.Jobs;
+
+namespace Tenure;
+
+/// <summary>A job of a set or of <c>RunOnSchedule</c>, as a <see cref="WorkTester"/> needs it.</summary>
+internal sealed record RegisteredJob(
+    HostedElection Hosted,
+    string Name,
+    bool HasTenants,
+    Func<ScheduleOptions> GetOptions,
+    Func<IServiceProvider, Tick, Leadership, CancellationToken, Task> Work)
+{
+    public static IEnumerable<RegisteredJob> In(HostedElection hosted) => hosted.Registration.Workload switch
+    {
+        JobSetWorkload set => set.Jobs.Values.Select(
+            job => new RegisteredJob(hosted, job.Name, HasTenants: job.Source is not null, () => set.OptionsOf(job), job.Work)),
+        LeaderWorkload leader => leader.Works.OfType<JobWork>().Select(job => new RegisteredJob(
+            hosted, hosted.Name, HasTenants: false, () => hosted.Services.OptionsOf<ScheduleOptions>(hosted.Name), job.RunTickAsync)),
+        _ => [],
+    };
+
+    /// <summary>A test may name a tenant's job as it was registered, or as its runs see it.</summary>
+    public bool Has(Tick tick) => tick.Job == Name || tick.Job == NameOf(tick);
+
+    /// <summary>Returns the tick as a host would pass it. It is a new object, because each object stands for one run.</summary>
+    /// <exception cref="ArgumentException">The tenant is missing, or the job has none.</exception>
+    public Tick ForRun(Tick tick)
+    {
+        if (HasTenants ? string.IsNullOrWhiteSpace(tick.ScheduleName) : tick.ScheduleName is not null)
+        {
+            throw new ArgumentException(HasTenants
+                ? $"The job '{Name}' runs for each tenant. Pass a tenant, or set {nameof(Tick.ScheduleName)} in its tick."
+                : $"The job '{Name}' has no tenants, because it was not added with AddForEach.");
+        }
+
+        return new Tick(NameOf(tick), tick.Time, tick.Attempt)
+        {
+            ScheduleName = tick.ScheduleName,
+            IsManual = tick.IsManual,
+            IsRerun = tick.IsRerun,
+        };
+    }
+
+    private string NameOf(Tick tick) => tick.ScheduleName is { } tenant ? JobDefinition.NameOf(Name, tenant) : Name;
+}

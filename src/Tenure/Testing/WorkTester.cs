@@ -1,0 +1,190 @@
+using System.Globalization;
+using System.Runtime.ExceptionServices;
+using Microsoft.Extensions.DependencyInjection;
+using Tenure.Groups;
+using Tenure.Jobs;
+using Tenure.Protocols.Groups;
+using Tenure.Protocols.Schedules;
+
+namespace Tenure;
+
+/// <summary>
+/// Runs a job, leader work or a tenant's work once in a test, with its filters, services and fences, and throws its exception. It
+/// needs no host and no backend. Call <c>AddWorkTester</c>, and get it from the container.
+/// </summary>
+/// <remarks>Each run raises the fences, which locks out a real leader. Use it only on a test's own database.</remarks>
+public sealed class WorkTester
+{
+    private readonly IServiceProvider _services;
+    private readonly Lock _gate = new();
+    private long _lastTick;
+
+    internal WorkTester(IServiceProvider services) => _services = services;
+
+    /// <summary>
+    /// Whether another replica takes over just before each run. As after a pause, the work is not cancelled, and each fenced
+    /// write throws a <see cref="FenceRefusedException"/>.
+    /// </summary>
+    public bool IsFormerLeader { get; set; }
+
+    /// <summary>Whether the last run of a job did not succeed, and a host would give its tick another attempt.</summary>
+    public bool WouldRetry { get; private set; }
+
+    private IEnumerable<HostedElection> Elections =>
+        Registry.Of(_services).Registrations.Select(each => _services.GetRequiredKeyedService<HostedElection>(each.Name));
+
+    /// <summary>Runs a job for a new tick, at the time of the container's <see cref="TimeProvider"/>.</summary>
+    /// <param name="job">The name in <c>Add</c> or <c>AddForEach</c>, or that of the election with <c>RunOnSchedule</c>.</param>
+    /// <param name="tenant">For a job of <c>AddForEach</c>. The source is not read.</param>
+    /// <param name="cancellationToken">Cancels the run, which then throws.</param>
+    public Task RunJobAsync(string job, string? tenant = null, CancellationToken cancellationToken = default)
+    {
+        long time = Timetable.Now(_services.GetService<TimeProvider>() ?? TimeProvider.System);
+        // ExecuteOnceAsync skips a tick that is not later than the last one.
+        lock (_gate) time = _lastTick = Math.Max(time, _lastTick + 1);
+        return RunJobAsync(new Tick(job, DateTimeOffset.FromUnixTimeMilliseconds(time)) { ScheduleName = tenant }, cancellationToken);
+    }
+
+    /// <summary>Runs one attempt of a tick. The job's <see cref="ScheduleOptions.Timeout"/> does not apply.</summary>
+    /// <param name="tick">Has the job's name, the time, the attempt, and the tenant as <see cref="Tick.ScheduleName"/>.</param>
+    /// <param name="cancellationToken">Cancels the run, which then throws.</param>
+    public async Task RunJobAsync(Tick tick, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(tick);
+        CallerContext.Leave();
+        RegisteredJob[] jobs = [.. Elections.SelectMany(RegisteredJob.In)];
+        RegisteredJob job = Array.Find(jobs, each => each.Has(tick)) ?? throw Unknown("job", tick.Job, jobs.Select(each => each.Name));
+        Tick own = job.ForRun(tick);
+        bool hasAttemptLeft = own.Attempt < job.GetOptions().Attempts;
+
+        await using TestLeadership leader = await TestLeadership.BeginAsync(job.Hosted, own.Job, IsFormerLeader);
+        using TickRun run = new(job.Hosted.Election, leader.Leadership, CancellationToken.None) { IsRetried = _ => hasAttemptLeft };
+        await using CancellationTokenRegistration cancelled = cancellationToken.Register(() => run.Abort("a cancellation"));
+        TickResult result = await run.ExecuteAsync((work, _) => work.ExecuteAsync(job.Hosted.WorkServices, RunAsync), own, timeout: null);
+        await run.FindHungAsync();
+
+        WouldRetry = result.Status != RunStatus.Succeeded && run.IsRetriedAfter(result.Status);
+        if (result.Outcome.Thrown is { } thrown) ExceptionDispatchInfo.Throw(thrown);
+        if (result.Status != RunStatus.Succeeded) cancellationToken.ThrowIfCancellationRequested();
+        ThrowIfStalled(leader);
+
+        Task RunAsync(WorkScope scope, CancellationToken lost)
+        {
+            leader.OnStarting();
+            return TickAttempt.RunAsync(job.Work, scope, own, lost);
+        }
+    }
+
+    /// <summary>Runs all works of an election's <c>RunWhileLeader</c>, until they return, one throws or the token ends them.</summary>
+    /// <param name="election">The election's name.</param>
+    /// <param name="cancellationToken">Cancels the works, as the stop of a host does. That is not a failure.</param>
+    public Task RunLeaderWorkAsync(string election, CancellationToken cancellationToken = default)
+    {
+        HostedElection hosted = Find("election with RunWhileLeader", election, each => WorksOf(each).Any());
+        return RunAllAsync(hosted, election, [.. WorksOf(hosted).Select(work => (Call)work.CallAsync)], cancellationToken);
+
+        static IEnumerable<LeaderWork> WorksOf(HostedElection hosted) =>
+            (hosted.Registration.Workload as LeaderWorkload)?.Works.Where(work => work.IsUserCode) ?? [];
+    }
+
+    /// <summary>Runs a group's work for one tenant or partition, until it returns, throws or the token ends it.</summary>
+    /// <param name="group">The group's name.</param>
+    /// <param name="name">The tenant in a group of names, whose source is not read. Otherwise, the partition's number.</param>
+    /// <param name="cancellationToken">Cancels the work, as the stop of a host does. That is not a failure.</param>
+    public Task RunGroupWorkAsync(string group, string name, CancellationToken cancellationToken = default)
+    {
+        HostedElection hosted = Find("group with work", group, each => each.Registration.Workload is MemberWorkload);
+        MemberWorkload member = (MemberWorkload)hosted.Registration.Workload!;
+        Partition partition = PartitionOf(group, name);
+        string scope = GroupScope.OfChecked(group, partition.Name);
+        return RunAllAsync(hosted, scope, [(services, lost) => member.CallAsync(services, partition, lost)], cancellationToken);
+    }
+
+    /// <summary>
+    /// Runs the test's own code as a leader, without filters: to fill a guarded table, or to call a work that the test has created.
+    /// </summary>
+    /// <param name="election">The name of an election or a job set. In a group, add a slash and the tenant or partition.</param>
+    /// <param name="code">Gets the services of its own scope, the leadership, and a token that is cancelled at its end.</param>
+    public Task RunAsLeaderAsync(string election, Func<IServiceProvider, Leadership, CancellationToken, Task> code)
+    {
+        ArgumentNullException.ThrowIfNull(election);
+        ArgumentNullException.ThrowIfNull(code);
+        HostedElection hosted = Elections.Where(Has).MaxBy(each => each.Name.Length) ?? throw Unknown(
+            "election", election, Elections.Select(each => each.Registration.HasPartitions ? $"{each.Name}/TENANT" : each.Name));
+        return RunAllAsync(hosted, election, [(scope, lost) => code(scope.ServiceProvider, scope.Leadership, lost)], default);
+
+        bool Has(HostedElection each) => each.Registration.HasPartitions ? GroupScope.Contains(each.Name, election) : each.Name == election;
+    }
+
+    private delegate Task Call(WorkScope scope, CancellationToken lost);
+
+    private static ArgumentException Unknown(string kind, string name, IEnumerable<string> known) => new(
+        $"These services have no {kind} '{name}'. They have: {string.Join(", ", known.Take(20).DefaultIfEmpty("none"))}.");
+
+    private static void ThrowIfStalled(TestLeadership leader)
+    {
+        if (leader.Leadership.LossReason == LossReason.Stalled)
+            throw new TimeoutException($"The work of '{leader.Leadership.Token.Scope}' made no progress, so its leadership has ended.");
+    }
+
+    private HostedElection Find(string kind, string name, Func<HostedElection, bool> isOfKind) =>
+        Elections.Where(isOfKind).FirstOrDefault(each => each.Name == name)
+        ?? throw Unknown(kind, name, Elections.Where(isOfKind).Select(each => each.Name));
+
+    private Partition PartitionOf(string group, string name)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        GroupLayout layout = _services.OptionsOf<GroupOptions>(group).Layout;
+        if (layout.Kind == GroupKind.Names) return new Partition(group, layout.PartitionOf(name), name);
+        return int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number < layout.Count
+            ? new Partition(group, number)
+            : throw new ArgumentException($"The partitions of '{group}' are numbers below {layout.Count}, not '{name}'.", nameof(name));
+    }
+
+    /// <summary>The first failure cancels the other works, and is thrown when all have ended.</summary>
+    private async Task RunAllAsync(HostedElection hosted, string scope, Call[] works, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        await using TestLeadership leader = await TestLeadership.BeginAsync(hosted, scope, IsFormerLeader);
+        // Otherwise, a test whose timeout has passed during the raise would succeed without its work.
+        cancellationToken.ThrowIfCancellationRequested();
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        int waiting = works.Length;
+        Exception? failure = null;
+        await using (WorkScope root = hosted.WorkServices.CreateScope(leader.Leadership))
+            await Task.WhenAll(works.Select(work => RunAsync(root, work)));
+        if (failure is not null) ExceptionDispatchInfo.Throw(failure);
+        ThrowIfStalled(leader);
+
+        async Task RunAsync(WorkScope root, Call work)
+        {
+            using WorkRun run = leader.CreateRun(stop.Token);
+            WorkOutcome outcome = await run.ExecuteAsync(root, (services, lost) => StartAsync(work, services, lost));
+            if (outcome is WorkOutcome.Failed or WorkOutcome.Refused) await FailAsync(outcome.Thrown!);
+        }
+
+        async Task StartAsync(Call work, WorkScope services, CancellationToken lost)
+        {
+            // No work starts after the end of its lease, so all must have begun by then.
+            if (Interlocked.Decrement(ref waiting) == 0) ready.SetResult();
+            await ready.Task;
+            leader.OnStarting();
+            try
+            {
+                await work(services, lost);
+            }
+            catch (Exception exception) when (!lost.IsCancellationRequested)
+            {
+                // The disposal of a hosted service waits for the end of those that have started after it.
+                await FailAsync(exception);
+            }
+        }
+
+        Task FailAsync(Exception exception)
+        {
+            Interlocked.CompareExchange(ref failure, exception, null);
+            return stop.CancelAsync();
+        }
+    }
+}
