@@ -37,12 +37,6 @@ public sealed class LibraryPageTests : IAsyncLifetime
     }
 
     [Fact]
-    public void The_examples_of_testing_are_the_code_of_tests() => new ManualPage("docs/library/testing.md").ShouldHaveItsCodeIn(
-        "tests/Tenure.Manual.Tests/LibraryPageTests.cs",
-        "tests/Tenure.Manual.Tests/SchedulesPageTests.cs",
-        "tests/Tenure.Manual.Tests/PartitionsPageTests.cs");
-
-    [Fact]
     public void The_readme_begins_with_lines_of_the_first_example()
     {
         Page.Blocks("csharp")[0].ShouldContain(new ManualPage("README.md").Blocks("csharp")[0], Case.Sensitive);

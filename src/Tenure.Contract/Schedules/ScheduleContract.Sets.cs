@@ -33,7 +33,7 @@ public abstract partial class ScheduleContract
     {
         await StartSetAsync("a", jobs => jobs.Add(Election, Hourly, Noted("a", RunAsync), job =>
         {
-            job.KeepErrorMessages = true;
+            job.KeepOutput = true;
             job.SkipWhileRunning = true;
         }));
         await IdleUntilAsync(1);
@@ -46,7 +46,7 @@ public abstract partial class ScheduleContract
         (await IdleUntilAsync(4)).SkippedByReason[TickSkipReason.StillRunning].ShouldBe(1);
         await _job.RunAgainAsync(At(1));
         await UntilAsync("the history", async () => await _job.GetHistoryAsync()
-            is [{ Result: RunResult.Succeeded }, { IsCancellationRequested: true }, { ErrorMessage: "no prices" }]);
+            is [{ Result: RunResult.Succeeded }, { IsCancellationRequested: true }, { ErrorMessage: "no prices", Output: not null }]);
         await StopAsync("a");
         await _job.RemoveAsync();
 

@@ -12,12 +12,13 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
     private static long _lastNumber;
 
     private readonly HostedElection _hosted;
-    private bool _hasHiddenSuccessor;
+    private readonly bool _isFormer;
     private bool _hasEnded;
 
-    private TestLeadership(HostedElection hosted, FencingToken token)
+    private TestLeadership(HostedElection hosted, FencingToken token, bool isFormer)
     {
         _hosted = hosted;
+        _isFormer = isFormer;
         ElectionRuntime runtime = hosted.Election.Runtime;
         Leadership = new Leadership(this, token, runtime.Clock, runtime, runtime.Clock.Now + Duration);
     }
@@ -30,26 +31,24 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
     /// <param name="isFormer">Whether a successor raises them again.</param>
     public static async Task<TestLeadership> BeginAsync(HostedElection hosted, string scope, bool isFormer)
     {
-        long highest = (await ReadHighestAsync(hosted)).DefaultIfEmpty().Max();
-        TestLeadership own = new(hosted, await RaiseAsync(hosted, scope, highest, "test"));
-        if (!isFormer) return own;
-        FencingToken successor = await RaiseAsync(hosted, scope, highest, "another-replica");
-        own._hasHiddenSuccessor = (await ReadHighestAsync(hosted)).Exists(number => number < successor.Number);
-        return own;
+        long highest = await ReadHighestAsync(hosted);
+        FencingToken own = await RaiseAsync(hosted, scope, highest, "test");
+        if (isFormer) await RaiseAsync(hosted, scope, highest, "another-replica");
+        return new TestLeadership(hosted, own, isFormer);
     }
 
     public WorkRun CreateRun(CancellationToken stopping) => new(_hosted.Election, Leadership, policy: null, finishTime: null, stopping);
 
     /// <summary>
-    /// Call it when the work is about to start. A successor cannot raise the fence of a database that only the work knows, so
-    /// the lease ends instead, after which the work's context refuses to write.
+    /// Ends a former leader's lease, when its work is about to start. Its contexts then also refuse to write to a tenant's
+    /// database, which only the work knows, and in which no successor has raised the fence.
     /// </summary>
     public void OnStarting()
     {
-        if (_hasHiddenSuccessor) Leadership.Forfeit();
+        if (_isFormer) Leadership.Forfeit();
     }
 
-    /// <summary>A former leader does not notice its loss, so that its writes reach the fence.</summary>
+    /// <summary>A former leader is not cancelled, so that its work goes on to its writes.</summary>
     void ILeadershipOwner.Wake()
     {
     }
@@ -78,18 +77,16 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
         return token;
     }
 
-    /// <summary>Returns one number for each fence.</summary>
-    private static async Task<List<long>> ReadHighestAsync(HostedElection hosted)
+    private static async Task<long> ReadHighestAsync(HostedElection hosted)
     {
-        List<long> numbers = [];
+        List<FencingToken?> tokens = [];
         foreach (IFence fence in hosted.Fences)
         {
-            List<FencingToken?> tokens = [(await fence.GetStatusAsync()).Highest];
+            tokens.Add((await fence.GetStatusAsync()).Highest);
             if (fence is IMultiElectionFence shared and not IGroupFence) tokens.AddRange(await shared.ListTokensAsync(default));
-            numbers.Add(tokens.Max(token => token?.Number ?? 0));
         }
 
-        return numbers;
+        return tokens.Max(token => token?.Number) ?? 0;
     }
 
     private void End(LossReason reason)

@@ -22,8 +22,8 @@ public sealed class WorkTester
     internal WorkTester(IServiceProvider services) => _services = services;
 
     /// <summary>
-    /// Whether another replica takes over just before each run. As after a pause, the work is not cancelled, and each fenced
-    /// write throws a <see cref="FenceRefusedException"/>.
+    /// Whether another replica takes over just before each run. As after a pause, the lease has ended, but the work is not
+    /// cancelled. Each fenced write throws a <see cref="FenceRefusedException"/>.
     /// </summary>
     public bool IsFormerLeader { get; set; }
 

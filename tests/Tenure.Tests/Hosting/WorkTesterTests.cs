@@ -1,0 +1,95 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Tenure.Tests.Hosting;
+
+public sealed class WorkTesterTests
+{
+    private readonly IServiceCollection _services = new ServiceCollection().AddWorkTester();
+
+    [Fact]
+    public async Task Each_run_has_a_later_tick_and_a_token_above_that_of_the_fence()
+    {
+        List<Tick> ticks = [];
+        MemoryFence fence = new("job");
+        fence.Raise(FencingToken.Create("job", 1L << 40, "an earlier process"));
+        _services.AddSingleton<TimeProvider>(new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddDays(1)))
+            .AddLeaderElection("job").WithFence(_ => fence)
+            .RunOnSchedule("@daily", (_, tick, _, lost) => Task.Run(() => ticks.Add(tick), lost));
+        await using ServiceProvider services = _services.BuildServiceProvider();
+
+        await services.GetRequiredService<WorkTester>().RunJobAsync("job");
+        await services.GetRequiredService<WorkTester>().RunJobAsync("job");
+
+        ticks.Select(tick => tick.Id).ShouldBe(["job/1970-01-02T00:00:00Z", "job/1970-01-02T00:00:00.001Z"]);
+    }
+
+    [Fact]
+    public async Task The_resource_itself_refuses_a_former_leader()
+    {
+        MemoryFence fence = new("relay");
+        _services.AddLeaderElection("relay").WithFence(_ => fence).RunWhileLeader((own, lost) => fence.RaiseAsync(own.Token, lost));
+        await using ServiceProvider services = _services.BuildServiceProvider();
+        WorkTester tester = services.GetRequiredService<WorkTester>();
+
+        tester.IsFormerLeader = true;
+
+        (await Should.ThrowAsync<FenceRefusedException>(tester.RunLeaderWorkAsync("relay"))).Problem.ShouldBe(FenceProblem.StaleToken);
+    }
+
+    [Fact]
+    public async Task A_failure_ends_the_other_works_and_is_thrown()
+    {
+        _services.AddLeaderElection("relay").RunWhileLeader<Failing>().RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
+        await using ServiceProvider services = _services.BuildServiceProvider();
+
+        Task run = services.GetRequiredService<WorkTester>().RunLeaderWorkAsync("relay");
+
+        await Should.ThrowAsync<FormatException>(run.WaitAsync(Eventually.Deadline));
+    }
+
+    [Fact]
+    public async Task A_host_runs_nothing_by_itself_and_a_token_ends_a_loop()
+    {
+        using CancellationTokenSource done = new();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddWorkTester().AddLeaderElection("orders").RunForEachPartition(8, async (_, partition, _, lost) =>
+        {
+            if (partition.Number == 7) await done.CancelAsync();
+            await Task.Delay(Timeout.Infinite, lost);
+        });
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        await host.Services.GetServices<IHostedService>().OfType<WorkloadService>().Single().ExecuteTask!.WaitAsync(Eventually.Deadline);
+        done.IsCancellationRequested.ShouldBeFalse();
+
+        await host.Get<WorkTester>().RunGroupWorkAsync("orders", "7", done.Token).WaitAsync(Eventually.Deadline);
+
+        done.IsCancellationRequested.ShouldBeTrue();
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_wrong_name_is_refused_with_the_right_ones()
+    {
+        _services.AddJobs("shop").AddForEach("bill", (_, _) => throw new IOException(), (_, _, _, _) => Task.CompletedTask);
+        _services.AddLeaderElection("orders").RunForEachPartition(8, (_, _, _, _) => Task.CompletedTask);
+        await using ServiceProvider services = _services.BuildServiceProvider();
+        WorkTester tester = services.GetRequiredService<WorkTester>();
+
+        await RefusesAsync(() => tester.RunJobAsync("shop"), "no job 'shop'. They have: bill.");
+        await RefusesAsync(() => tester.RunJobAsync("bill"), "Pass a tenant");
+        await RefusesAsync(() => tester.RunLeaderWorkAsync("orders"), "They have: none.");
+        await RefusesAsync(() => tester.RunGroupWorkAsync("orders", "8"), "numbers below 8");
+        await RefusesAsync(() => tester.RunAsLeaderAsync("orders", (_, _, _) => Task.CompletedTask), "shop, orders/TENANT");
+
+        static async Task RefusesAsync(Func<Task> run, string words) =>
+            (await Assert.ThrowsAsync<ArgumentException>(run)).Message.ShouldContain(words);
+    }
+
+    private sealed class Failing : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => throw new FormatException();
+    }
+}
