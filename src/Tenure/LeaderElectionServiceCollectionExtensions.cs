@@ -19,7 +19,7 @@ public static class LeaderElectionServiceCollectionExtensions
     private static readonly ConcurrentDictionary<string, bool> HeldAlone = [];
 
     /// <summary>
-    /// Adds this process as a candidate of an election. Choose the coordination service on the builder, for example
+    /// Adds this process as a candidate of an election. Choose the backend on the builder, for example
     /// with <c>UseEtcd</c>. Without a choice, the election works among the processes of this machine, in the user's own
     /// directory (<c>UseLocal</c>). The container offers the election as an <see cref="ILeaderElection"/> and an
     /// <see cref="ILeaderStatus"/>, with the election's name as their key, and also without a key if there is only one election.

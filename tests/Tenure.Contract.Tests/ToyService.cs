@@ -1,7 +1,7 @@
 namespace Tenure.Contract.Tests;
 
 /// <summary>
-/// The smallest coordination service. Each election has one lease, and the first candidate that asks gets it. The
+/// The smallest backend. Each election has one lease, and the first candidate that asks gets it. The
 /// service keeps the leases in memory and uses its own clock.
 /// </summary>
 public sealed class ToyService

@@ -11,7 +11,7 @@ internal sealed class DirectRead<T>(Func<CancellationToken, Task<T?>> read, Func
 {
     private readonly PacedCall _call = new(PacedCall.ReadPause);
 
-    /// <summary>A result expires, because numbers fall if the coordination service is restored from a backup.</summary>
+    /// <summary>A result expires, because numbers fall if the backend is restored from a backup.</summary>
     private readonly TimeSpan _maxAge = TimeSpan.FromSeconds(5);
 
     private volatile Result? _last;

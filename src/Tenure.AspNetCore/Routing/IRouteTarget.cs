@@ -17,7 +17,7 @@ internal interface IRouteTarget
     /// <summary>Uses only what this process knows. Returns null if the request must wait.</summary>
     Location? Locate();
 
-    /// <summary>Asks the coordination service in the background, because the request waits.</summary>
+    /// <summary>Asks the backend in the background, because the request waits.</summary>
     void Refresh();
 
     /// <summary>Whether the process needs this path base, unless the options say otherwise.</summary>

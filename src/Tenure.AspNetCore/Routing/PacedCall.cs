@@ -5,7 +5,7 @@ namespace Tenure.AspNetCore;
 /// <summary>A call in the background on behalf of requests. However many need it, there is one at a time, and then a pause.</summary>
 internal sealed class PacedCall(TimeSpan pause)
 {
-    /// <summary>The pause between two reads of the coordination service.</summary>
+    /// <summary>The pause between two reads of the backend.</summary>
     public static readonly TimeSpan ReadPause = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Tenure.AspNetCore;
 
-/// <summary>A read of the coordination service that any client can cause, so callers share it.</summary>
+/// <summary>A read of the backend that any client can cause, so callers share it.</summary>
 internal sealed class SharedRead<T>(Func<CancellationToken, Task<T>> read)
 {
     /// <summary>With the pause, it is shorter than the sender's wait.</summary>

@@ -13,7 +13,7 @@ internal static class LossWords
         LossReason.LeaseGone => "its lease no longer exists",
         LossReason.Paused => "it was paused",
         LossReason.Stalled => "its work made no progress",
-        LossReason.Refused => "the service refused to continue",
+        LossReason.Refused => "the backend refused to continue",
         LossReason.HandedOver => "it handed over to a preferred candidate",
         _ => "its entry was removed",
     };

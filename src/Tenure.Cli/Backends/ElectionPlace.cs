@@ -35,7 +35,7 @@ internal sealed class ElectionPlace
 
     private static readonly Option<string[]> Endpoints = new("--endpoints")
     {
-        Description = "The addresses of the service's servers, separated by commas; by default the service's usual port on this machine.",
+        Description = "The addresses of the backend's servers, separated by commas; by default the backend's usual port on this machine.",
         HelpName = "ADDRESS,…",
         CustomParser = result => CommonOptions.List(CommonOptions.NotEmpty(result, "--endpoints")),
     };
@@ -61,7 +61,7 @@ internal sealed class ElectionPlace
 
     private static readonly Option<string?> Backend = new("--backend")
     {
-        Description = $"The service for the election. By default the other options decide; without them it is {EtcdService.BackendName} if "
+        Description = $"The backend for the election. By default the other options decide; without them it is {EtcdService.BackendName} if "
             + $"${CommonOptions.EndpointsVariable} is set, and {LocalService.BackendName} otherwise.",
         HelpName = string.Join('|', Services.Select(service => service.Name)),
         CustomParser = result =>

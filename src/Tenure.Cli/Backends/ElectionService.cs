@@ -21,7 +21,7 @@ internal abstract class ElectionService(string name, params Option[] where)
     /// <summary>The option of every service that is reached by a connection string.</summary>
     public static readonly Option<string?> Connection = new("--connection")
     {
-        Description = "The service's connection string, such as Host=db;Database=app;Username=app; by default its "
+        Description = "The backend's connection string, such as Host=db;Database=app;Username=app; by default its "
             + "variable, such as $TENURE_POSTGRES.",
         HelpName = "TEXT",
         CustomParser = result => CommonOptions.NotEmpty(result, "--connection"),

@@ -20,7 +20,7 @@ internal sealed class ServerPages : IDisposable
             ConnectTimeout = timeout,
             AllowAutoRedirect = false,
             UseCookies = false,
-            UseProxy = false, // As for gRPC: coordination services are not behind the web proxy that the environment names.
+            UseProxy = false, // As for gRPC: backends are not behind the web proxy that the environment names.
             ActivityHeadersPropagator = null,
             SslOptions = security ?? Tls.Options(trusted: null, own: null),
         };

@@ -10,7 +10,7 @@ internal static class ExplainCommand
     {
         Argument<string[]> files = new("FILE")
         {
-            Description = "The logs of the incident: of the candidates, of the service and of what they write to. "
+            Description = "The logs of the incident: of the candidates, of the backend and of what they write to. "
                 + "A folder stands for all its files, and - for standard input. With --code, source code.",
             Arity = ArgumentArity.OneOrMore,
         };

@@ -58,7 +58,7 @@ internal static class PartitionsCommand
         "--grow", "Add partitions until there are this many. Some keys move to the new ones.", 1, GroupLayout.MaxPartitions);
 
     private static readonly Option<long> RaiseAbove = CommonOptions.TokenNumber(
-        "--raise-above", "Make the tokens of all partitions higher than this number, after a move or a restore.", min: 1);
+        "--raise-above", "Lift the tokens of all partitions above this number, after a move or a restore.", min: 1);
 
     private static readonly Option<(int Partition, string Member)> Choose = new("--choose")
     {

@@ -1,6 +1,6 @@
 namespace Tenure.Cli.Run;
 
-/// <summary>Warns a user who chose no coordination service that other machines do not take part in the election.</summary>
+/// <summary>Warns a user who chose no backend that other machines do not take part in the election.</summary>
 internal static class AloneNotice
 {
     /// <summary>Variables that name a service. We read each of them only if the user has chosen that service.</summary>
@@ -19,6 +19,6 @@ internal static class AloneNotice
             .Select(place => $" ({place.Variable} is read only with --backend {place.Backend})"));
         Console.Error.WriteLine(
             $"tenure: '{OneLine.Of(election)}' works only among the processes of {OwnMachine.Reach}; "
-            + $"choose a service that all share with --backend or --endpoints{unread}, or confirm this one with --backend local");
+            + $"choose a backend that all share with --backend or --endpoints{unread}, or confirm this one with --backend local");
     }
 }

@@ -12,7 +12,7 @@ internal static class JobTable
     /// <summary>A connection needs the name of an election. Nothing is written under it.</summary>
     private const string AnyElection = "jobs";
 
-    private const string Advice = "To list one job set without enumerating the store, add --set NAME";
+    private const string Advice = "To list one job set without enumerating the backend, add --set NAME";
 
     public static async Task<int> ShowAsync(ParseResult parsed, string? set, bool json, CancellationToken cancellationToken)
     {
@@ -38,7 +38,7 @@ internal static class JobTable
         if (found.Unnamed > 0)
         {
             Console.Error.WriteLine(
-                $"tenure: up to {Figures.Count(found.Unnamed, "job")} may be missing, because this store has only a digest "
+                $"tenure: up to {Figures.Count(found.Unnamed, "job")} may be missing, because this backend has only a digest "
                 + "of a long or unusual name, and no job set lists it; `tenure schedule NAME` shows such a job");
         }
 

@@ -30,7 +30,7 @@ internal static class ScheduleCommand
 
     private static readonly Option<string?> Set = new("--set")
     {
-        Description = "List only the jobs of this set of AddJobs. It needs no permission to enumerate the store.",
+        Description = "List only the jobs of this set of AddJobs. It needs no permission to enumerate the backend.",
         HelpName = "NAME",
         CustomParser = result => CommonOptions.Name(result, "--set: the name"),
     };

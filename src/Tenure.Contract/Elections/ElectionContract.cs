@@ -1,7 +1,7 @@
 namespace Tenure.Contract;
 
 /// <summary>
-/// Tests what an election guarantees on every coordination service. To test a backend, inherit this class and implement
+/// Tests what an election guarantees on every backend. To test a backend, inherit this class and implement
 /// the methods that create the service. A backend that passes gives the guarantees in docs/backends.
 /// </summary>
 public abstract partial class ElectionContract : ElectionTestBase

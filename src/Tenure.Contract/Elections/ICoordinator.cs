@@ -1,6 +1,6 @@
 namespace Tenure.Contract;
 
-/// <summary>A coordination service for the contract's tests. Use the real service if possible.</summary>
+/// <summary>A backend for the contract's tests. Use the real one if possible.</summary>
 public interface ICoordinator : IAsyncDisposable
 {
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Tenure.Contract;
 
-/// <summary>A coordination service in its own processes, which a test may stop or kill.</summary>
+/// <summary>A backend in its own processes, which a test may stop or kill.</summary>
 public interface IRemoteCoordinator : ICoordinator
 {
     /// <summary>The port on this machine where one of the processes listens. A <see cref="Relay"/> can connect to it.</summary>

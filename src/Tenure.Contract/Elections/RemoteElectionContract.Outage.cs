@@ -33,7 +33,7 @@ public abstract partial class RemoteElectionContract
         using CancellationTokenSource over = new();
         Task campaign = await QueueAsync(coordinator, standby, over.Token);
         await UntilAsync(
-            "the standby has reached the service",
+            "the standby has reached the backend",
             async () => way.Questions > 0 && await StatusAsync() == HealthStatus.Healthy);
 
         way.HoldAnswers();

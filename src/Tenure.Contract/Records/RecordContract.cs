@@ -102,7 +102,7 @@ public abstract class RecordContract : ElectionTestBase
     [SkippableFact]
     public async Task A_write_that_expects_a_version_does_not_create_a_missing_record()
     {
-        Skip.IfNot(ChecksVersionOfMissingRecord, "the store ignores the expected version if the record is missing");
+        Skip.IfNot(ChecksVersionOfMissingRecord, "the backend ignores the expected version if the record is missing");
         IVersionedObject record = await OpenAsync(Name);
 
         foreach (string invented in InventedVersions)

@@ -47,10 +47,12 @@ internal static partial class TenureDialect
         Event(24, Recovered, "Election '{election}': a renewal was confirmed late: only {left} of the leadership with token {token}"),
         Event(6, ReleaseFailed,
             "Election '{election}': could not release the lease, so others must wait until it expires: {error...}", "error=trouble"),
-        Event(101, RecordLost, "Election '{election}': the store has lost the write of token {token} to '"),
+
+        // Earlier releases call the backend a store.
+        Event(101, RecordLost, "Election '{election}': the {backend} has lost the write of token {token} to '"),
         Event(313, RecordLost, "Election '{election}': its row in {table} was deleted, dropped or restored. This candidate has seen the "
             + "token {token}, and takes"),
-        Event(324, RecordLost, "Job '{election}': the store has lost its record; the job "),
+        Event(324, RecordLost, "Job '{election}': the {backend} has lost its record; the job "),
         Event(85, Starved, "Election '{election}': the thread pool of this process is starved"),
         Event(25, PauseEnded,
             "Election '{election}': this process {paused} for at least {duration} while it led with token {token}", "duration=pause"),
@@ -174,9 +176,9 @@ internal static partial class TenureDialect
             "Job '{job}': tick ", "Job set '{set}': ", "': before it resigns",
             "' was renamed, and keeps the election '", ". This is normal while a change is deployed",
             " jobs that cannot be read, such as '",
-            "': the store of '{record}' can lose writes: ",
+            "': the backend of '{record}' can lose writes: ", "': the store of '{record}' can lose writes: ",
             "': cannot check for a group of this name", "': the work of token {token} is still running ",
-            "' does not exist. Because of WaitIfMissing", "' has no coordination service and works only among",
+            "' does not exist. Because of WaitIfMissing", " and works only among the processes of ",
             "so the work does not wait for a deposed leader", "': an operator has made the former leader resign",
             "': cannot take part in the election of this name", "' runs this name as a leader or a job",
             "' has no leaseDurationSeconds", "': no permission to watch the Lease", "': could not watch the Lease",

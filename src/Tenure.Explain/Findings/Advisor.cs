@@ -5,7 +5,7 @@ namespace Tenure.Explain.Findings;
 /// <summary>Says what to do about an incident, the most important thing first: where the write lands, before any timeout.</summary>
 internal static class Advisor
 {
-    public const string LiftTokens = "If the elections' store was replaced, restored or failed over, its tokens are below the fences. "
+    public const string LiftTokens = "If the backend was replaced, restored or failed over, its tokens are below the fences. "
         + "Run `tenure repair`, which lifts the tokens of all elections; `tenure lift` does that for one.";
 
     public const string UseOneServer = "Check that all replicas reach the same server, and stop a former primary that still runs. "
@@ -50,7 +50,7 @@ internal static class Advisor
             yield return fate switch
             {
                 WriteFate.Unguarded =>
-                    "Send the leader's token with every write, and let the store refuse a lower one than the highest that it has seen. "
+                    "Send the leader's token with every write, and let the resource refuse a lower one than the highest that it has seen. "
                         + "No timeout can replace this.",
                 _ => "Check the token where the write lands, in the same transaction as the write. "
                     + "Let each new leader present its token there at once: until then, the old one is the highest.",
@@ -60,7 +60,7 @@ internal static class Advisor
         bool isOverlap = explanation.Changes.Any(change =>
             change.Overlap > Scene.Unsharp && !Clusters.Has(change.LeadershipPeriod.Election) && change.Verdict.Cause != Cause.Handover);
         if (isOverlap && !explanation.HasWrites)
-            yield return "Make sure that the store checks the leader's token with every write. "
+            yield return "Make sure that the resource checks the leader's token with every write. "
                 + "For a while, two processes considered themselves leader, and these logs do not show their writes.";
     }
 
@@ -90,7 +90,7 @@ internal static class Advisor
             && (loss.Start.Kind == EventKind.Led || loss.Start.IsOfReplica) =>
             "The former leader's lines do not mention the end. Add its later lines, if it has any. Otherwise find out whether it was "
             + "killed: check its exit code and the kernel's log (out of memory).",
-        _ => "Add the logs of all candidates and of the service, from some minutes before the change. "
+        _ => "Add the logs of all candidates and of the backend, from some minutes before the change. "
             + "The former leader's log matters most.",
     };
 
@@ -108,7 +108,7 @@ internal static class Advisor
         Cause.Outage => "Read the log of the backend, and check the network to it: it was down, overloaded or cut off from all replicas.",
         Cause.WorkFailed => "Read the exception or the error of the former leader's work, which is quoted above.",
         Cause.Crash => "Find out why the process exited: check its last log lines, the kernel's log (out of memory) and the exit code.",
-        Cause.SlowDisk => "Give the log of the service a dedicated disk, and monitor its sync latency.",
+        Cause.SlowDisk => "Give the log of the backend a dedicated disk, and monitor its sync latency.",
         Cause.FullDisk => "Free space on the disk, and raise an alarm long before it is full.",
         Cause.ClockJump => "Let the clock run smoothly (chrony or ntpd with slewing), and measure leases by a clock that cannot jump.",
         Cause.Removed => "If nobody meant to remove the leader or its entry, find out who did and who else may.",
@@ -128,16 +128,16 @@ internal static class Advisor
 
     private static string? Advice(ErrorKind error) => error switch
     {
-        ErrorKind.TimedOut => "Read the log of the service that holds the lease, and check the CPU limit of the process. "
-            + "A timeout does not show whether the service, the connection or the process was slow.",
+        ErrorKind.TimedOut => "Read the log of the backend, and check the CPU limit of the process. "
+            + "A timeout does not show whether the backend, the connection or the process was slow.",
         ErrorKind.Cancelled => "Find out what stopped the process: a rollout, an eviction, or an error in its earlier lines.",
         ErrorKind.Conflict => "Find out who else wrote the lease, and whether two processes use the same identity.",
-        ErrorKind.Unavailable => "Read the log of the service that holds the lease: it may have restarted, or had no leader itself.",
+        ErrorKind.Unavailable => "Read the log of the backend: it may have restarted, or had no leader itself.",
         ErrorKind.RateLimited => "Check whether the election shares its client's rate limit with other requests, "
-            + "and whether the service throttles this client.",
-        ErrorKind.SlowStorage => "Check the disk latency and the load of the database behind the service, such as etcd.",
-        ErrorKind.Unreachable => "Check the service's address, its DNS name and the route to it.",
-        ErrorKind.Refused => "Find out why nothing listened at the address in the quoted lines: the service was down or restarting.",
+            + "and whether the backend throttles this client.",
+        ErrorKind.SlowStorage => "Check the disk latency and the load of the database behind the backend, such as etcd.",
+        ErrorKind.Unreachable => "Check the backend's address, its DNS name and the route to it.",
+        ErrorKind.Refused => "Find out why nothing listened at the address in the quoted lines: the backend was down or restarting.",
         ErrorKind.Forbidden => "Check the credentials of the process, and its permission to read, create and update the lease.",
         _ => null,
     };

@@ -23,7 +23,7 @@ internal static class Partitions
         // Whoever refuses a connection or returns an error can be reached.
         bool wasReached = scene.Failures().Any(found => found.Error is ErrorKind.Refused or ErrorKind.SlowStorage or ErrorKind.Forbidden);
         Verdict? verdict = unreachable.Length > 0 && !wasReached
-            ? Partition($"{scene.Who} ran, but had no route to the service that holds the lease", [.. unreachable, .. scene.Failures()])
+            ? Partition($"{scene.Who} ran, but had no route to the backend", [.. unreachable, .. scene.Failures()])
             : isSlow ? null : FromService(scene);
         return verdict is null ? null : verdict with { Error = scene.Failures().Max(found => found.Error) };
     }
@@ -39,7 +39,7 @@ internal static class Partitions
             || (scene.PulseOf(takeover.Speaker)?.First < failures[0].Time && takeover.Time - failures[^1].Until < Scene.Recently);
         return wasServed && failures.Any(found => found.Error == ErrorKind.TimedOut)
             ? Partition(
-                $"{scene.Who} ran, but its requests timed out while the service responded to {takeover.Who}", [.. failures, takeover])
+                $"{scene.Who} ran, but its requests timed out while the backend responded to {takeover.Who}", [.. failures, takeover])
             : null;
     }
 

@@ -110,8 +110,8 @@ internal static class FindingPhrases
             Cause.Outage => "an outage",
             Cause.WorkFailed => "a failure of the work",
             Cause.Refused => "a refused token",
-            Cause.TwoLeaders => "a second store, or one that went back",
-            Cause.OldToken => "a store that went back, or a second one",
+            Cause.TwoLeaders => "a second backend, or one that went back",
+            Cause.OldToken => "a backend that went back, or a second one",
             _ => $"a {Phrases.Name(cause).Replace('-', ' ')}",
         };
         return certainty switch

@@ -20,7 +20,7 @@ internal readonly record struct Lateness(long Since, LatenessCause Cause, SkipRe
     {
         SkipReason.ScheduleChanged => "its schedule was changed",
         SkipReason.Removed => "it was removed and added again",
-        SkipReason.RecordLost => "the store has lost its record",
+        SkipReason.RecordLost => "the backend has lost its record",
         _ => "no replica could start them in time",
     };
 }

@@ -32,7 +32,7 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
 
     /// <summary>
     /// The name of the election that the number belongs to. Compare only numbers of the same scope, from the same
-    /// coordination service. If you move an election to an empty service, its numbers start low again, and the fences
+    /// backend. If you move an election to an empty one, its numbers start low again, and the fences
     /// refuse them.
     /// </summary>
     public string Scope { get; }

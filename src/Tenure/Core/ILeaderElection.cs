@@ -8,7 +8,7 @@ public interface ILeaderElection
 
     /// <summary>
     /// Waits until this candidate becomes the leader. Two calls for one election compete with each other. The campaign
-    /// retries when the coordination service fails or cannot be reached. Cancel <paramref name="cancellationToken"/> to
+    /// retries when the backend fails or cannot be reached. Cancel <paramref name="cancellationToken"/> to
     /// stop waiting and leave the queue.
     /// </summary>
     /// <returns>The leadership. Dispose of it to resign.</returns>
@@ -16,7 +16,7 @@ public interface ILeaderElection
 
     /// <summary>Becomes the leader if nobody leads. It does not wait for another candidate, and does not retry.</summary>
     /// <returns>The leadership, or null if another candidate leads. Dispose of it to resign.</returns>
-    /// <exception cref="LeaderElectionException">The coordination service cannot be reached, or refuses the request.</exception>
+    /// <exception cref="LeaderElectionException">The backend cannot be reached, or refuses the request.</exception>
     ValueTask<Leadership?> TryCampaignAsync(CancellationToken cancellationToken = default) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(TryCampaignAsync)}.");
 

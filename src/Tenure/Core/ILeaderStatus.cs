@@ -15,7 +15,7 @@ public interface ILeaderStatus
     bool IsLeader { get; }
 
     /// <summary>
-    /// The last known leader, which may be this process. Null if nobody leads, or if the coordination service has not
+    /// The last known leader, which may be this process. Null if nobody leads, or if the backend has not
     /// confirmed the leader for a lease duration.
     /// </summary>
     LeaderInfo? Leader { get; }

@@ -1,6 +1,6 @@
 namespace Tenure;
 
-/// <summary>The coordination service refused a request, or could not be reached.</summary>
+/// <summary>The backend refused a request, or could not be reached.</summary>
 public class LeaderElectionException : Exception
 {
     /// <summary>Creates the exception. The message is one line that names the service.</summary>

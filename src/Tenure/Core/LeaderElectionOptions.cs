@@ -30,7 +30,7 @@ public sealed class LeaderElectionOptions : IOptionTable
     public Uri? Address { get; set; }
 
     /// <summary>
-    /// How long the coordination service waits for a silent leader before another candidate may lead; by default ten
+    /// How long the backend waits for a silent leader before another candidate may lead; by default ten
     /// seconds. A shorter time means a faster takeover after a crash, but tolerates slow networks and paused processes
     /// less.
     /// </summary>
@@ -40,7 +40,7 @@ public sealed class LeaderElectionOptions : IOptionTable
     public TimeSpan? RenewInterval { get; set; }
 
     /// <summary>
-    /// How much a clock's rate may be wrong, here and at the coordination service; by default 0.01, which is 1 %. The
+    /// How much a clock's rate may be wrong, here and at the backend; by default 0.01, which is 1 %. The
     /// leader stops before its lease ends, early enough to allow for this error.
     /// </summary>
     public double ClockDrift { get; set; } = LeaseTerms.DefaultDriftPerMillion / 1e6;
@@ -75,7 +75,7 @@ public sealed class LeaderElectionOptions : IOptionTable
 
     /// <summary>
     /// This candidate leads only with a token above this number; by default 0. Set it to the highest token of the
-    /// election's fences when the election moves to another coordination service, or after a restore. A candidate that
+    /// election's fences when the election moves to another backend, or after a restore. A candidate that
     /// wins a lower token lifts the election's tokens at the service, for all candidates, and campaigns again.
     /// </summary>
     public long TokensAbove { get; set; }

@@ -7,15 +7,15 @@ public enum LossReason
     Resigned = 1,
 
     /// <summary>
-    /// No renewal was confirmed in time, because the coordination service could not be reached or did not respond.
+    /// No renewal was confirmed in time, because the backend could not be reached or did not respond.
     /// With a backend that needs the thread pool, the cause can also be a starved pool, which the log then reports.
     /// </summary>
     DeadlinePassed,
 
-    /// <summary>The coordination service no longer has the lease: it was revoked or has expired there.</summary>
+    /// <summary>The backend no longer has the lease: it was revoked or has expired there.</summary>
     LeaseGone,
 
-    /// <summary>Somebody else removed this candidate's entry from the coordination service.</summary>
+    /// <summary>Somebody else removed this candidate's entry from the backend.</summary>
     Removed,
 
     /// <summary>
@@ -25,7 +25,7 @@ public enum LossReason
     Paused,
 
     /// <summary>
-    /// The coordination service refuses to say whether this candidate still leads, and a retry cannot help. For
+    /// The backend refuses to say whether this candidate still leads, and a retry cannot help. For
     /// example, a permission was withdrawn, or the entry is no longer valid. The log gives the reason.
     /// </summary>
     Refused,

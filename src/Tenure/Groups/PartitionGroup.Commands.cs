@@ -122,7 +122,7 @@ public sealed partial class PartitionGroup
 
         GroupState? Next(Versioned<GroupState> seen)
         {
-            if (seen.Version is null) throw Refuse("no member has joined it at this service");
+            if (seen.Version is null) throw Refuse("no member has joined it at this backend");
             GroupDraft draft = new(seen.State, clock.GetUtcNow().ToUnixTimeMilliseconds());
             change(seen.State, draft);
             return draft.IsChanged ? draft.Build() : null;

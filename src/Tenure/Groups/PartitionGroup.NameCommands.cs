@@ -74,7 +74,7 @@ public sealed partial class PartitionGroup
         if (_member?.Names is null && Current?.State.Layout != GroupLayout.Names)
         {
             GroupLayout layout = (await _record.ReadAsync(cancellationToken)).State.Layout;
-            if (layout == GroupLayout.None) throw Refuse("no member has joined it at this service");
+            if (layout == GroupLayout.None) throw Refuse("no member has joined it at this backend");
             if (layout.Kind != GroupKind.Names) throw Refuse($"it has {layout}, and no names");
         }
 

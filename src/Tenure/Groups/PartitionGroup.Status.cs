@@ -9,7 +9,7 @@ public sealed partial class PartitionGroup
     internal StatusReader Status { get; }
 
     /// <summary>
-    /// Returns whether a member's lease is alive in this process's coordination service. A snapshot also lists members that have
+    /// Returns whether a member's lease is alive in this process's backend. A snapshot also lists members that have
     /// crashed, and in a copy of the database those of the original, so call it before you use a member's address.
     /// </summary>
     /// <remarks>

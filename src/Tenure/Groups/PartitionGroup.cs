@@ -54,7 +54,7 @@ public sealed partial class PartitionGroup
         set => _names = value;
     }
 
-    /// <summary>Reads the group from the coordination service.</summary>
+    /// <summary>Reads the group from the backend.</summary>
     public async Task<GroupSnapshot> GetAsync(CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();

@@ -6,7 +6,7 @@ namespace Tenure;
 internal static partial class HostLogMessages
 {
     [LoggerMessage(20, LogLevel.Warning,
-        "Election '{Election}' has no coordination service and works only among the processes of {Reach}. "
+        "Election '{Election}' has no backend and works only among the processes of {Reach}. "
         + "To share it, call UseEtcd, UseKubernetes, "
         + "UsePostgres or another service; if you want it to be local, call UseLocal()")]
     public static partial void HeldAlone(this ILogger logger, string election, string reach);

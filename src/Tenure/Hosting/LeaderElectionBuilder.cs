@@ -7,7 +7,7 @@ using Microsoft.Extensions.Options;
 namespace Tenure;
 
 /// <summary>
-/// Configures an election of this host: the coordination service that holds it, and the work of its leader.
+/// Configures an election of this host: the backend that holds it, and the work of its leader.
 /// </summary>
 public sealed partial class LeaderElectionBuilder
 {
@@ -52,7 +52,7 @@ public sealed partial class LeaderElectionBuilder
         Configure(this.Read<LeaderElectionOptions>(configuration));
 
     /// <summary>
-    /// Uses a coordination service of your own for the election. Everything else works as with the services that this
+    /// Uses a backend of your own for the election. Everything else works as with those that this
     /// library knows: <see cref="RunWhileLeader{TWork}"/>, preferences, health checks and metrics.
     /// </summary>
     /// <param name="connect">Connects this candidate to the service. The function gets the host's services, the

@@ -7,7 +7,7 @@ namespace Tenure;
 /// </summary>
 internal sealed record Registration(string Name)
 {
-    /// <summary>Connects to the coordination service; null if the application has named none.</summary>
+    /// <summary>Connects to the backend; null if the application has named none.</summary>
     public Func<IServiceProvider, ElectionContext, IElectionBackend>? Connect { get; init; }
 
     /// <summary>Finds the candidate's address if its options have none; null if it needs none.</summary>

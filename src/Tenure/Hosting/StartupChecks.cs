@@ -13,7 +13,7 @@ internal static class StartupChecks
     private static readonly TimeSpan MigrationTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MigrationPollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Without a coordination service, each machine would have a leader, and their tokens would compete at one fence.</summary>
+    /// <summary>Without a backend, each machine would have a leader, and their tokens would compete at one fence.</summary>
     /// <exception cref="BrokenOptionsException">The election has a fence and names no service.</exception>
     public static void CheckBackend(HostedElection hosted)
     {
@@ -22,7 +22,7 @@ internal static class StartupChecks
             || hosted.Services.GetKeyedService<IElectionBackend>(election) is not null;
         if (hasBackend || !hosted.Registration.HasFence) return;
         throw new BrokenOptionsException(election, typeof(LeaderElectionOptions), [
-            $"Election '{election}' has a fence but no coordination service. Call UsePostgres, UseEtcd or another; "
+            $"Election '{election}' has a fence but no backend. Call UsePostgres, UseEtcd or another; "
             + "or UseLocal() for one machine."]);
     }
 

@@ -64,7 +64,7 @@ public sealed class ScheduledJob
     {
         ArgumentNullException.ThrowIfNull(election);
         CallerContext.Leave();
-        const string Advice = "To list one job set without enumerating the store, call JobSet.ListJobsAsync";
+        const string Advice = "To list one job set without enumerating the backend, call JobSet.ListJobsAsync";
         LeaderElection owner = JobHandle.CandidateOf(election) ?? throw IListableRecord.Unsupported();
         return (await JobListing.OfStoreAsync(owner, Advice, cancellationToken)).ToStatuses(owner.Logger);
     }

@@ -17,7 +17,7 @@ public sealed class PlaceTests : IDisposable
         run.Text.ShouldBe("leads", run.ErrorText);
         run.ErrorLines.ShouldHaveSingleItem().ShouldMatch(
             @"^tenure: 'nightly' works only among the processes of this (machine|container), so each (machine has its own leader|replica will lead); "
-            + @"choose a service that all share with --backend or --endpoints \(TENURE_POSTGRES is read only with --backend postgres\), or confirm this one with --backend local$");
+            + @"choose a backend that all share with --backend or --endpoints \(TENURE_POSTGRES is read only with --backend postgres\), or confirm this one with --backend local$");
     }
 
     [Theory]

@@ -280,7 +280,7 @@ public sealed class LeadershipTests : IDisposable
         LeaderElectionException refusal = await Should.ThrowAsync<LeaderElectionException>(
             _election.CampaignAsync().AsTask().WaitAsync(Eventually.Deadline));
 
-        refusal.Message.ShouldBe("the service gave token number 0, but it must be positive");
+        refusal.Message.ShouldBe("the backend gave token number 0, but it must be positive");
         await Eventually.IsTrueAsync("the entry is gone", () => _backend.Candidates == 0);
     }
 

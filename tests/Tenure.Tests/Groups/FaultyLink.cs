@@ -2,7 +2,7 @@ using Tenure.InMemory;
 
 namespace Tenure.Tests.Groups;
 
-/// <summary>A stand-in for one host's connection to the coordination service, over elections in memory.</summary>
+/// <summary>A stand-in for one host's connection to the backend, over elections in memory.</summary>
 internal sealed class FaultyLink(InMemoryElections elections)
 {
     private volatile LinkFault _fault;

@@ -38,13 +38,13 @@ public sealed class HostFenceTests
     }
 
     [Fact]
-    public async Task A_host_does_not_start_with_a_fence_and_no_coordination_service()
+    public async Task A_host_does_not_start_with_a_fence_and_no_backend()
     {
         using IHost host = TestHost.Build(
             election => election.Services.AddLeaderElection("forgotten").WithFence(_ => new MemoryFence("forgotten")));
 
         (await Should.ThrowAsync<OptionsValidationException>(host.StartAsync())).Message
-            .ShouldStartWith("Election 'forgotten' has a fence but no coordination service.");
+            .ShouldStartWith("Election 'forgotten' has a fence but no backend.");
     }
 
     [Fact]

@@ -315,7 +315,7 @@ public sealed class RegistrationTests
         }
 
         log.Lines.ShouldHaveSingleItem().Text
-            .ShouldStartWith("Election 'nowhere' has no coordination service and works only among the processes of this ");
+            .ShouldStartWith("Election 'nowhere' has no backend and works only among the processes of this ");
     }
 
     [Theory]

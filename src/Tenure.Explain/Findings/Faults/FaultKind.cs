@@ -18,10 +18,10 @@ internal sealed record FaultKind(string Advice, bool StopsWork, params Cause[] S
     public static FaultKind Of(LogEvent report) => report.Reason switch
     {
         ClockWrong => new(
-            $"Correct the clock of {report.Speaker}, or that of the store if it is the wrong one. "
+            $"Correct the clock of {report.Speaker}, or that of the server if it is the wrong one. "
                 + "Then let `tenure repair` check for ticks in the future.",
             StopsWork: true),
-        ClockSkew => new("Synchronize the clocks of the replicas and the store, such as with chrony.", StopsWork: false),
+        ClockSkew => new("Synchronize the clocks of the replicas and the server, such as with chrony.", StopsWork: false),
         "clock_unchecked" => new("Permit the query of the database's time, or turn the clock check off.", StopsWork: false)
         { IsMomentary = true },
         "servers_differ" => new(Advisor.UseOneServer, StopsWork: true, Cause.Refused, Cause.TwoLeaders, Cause.OldToken),
@@ -29,7 +29,7 @@ internal sealed record FaultKind(string Advice, bool StopsWork, params Cause[] S
             "Check that this service is meant to run on a copy of a database. If so, the copied addresses need no action.",
             StopsWork: false),
         StoreWentBack => new(
-            "Find out whether the store was restored, replaced or failed over. Then let `tenure repair` show what differs.",
+            "Find out whether the backend was restored, replaced or failed over. Then let `tenure repair` show what differs.",
             StopsWork: true, Cause.Removed, Cause.Refused, Cause.TwoLeaders, Cause.OldToken)
         { IsMomentary = true },
         "fence_ahead" => new(Advisor.LiftTokens, StopsWork: true, Cause.Refused, Cause.OldToken),

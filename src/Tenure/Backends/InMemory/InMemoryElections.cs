@@ -4,7 +4,7 @@ using Tenure.InMemory;
 namespace Tenure;
 
 /// <summary>
-/// A coordination service in the memory of this process. Use it for tests, and for candidates that are all in one
+/// A backend in the memory of this process. Use it for tests, and for candidates that are all in one
 /// process. Leases end by its clock, candidates lead in the order in which they came, and only the next candidate is
 /// woken.
 /// </summary>

@@ -19,7 +19,7 @@ public static class InMemoryLeaderElectionBuilderExtensions
     }
 
     /// <summary>
-    /// Moves all elections of the host to memory, whatever coordination service they name. Call it in a test, before or after
+    /// Moves all elections of the host to memory, whatever backend they name. Call it in a test, before or after
     /// the application's own registrations. The services' settings are not read, so they may be missing.
     /// </summary>
     /// <param name="services">The host's services.</param>

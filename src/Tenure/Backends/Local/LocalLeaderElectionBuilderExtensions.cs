@@ -8,7 +8,7 @@ public static class LocalLeaderElectionBuilderExtensions
 {
     /// <summary>
     /// Keeps the election in this directory of this machine, or by default in the user's own directory. An election
-    /// without any coordination service also uses the user's own directory.
+    /// without any backend also uses the user's own directory.
     /// </summary>
     public static LeaderElectionBuilder UseLocal(this LeaderElectionBuilder builder, string? directory = null) =>
         builder.UseLocal(local => local.Directory = directory ?? local.Directory);

@@ -1,6 +1,6 @@
 namespace Tenure;
 
-/// <summary>How far an election reaches if nobody has chosen a coordination service.</summary>
+/// <summary>How far an election reaches if nobody has chosen a backend.</summary>
 internal static class OwnMachine
 {
     private static readonly string[] Variables = ["KUBERNETES_SERVICE_HOST", "container", "DOTNET_RUNNING_IN_CONTAINER"];

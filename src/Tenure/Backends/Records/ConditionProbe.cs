@@ -55,5 +55,5 @@ internal sealed class ConditionProbe(RecordClient client, StoreChecks checks, El
     }
 
     private UnfitStoreException Unfit(string fault) =>
-        client.Unfit($"the store {fault}. An election needs atomic conditional writes, so use another store");
+        client.Unfit($"the backend {fault}. An election needs atomic conditional writes, so use another backend");
 }

@@ -1,19 +1,19 @@
 namespace Tenure;
 
-/// <summary>How a candidate uses the store of an election on a versioned record.</summary>
+/// <summary>How a candidate uses the backend of an election on a versioned record.</summary>
 public class RecordElectionOptions : IServiceOptions
 {
     /// <summary>
-    /// The longest time between two reads of the record; one second by default. If the store sends no notifications, a
+    /// The longest time between two reads of the record; one second by default. If the backend sends no notifications, a
     /// takeover is late by up to this time.
     /// </summary>
     public TimeSpan PollInterval { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The timeout of each request, including the retries of the store's client; five seconds by default.</summary>
+    /// <summary>The timeout of each request, including the retries of the backend's client; five seconds by default.</summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Whether a new candidate waits for one lease duration if the record does not exist. Set it for a store that can
+    /// Whether a new candidate waits for one lease duration if the record does not exist. Set it for a backend that can
     /// lose its data while a leader runs. The very first leader of an election then starts that much later. A candidate
     /// that has seen the record always waits if the record disappears.
     /// </summary>

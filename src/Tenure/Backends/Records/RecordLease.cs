@@ -45,7 +45,7 @@ internal sealed class RecordLease(ElectionContext context, RecordLeaseStore stor
         {
             // A constraint of a table or a proxy that changes entity tags would otherwise block the election silently.
             return ++_refusals < MaxAttempts ? Task.CompletedTask : throw store.Client.Failure(
-                $"the store refused {MaxAttempts} writes in a row although the record had not changed",
+                $"the backend refused {MaxAttempts} writes in a row although the record had not changed",
                 isTransient: true);
         }
 
@@ -107,5 +107,5 @@ internal sealed class RecordLease(ElectionContext context, RecordLeaseStore stor
     }
 
     private LeaderElectionException KeepsChanging() =>
-        store.Client.Failure($"the store refused {MaxAttempts} writes in a row", isTransient: true);
+        store.Client.Failure($"the backend refused {MaxAttempts} writes in a row", isTransient: true);
 }

@@ -56,7 +56,7 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
     /// <summary>The result of the last poll since this candidate's last victory.</summary>
     public LeaderInfo? PolledLeader => _polledLeader;
 
-    /// <summary>Why requests to the coordination service fail; null if they succeed. Each failure is a new object.</summary>
+    /// <summary>Why requests to the backend fail; null if they succeed. Each failure is a new object.</summary>
     public ElectionProblem? ServiceError => Problems.Find(ElectionProblem.ServiceUnreachable);
 
     /// <summary>Whether the service has ever accepted a request, and so the candidate's settings and credentials.</summary>

@@ -46,7 +46,7 @@ internal sealed class ElectionJournal(ElectionContext context)
     /// service, or from before the service lost its data.
     /// </summary>
     public static string RefusalAdvice(string election, FenceStatus fence) =>
-        "As far as this process knows, it still leads, but the fence knows a higher number. If the election was moved to another service "
+        "As far as this process knows, it still leads, but the fence knows a higher number. If the election was moved to another backend "
         + $"or restored, use `tenure repair`, or for this election run: "
         + $"tenure lift {election} --above {fence.Highest?.Number} (see docs/backends/moving.md).";
 
@@ -88,7 +88,7 @@ internal sealed class ElectionJournal(ElectionContext context)
         Health.RequestFailed(exception.Message, isFatal);
     }
 
-    /// <summary>The coordination service has granted a request.</summary>
+    /// <summary>The backend has granted a request.</summary>
     public void Granted() => Health.RequestSucceeded();
 
     public void Elected(Leadership leadership, TimeSpan took)

@@ -115,7 +115,7 @@ internal static partial class LogMessages
 
     [LoggerMessage(85, LogLevel.Warning,
         "Election '{Election}': the thread pool of this process is starved, with {WorkItems} work items waiting. "
-        + "The renewal may have waited for the pool and not for the service. Limit the parallelism of blocking work")]
+        + "The renewal may have waited for the pool and not for the backend. Limit the parallelism of blocking work")]
     public static partial void ThreadPoolStarved(this ILogger logger, string election, long workItems);
 
     [LoggerMessage(102, LogLevel.Debug, "Election '{Election}': polling, because notifications failed: {Reason}")]

@@ -4,7 +4,7 @@ using Tenure.Protocols.Leases;
 namespace Tenure;
 
 /// <summary>
-/// Sends the requests of one campaign of a <see cref="Candidacy"/> to the coordination service, and reports the
+/// Sends the requests of one campaign of a <see cref="Candidacy"/> to the backend, and reports the
 /// responses. It makes no decisions.
 /// </summary>
 internal sealed class Campaign(CampaignId id, IElectionSession session, ElectionRuntime runtime, Candidacy candidacy)

@@ -145,7 +145,7 @@ internal sealed class Candidacy : ILeadershipOwner
     {
         if (number > 0) Step((now, effects) => Won(campaign, number, now, effects));
         else Failed(
-            campaign, new LeaderElectionException($"the service gave token number {number}, but it must be positive", isTransient: false));
+            campaign, new LeaderElectionException($"the backend gave token number {number}, but it must be positive", isTransient: false));
     }
 
     public void Renewed(CampaignId campaign, MonotonicTime sent, LeaseGrant granted) => Step((now, effects) =>

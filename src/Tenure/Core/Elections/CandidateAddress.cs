@@ -1,7 +1,7 @@
 namespace Tenure;
 
 /// <summary>
-/// Publishes a candidate's address as the end of its name: <c>web-1@http://10.0.0.5:8080/</c>. Every coordination service
+/// Publishes a candidate's address as the end of its name: <c>web-1@http://10.0.0.5:8080/</c>. Every backend
 /// stores the name, so no backend and no stored format has to know about addresses.
 /// </summary>
 internal static class CandidateAddress

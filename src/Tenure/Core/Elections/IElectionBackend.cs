@@ -1,7 +1,7 @@
 namespace Tenure;
 
 /// <summary>
-/// One candidate's access to one election at a coordination service. A backend only sends requests and reports the
+/// One candidate's access to one election at a backend. A backend only sends requests and reports the
 /// results. The library does all calculations with time, so they are the same for every service.
 /// </summary>
 public interface IElectionBackend : IDisposable
@@ -41,7 +41,7 @@ public interface IElectionBackend : IDisposable
 }
 
 /// <summary>
-/// The requests of one campaign to the coordination service. Failures are thrown as
+/// The requests of one campaign to the backend. Failures are thrown as
 /// <see cref="LeaderElectionException"/>. Calls of one session may overlap.
 /// </summary>
 public interface IElectionSession

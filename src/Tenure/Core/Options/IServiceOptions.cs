@@ -1,6 +1,6 @@
 namespace Tenure;
 
-/// <summary>The options of a coordination service, which may also have rules for the elections that it holds.</summary>
+/// <summary>The options of a backend, which may also have rules for the elections that it holds.</summary>
 internal interface IServiceOptions : IOptionTable
 {
     /// <summary>The service's name, for messages.</summary>

@@ -10,5 +10,5 @@ internal interface IListableRecord : IVersionedObject
     /// <exception cref="LeaderElectionException">A request has failed, or is forbidden.</exception>
     Task<IReadOnlyList<string?>> ListElectionsAsync(CancellationToken cancellationToken);
 
-    static LeaderElectionException Unsupported() => new("the store cannot enumerate its records", isTransient: false);
+    static LeaderElectionException Unsupported() => new("the backend cannot enumerate its records", isTransient: false);
 }

@@ -264,6 +264,6 @@ internal sealed class GroupJournal
     }
 
     private string RefusalAdvice(FenceRefusedException refusal) =>
-        "As far as this member knows, it still owns the partition. If the group was moved to another service or restored, run: "
+        "As far as this member knows, it still owns the partition. If the group was moved to another backend or restored, run: "
         + $"tenure partitions {Name} --raise-above {refusal.Highest?.Number}";
 }

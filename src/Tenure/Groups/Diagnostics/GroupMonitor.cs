@@ -106,7 +106,7 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
     {
         if (FollowedState() is not { } state || Stopping.IsCancellationRequested) return null;
         if (state.Version == 0)
-            return new(NoMembers, "no member has ever joined; check the group's name and its coordination service");
+            return new(NoMembers, "no member has ever joined; check the group's name and its backend");
         if (state.Members.IsEmpty) return new(NoMembers, "no member is left");
         if (_deadMember is { } dead && state.MemberAt(dead.Seat)?.Token == dead.Token)
         {
@@ -163,7 +163,7 @@ internal sealed class GroupMonitor(LeaderElection election, PartitionGroup group
         if (Stopping.IsCancellationRequested) return "the host stops";
         if (group.Member.Names is { Current: null }) return "it waits for its first list of names";
         if (_endOfMembership is { } reason) return $"it has to join again, because {reason}";
-        return "it waits for a seat at the coordination service";
+        return "it waits for a seat at the backend";
     }
 
     private ElectionProblem? FindFailure()

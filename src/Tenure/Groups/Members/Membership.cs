@@ -167,7 +167,7 @@ internal sealed class Membership
         MemberEnd.Removed => "the record no longer lists it",
         MemberEnd.Restored => "the record was deleted, or restored to an earlier version",
         MemberEnd.Refused => "the group has another layout",
-        _ when _refusal is not null => "the service refuses it",
+        _ when _refusal is not null => "the backend refuses it",
         _ when _seat.Remaining <= TimeSpan.Zero => "it has lost the lease of its seat",
         _ when now >= silenceEnd => $"it could not read the record for {MaxSilentLeases} lease durations",
         _ when HasLostNamesRecord(now) => $"it cannot use the record '{NamesFormat.Key}'",

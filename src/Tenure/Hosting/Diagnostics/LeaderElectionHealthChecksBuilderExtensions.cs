@@ -8,7 +8,7 @@ public static class LeaderElectionHealthChecksBuilderExtensions
 {
     /// <summary>
     /// Adds a check of one election that was added with <c>AddLeaderElection</c>. The check is healthy while this
-    /// process leads or waits for its turn. It is degraded while the coordination service cannot be reached, nobody leads,
+    /// process leads or waits for its turn. It is degraded while the backend cannot be reached, nobody leads,
     /// the work keeps failing, a fence refuses the leader's token, or the election's job is overdue or failing. It is unhealthy
     /// when trying again cannot help.
     /// </summary>

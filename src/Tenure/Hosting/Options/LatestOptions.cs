@@ -3,7 +3,7 @@ using Microsoft.Extensions.Options;
 namespace Tenure;
 
 /// <summary>
-/// Evaluates the options of a coordination service anew, so that a backend can pick up credentials that have changed. The
+/// Evaluates the options of a backend anew, so that it can pick up credentials that have changed. The
 /// options monitor would return its cached value: a lambda that reads the configuration has no change token.
 /// </summary>
 internal sealed class LatestOptions<TOptions>(string election, IOptionsFactory<TOptions> factory, TOptions first)

@@ -67,7 +67,7 @@ internal static partial class ScheduleLogMessages
         + "Pass the cancellation token to each call of the work")]
     public static partial void RunHangs(this ILogger logger, string election, string tick);
 
-    [LoggerMessage(324, LogLevel.Warning, "Job '{Election}': the store has lost its record; the job {Outlook}")]
+    [LoggerMessage(324, LogLevel.Warning, "Job '{Election}': the backend has lost its record; the job {Outlook}")]
     public static partial void JobRecordLost(this ILogger logger, string election, string outlook);
 
     [LoggerMessage(472, LogLevel.Warning,

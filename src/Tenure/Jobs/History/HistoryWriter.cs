@@ -52,7 +52,7 @@ internal sealed class HistoryWriter
         if (!hasEntry && output is null) return;
         if (Volatile.Read(ref _waiting) == MaxWaiting)
         {
-            Log(ended, $"{MaxWaiting} earlier runs still wait for the store");
+            Log(ended, $"{MaxWaiting} earlier runs still wait for the backend");
             return;
         }
 
@@ -104,7 +104,7 @@ internal sealed class HistoryWriter
         }
         catch (Exception exception)
         {
-            Log(ended, exception is OperationCanceledException ? "the store did not respond in time" : exception.Message);
+            Log(ended, exception is OperationCanceledException ? "the backend did not respond in time" : exception.Message);
         }
     }
 

@@ -74,7 +74,7 @@ internal static class JobAlias
             if (await alias.TryWriteAsync(ScheduleState.PointerTo(target.Name), cancellationToken)) return;
         }
 
-        throw new LeaderElectionException($"Job '{name}': the store keeps refusing its new name", isTransient: true);
+        throw new LeaderElectionException($"Job '{name}': the backend keeps refusing its new name", isTransient: true);
     }
 
     private static async Task<JobHandle> FollowAsync(

@@ -31,7 +31,7 @@ internal sealed record JobListing(IReadOnlyList<ListedJob> Jobs, int Unnamed = 0
         HashSet<string> names = await former.ExcludeAsync(catalogs, name => TryReadAsync(owner, name, cancellationToken));
         int expected = names.Count + digests;
         names.UnionWith(catalogs.Values.SelectMany(listed => listed));
-        if (names.Count > MaxJobs) throw Refusal($"the store has more than {MaxJobs}");
+        if (names.Count > MaxJobs) throw Refusal($"the backend has more than {MaxJobs}");
         return new(await ReadAsync(owner, names, readsLeaders: false, cancellationToken), Unnamed: Math.Max(0, expected - names.Count));
 
         async Task<IReadOnlyList<string?>> ListAsync(string key)

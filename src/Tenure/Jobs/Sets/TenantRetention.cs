@@ -51,7 +51,7 @@ internal sealed class TenantRetention(JobDispatcher dispatcher, TimeSpan period,
     private async Task<string?> ForgetExpiredAsync(CancellationToken stopping)
     {
         IReadOnlyList<string?> stored = await ((ServiceRecord)Set.OpenRecord(ScheduleFormat.Key)).ListElectionsAsync(stopping);
-        string? problem = stored.Contains(null) ? "the store has only digests of some names; remove those jobs by name" : null;
+        string? problem = stored.Contains(null) ? "the backend has only digests of some names; remove those jobs by name" : null;
         int count = 0;
         foreach (string name in JobListing.NamesIn(stored).Where(MayHaveLeft))
         {

@@ -61,7 +61,7 @@ internal sealed class MySqlRecordTable(string name) : RecordTable(MySqlProvider.
         {
             throw new NotSupportedException(
                 "The server is a node of a Galera cluster (wsrep_on is ON), which can lose updates and so elect two "
-                + "leaders. Hold the election in another store.");
+                + "leaders. Hold the election in another backend.");
         }
 
         if (settings.TryGetValue("engine", out string? engine) && engine != "InnoDB")

@@ -59,7 +59,7 @@ internal sealed class Connection : IDisposable
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             AllowAutoRedirect = false,
             UseCookies = false,
-            UseProxy = false, // Coordination services are not behind the web proxy that the environment names.
+            UseProxy = false, // Backends are not behind the web proxy that the environment names.
             ActivityHeadersPropagator = null,
         };
         _channel = GrpcChannel.ForAddress(endpoint, new GrpcChannelOptions
