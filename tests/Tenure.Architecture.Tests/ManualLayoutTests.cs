@@ -7,9 +7,8 @@ namespace Tenure.Architecture.Tests;
 /// <summary>Readers find each page of the manual: from an index, from a message, and from a release's old path.</summary>
 public sealed partial class ManualLayoutTests
 {
-    /// <summary>Released messages and package READMEs name these paths, so each keeps a link to its moved page.</summary>
-    private static readonly string[] Stubs =
-        ["docs/library.md", "docs/moving.md", "docs/recovery.md", "docs/routing.md", "docs/run.md", "docs/security.md"];
+    /// <summary>Released messages name these paths. A package's README needs no stub, because it links to its own commit.</summary>
+    private static readonly string[] Stubs = ["docs/moving.md", "docs/recovery.md", "docs/security.md"];
 
     private static readonly string[] Pages = [.. FilesIn("docs/").Where(IsMarkdown).Except(Stubs)];
 

@@ -57,7 +57,7 @@ internal static class OptionsReference
     }
 
     /// <summary>Null if the option has no fixed default.</summary>
-    public static object? DefaultOf(OptionsClass options, string option) =>
+    private static object? DefaultOf(OptionsClass options, string option) =>
         Examples.ContainsKey($"{options.Name}.{option}") ? null : options.DefaultOf(option);
 
     public static string ToJson(object? value) => value switch
