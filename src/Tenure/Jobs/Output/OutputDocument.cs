@@ -27,6 +27,8 @@ internal sealed class OutputDocument(ILeaderElection election) : Document<Output
     /// <summary>Returns false if there was nothing to clear. A record cannot be deleted.</summary>
     public async Task<bool> ClearAsync(CancellationToken cancellationToken)
     {
+        // Permissions that name single records include this one only if the job keeps output.
+        if (!await AccessCheck.CanReadAsync(election.OpenRecord(OutputPage.Key), cancellationToken)) return false;
         if ((await ReadAsync(cancellationToken)).State.Entries.Count == 0) return false;
         await UpdateAsync(_ => OutputPage.Empty, cancellationToken);
         return true;
