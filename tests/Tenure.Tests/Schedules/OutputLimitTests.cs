@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using System.Text;
@@ -26,24 +27,23 @@ public sealed class OutputLimitTests
     {
         using RecordStore store = new();
         LeaderElection election = store.Open("job");
-        long began = Stopwatch.GetTimestamp();
+        ConcurrentQueue<long> times = new([Stopwatch.GetTimestamp()]);
+        store.BeforeWrite = _ => Task.Run(() => times.Enqueue(Stopwatch.GetTimestamp()));
         using OutputWriter writer = new(election, Job, NullLogger.Instance);
         WeakReference first = AddLine(writer.Buffer);
 
         int lines = 1;
-        await Eventually.IsTrueAsync("two writes", () =>
+        await Eventually.IsTrueAsync("four writes", () =>
         {
             for (int end = Math.Max(lines + 10, 1_000_000); lines < end; lines++) writer.Buffer.Add(LogLevel.Information, "Shop", "line");
-            return Writes().Count >= 2;
+            return times.Count > 4;
         });
 
-        Writes().Count.ShouldBeLessThanOrEqualTo((int)(Stopwatch.GetElapsedTime(began).TotalSeconds + 0.1));
-        Writes().ShouldAllBe(size => size < 10_000);
+        times.Zip(times.Skip(1), Stopwatch.GetElapsedTime).ShouldAllBe(gap => gap.TotalSeconds > 0.95);
+        store.Requests.ShouldNotContain(request => request.Size > 10_000);
         GC.Collect();
         first.IsAlive.ShouldBeFalse();
         writer.Buffer.ToEntry(Failed, thrown: null).OmittedLines.ShouldBe(lines - 100);
-
-        List<int> Writes() => [.. store.Requests.Select(request => request.Size).OfType<int>()];
 
         static WeakReference AddLine(OutputBuffer buffer)
         {
