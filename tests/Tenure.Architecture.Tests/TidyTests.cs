@@ -117,7 +117,7 @@ public sealed partial class TidyTests
     [GeneratedRegex(@"\b(TOD[O]|FIXM[E]|HAC[K]|XX[X])\b")]
     private static partial Regex LeftForLater();
 
-    [GeneratedRegex(@"`((?:docs|mutants|samples|src|tests|tools)/[^`\s]*)`")]
+    [GeneratedRegex(@"`((?:docs|samples|src|tests|tools)/[^`\s]*)`")]
     private static partial Regex PathInGuide();
 
     [GeneratedRegex(@"Thread\.Sleep\(|Task\.Delay\((?!Timeout\.Infinite)")]

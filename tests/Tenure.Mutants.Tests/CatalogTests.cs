@@ -20,9 +20,26 @@ public sealed class CatalogTests
         {
             string source = File.ReadAllText(SourceTree.PathOf(replacement.File));
             replacement.CountIn(source).ShouldBe(
-                1, $"{replacement.File} holds the text of mutants/{name}.mutant so many times:\n{replacement.Text}");
+                1, $"{replacement.File} holds the text of {name}.mutant so many times:\n{replacement.Text}");
             replacement.With.ShouldNotBe(replacement.Text);
         }
+    }
+
+    [Fact]
+    public void Each_mutant_is_in_the_folder_of_its_group() => Catalog
+        .Select(mutant => $"{MutantCatalog.Folder}/{mutant.Group.Replace(' ', '-')}/{mutant.Name}{MutantFile.Extension}")
+        .Where(file => !File.Exists(SourceTree.PathOf(file)))
+        .ShouldBeEmpty();
+
+    [Fact]
+    public void Two_mutants_with_one_name_are_refused()
+    {
+        using Testing.TempFolder folder = new();
+        Directory.CreateDirectory(folder["all/disk"]);
+        File.WriteAllText(folder["all/timid.mutant"], "");
+        File.WriteAllText(folder["all/disk/timid.mutant"], "");
+
+        Should.Throw<BadInputException>(() => MutantCatalog.Load(folder["all"], [])).Message.ShouldEndWith("have the same name");
     }
 
     [Fact]

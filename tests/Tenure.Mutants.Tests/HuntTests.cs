@@ -16,7 +16,7 @@ public sealed class HuntTests
 
     private static readonly IReadOnlyList<Mutant> Mutants = MutantCatalog.Load(SourceTree.PathOf(MutantCatalog.Folder), []);
 
-    private static readonly PassedParts Passed = PassedParts.Open(SourceTree.Root, MutantCatalog.Folder);
+    private static readonly PassedParts Passed = PassedParts.Open(SourceTree.Root, "mutants");
 
     private static readonly Hunt Remaining = new([.. Mutants.Where(mutant => Passed.Find(mutant.Name) is null)], Seeds);
 

@@ -59,7 +59,7 @@ public abstract class SeedSuite(string? finder, int firstSeeds)
     {
         ulong[] ofMutants =
         [
-            .. from file in Directory.EnumerateFiles(Path.Combine(SourceTree.Root, "mutants"))
+            .. from file in Directory.EnumerateFiles(Path.Combine(SourceTree.Root, "tests/mutants"), "*", SearchOption.AllDirectories)
                let lines = File.ReadAllLines(file)
                where lines.Contains($"finder: {finder}")
                from line in lines

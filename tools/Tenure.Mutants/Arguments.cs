@@ -24,7 +24,7 @@ internal sealed record Arguments(
         Brings known bugs back, one at a time and in memory, and checks that the proof that each bug names finds it.
 
           NAME        the mutants to hunt; by default all
-          --from DIR  the folder with the mutants; by default mutants/ of this source tree
+          --from DIR  the folder with the mutants; by default tests/mutants of this source tree
           --seeds N   the number of seeds of the simulator after which a mutant counts as missed; by default 10000
           --json      write one JSON object per line: mutant, found, seed, seeds, checker
           --record    write the seed that found a mutant into its file, so that every test run has it

@@ -7,7 +7,7 @@ namespace Tenure.Mutants;
 /// <summary>Hunts the mutants of a command line. That can take hours, so a bad mutant does not stop the others.</summary>
 internal sealed class Batch(Arguments arguments, Report report)
 {
-    private readonly PassedParts? _passed = arguments.Resume ? PassedParts.Open(SourceTree.Root, MutantCatalog.Folder) : null;
+    private readonly PassedParts? _passed = arguments.Resume ? PassedParts.Open(SourceTree.Root, "mutants") : null;
 
     /// <summary>Returns the exit code.</summary>
     public async Task<int> RunAsync()
