@@ -45,19 +45,15 @@ internal sealed class GroupObserver(LeaderElection election, PartitionGroup grou
         void NamesFailed(Exception failure) => ReportRefusal("missing names", failure);
     }
 
-    private async Task RetryAsync(Func<Task> attempt, Action<Exception> failed, CancellationToken stopping)
+    private Task RetryAsync(Func<Task> attempt, Action<Exception> failed, CancellationToken stopping)
     {
-        for (Backoff backoff = new(election.Options.RetryDelay, _runtime); ; await backoff.PauseAsync(stopping))
+        return _runtime.RepeatAsync<Exception>(attempt, FailedAsync, election.Options.RetryDelay, stopping);
+
+        Task FailedAsync(Exception exception)
         {
-            try
-            {
-                await attempt();
-            }
-            catch (Exception exception)
-            {
-                stopping.ThrowIfCancellationRequested();
-                failed(exception);
-            }
+            stopping.ThrowIfCancellationRequested();
+            failed(exception);
+            return Task.CompletedTask;
         }
     }
 

@@ -76,4 +76,25 @@ internal partial class ElectionRuntime
             return true;
         }
     }
+
+    /// <summary>Repeats the attempt with a <see cref="Backoff"/>, whether it returns or fails, until the token is cancelled.</summary>
+    /// <param name="failed">Handles a failure before the pause. Exceptions of other types, and its own, end the repetition.</param>
+    /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
+    public async Task RepeatAsync<TException>(
+        Func<Task> attempt, Func<TException, Task> failed, TimeSpan maxPause, CancellationToken cancellationToken)
+        where TException : Exception
+    {
+        for (Backoff backoff = new(maxPause, this); ; await backoff.PauseAsync(cancellationToken))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            try
+            {
+                await attempt();
+            }
+            catch (TException exception)
+            {
+                await failed(exception);
+            }
+        }
+    }
 }

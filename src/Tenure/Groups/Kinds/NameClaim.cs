@@ -170,24 +170,15 @@ internal sealed class NameClaim : IAsyncDisposable
 
     private async Task RetryAsync(Func<CancellationToken, Task> attempt, CancellationToken over)
     {
-        for (Backoff backoff = new(_candidate.Options.RetryDelay, _runtime); !over.IsCancellationRequested;)
-        {
-            try
-            {
-                await attempt(over);
-            }
-            catch (Exception exception) when (over.IsCancellationRequested || exception is LeaderElectionException { IsTransient: true })
-            {
-                // The requests for the seat and the record report an outage.
-            }
-            catch (Exception exception)
-            {
-                Refused(exception);
-                // A member that has seen a claim had the permission. Its refusal may pass soon, as when a password is rotated.
-                if (Volatile.Read(ref _token) == 0) await _runtime.DelayAsync(RetryAfterRefusal, over).SuppressThrowing();
-            }
+        await _runtime.RepeatAsync<Exception>(() => attempt(over), FailedAsync, _candidate.Options.RetryDelay, over).SuppressThrowing();
 
-            await backoff.PauseAsync(over).SuppressThrowing();
+        async Task FailedAsync(Exception exception)
+        {
+            // The requests for the seat and the record report an outage.
+            if (over.IsCancellationRequested || exception is LeaderElectionException { IsTransient: true }) return;
+            Refused(exception);
+            // A member that has seen a claim had the permission. Its refusal may pass soon, as when a password is rotated.
+            if (Volatile.Read(ref _token) == 0) await _runtime.DelayAsync(RetryAfterRefusal, over).SuppressThrowing();
         }
     }
 

@@ -42,23 +42,25 @@ internal sealed class CatalogChannel(LeaderElection set, JobSetJournal journal)
 
     /// <param name="changed">Gets the changed elections, or null if any job may have changed.</param>
     /// <param name="stopping">Ends the watch with an exception.</param>
-    public async Task WatchAsync(Action<IEnumerable<string>?> changed, CancellationToken stopping)
+    public Task WatchAsync(Action<IEnumerable<string>?> changed, CancellationToken stopping)
     {
         Versioned<CatalogState>? last = null;
-        Backoff backoff = new(set.Options.RetryDelay, set.Runtime);
-        while (true)
+        return set.Runtime.RepeatAsync<LeaderElectionException>(FollowAsync, FailedAsync, set.Options.RetryDelay, stopping);
+
+        async Task FollowAsync()
         {
-            try
+            while (true)
             {
                 Versioned<CatalogState> next = await _catalog.ReadNextAsync(last?.Version, journal.StoreResponded, stopping);
                 changed(last is null ? null : next.State.ChangesSince(last.State));
                 last = next;
             }
-            catch (LeaderElectionException exception)
-            {
-                journal.CatalogFailed(exception);
-                await backoff.PauseAsync(stopping);
-            }
+        }
+
+        Task FailedAsync(LeaderElectionException exception)
+        {
+            journal.CatalogFailed(exception);
+            return Task.CompletedTask;
         }
     }
 
