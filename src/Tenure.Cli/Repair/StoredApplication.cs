@@ -81,7 +81,7 @@ internal sealed class StoredApplication(ParseResult parsed, DbDataSource? fences
         }
 
         string[] others = [.. listing.Jobs.Select(job => job.Status?.Election ?? job.Name).Where(done.Add)];
-        RepairTarget target = new(store, Fences: [], store.Clock.Guard(TimeProvider.System))
+        RepairTarget target = new(store, Fences: [], store.Clock.Checked(TimeProvider.System))
         {
             HasJobs = true,
             MayLackFences = fences is not null,
@@ -110,7 +110,7 @@ internal sealed class StoredApplication(ParseResult parsed, DbDataSource? fences
     {
         LeaderElection owner = store.OpenJob(name);
         _opened.Push(owner);
-        TimeProvider clock = store.Clock.Guard(TimeProvider.System);
+        TimeProvider clock = store.Clock.Checked(TimeProvider.System);
         if (catalog.Groups.Contains(name))
         {
             // A name that has changed its kind has both fences.

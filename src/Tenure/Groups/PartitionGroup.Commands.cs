@@ -111,7 +111,7 @@ public sealed partial class PartitionGroup
     {
         if (_election is not LeaderElection candidate) return _time;
         await candidate.Clock.CheckAsync(cancellationToken);
-        return candidate.Clock.Guard(_time);
+        return candidate.Clock.Checked(_time);
     }
 
     private async Task ChangeAsync(Action<GroupState, GroupDraft> change, CancellationToken cancellationToken)

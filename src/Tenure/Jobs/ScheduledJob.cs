@@ -169,7 +169,7 @@ public sealed class ScheduledJob
     /// </summary>
     public Task ResetAsync(CancellationToken cancellationToken = default)
     {
-        TimeProvider clock = JobHandle.CandidateOf(_owner)?.Clock.Guard(_clock) ?? _clock;
+        TimeProvider clock = JobHandle.CandidateOf(_owner)?.Clock.Checked(_clock) ?? _clock;
         return ChangeAsync(state => state.Reset(Timetable.LatestNow(clock)), cancellationToken);
     }
 

@@ -82,7 +82,7 @@ internal sealed class ClockCheck : IWorkloadMonitor
     }
 
     /// <summary>Replaces the machine's clock by its <see cref="CheckedTime"/>, so that no jump can fall between check and use.</summary>
-    public TimeProvider Guard(TimeProvider clock) =>
+    public TimeProvider Checked(TimeProvider clock) =>
         CheckedTime.AppliesTo(_context) && (clock == TimeProvider.System || clock == Runtime.Time) ? _time : clock;
 
     /// <summary>Returns why the date must not be used now, or null.</summary>

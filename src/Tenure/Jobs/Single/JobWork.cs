@@ -90,6 +90,6 @@ internal sealed record JobWork : LeaderWork
     {
         TimeProvider clock = provider.GetService<TimeProvider>() ?? TimeProvider.System;
         LeaderElection election = provider.Election(name);
-        return election.Clock.Guard(clock == TimeProvider.System ? election.Runtime.Time : clock);
+        return election.Clock.Checked(clock == TimeProvider.System ? election.Runtime.Time : clock);
     }
 }
