@@ -51,7 +51,7 @@ internal sealed class FastTakeover(LeaderElection election, PeerList peers)
     }
 
     private void Start(TakeoverPart part, Func<CancellationToken, Task> work, Action? settled, CancellationToken over) =>
-        _ = _runtime.Run(() => peers.Monitor.GuardAsync(election, part, work, settled, over));
+        _ = _runtime.Run(() => peers.Monitor.SuperviseAsync(election, part, work, settled, over));
 
     private async Task PublishAsync(Leadership leadership, CancellationToken cancellationToken)
     {

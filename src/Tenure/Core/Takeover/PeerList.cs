@@ -47,7 +47,7 @@ internal sealed class PeerList
         _ = _runtime.Run(async () =>
         {
             using PeerTable table = _table;
-            await Monitor.GuardAsync(_owner, TakeoverPart.List, FollowAsync, () => _introduced.TrySetResult(), _owner.Disposed);
+            await Monitor.SuperviseAsync(_owner, TakeoverPart.List, FollowAsync, () => _introduced.TrySetResult(), _owner.Disposed);
         });
     }
 

@@ -43,7 +43,7 @@ internal sealed class TakeoverMonitor(LeaderElection owner, PeerTable table) : I
 
     /// <summary>Repeats the work until it returns or is cancelled, and never throws. Brief errors are not reported.</summary>
     /// <param name="settled">Called after each lasting failure, and at the end.</param>
-    public async Task GuardAsync(
+    public async Task SuperviseAsync(
         LeaderElection election, TakeoverPart part, Func<CancellationToken, Task> work, Action? settled, CancellationToken over)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(over, election.Disposed);
