@@ -30,26 +30,26 @@ public sealed class FenceInterceptor(IServiceProvider services, object? serviceK
     /// <inheritdoc/>
     public override Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
         TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation) =>
-        GuardAsync(context, () => continuation(request, context));
+        RunFencedAsync(context, () => continuation(request, context));
 
     /// <inheritdoc/>
     public override Task<TResponse> ClientStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream,
         ServerCallContext context,
         ClientStreamingServerMethod<TRequest, TResponse> continuation) =>
-        GuardAsync(context, () => continuation(requestStream, context));
+        RunFencedAsync(context, () => continuation(requestStream, context));
 
     /// <inheritdoc/>
     public override Task ServerStreamingServerHandler<TRequest, TResponse>(
         TRequest request, IServerStreamWriter<TResponse> responseStream, ServerCallContext context,
         ServerStreamingServerMethod<TRequest, TResponse> continuation) =>
-        GuardAsync(context, () => DoneAsync(continuation(request, responseStream, context)));
+        RunFencedAsync(context, () => DoneAsync(continuation(request, responseStream, context)));
 
     /// <inheritdoc/>
     public override Task DuplexStreamingServerHandler<TRequest, TResponse>(
         IAsyncStreamReader<TRequest> requestStream, IServerStreamWriter<TResponse> responseStream, ServerCallContext context,
         DuplexStreamingServerMethod<TRequest, TResponse> continuation) =>
-        GuardAsync(context, () => DoneAsync(continuation(requestStream, responseStream, context)));
+        RunFencedAsync(context, () => DoneAsync(continuation(requestStream, responseStream, context)));
 
     private static async Task<bool> DoneAsync(Task call)
     {
@@ -65,7 +65,7 @@ public sealed class FenceInterceptor(IServiceProvider services, object? serviceK
     private static bool MayWrite(Endpoint endpoint) =>
         endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { Method.FullName: var method } && !IsStandard(method);
 
-    private async Task<T> GuardAsync<T>(ServerCallContext context, Func<Task<T>> handle)
+    private async Task<T> RunFencedAsync<T>(ServerCallContext context, Func<Task<T>> handle)
     {
         try
         {

@@ -25,11 +25,11 @@ internal sealed class FencedEndpoint(Func<HttpContext, IFence> fence, object? ke
         && (HttpMethods.IsGet(method) || HttpMethods.IsHead(method) || HttpMethods.IsOptions(method) || HttpMethods.IsTrace(method));
 
     /// <summary>Puts this fence in front of an endpoint. It replaces the fence of the endpoint's group.</summary>
-    public void Guard(EndpointBuilder endpoint)
+    public void AddFence(EndpointBuilder endpoint)
     {
-        bool isGuarded = endpoint.Metadata.OfType<FencedEndpoint>().Any();
+        bool isFenced = endpoint.Metadata.OfType<FencedEndpoint>().Any();
         endpoint.Metadata.Add(this);
-        if (isGuarded || endpoint.RequestDelegate is not { } handle) return;
+        if (isFenced || endpoint.RequestDelegate is not { } handle) return;
         endpoint.RequestDelegate = context =>
             context.GetEndpoint()!.Metadata.GetRequiredMetadata<FencedEndpoint>().InvokeAsync(context, handle);
     }

@@ -29,7 +29,7 @@ public static class FencingTokenEndpointConventionBuilderExtensions
     /// </example>
     public static TBuilder RequireFencingToken<TBuilder>(this TBuilder endpoints, object? serviceKey = null)
         where TBuilder : IEndpointConventionBuilder =>
-        Guard(endpoints, new FencedEndpoint(
+        AddFence(endpoints, new FencedEndpoint(
             context => context.RequestServices.GetRequiredKeyedService<IFence>(serviceKey), serviceKey ?? typeof(IFence)));
 
     /// <inheritdoc cref="RequireFencingToken{TBuilder}(TBuilder, object?)"/>
@@ -39,13 +39,13 @@ public static class FencingTokenEndpointConventionBuilderExtensions
         where TBuilder : IEndpointConventionBuilder
     {
         ArgumentNullException.ThrowIfNull(fence);
-        return Guard(endpoints, new FencedEndpoint(fence, key: null));
+        return AddFence(endpoints, new FencedEndpoint(fence, key: null));
     }
 
-    private static TBuilder Guard<TBuilder>(TBuilder endpoints, FencedEndpoint fenced)
+    private static TBuilder AddFence<TBuilder>(TBuilder endpoints, FencedEndpoint fenced)
         where TBuilder : IEndpointConventionBuilder
     {
-        endpoints.Add(fenced.Guard);
+        endpoints.Add(fenced.AddFence);
         EndpointDescription.AddTo(endpoints);
         return endpoints;
     }
