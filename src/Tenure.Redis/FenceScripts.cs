@@ -47,5 +47,5 @@ internal static class FenceScripts
     /// Puts a script behind the check. It comes first, so that its errors have their own line numbers. The first three
     /// values are the token's scope, number and holder.
     /// </summary>
-    public static string Guard(string script) => $"local function guarded(KEYS, ARGV) {script}\nend\n{Load}{Check}";
+    public static string Fenced(string script) => $"local function guarded(KEYS, ARGV) {script}\nend\n{Load}{Check}";
 }

@@ -109,7 +109,7 @@ public sealed class RedisFence : IFence
             throw new ArgumentException($"'{_key}' is the key of the fence itself.", nameof(keys));
 
         RedisValue[] arguments = [token.Scope, token.Number, token.Holder, .. values ?? []];
-        RedisResult response = await RunAsync(FenceScripts.Guard(script), keys ?? [], arguments, cancellationToken)
+        RedisResult response = await RunAsync(FenceScripts.Fenced(script), keys ?? [], arguments, cancellationToken)
             .ConfigureAwait(false);
         if ((string?)response[0] == "accepted")
         {
