@@ -15,7 +15,7 @@ internal sealed record ClientKeepAlive(TimeSpan Interval, TimeSpan Timeout)
     public static ClientKeepAlive Default { get; } = new(TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(20));
 
     /// <summary>Enables TCP keep-alive on each connection, because its protocol is not known yet.</summary>
-    public ConnectionDelegate Guard(ConnectionDelegate next) => connection =>
+    public ConnectionDelegate Wrap(ConnectionDelegate next) => connection =>
     {
         if (connection.Features.Get<IConnectionSocketFeature>() is { } tcp)
             TcpKeepAlive.Enable(tcp.Socket, Interval, Timeout, limitsWrites: false);

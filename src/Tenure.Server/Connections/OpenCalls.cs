@@ -51,7 +51,7 @@ internal sealed class OpenCalls : IDuplexPipe
     public int Count => _counted;
 
     /// <summary>The last step for a connection before Kestrel's HTTP/2.</summary>
-    public static ConnectionDelegate Guard(ConnectionDelegate http2) => async connection =>
+    public static ConnectionDelegate Wrap(ConnectionDelegate http2) => async connection =>
     {
         ClientConnection client = connection.Features.GetRequiredFeature<ClientConnection>();
         OpenCalls calls = new(connection.Transport, client);

@@ -112,11 +112,11 @@ internal sealed class GrpcHost : IAsyncDisposable
             kestrel.Listen(endpoint, listen =>
             {
                 listen.Protocols = HttpProtocols.Http2;
-                if (_options.KeepAlive is { } probes) listen.Use(probes.Guard);
+                if (_options.KeepAlive is { } probes) listen.Use(probes.Wrap);
                 if (_options.ListenWithTls.Contains(endpoint))
-                    listen.Use(new TlsMiddleware(_options.Tls!, _options.Listen.Contains(endpoint), _time, _logger).Guard);
-                listen.Use(_middleware.Guard);
-                listen.Use(OpenCalls.Guard);
+                    listen.Use(new TlsMiddleware(_options.Tls!, _options.Listen.Contains(endpoint), _time, _logger).Wrap);
+                listen.Use(_middleware.Wrap);
+                listen.Use(OpenCalls.Wrap);
             });
         }
 

@@ -21,7 +21,7 @@ internal sealed class HttpMiddleware(TimeProvider time) : IConnectionListenerFac
     public EndPoint EndPoint { get; private set; } = new IPEndPoint(IPAddress.Loopback, 0);
 
     /// <summary>The first step for every connection. When the protocol is known, this step causes no more work.</summary>
-    public ConnectionDelegate Guard(ConnectionDelegate http2) => async connection =>
+    public ConnectionDelegate Wrap(ConnectionDelegate http2) => async connection =>
     {
         if (await FirstBytes.JudgeAsync(connection, Judge, time) is not { } isHttp2) return;
         if (isHttp2) await http2(connection);

@@ -23,7 +23,7 @@ internal sealed class TlsMiddleware(TlsPort tls, bool isPlainAllowed, TimeProvid
 
     private static ReadOnlySpan<byte> NoTls => "HTTP/1.0 400 Bad Request\r\n\r\nThis port needs https.\n"u8;
 
-    public ConnectionDelegate Guard(ConnectionDelegate next) => async connection =>
+    public ConnectionDelegate Wrap(ConnectionDelegate next) => async connection =>
     {
         bool? isTls = await FirstBytes.JudgeAsync(connection, start => start.IsEmpty ? null : start.FirstSpan[0] == HandshakeRecord, time);
         if (isTls is null) return;
