@@ -12,7 +12,7 @@ internal sealed class ForeignServer : IAsyncDisposable
     private static readonly TimeSpan PollAgain = TimeSpan.FromMilliseconds(50);
 
     /// <summary>This program ends the server if this process is killed. Only Linux has it.</summary>
-    private const string Guard = "/usr/bin/setpriv";
+    private const string Setpriv = "/usr/bin/setpriv";
 
     private readonly Process _process;
     private string _lastWords = "";
@@ -23,11 +23,11 @@ internal sealed class ForeignServer : IAsyncDisposable
     /// <param name="name">The server's name for messages.</param>
     public static async Task<ForeignServer> StartAsync(string name, ProcessStartInfo info, int port, CancellationToken cancellationToken)
     {
-        if (File.Exists(Guard))
+        if (File.Exists(Setpriv))
         {
             string program = info.FileName;
             foreach (string argument in (string[])[program, "--", "--pdeathsig=KILL"]) info.ArgumentList.Insert(0, argument);
-            info.FileName = Guard;
+            info.FileName = Setpriv;
         }
 
         info.RedirectStandardOutput = info.RedirectStandardError = true;
