@@ -86,7 +86,7 @@ internal sealed class RunChecker(RecordWorld world, ScheduleScenario job)
         if (Database.EffectsOf(run.Id.Tick) > 1) world.Report("one-effect", $"{run} has a second effect");
         if (tick.IsRerun) world.Reach($"rerun finds its effect {found}");
         if (found != TickEffect.Unknown) return;
-        if (!job.HasOldWriter) world.Report("rerun", $"{run} is refused, although the ledger has each commit");
+        if (!job.HasOldWriter) world.Report("rerun", $"{run} is refused, although the commit history has each commit");
         throw new InvalidOperationException("The database does not know whether the tick has had its effect.");
     }
 
