@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Tenure.AspNetCore.Tests;
 
@@ -183,11 +184,12 @@ public sealed class RequireFencingTokenTests : IDisposable
     [Fact]
     public async Task Only_a_write_that_succeeded_is_logged_as_accepted()
     {
-        using AcceptedLog log = new();
+        using LineLog log = new();
         MemoryFence atCommit = new("report");
         atCommit.Raise(Newer);
         await using WebApplication server = await WebHost.StartAsync(
-            services => services.AddSingleton<IFence>(new MemoryFence("report")).AddLogging(log.AddTo),
+            services => services.AddSingleton<IFence>(new MemoryFence("report"))
+                .AddLogging(logging => logging.AddProvider(log).AddFilter("Tenure", LogLevel.Debug)),
             application =>
             {
                 RouteGroupBuilder report = application.MapGroup("/report").RequireFencingToken();
@@ -201,7 +203,7 @@ public sealed class RequireFencingTokenTests : IDisposable
 
         await server.Client(Newer).PutAsync("report", null);
 
-        (await log.FirstAsync()).ShouldContain("accepted 'b' with token 2");
+        (await log.WaitForAsync("WriteAccepted")).ShouldContain("accepted 'b' with token 2");
     }
 
     private static async Task<HttpResponseMessage> PutAsync(WebApplication server, params string[] tokens)

@@ -55,7 +55,7 @@ public sealed class OtherConnectionTests
         RedisElectionOptions redis = host.Services.GetRequiredService<IOptionsMonitor<RedisElectionOptions>>().Get(host.Election.Name);
 
         redis.ConnectionString.ShouldBe("cache");
-        host.Logged.ShouldContain(line => line.Id == 445 && line.Text.Contains("ConnectionName", StringComparison.Ordinal));
+        host.Log.Lines.ShouldContain(line => line.Event.Id == 445 && line.Text.Contains("ConnectionName", StringComparison.Ordinal));
     }
 
     [SkippableTheory]

@@ -1,11 +1,10 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace Tenure.Hosting.Tests;
 
 /// <summary>A host with one election, which a test configures and starts.</summary>
-internal sealed class TestHost : ILoggerProvider, ILogger, IAsyncDisposable
+internal sealed class TestHost : IAsyncDisposable
 {
     private readonly TaskCompletionSource<Leadership> _leads = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IHost? _host;
@@ -14,7 +13,7 @@ internal sealed class TestHost : ILoggerProvider, ILogger, IAsyncDisposable
     {
         Builder.Configuration.AddInMemoryCollection(
             connections.Select(each => KeyValuePair.Create($"ConnectionStrings:{each.Name}", (string?)each.Value)));
-        Builder.Logging.AddProvider(this);
+        Builder.Logging.AddProvider(Log);
         Election = Builder.Services.AddLeaderElection($"work-{Guid.NewGuid():N}", Sturdy).RunWhileLeader((leadership, lost) =>
         {
             _leads.TrySetResult(leadership);
@@ -26,7 +25,7 @@ internal sealed class TestHost : ILoggerProvider, ILogger, IAsyncDisposable
 
     public LeaderElectionBuilder Election { get; }
 
-    public ConcurrentQueue<(int Id, string Text)> Logged { get; } = [];
+    public LineLog Log { get; } = new();
 
     public IServiceProvider Services => (_host ??= Builder.Build()).Services;
 
@@ -59,20 +58,6 @@ internal sealed class TestHost : ILoggerProvider, ILogger, IAsyncDisposable
         if (_host is null) return;
         if (_leads.Task.IsCompleted) await _host.StopAsync();
         await ((IAsyncDisposable)_host).DisposeAsync();
-    }
-
-    ILogger ILoggerProvider.CreateLogger(string categoryName) => this;
-
-    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
-
-    bool ILogger.IsEnabled(LogLevel logLevel) => true;
-
-    void ILogger.Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        Logged.Enqueue((eventId.Id, formatter(state, exception)));
-
-    void IDisposable.Dispose()
-    {
     }
 }
 

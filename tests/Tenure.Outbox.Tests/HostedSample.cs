@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.AspNetCore.TestHost;
@@ -11,7 +10,7 @@ namespace Tenure.Outbox.Tests;
 /// <summary>One replica of samples/OutboxService in the test's process.</summary>
 internal sealed class HostedSample(Shop shop, string destination, Action<IServiceCollection>? configure) : WebApplicationFactory<Program>
 {
-    private readonly ConcurrentQueue<Exception> _logged = [];
+    private readonly LineLog _log = new(LogLevel.Warning);
 
     public async Task<HealthReportEntry> CheckHealthAsync(string election)
     {
@@ -22,7 +21,8 @@ internal sealed class HostedSample(Shop shop, string destination, Action<IServic
     public Task WaitForProblemAsync(string election, string text) => Eventually.IsTrueAsync(
         $"'{election}' is Degraded with '{text}'",
         async _ => await CheckHealthAsync(election) is { Status: HealthStatus.Degraded, Description: { } description }
-            && _logged.Any(exception => exception.Message.Contains(text, StringComparison.Ordinal)
+            && _log.Lines.Any(line => line.Trace is { } exception
+                && exception.Message.Contains(text, StringComparison.Ordinal)
                 && description.Contains(exception.GetType().Name, StringComparison.Ordinal)));
 
     protected override void ConfigureWebHost(IWebHostBuilder builder) => builder
@@ -30,25 +30,6 @@ internal sealed class HostedSample(Shop shop, string destination, Action<IServic
         .UseSetting("ConnectionStrings:Shop", shop.ConnectionString)
         .UseSetting(destination.StartsWith("http:", StringComparison.Ordinal) ? "InboxUrl" : "ConnectionStrings:Nats", destination)
         .UseSetting("Election:RetryDelay", "00:00:00.3")
-        .ConfigureLogging(logging => logging.ClearProviders().AddProvider(new ExceptionLog(_logged)))
+        .ConfigureLogging(logging => logging.ClearProviders().AddProvider(_log))
         .ConfigureTestServices(services => configure?.Invoke(services));
-
-    private sealed class ExceptionLog(ConcurrentQueue<Exception> logged) : ILoggerProvider, ILogger
-    {
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            if (exception is not null) logged.Enqueue(exception);
-        }
-
-        public void Dispose()
-        {
-        }
-    }
 }

@@ -50,7 +50,7 @@ public sealed class CredentialTests(SharedPostgres shared) : PostgresTestBase(sh
     [SkippableFact]
     public async Task Another_database_in_the_configuration_is_logged_and_not_followed()
     {
-        using Events events = new();
+        using LineLog events = new();
         _configuration["ConnectionString"] = ConnectionString;
         Leadership leadership = await CampaignAsync(
             NewHostedCandidate(election => election.UsePostgres(_configuration).Services.AddSingleton<ILoggerFactory>(events)));

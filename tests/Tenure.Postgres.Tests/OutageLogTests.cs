@@ -22,7 +22,8 @@ public sealed class OutageLogTests(ITestOutputHelper output) : ElectionTestBase
     {
         TimeSpan lease = TimeSpan.FromSeconds(TestRun.Choose(usual: 3, inLongRun: 10));
         await using PostgresServer server = await PostgresServer.StartAsync();
-        using Events events = new();
+        using LineLog events = new(LogLevel.Information);
+        int linesBeforeOutage = 0;
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton<ILoggerFactory>(events);
         for (int job = 0; job < Jobs; job++)
@@ -35,7 +36,7 @@ public sealed class OutageLogTests(ITestOutputHelper output) : ElectionTestBase
         using IHost host = builder.Build();
         await host.StartAsync();
         await LoggedForAllAsync("JobClaimed");
-        events.Visible.Clear();
+        linesBeforeOutage = events.Lines.Count();
 
         await server.KillAsync();
         Stopwatch outage = Stopwatch.StartNew();
@@ -44,13 +45,15 @@ public sealed class OutageLogTests(ITestOutputHelper output) : ElectionTestBase
         await server.ServeAsync();
         await LoggedForAllAsync("JobClaimed");
 
-        string?[] lines = [.. events.Visible];
+        string?[] lines = [.. Names()];
         await host.StopAsync();
         output.WriteLine($"{lines.Length} lines: {string.Join(", ", lines.CountBy(name => name!))}");
         lines.ShouldContain("RenewalFailed");
         lines.Count(Failures.Contains).ShouldBeLessThan(Jobs);
 
+        IEnumerable<string?> Names() => events.Lines.Skip(linesBeforeOutage).Select(line => line.Event.Name);
+
         Task LoggedForAllAsync(string name) =>
-            UntilAsync(name, () => Task.FromResult(events.Visible.Count(each => each == name) >= Jobs));
+            UntilAsync(name, () => Task.FromResult(Names().Count(each => each == name) >= Jobs));
     }
 }

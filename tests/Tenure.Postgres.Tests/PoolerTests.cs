@@ -21,7 +21,7 @@ public sealed class PoolerTests(SharedPostgres shared) : ElectionTestBase, IClas
         PostgresServer server = await shared.Server;
         await using Pooler pooler = await Pooler.StartAsync(server, mode);
         await using Leadership leader = await CampaignAsync(Candidate(new PostgresCoordinator(server), "a"));
-        using Events events = new();
+        using LineLog events = new();
         PostgresOptions postgres = new()
         {
             ConnectionString = pooler.ConnectionString,

@@ -43,7 +43,7 @@ public abstract class PostgresTestBase(SharedPostgres shared) : ElectionTestBase
         Action<PostgresOptions>? configure = null,
         Action<LeaderElectionOptions>? lease = null,
         string? election = null,
-        Events? events = null)
+        LineLog? events = null)
     {
         PostgresOptions postgres = new() { ConnectionString = ConnectionString };
         configure?.Invoke(postgres);

@@ -70,7 +70,7 @@ public sealed class RecoveryTests(SharedPostgres shared) : PostgresTestBase(shar
     [Trait("Category", "Liveness")]
     public async Task After_its_row_is_lost_a_leader_steps_down_and_leads_again_with_a_higher_token(string accident)
     {
-        using Events events = new();
+        using LineLog events = new();
         LeaderElection candidate = NewCandidate(postgres => postgres.AttemptTimeout = Deadline, events: events);
         Leadership first = await CampaignAsync(candidate);
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Tenure.Contract;
 
 namespace Tenure.Redis.Tests;
@@ -13,10 +12,9 @@ public abstract class RedisTestBase : ElectionTestBase
 
     protected string Key => $"tenure:{Election}";
 
-    protected ConcurrentQueue<(string? Event, string Message)> Logged { get; } = [];
+    protected LineLog Log { get; } = new();
 
-    protected string[] StoreWarnings =>
-        [.. Logged.Where(line => line.Event == "StoreUnsafe").Select(line => line.Message)];
+    protected string[] StoreWarnings => Log.TextsOf("StoreUnsafe");
 
     public override Task DisposeAsync()
     {
@@ -33,13 +31,13 @@ public abstract class RedisTestBase : ElectionTestBase
         LeaderElectionOptions options =
             new() { CandidateId = $"{_candidates.Count}", LeaseDuration = lease ?? Endless };
         _candidates.Add(
-            RedisElection.Create(election ?? Election, redis, options, loggerFactory: new LogQueue(Logged)));
+            RedisElection.Create(election ?? Election, redis, options, loggerFactory: Log));
         return _candidates[^1];
     }
 
     /// <summary>A candidate logs in the background, in order. So the lines of its campaign precede that of its victory.</summary>
     protected Task VictoriesLoggedAsync(int count) => UntilAsync(
-        "the victories are logged", () => Task.FromResult(Logged.Count(line => line.Message.Contains("leads with token")) >= count));
+        "the victories are logged", () => Task.FromResult(Log.TextsOf("Elected").Length >= count));
 
     /// <summary>Returns the message of a campaign that fails for a reason that no retry can fix.</summary>
     protected static async Task<string> RefusedAsync(LeaderElection candidate)

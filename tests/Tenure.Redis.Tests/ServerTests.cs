@@ -128,7 +128,7 @@ public sealed class ServerTests : RedisTestBase
         await ShouldHandOverAsync(At(server.Address + keywords));
 
         await UntilAsync("it is logged", () =>
-            Task.FromResult(Logged.Any(line => line.Event == "NotificationsFailed")));
+            Task.FromResult(Log.Lines.Any(line => line.Event.Name == "NotificationsFailed")));
     }
 
     [SkippableFact]
@@ -157,7 +157,7 @@ public sealed class ServerTests : RedisTestBase
         await using Leadership leadership = await CampaignAsync(candidate);
 
         await VictoriesLoggedAsync(1);
-        Logged.Where(line => line.Event == "RecordMissing").ShouldHaveSingleItem().Message
+        Log.TextsOf("RecordMissing").ShouldHaveSingleItem()
             .ShouldContain($"'{Key}' does not exist");
     }
 

@@ -4,6 +4,7 @@ using Grpc.Net.Client;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Tenure.AspNetCore.Tests.Grpc;
 
@@ -12,7 +13,7 @@ public sealed class GrpcFenceTests : IAsyncLifetime, IDisposable
     private static readonly FencingToken Older = FencingToken.Create("report", 1, "a"), Newer = FencingToken.Create("report", 2, "b");
 
     private readonly MemoryFence _onArrival = new("report"), _atCommit = new("report");
-    private readonly AcceptedLog _log = new();
+    private readonly LineLog _log = new();
     private WebApplication _server = null!;
     private GrpcChannel _channel = null!;
 
@@ -20,7 +21,8 @@ public sealed class GrpcFenceTests : IAsyncLifetime, IDisposable
     {
         _server = await WebHost.StartAsync(
             services =>
-                services.AddSingleton<IFence>(_onArrival).AddSingleton(_atCommit).AddSingleton<ReportService>().AddLogging(_log.AddTo)
+                services.AddSingleton<IFence>(_onArrival).AddSingleton(_atCommit).AddSingleton<ReportService>()
+                    .AddLogging(logging => logging.AddProvider(_log).AddFilter("Tenure", LogLevel.Debug))
                     .AddGrpc(grpc => grpc.Interceptors.Add<FenceInterceptor>()),
             application => application.MapGrpcService<ReportService>(),
             HttpProtocols.Http2);
@@ -101,7 +103,7 @@ public sealed class GrpcFenceTests : IAsyncLifetime, IDisposable
 
         await As(Newer).WriteAsync(Text("present"));
 
-        (await _log.FirstAsync()).ShouldContain("accepted 'b' with token 2");
+        (await _log.WaitForAsync("WriteAccepted")).ShouldContain("accepted 'b' with token 2");
     }
 
     private static Line Text(string text) => new() { Text = text };

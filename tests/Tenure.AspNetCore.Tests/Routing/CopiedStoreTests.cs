@@ -20,7 +20,7 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
 
     private readonly Rows _production = [];
     private readonly List<(WebApplication App, PortLease Port)> _hosts = [];
-    private readonly EventLog _log = new() { MinLevel = LogLevel.Information };
+    private readonly LineLog _log = new(LogLevel.Information);
     private readonly HttpClient _client = new(new SocketsHttpHandler { UseProxy = false });
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -52,9 +52,9 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
         WebApplication staging = await StartAsync(new(role) { Timeout = Short, Redirects = redirects }, await CopyAsync());
 
         await RefusesUntilAsync(staging, body => body.Contains("has seen no renewal", StringComparison.Ordinal));
-        await RefusesUntilAsync(staging, _ => isOriginalPrevious || _log.Events.Contains(FaultFound));
+        await RefusesUntilAsync(staging, _ => isOriginalPrevious || _log.Ids.Contains(FaultFound));
 
-        _log.Events.Count(id => id == FaultFound).ShouldBe(isOriginalPrevious ? 0 : 1);
+        _log.Ids.Count(id => id == FaultFound).ShouldBe(isOriginalPrevious ? 0 : 1);
     }
 
     [Fact]
@@ -65,10 +65,10 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
         await original.StopAsync();
         WebApplication gateway = await StartAsync(new("gateway") { Timeout = Short, Lease = ShortLease }, copy);
 
-        await RefusesUntilAsync(gateway, _ => _log.Events.Contains(FaultFound));
+        await RefusesUntilAsync(gateway, _ => _log.Ids.Contains(FaultFound));
         await StartAsync(new("member") { Name = "staging" }, copy);
 
-        await RefusesUntilAsync(gateway, body => body == "staging" && _log.Events.Contains(FaultEnded));
+        await RefusesUntilAsync(gateway, body => body == "staging" && _log.Ids.Contains(FaultEnded));
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
         for (int count = 0; count < 50; count++) (await PostAsync(gateway)).ShouldBe("production");
 
         (reads - before).ShouldBeLessThanOrEqualTo(2, "only reads that had begun, and the poll of the health check");
-        _log.Events.ShouldNotContain(FaultFound);
+        _log.Ids.ShouldNotContain(FaultFound);
 
         Task CountAsync() => Task.FromResult(Interlocked.Increment(ref reads));
     }
@@ -146,7 +146,7 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
 
         await Eventually.IsTrueAsync("it refuses", async _ => (await PostAsync(gateway)).Contains("has ended", StringComparison.Ordinal));
 
-        _log.Events.ShouldNotContain(FaultFound);
+        _log.Ids.ShouldNotContain(FaultFound);
     }
 
     [Fact]
@@ -157,7 +157,7 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
             await StartAsync(new("gateway") { BeforeSeatRead = () => throw new UnauthorizedAccessException() }, _production);
 
         (await PostAsync(gateway)).ShouldBe("production");
-        await Eventually.IsTrueAsync("it warns", () => _log.Events.Contains(PartlyObserved));
+        await Eventually.IsTrueAsync("it warns", () => _log.Ids.Contains(PartlyObserved));
     }
 
     private static PartitionGroup Group(WebApplication host) => host.Services.GetRequiredService<PartitionGroup>();

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
@@ -46,7 +45,7 @@ public sealed class GuardedReplicas : IAsyncDisposable
     public async Task<Replica> StartAsync(string role, Type? version = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        EventLog log = new();
+        LineLog log = new(LogLevel.Warning);
         builder.Logging.ClearProviders().AddProvider(log).AddFilter(null, LogLevel.None).AddFilter("Tenure", LogLevel.Warning);
         Dictionary<string, string> urls = Endpoints.ToDictionary(name => name, NewUrl);
         foreach ((string name, string url) in urls) builder.Configuration[$"Kestrel:Endpoints:{name}:Url"] = url;
@@ -58,7 +57,7 @@ public sealed class GuardedReplicas : IAsyncDisposable
 
         object app = (version ?? typeof(GuardedService)).GetMethod(nameof(GuardedService.Build))!
             .Invoke(null, [builder, ReplicaCertificate])!;
-        Replica replica = new((WebApplication)app, urls, log.Events);
+        Replica replica = new((WebApplication)app, urls, log.Ids);
         _replicas.Add(replica);
         await replica.App.StartAsync();
         if (_replicas.Count > 1) return replica;
@@ -89,7 +88,7 @@ public sealed class GuardedReplicas : IAsyncDisposable
     }
 
     /// <summary>A host, the URLs of its endpoints, and the ids of Tenure's warnings and errors.</summary>
-    public sealed record Replica(WebApplication App, IReadOnlyDictionary<string, string> Urls, ConcurrentQueue<int> Events)
+    public sealed record Replica(WebApplication App, IReadOnlyDictionary<string, string> Urls, IEnumerable<int> Events)
     {
         public Uri Url(string endpoint, string path) =>
             new($"{Urls[endpoint]}/{path}", new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true });

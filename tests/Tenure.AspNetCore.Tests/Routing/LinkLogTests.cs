@@ -9,28 +9,14 @@ public sealed class LinkLogTests
     {
         using PortLease closedPort = PortLease.Take();
         Receiver receiver = new(new Uri($"http://127.0.0.1:{closedPort.Number}"), default);
-        LevelLog log = new();
+        LineLog log = new();
         FailureLog failures = new("work", log, TimeProvider.System);
         using OutgoingLinks links = new(new SocketsHttpHandler { UseProxy = false }, introducer: null, failures);
 
         // The link can only fail, but on a busy machine its confirmation may time out first.
         await Eventually.IsTrueAsync("three links have failed", async _ =>
-            !await links.Enter(receiver, host: null).MaySend.Task && log.Levels.Count >= 3);
+            !await links.Enter(receiver, host: null).MaySend.Task && log.Lines.Count() >= 3);
 
-        log.Levels.Count(level => level == LogLevel.Warning).ShouldBe(1);
-    }
-
-    private sealed class LevelLog : ILogger
-    {
-        public List<LogLevel> Levels { get; } = [];
-
-        public IDisposable? BeginScope<T>(T state)
-            where T : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<T>(
-            LogLevel logLevel, EventId eventId, T state, Exception? exception, Func<T, Exception?, string> formatter) =>
-            Levels.Add(logLevel);
+        log.Lines.Count(line => line.Level == LogLevel.Warning).ShouldBe(1);
     }
 }

@@ -21,7 +21,7 @@ public abstract class RoutedHosts : IAsyncLifetime
     private readonly ConcurrentDictionary<string, InMemoryRecord> _records = [];
     private readonly List<WebApplication> _hosts = [];
     private readonly List<PortLease> _ports = [];
-    private readonly EventLog _log = new();
+    private readonly LineLog _log = new(LogLevel.Warning);
     private int _served;
 
     protected HttpClient Client { get; } = new(Trust(new SocketsHttpHandler()));
@@ -36,7 +36,7 @@ public abstract class RoutedHosts : IAsyncLifetime
     protected int Served => Volatile.Read(ref _served);
 
     /// <summary>The ids of the warnings and errors of all hosts.</summary>
-    protected IEnumerable<int> Events => _log.Events;
+    protected IEnumerable<int> Events => _log.Ids;
 
     /// <summary>Ends what a test has blocked.</summary>
     protected TaskCompletionSource Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Tenure.Cli.Run;
 
 namespace Tenure.Cli.Tests.Run;
@@ -7,12 +8,12 @@ public sealed class EndRequestsTests
     [Fact]
     public void Signals_that_come_at_once_are_one_request()
     {
-        var time = new Clock();
+        var time = new FakeTimeProvider();
         var requests = new EndRequests(time);
 
         int[] counted = [.. new[] { 0, 0, 100, 600, 0, 400, 200 }.Select(later =>
         {
-            time.Milliseconds += later;
+            time.Advance(TimeSpan.FromMilliseconds(later));
             return requests.Add();
         })];
 

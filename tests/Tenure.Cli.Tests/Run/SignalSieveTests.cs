@@ -1,10 +1,11 @@
+using Microsoft.Extensions.Time.Testing;
 using Tenure.Cli.Run;
 
 namespace Tenure.Cli.Tests.Run;
 
 public sealed class SignalSieveTests
 {
-    private readonly Clock _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly SignalSieve _sieve;
 
     public SignalSieveTests() => _sieve = new SignalSieve(_time);
@@ -28,7 +29,7 @@ public sealed class SignalSieveTests
     public void What_comes_much_later_is_another_signal()
     {
         Delay(SignalSender.Manager);
-        _time.Milliseconds += 1000;
+        _time.Advance(TimeSpan.FromMilliseconds(1000));
 
         Delay(SignalSender.Run).ShouldBe(TimeSpan.Zero);
     }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Tenure.Node.Tls;
 using Tenure.Testing;
 
@@ -44,19 +45,19 @@ public sealed class TlsFileTests : IDisposable
     [Fact]
     public void A_certificate_is_logged_daily_from_a_month_before_its_expiry_and_at_once_when_it_has_expired()
     {
-        ManualTimer time = new();
-        CertificateInUse certificate = new("--cert-file", "CN=n", "01", time.Now.AddDays(31));
-        TlsPortTests.Warnings log = new();
+        FakeTimeProvider time = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        CertificateInUse certificate = new("--cert-file", "CN=n", "01", time.GetUtcNow().AddDays(31));
+        LineLog log = new();
         using ExpiryWarnings warnings = new(() => [certificate], time, log);
 
         int[] counts = [.. ((double[])[0.9, 0.2, 0.5, 0.6, 28.7, 0.2]).Select(days =>
         {
             time.Advance(TimeSpan.FromDays(days));
-            return log.Lines.Count;
+            return log.Lines.Count();
         })];
 
         counts.ShouldBe([0, 1, 1, 2, 3, 4]);
-        log.Lines[^1].ShouldStartWith("The certificate of 'CN=n' in --cert-file has expired on 2030-02-01 00:00 UTC.");
+        log.Texts.Last().ShouldStartWith("The certificate of 'CN=n' in --cert-file has expired on 2030-02-01 00:00 UTC.");
     }
 
     [Fact]
@@ -73,27 +74,5 @@ public sealed class TlsFileTests : IDisposable
         Start().ShouldBe(made);
 
         string Start() => File.ReadAllText(SelfSignedFiles.In(folder.FullName, ["localhost"], years: 1, NullLogger.Instance).Certificate);
-    }
-
-    /// <summary>A clock whose one timer fires each time that the test advances it.</summary>
-    private sealed class ManualTimer : TimeProvider
-    {
-        private Action? _fire;
-
-        public DateTimeOffset Now { get; private set; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
-        public override DateTimeOffset GetUtcNow() => Now;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            _fire = () => callback(state);
-            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        }
-
-        public void Advance(TimeSpan time)
-        {
-            Now += time;
-            _fire!();
-        }
     }
 }

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Microsoft.Extensions.Logging;
 using Tenure.Node.Tls;
 using Tenure.Testing;
 
@@ -16,7 +15,7 @@ public sealed class TlsPortTests : IDisposable
     private readonly TempFolder _folder = new();
     private readonly TestAuthority _root = new("root");
     private readonly TestAuthority _between;
-    private readonly Warnings _warnings = new();
+    private readonly LineLog _warnings = new();
 
     public TlsPortTests()
     {
@@ -107,7 +106,7 @@ public sealed class TlsPortTests : IDisposable
         Write("k", "broken");
         (await ConnectAsync(server, client)).ShouldBe("CN=first");
         (await ConnectAsync(server, client)).ShouldBe("CN=first");
-        _warnings.Lines.ShouldHaveSingleItem().ShouldStartWith("The new content of files cannot be used, so the old one stays in use: '");
+        _warnings.Texts.ShouldHaveSingleItem().ShouldStartWith("The new content of files cannot be used, so the old one stays in use: '");
 
         (certificate, key) = _root.Issue("second");
         Write("c", certificate);
@@ -220,23 +219,5 @@ public sealed class TlsPortTests : IDisposable
                 return stream.RemoteCertificate!.Subject;
             }
         }
-    }
-
-    internal sealed class Warnings : ILogger
-    {
-        public List<string> Lines { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter) =>
-            Lines.Add(formatter(state, exception));
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -8,11 +7,12 @@ namespace Tenure.EntityFrameworkCore.Tests.Effects;
 public sealed class BillingDatabase : IAsyncLifetime
 {
     private PostgresServer? _server;
+    private LineLog _log = Leader.NewDependencyLog();
 
     public string ConnectionString => _server!.ConnectionString;
 
     /// <summary>What the last host has logged about its fence.</summary>
-    public ConcurrentQueue<string> Warnings { get; private set; } = [];
+    public IEnumerable<string> Warnings => _log.Texts;
 
     public void Configure(DbContextOptionsBuilder options) => TestContext.AllowMany(options)
         .UseNpgsql(ConnectionString, npgsql => npgsql.EnableRetryOnFailure(3, TimeSpan.Zero, errorCodesToAdd: null));
@@ -31,7 +31,7 @@ public sealed class BillingDatabase : IAsyncLifetime
     {
         string name = await ResetAsync();
         using IHost host = Leader.Build(
-            name, Register, builder => builder.Logging.AddProvider(new DependencyWarnings(Warnings)));
+            name, Register, builder => builder.Logging.AddProvider(_log));
         ScheduledJob job = host.Services.GetRequiredService<ScheduledJob>();
         await job.RunNowAsync();
         await host.StartAsync();
@@ -78,7 +78,7 @@ public sealed class BillingDatabase : IAsyncLifetime
     private async Task<string> ResetAsync()
     {
         _server ??= await PostgresServer.StartAsync();
-        Warnings = [];
+        _log = Leader.NewDependencyLog();
         string name = $"job-{Guid.NewGuid():n}";
         await using Billing billing = Open();
         await billing.Database.EnsureCreatedAsync();

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Dapper;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -19,7 +18,7 @@ public abstract partial class GuardMigrationTests<TDatabase>
     {
         bool hasSchema = perTenant && dialect == SqlDialect.PostgreSql;
         TaskCompletionSource isIdle = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        ConcurrentQueue<string> warnings = [];
+        LineLog warnings = Leader.NewDependencyLog();
         using IHost host = BuildHost(perTenant, warnings, async diary =>
         {
             if (perTenant) await diary.Database.OpenConnectionAsync();
@@ -40,7 +39,7 @@ public abstract partial class GuardMigrationTests<TDatabase>
         (await HealthAsync()).Data["problems"].ShouldBe("guard_missing");
         await admin.Database.CreateGuardsAsync();
         await WaitForAsync(HealthStatus.Healthy);
-        warnings.ShouldHaveSingleItem().ShouldContain("The model of Diary declares a guard for diary");
+        warnings.Texts.ShouldHaveSingleItem().ShouldContain("The model of Diary declares a guard for diary");
         await host.StopAsync();
 
         Task ExecuteAsync(string sql) => admin.Database.GetDbConnection().ExecuteAsync(sql);
@@ -55,13 +54,13 @@ public abstract partial class GuardMigrationTests<TDatabase>
     /// <summary>Starts a host after a change of its guarded table, and returns the error.</summary>
     protected async Task<string> FailToStartAfterAsync(string change)
     {
-        using IHost host = BuildHost(perTenant: false, warnings: [], _ => Task.CompletedTask);
+        using IHost host = BuildHost(perTenant: false, Leader.NewDependencyLog(), _ => Task.CompletedTask);
         await using Diary admin = await CreateDiaryAsync(host);
         await admin.Database.ExecuteSqlRawAsync(change);
         return (await Should.ThrowAsync<FenceException>(() => host.StartAsync())).Message;
     }
 
-    private IHost BuildHost(bool perTenant, ConcurrentQueue<string> warnings, Func<Diary, Task> work) =>
+    private IHost BuildHost(bool perTenant, LineLog warnings, Func<Diary, Task> work) =>
         Leader.Build("diary", election => election.FenceDatabase<Shop>(new() { PerTenant = perTenant })
             .RunWhileLeader(async (services, _, lost) =>
             {
@@ -70,7 +69,7 @@ public abstract partial class GuardMigrationTests<TDatabase>
             })
             .Services.AddDbContextFactory<Diary>(options => Configure(options, "Pooling=false"))
             .AddDbContext<Shop>(options => Configure(options, "Pooling=false"))
-            .AddSingleton<TimeProvider, ShortRounds>().AddSingleton<ILoggerProvider>(new DependencyWarnings(warnings))
+            .AddSingleton<TimeProvider, ShortRounds>().AddSingleton<ILoggerProvider>(warnings)
             .AddHealthChecks().AddLeaderElection("diary"));
 
     private async Task<Diary> CreateDiaryAsync(IHost host)

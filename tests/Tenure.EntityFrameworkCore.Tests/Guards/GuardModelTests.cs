@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
@@ -158,10 +157,10 @@ public sealed class GuardModelTests
     public async Task A_tenants_database_without_the_guard_is_named_when_the_work_uses_it()
     {
         using TempFolder folder = new(inMemory: true);
-        ConcurrentQueue<string> warnings = [];
+        LineLog warnings = Leader.NewDependencyLog();
         using IHost host = Leader.Build("billing", election => election
             .FenceDbContext<Billing>(new() { PerTenant = true }).RunForEachPartition<Reader>(count: 1).Services
-            .AddSingleton<ILoggerProvider>(new DependencyWarnings(warnings))
+            .AddSingleton<ILoggerProvider>(warnings)
             .AddDbContextFactory<Billing>(options => options.UseSqlite($"Data Source={folder["acme.db"]};Pooling=false")));
         await using Billing billing = await host.Services.GetRequiredService<IDbContextFactory<Billing>>().CreateDbContextAsync();
         await billing.Database.EnsureCreatedAsync();
@@ -169,7 +168,7 @@ public sealed class GuardModelTests
 
         await host.StartAsync();
 
-        await Eventually.IsTrueAsync("the host warns", () => warnings.Any(line => line.Contains("acme.db' lacks it")));
+        await warnings.WaitForAsync("TableNotGuarded", "acme.db' lacks it");
         await host.StopAsync();
     }
 

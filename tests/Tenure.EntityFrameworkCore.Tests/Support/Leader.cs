@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -7,6 +6,7 @@ namespace Tenure.EntityFrameworkCore.Tests;
 /// <summary>A host that leads an election in memory, and lets a test run code as its leader work.</summary>
 internal sealed class Leader : IAsyncDisposable
 {
+    private readonly LineLog _log = NewDependencyLog();
     private readonly TaskCompletionSource<(Leadership Leadership, ExecutionContext Flow, IServiceProvider Services)> _work =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Database _database;
@@ -23,7 +23,10 @@ internal sealed class Leader : IAsyncDisposable
     /// <summary>The provider that the host gave to the work.</summary>
     public IServiceProvider WorkServices => _work.Task.Result.Services;
 
-    public ConcurrentQueue<string> Warnings { get; } = [];
+    public IEnumerable<string> Warnings => _log.Texts;
+
+    /// <summary>Collects what a host says that it cannot fence.</summary>
+    public static LineLog NewDependencyLog() => new(LogLevel.Warning, "Tenure.Dependencies");
 
     /// <summary>What the health check reports.</summary>
     public string Problems =>
@@ -43,7 +46,7 @@ internal sealed class Leader : IAsyncDisposable
         leader._host = Build(
             leader.Election,
             election => register(election.RunWhileLeader(leader.WorkAsync)),
-            configure + (host => host.Logging.AddProvider(new DependencyWarnings(leader.Warnings))));
+            configure + (host => host.Logging.AddProvider(leader._log)));
         await leader._host.StartAsync();
         await leader._work.Task.WaitAsync(Eventually.Deadline);
         return leader;

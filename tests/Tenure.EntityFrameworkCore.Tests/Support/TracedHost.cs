@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Autofac.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -14,12 +13,13 @@ internal sealed class TracedHost : IAsyncDisposable
     private readonly HostApplicationBuilder _builder = Host.CreateEmptyApplicationBuilder(null);
     private readonly SqliteDatabase _database = new();
     private readonly InMemoryElections _elections = new();
+    private readonly LineLog _log = new(LogLevel.Warning);
     private IHost? _host;
 
     public TracedHost(bool hasTenure = true)
     {
         HasTenure = hasTenure;
-        _builder.Logging.AddProvider(new EventLog(Warnings));
+        _builder.Logging.AddProvider(_log);
         Services.AddSingleton(Trace).AddDbContext<Shop>(options => _database.Configure(options));
     }
 
@@ -30,7 +30,7 @@ internal sealed class TracedHost : IAsyncDisposable
     public ServiceTrace Trace { get; } = new();
 
     /// <summary>The ids of all warnings and errors.</summary>
-    public ConcurrentQueue<int> Warnings { get; } = [];
+    public IEnumerable<int> Warnings => _log.Ids;
 
     public IServiceCollection Services => _builder.Services;
 
@@ -81,25 +81,5 @@ internal sealed class TracedHost : IAsyncDisposable
         }
 
         await _database.DisposeAsync();
-    }
-
-    private sealed class EventLog(ConcurrentQueue<int> ids) : ILoggerProvider, ILogger
-    {
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            if (IsEnabled(logLevel)) ids.Enqueue(eventId.Id);
-        }
-
-        public void Dispose()
-        {
-        }
     }
 }

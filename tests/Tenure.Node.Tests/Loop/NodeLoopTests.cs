@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Tenure.Node.Log;
 using Tenure.Node.Loop;
 using Tenure.Node.Peers;
@@ -35,7 +36,7 @@ public sealed class NodeLoopTests
     {
         NodeOptions options = Options();
         NodeId leader = new(2);
-        SteppedClock clock = new();
+        FakeTimeProvider clock = new();
         NodeStorage storage = NodeStorage.Open(
             new MemoryDisk(), new LogIdentity(options.ClusterId, options.Id), options.ToFirstSnapshot(), salt: 0);
         await using var loop = new NodeLoop(options, storage, seed: 1, clock, NullLogger.Instance);
@@ -66,17 +67,6 @@ public sealed class NodeLoopTests
         Id = new NodeId(1),
         Members = [.. Enumerable.Range(1, 3).Select(id => new Member(new NodeId((ulong)id), $"n{id}", [$"http://127.0.0.1:{id}"], []))],
     };
-
-    private sealed class SteppedClock : TimeProvider
-    {
-        private long _ticks;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Volatile.Read(ref _ticks);
-
-        public void Advance(TimeSpan time) => Interlocked.Add(ref _ticks, time.Ticks);
-    }
 
     /// <summary>A stand-in for the connections: it keeps the first word about whom to dial.</summary>
     private sealed class RecordingNetwork : IPeerNetwork

@@ -1,7 +1,7 @@
-using Microsoft.Extensions.Logging;
 using Tenure.Node.Observation;
 using Tenure.Protocols;
 using Tenure.Raft;
+using Tenure.Testing;
 
 namespace Tenure.Node.Tests.Observation;
 
@@ -22,13 +22,15 @@ public sealed class NodeObserverTests
 
     public NodeObserverTests() => _observer = new NodeObserver(Options, _clock, _log);
 
+    private IEnumerable<string> Lines => _log.Lines.Select(line => $"{line.Event.Name}: {line.Text}");
+
     [Fact]
     public void A_member_that_was_paused_says_for_how_long()
     {
         Run(after: 0, due: 100);
         Run(after: 5100, due: 100);
 
-        _log.Lines.ShouldBe(["StoodStill: This member was paused for 5100 ms. Its process or its machine was paused, or too busy."]);
+        Lines.ShouldBe(["StoodStill: This member was paused for 5100 ms. Its process or its machine was paused, or too busy."]);
         _observer.Incidents.ShouldHaveSingleItem()
             .ShouldBe(new Incident(_clock.GetUtcNow(), IncidentKind.StoodStill, TimeSpan.FromMilliseconds(5100)));
     }
@@ -40,7 +42,7 @@ public sealed class NodeObserverTests
         Run(after: 0, due: 50);
         Run(after: 260, due: 50);
 
-        _log.Lines.ShouldHaveSingleItem().ShouldStartWith("StoodStill: This member was paused for 260 ms.");
+        Lines.ShouldHaveSingleItem().ShouldStartWith("StoodStill: This member was paused for 260 ms.");
     }
 
     [Fact]
@@ -49,7 +51,7 @@ public sealed class NodeObserverTests
         Run(after: 0, due: 5000);
         Run(after: 5050, due: 5000);
 
-        _log.Lines.ShouldBeEmpty();
+        Lines.ShouldBeEmpty();
     }
 
     [Fact]
@@ -59,7 +61,7 @@ public sealed class NodeObserverTests
         _clock.Wall += TimeSpan.FromSeconds(-30);
         Run(after: 1500, due: 2000);
 
-        _log.Lines.ShouldHaveSingleItem().ShouldStartWith("ClockJumped: The clock of this machine jumped by -30000 ms.");
+        Lines.ShouldHaveSingleItem().ShouldStartWith("ClockJumped: The clock of this machine jumped by -30000 ms.");
     }
 
     [Fact]
@@ -70,7 +72,7 @@ public sealed class NodeObserverTests
         _observer.Runs(MonotonicTime.Zero + TimeSpan.FromSeconds(2), MonotonicTime.Zero + TimeSpan.FromSeconds(9), Role.Follower);
         Run(after: 8000, due: 9000);
 
-        _log.Lines.ShouldBeEmpty();
+        Lines.ShouldBeEmpty();
     }
 
     [Fact]
@@ -79,7 +81,7 @@ public sealed class NodeObserverTests
         foreach (int milliseconds in (int[])[20, 150, 160, 170, 290, 400, 5000])
             _observer.Synced(TimeSpan.FromMilliseconds(milliseconds));
 
-        _log.Lines.Select(line => line.Split(' ')[4]).ShouldBe(["150", "400", "5000"]);
+        Lines.Select(line => line.Split(' ')[4]).ShouldBe(["150", "400", "5000"]);
         _observer.CountOf(IncidentKind.DiskSlow).ShouldBe(6);
         _observer.Syncs.Cumulated()[^1].ShouldBe(7);
     }
@@ -89,7 +91,7 @@ public sealed class NodeObserverTests
     {
         _observer.Became(new RoleChange(Role.Leader, new Term(3), new NodeId(1), RoleCause.Elected, TimeSpan.Zero));
 
-        _log.Lines.ShouldBe(["RoleChanged: This member is Leader in term 3; the leader is 1. Cause: Elected."]);
+        Lines.ShouldBe(["RoleChanged: This member is Leader in term 3; the leader is 1. Cause: Elected."]);
         _observer.LeaderChanges.ShouldBe(1);
     }
 
@@ -110,23 +112,5 @@ public sealed class NodeObserverTests
         public override DateTimeOffset GetUtcNow() => Wall + Elapsed;
 
         public override long GetTimestamp() => Elapsed.Ticks;
-    }
-
-    private sealed class LineLog : ILogger
-    {
-        public List<string> Lines { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter) =>
-            Lines.Add($"{eventId.Name}: {formatter(state, exception)}");
     }
 }

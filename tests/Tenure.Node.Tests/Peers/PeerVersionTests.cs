@@ -22,13 +22,13 @@ public sealed class PeerVersionTests
     [InlineData(3, 3)]
     public async Task Members_reach_each_other_where_they_have_a_version_in_common(int callersNewest, int listenersNewest)
     {
-        var log = new EventLog();
+        var log = new LineLog();
         var heard = new CountingSink();
         await using TcpPeerNetwork listening = Start(Listener, listenersNewest, heard, NullLogger.Instance, out int port);
         await using TcpPeerNetwork calling = Start(Caller, callersNewest, new CountingSink(), log, out _);
 
         calling.ConnectTo([new PeerAddress(Listener, "127.0.0.1", port)]);
-        await log.Connected.WaitAsync(Deadline);
+        await log.WaitForAsync("PeerConnected").WaitAsync(Deadline);
         calling.Send(Listener, new RaftFrame(new TimeoutNow(Caller, Listener, new Term(1))));
         calling.Flush();
 

@@ -5,6 +5,7 @@ using System.Text;
 using Tenure.Node.Members;
 using Tenure.Node.Peers;
 using Tenure.Raft;
+using Tenure.Testing;
 
 namespace Tenure.Node.Tests.Peers;
 
@@ -33,7 +34,7 @@ public sealed class TcpPeerNetworkTests : IDisposable
     public async Task A_guest_is_served_until_its_newest_connection_ends()
     {
         _guestsPort.Start();
-        var log = new EventLog();
+        var log = new LineLog();
         var sink = new CountingSink();
         Socket listener = TcpPeerNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0));
         var endpoint = (IPEndPoint)listener.LocalEndPoint!;
@@ -41,7 +42,7 @@ public sealed class TcpPeerNetworkTests : IDisposable
             Cluster, Self, "", [listener], () => MemberTable.OfFirst([]), sink, TimeProvider.System, log);
         Task<PeerFrame> arrived = ReceiveFrameAsync();
         using Socket older = await DialAsync(endpoint);
-        await log.Connected.WaitAsync(Deadline);
+        await log.WaitForAsync("PeerConnected").WaitAsync(Deadline);
         using Socket newer = await DialAsync(endpoint);
 
         // Once it has read two frames from the newer connection, the network knows it for the newest.
@@ -53,7 +54,7 @@ public sealed class TcpPeerNetworkTests : IDisposable
 
         // Bytes that are no frame end a connection, and the network says so when it is done with it.
         await older.SendAsync("\uffff\uffff\uffff"u8.ToArray(), Deadline);
-        await log.Garbage.WaitAsync(Deadline);
+        await log.WaitForAsync("PeerSentGarbage").WaitAsync(Deadline);
 
         network.Send(Guest, Word);
         network.Flush();
@@ -65,7 +66,7 @@ public sealed class TcpPeerNetworkTests : IDisposable
     public async Task A_deadline_that_fires_late_harms_neither_the_process_nor_the_connection()
     {
         _guestsPort.Start();
-        var log = new EventLog();
+        var log = new LineLog();
         var sink = new CountingSink();
         var time = new LateTimers();
         Socket listener = TcpPeerNetwork.Listen(new IPEndPoint(IPAddress.Loopback, 0));
@@ -73,7 +74,7 @@ public sealed class TcpPeerNetworkTests : IDisposable
         await using var network = TcpPeerNetwork.Start(Cluster, Self, "", [listener], () => MemberTable.OfFirst([]), sink, time, log);
         Task<PeerFrame> arrived = ReceiveFrameAsync();
         using Socket guest = await DialAsync(endpoint);
-        await log.Connected.WaitAsync(Deadline);
+        await log.WaitForAsync("PeerConnected").WaitAsync(Deadline);
         await guest.SendAsync(Frame(), Deadline);
         await sink.Frames.WaitAsync(Deadline);
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.Extensions.Logging;
 using Tenure.Node.Members;
 using Tenure.Node.Peers;
 using Tenure.Raft;
@@ -9,9 +8,9 @@ using Tenure.Raft;
 namespace Tenure.Node.Tests.Peers;
 
 /// <summary>A member's network without a node. It keeps what arrives, and what the network logs.</summary>
-internal sealed class TestPeer : IPeerSink, ILogger, IAsyncDisposable
+internal sealed class TestPeer : IPeerSink, IAsyncDisposable
 {
-    private readonly ConcurrentQueue<(string? Name, string Text)> _events = [];
+    private readonly Testing.LineLog _log = new();
 
     public TestPeer(ulong id, PeerStreams streams, IPEndPoint? listen = null, PeerVersions? versions = null)
     {
@@ -25,7 +24,7 @@ internal sealed class TestPeer : IPeerSink, ILogger, IAsyncDisposable
             () => MemberTable.OfFirst([]),
             this,
             TimeProvider.System,
-            this,
+            _log,
             versions,
             streams);
     }
@@ -51,7 +50,7 @@ internal sealed class TestPeer : IPeerSink, ILogger, IAsyncDisposable
             if (Environment.TickCount64 >= end) throw new TimeoutException($"Not within 60 s: {what}");
     }
 
-    public string[] Logged(string name) => [.. _events.Where(each => each.Name == name).Select(each => each.Text)];
+    public string[] Logged(string name) => _log.TextsOf(name);
 
     public async Task<string> LoggedAsync(string name, int count = 1)
     {
@@ -67,7 +66,7 @@ internal sealed class TestPeer : IPeerSink, ILogger, IAsyncDisposable
 
     public Task ReceivedAsync(int count) => UntilAsync($"{count} frames arrive", () => Frames.Count >= count);
 
-    public override string ToString() => string.Join('\n', _events.Select(each => each.Text));
+    public override string ToString() => string.Join('\n', _log.Texts);
 
     public ValueTask DisposeAsync() => Network.DisposeAsync();
 
@@ -86,17 +85,4 @@ internal sealed class TestPeer : IPeerSink, ILogger, IAsyncDisposable
     public void Removed()
     {
     }
-
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    public bool IsEnabled(LogLevel logLevel) => true;
-
-    public void Log<TState>(
-        LogLevel logLevel,
-        EventId eventId,
-        TState state,
-        Exception? exception,
-        Func<TState, Exception?, string> formatter) =>
-        _events.Enqueue((eventId.Name, formatter(state, exception)));
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.Extensions.Time.Testing;
 using Tenure.Server.Access;
 using Tenure.Store;
 
@@ -12,7 +13,7 @@ public sealed class TokenTests
     private static readonly AccessRules Rules = Enabled("a key");
 
     private readonly DirectoryInfo _keys = Directory.CreateTempSubdirectory("tenure-keys-");
-    private readonly HandClock _clock = new();
+    private readonly FakeTimeProvider _clock = new(new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     [Fact]
     public void A_simple_token_is_valid_on_all_members_and_ends_when_nobody_uses_it()
@@ -216,18 +217,5 @@ public sealed class TokenTests
         }
 
         return $"pub-key={file}.pub,priv-key={file}.key";
-    }
-
-    private sealed class HandClock : TimeProvider
-    {
-        private DateTimeOffset _now = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public void Advance(TimeSpan by) => _now += by;
-
-        public override DateTimeOffset GetUtcNow() => _now;
-
-        public override long GetTimestamp() => _now.Ticks;
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using Tenure.Server.Responses;
 
 namespace Tenure.Server.Tests.Grpc;
@@ -6,7 +7,7 @@ namespace Tenure.Server.Tests.Grpc;
 public sealed class TurnsTests
 {
     private readonly Queue<IThreadPoolWorkItem> _pool = new();
-    private readonly StepClock _clock = new();
+    private readonly FakeTimeProvider _clock = new();
     private readonly List<int> _steps = [];
     private bool _isPoolIdle;
 
@@ -76,16 +77,7 @@ public sealed class TurnsTests
         {
             await Queue;
             _steps.Add(call);
-            _clock.Now += Turns.TurnLength;
+            _clock.Advance(Turns.TurnLength);
         }
-    }
-
-    private sealed class StepClock : TimeProvider
-    {
-        public TimeSpan Now { get; set; }
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now.Ticks;
     }
 }

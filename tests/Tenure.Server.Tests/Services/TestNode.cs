@@ -1,7 +1,9 @@
 using System.Net;
+using Microsoft.Extensions.Logging;
 using Tenure.Node;
 using Tenure.Raft;
 using Tenure.Server.Tests.Client;
+using Tenure.Testing;
 
 namespace Tenure.Server.Tests.Services;
 
@@ -10,9 +12,9 @@ internal sealed class TestNode : IAsyncDisposable
 {
     private readonly DirectoryInfo _directory;
     private readonly EtcdServer _server;
-    private readonly ErrorLog _log;
+    private readonly LineLog _log;
 
-    private TestNode(DirectoryInfo directory, ErrorLog log, ClusterNode node, EtcdServer server)
+    private TestNode(DirectoryInfo directory, LineLog log, ClusterNode node, EtcdServer server)
     {
         _directory = directory;
         _log = log;
@@ -40,7 +42,7 @@ internal sealed class TestNode : IAsyncDisposable
             Id = new NodeId(0xA1),
             Members = [new Member(new NodeId(0xA1), "alone", ["http://127.0.0.1:1"], ["http://127.0.0.1:2"])],
         };
-        ErrorLog log = new();
+        LineLog log = new(LogLevel.Error);
         ClusterNode node = ClusterNode.Start(nodeOptions, TimeProvider.System, log);
         EtcdServerOptions options = new() { Listen = [new IPEndPoint(IPAddress.Loopback, 0)] };
         EtcdServer server = await EtcdServer.StartAsync(
@@ -74,6 +76,6 @@ internal sealed class TestNode : IAsyncDisposable
         await _server.DisposeAsync();
         await Node.DisposeAsync();
         _directory.Delete(recursive: true);
-        _log.Errors.ShouldBeEmpty();
+        _log.Lines.ShouldBeEmpty();
     }
 }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Dapper;
+using Microsoft.Extensions.Logging;
 using MySqlConnector;
 
 namespace Tenure.Sql.Tests;
@@ -133,9 +134,9 @@ public abstract class MySqlTableContract(DatabaseOnServer database) : TableTests
 
     protected async Task WarnsAsync(string text)
     {
-        using Warnings log = new();
+        using LineLog log = new(LogLevel.Warning);
         await using Leadership leadership = await CampaignAsync(await CandidateAsync(log: log));
-        await log.WaitForAsync(text);
+        await log.WaitForAsync("StoreUnsafe", text);
     }
 
     private async Task<LeaderElection> OracleCandidateAsync(string settings = "")

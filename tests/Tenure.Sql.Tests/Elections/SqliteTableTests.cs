@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Dapper;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Logging;
 
 namespace Tenure.Sql.Tests;
 
@@ -57,12 +58,12 @@ public sealed class SqliteTableTests(SqliteDatabase database) : TableTests(datab
     public async Task A_factory_may_return_an_open_connection_and_its_lack_of_durability_is_named()
     {
         string text = await _database.ConnectionStringAsync() + ";Pooling=false";
-        using Warnings log = new();
+        using LineLog log = new(LogLevel.Warning);
         using LeaderElection candidate = SqlElection.Create(Election, Open, loggerFactory: log);
 
         await using Leadership leadership = await CampaignAsync(candidate);
 
-        await log.WaitForAsync("PRAGMA synchronous is below FULL");
+        await log.WaitForAsync("StoreUnsafe", "PRAGMA synchronous is below FULL");
 
         DbConnection Open()
         {

@@ -161,7 +161,7 @@ public sealed class PostgresRepairTests(PostgresDatabase database) : RepairTests
         await restore();
 
         foreach (string job in jobs) await shop.UntilAsync(job, status => status.IsPaused);
-        await Eventually.IsTrueAsync("the cause is logged", () => shop.Log.Lines.Any(line => line.Contains("reports store_went_back")));
+        await Eventually.IsTrueAsync("the cause is logged", () => shop.Log.Texts.Any(line => line.Contains("reports store_went_back")));
     }
 
     private static async Task RunNowAsync(RepairedShop shop, string job)

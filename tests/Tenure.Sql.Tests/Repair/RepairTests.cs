@@ -38,7 +38,7 @@ public abstract class RepairTests(Database database)
         (await shop.RunRepairAsync("--apply")).Text.ShouldEndWith("nothing needs a repair");
         await ShouldOwnAsync();
         await shop.UntilAsync("report", _ => true);
-        await Eventually.IsTrueAsync("the cause is logged", () => shop.Log.Lines.Any(line => line.Contains("reports fence_ahead")));
+        await Eventually.IsTrueAsync("the cause is logged", () => shop.Log.Texts.Any(line => line.Contains("reports fence_ahead")));
         await shop.PassAsync(0, jobs);
         foreach (string job in jobs) (await shop.EffectsAsync(job)).ShouldBe([-1, 0]);
 

@@ -29,7 +29,7 @@ internal sealed class RepairedShop(Database server) : IAsyncDisposable
     /// <summary>Holds the elections instead of <see cref="Store"/>.</summary>
     public string? Directory { get; set; }
 
-    public ProblemLog Log { get; } = new();
+    public LineLog Log { get; } = new(LogLevel.Warning);
 
     public long TokensAbove { get; set; }
 
@@ -106,7 +106,7 @@ internal sealed class RepairedShop(Database server) : IAsyncDisposable
         foreach (string job in jobs)
         {
             JobStatus passed = await UntilAsync(job, status => status.NextTick > TickOf(day) && status.Runs[0].Result != RunResult.Running);
-            passed.Runs[0].Result.ShouldNotBe(RunResult.Failed, string.Join('\n', Log.Lines));
+            passed.Runs[0].Result.ShouldNotBe(RunResult.Failed, string.Join('\n', Log.Lines.Select(line => line.TextWithCause)));
         }
     }
 

@@ -15,7 +15,7 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(15);
 
     private readonly List<IHost> _hosts = [];
-    private readonly ProblemLog _log = new();
+    private readonly LineLog _log = new(LogLevel.Warning);
     private Installation? _installation;
 
     private Installation Installation => _installation!;
@@ -248,7 +248,8 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
     private async Task ShouldReportAsync(IHost host, string table, string flags)
     {
         string line = await Eventually.HasAsync(
-            "the log names the table", _ => Task.FromResult(_log.Lines.FirstOrDefault(each => each.Contains(table))));
+            "the log names the table",
+            _ => Task.FromResult(_log.Lines.Select(each => each.TextWithCause).FirstOrDefault(each => each.Contains(table))));
         line.ShouldContain($"`tenure fence sql {Installation.Kind} {flags}`");
         line.ShouldContain("modelBuilder.HasTenureTables");
         line.ShouldNotContain('\n');

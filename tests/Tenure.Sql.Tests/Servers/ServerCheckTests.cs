@@ -26,7 +26,7 @@ public sealed class ServerCheckTests(PostgresDatabase postgres) : IClassFixture<
         await using MovingSource moving = new() { Target = own };
         await using (DbConnection connection = await own.OpenConnectionAsync()) await new SqlFence(_name).ProvisionAsync(connection);
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        using ProblemLog log = new();
+        using LineLog log = new(LogLevel.Warning);
         builder.Logging.AddProvider(log);
         LeaderElectionBuilder election = builder.Services.AddSingleton(own).AddLeaderElection(_name);
         (first is PostgresServer ? election.UsePostgres(first.ConnectionString) : election.UseSql())
@@ -36,7 +36,7 @@ public sealed class ServerCheckTests(PostgresDatabase postgres) : IClassFixture<
         await Eventually.IsTrueAsync("the startup, the raise and both checks have connected", () => moving.Connections >= 4);
 
         moving.Target = other;
-        await Eventually.IsTrueAsync("it is reported", () => IsReported() && log.Lines.Any(line => line.Contains("servers_differ")));
+        await Eventually.IsTrueAsync("it is reported", () => IsReported() && log.Texts.Any(line => line.Contains("servers_differ")));
         moving.Target = own;
         await Eventually.IsTrueAsync("it has ended", () => !IsReported());
         await host.StopAsync();
@@ -108,7 +108,7 @@ public sealed class ServerCheckTests(PostgresDatabase postgres) : IClassFixture<
         await using (DbCommand revoke = owner.CreateCommand("REVOKE EXECUTE ON FUNCTION clock_timestamp FROM PUBLIC"))
             await revoke.ExecuteNonQueryAsync();
         text += $";Username={_name}";
-        using ProblemLog log = new();
+        using LineLog log = new(LogLevel.Warning);
         using LoggerFactory logs = new([log]);
         using LeaderElection election =
             PostgresElection.Create(_name, new PostgresOptions { ConnectionString = text }, loggerFactory: logs);
@@ -118,7 +118,7 @@ public sealed class ServerCheckTests(PostgresDatabase postgres) : IClassFixture<
         election.Clock.Add("the fence", new DataSourceFence(new SqlFence(_name), source));
         (await election.Clock.CheckAsync(default)).ShouldBeNull();
 
-        log.Lines.ShouldHaveSingleItem().ShouldContain("reports clock_unchecked: the backend refuses");
+        log.Texts.ShouldHaveSingleItem().ShouldContain("reports clock_unchecked: the backend refuses");
     }
 
     [Theory]

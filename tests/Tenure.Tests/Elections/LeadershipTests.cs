@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Tenure.Tests.Hosting;
 
 namespace Tenure.Tests.Elections;
 

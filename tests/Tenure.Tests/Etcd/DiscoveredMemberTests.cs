@@ -13,12 +13,12 @@ public sealed class DiscoveredMemberTests
     public async Task Over_plain_http_nobody_there_is_asked_anything()
     {
         await using EtcdWithUsers etcd = await EtcdWithUsers.StartAsync();
-        UnprovenMember unproven = new();
-        using EtcdClient client = EtcdClient.Connect(Options(etcd), ElectionRuntime.Of(TimeProvider.System), unproven);
+        LineLog log = new();
+        using EtcdClient client = EtcdClient.Connect(Options(etcd), ElectionRuntime.Of(TimeProvider.System), log);
 
         await client.RangeAsync(new RangeRequest(), default);
 
-        (await unproven.Told.Task.WaitAsync(Eventually.Deadline)).ShouldEndWith(
+        (await log.WaitForAsync("MemberUnproven")).ShouldEndWith(
             $"{etcd.Told.Authority}: Unavailable: with a user name, only https is allowed for members that are not among the endpoints");
         etcd.Calls.ShouldAllBe(call => call.Port == etcd.Named.Port);
     }

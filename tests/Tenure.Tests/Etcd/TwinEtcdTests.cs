@@ -27,12 +27,12 @@ public sealed class TwinEtcdTests : IDisposable
         await using ChildProcess own = Start("own", _port, _peers), other = Start("other", _told, _otherPeers);
         foreach (PortLease port in new[] { _port, _told })
             await new Etcdctl($"http://127.0.0.1:{port.Number}").RunAsync("put", "which", $"{port.Number}");
-        UnprovenMember unproven = new();
+        LineLog log = new();
         EtcdOptions options = new() { Endpoints = { $"http://127.0.0.1:{_port.Number}" } };
-        using EtcdClient client = EtcdClient.Connect(options, ElectionRuntime.Of(TimeProvider.System), unproven);
+        using EtcdClient client = EtcdClient.Connect(options, ElectionRuntime.Of(TimeProvider.System), log);
         RangeRequest which = new() { Key = Google.Protobuf.ByteString.CopyFromUtf8("which") };
         (await client.RangeAsync(which, default)).Kvs.Single().Value.ToStringUtf8().ShouldBe($"{_port.Number}");
-        (await unproven.Told.Task.WaitAsync(Eventually.Deadline)).ShouldContain($"{_told.Number}");
+        (await log.WaitForAsync("MemberUnproven")).ShouldContain($"{_told.Number}");
 
         own.Send(Signal.Stop);
 

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Tenure.Groups;
 using Tenure.InMemory;
-using Tenure.Tests.Hosting;
 
 namespace Tenure.Tests.Groups;
 

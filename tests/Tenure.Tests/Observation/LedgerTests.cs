@@ -99,8 +99,8 @@ public sealed class LedgerTests : IDisposable
         }
 
         WrittenLedger.Names(Path).ShouldContain("WriteAccepted");
-        console.Levels.ShouldNotBeEmpty();
-        console.Levels.ShouldNotContain(LogLevel.Debug);
+        console.Lines.ShouldNotBeEmpty();
+        console.Lines.ShouldNotContain(line => line.Level == LogLevel.Debug);
     }
 
     [Fact]
@@ -200,33 +200,6 @@ public sealed class LedgerTests : IDisposable
         "work", new InMemoryElections(), new LeaderElectionOptions { CandidateId = "worker \"1\"" }, loggerFactory: loggers);
 
     private ILoggerFactory Loggers() => LoggerFactory.Create(logging => logging.AddTenureLedger(Path));
-
-    /// <summary>A log of the program's own, which remembers how serious its lines were.</summary>
-    private sealed class LineLog : ILoggerProvider, ILogger
-    {
-        private readonly System.Collections.Concurrent.ConcurrentQueue<LogLevel> _levels = [];
-
-        public IReadOnlyCollection<LogLevel> Levels => _levels;
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter) =>
-            _levels.Enqueue(logLevel);
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public void Dispose()
-        {
-        }
-    }
 }
 
 internal static partial class NumberedMessages

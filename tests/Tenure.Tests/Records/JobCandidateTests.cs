@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Tenure.Jobs;
-using Tenure.Tests.Hosting;
 
 namespace Tenure.Tests.Records;
 

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Tenure.Records;
-using Tenure.Tests.Hosting;
 
 namespace Tenure.Tests.Records;
 

@@ -2,7 +2,6 @@ using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
-using Tenure.Tests.Hosting;
 
 namespace Tenure.Tests.Schedules;
 

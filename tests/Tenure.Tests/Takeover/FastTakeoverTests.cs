@@ -5,7 +5,6 @@ using Microsoft.Extensions.Logging;
 using Tenure.Contract;
 using Tenure.InMemory;
 using Tenure.Takeover;
-using Tenure.Tests.Hosting;
 using Tenure.Tests.Records;
 
 namespace Tenure.Tests.Takeover;

@@ -16,10 +16,10 @@ public sealed class StarvedPoolTests
     [Fact]
     public async Task A_renewal_that_waits_for_the_pool_ends_at_the_deadline_and_the_log_names_the_pool()
     {
-        using EventWatch starved = new(eventId: 85);
+        using LineLog log = new();
         ScriptedBackend backend = new(renew: () => Task.Run(() => { }));
         using LeaderElection election = LeaderElection.Create(
-            "work", backend, new LeaderElectionOptions { LeaseDuration = TimeSpan.FromSeconds(2) }, loggerFactory: starved);
+            "work", backend, new LeaderElectionOptions { LeaseDuration = TimeSpan.FromSeconds(2) }, loggerFactory: log);
         await using Leadership leadership = await election.CampaignAsync();
         using CancellationTokenSource work = CancellationTokenSource.CreateLinkedTokenSource(leadership.Lost);
 
@@ -27,7 +27,7 @@ public sealed class StarvedPoolTests
 
         work.Token.WaitHandle.WaitOne(Eventually.Deadline).ShouldBeTrue("the work's token is linked to Lost");
         leadership.LossReason.ShouldBe(LossReason.DeadlinePassed);
-        starved.Wait().ShouldBeTrue();
+        log.BlockUntil(eventId: 85).ShouldBeTrue();
     }
 
     [Fact]

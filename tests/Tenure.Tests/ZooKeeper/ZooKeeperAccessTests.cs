@@ -46,7 +46,7 @@ public sealed class ZooKeeperAccessTests(ZooKeeperElectionTests.SharedServer sha
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
         Leadership first = await CampaignAsync(Candidate(coordinator, "a", LongLease));
-        WarningLog log = new();
+        LineLog log = new();
         using LeaderElection known = Known("b", coordinator.Port, log);
         Task<Leadership> campaign = await QueueAsync(coordinator, known);
         Task<Leadership> last = await QueueAsync(coordinator, Candidate(coordinator, "c", LongLease));
@@ -57,7 +57,8 @@ public sealed class ZooKeeperAccessTests(ZooKeeperElectionTests.SharedServer sha
 
         await using Leadership third = await last.WaitAsync(Deadline);
         third.Token.ShouldBeGreaterThan(second.Token);
-        log.Warnings.ShouldBe([43]);
+        log.Lines.Where(line => line is { Level: LogLevel.Warning, Event.Id: >= 42 and <= 49 })
+            .Select(line => line.Event.Id).ShouldBe([43], "of ZooKeeper's own warnings");
     }
 
     [SkippableFact]
@@ -167,49 +168,9 @@ public sealed class ZooKeeperAccessTests(ZooKeeperElectionTests.SharedServer sha
             .ShouldContain("this port uses TLS");
     }
 
-    private LeaderElection Known(string id, int port, WarningLog? log = null) => LeaderElection.CreateZooKeeper(
+    private LeaderElection Known(string id, int port, LineLog? log = null) => LeaderElection.CreateZooKeeper(
         Election,
         new ZooKeeperOptions { ConnectString = $"127.0.0.1:{port}", AuthData = User, Access = ZooKeeperAccess.Creator },
         new LeaderElectionOptions { CandidateId = id, LeaseDuration = LongLease },
         loggerFactory: log);
-
-    /// <summary>Keeps the numbers of the warnings that are ZooKeeper's own.</summary>
-    private sealed class WarningLog : ILoggerFactory, ILogger
-    {
-        private readonly List<int> _warnings = [];
-
-        public int[] Warnings
-        {
-            get
-            {
-                lock (_warnings) return [.. _warnings];
-            }
-        }
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public void AddProvider(ILoggerProvider provider)
-        {
-        }
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter)
-        {
-            if (logLevel != LogLevel.Warning || eventId.Id is < 42 or > 49) return;
-            lock (_warnings) _warnings.Add(eventId.Id);
-        }
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public void Dispose()
-        {
-        }
-    }
 }

@@ -14,19 +14,19 @@ public sealed class ZooKeeperThreadPoolTests(ZooKeeperElectionTests.SharedServer
     public async Task A_leader_connects_again_while_the_pool_is_starved()
     {
         ZooKeeperServers servers = (await shared.CoordinatorAsync()).Servers;
-        using EventWatch failure = new(eventId: 5);
+        using LineLog log = new();
         using LeaderElection candidate = LeaderElection.CreateZooKeeper(
             Election,
             new ZooKeeperOptions { ConnectString = servers.ConnectString },
             new LeaderElectionOptions { LeaseDuration = TimeSpan.FromSeconds(10) },
-            loggerFactory: failure);
+            loggerFactory: log);
         await using Leadership leadership = await CampaignAsync(candidate);
         // By then the leader has set its watch. Otherwise that request would time out first, and no renewal.
         await RenewedAsync(leadership);
 
         using StarvedThreadPool pool = new();
         servers.All[0].Process.Send(Signal.Stop);
-        bool isClosed = failure.Wait(); // A request without a response closes the connection.
+        bool isClosed = log.BlockUntil(eventId: 5); // A request without a response closes the connection.
         TimeSpan left = leadership.Remaining;
         servers.All[0].Process.Send(Signal.Continue);
 
