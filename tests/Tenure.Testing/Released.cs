@@ -17,7 +17,7 @@ public sealed record Released(string Commit)
     /// <summary>Version 0.1.535, which knows no aliases, holds or other kinds. Only the long run builds it.</summary>
     public static Released Version535 { get; } = new("10949f9");
 
-    /// <summary>The commit whose data tools/keep-release.sh is keeping; null in a run of the tests.</summary>
+    /// <summary>The commit whose data tools/release/keep-release.sh is keeping; null in a run of the tests.</summary>
     public static string? Keeping { get; } = Environment.GetEnvironmentVariable("TENURE_KEEP");
 
     /// <summary>The previous release, and in the long run also <see cref="Version535"/>, for a theory.</summary>
@@ -36,7 +36,7 @@ public sealed record Released(string Commit)
             Installed.Require(
                 File.Exists(assembly),
                 $"The command of {Commit} is not built: ./test builds it where the clone's history reaches back to "
-                + "that commit, and so does tools/get-release.sh.");
+                + "that commit, and so does tools/release/get-release.sh.");
             return assembly;
         }
     }

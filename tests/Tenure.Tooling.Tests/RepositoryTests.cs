@@ -12,7 +12,7 @@ public sealed partial class RepositoryTests
     [SkippableFact]
     public async Task The_workflows_pass_actionlint()
     {
-        string actionlint = Installed.Unpacked("actionlint", "tools/get-actionlint.sh artifacts");
+        string actionlint = Installed.Unpacked("actionlint", "tools/servers/get-actionlint.sh artifacts");
 
         CommandOutput check = await Command.RunAsync(actionlint, [], workingDirectory: SourceTree.Root);
 
@@ -76,10 +76,9 @@ public sealed partial class RepositoryTests
 
         needs.Where(need => !Need().IsMatch(need)).ShouldBeEmpty();
         needs.Where(need => need.StartsWith("script ", StringComparison.Ordinal))
-            .Select(need => $"tools/{need.Split(' ')[1]}")
-            .Append("tools/get-release.sh")
+            .Select(need => $"tools/servers/{need.Split(' ')[1]}")
             .Distinct()
-            .ShouldBe(await TrackedAsync("tools/get-*.sh"), ignoreOrder: true);
+            .ShouldBe(await TrackedAsync("tools/servers/get-*.sh"), ignoreOrder: true);
     }
 
     private static string PathOf(string file) => Path.Combine(SourceTree.Root, file);

@@ -59,8 +59,8 @@ internal sealed class ScriptTree : IDisposable
         Script("bin/uname", $"[ \"$1\" = -m ] && echo {machine} || echo {system}");
         Script("bin/shasum", $"[ \"$1 $2\" = '-a 256' ] && shift 2 && exec {Real("sha256sum")} \"$@\"");
         Script("bin/dotnet", Sdk);
-        Recorder("tools/install-packages.sh");
-        Recorder("tools/get-release.sh");
+        Recorder("tools/servers/install-packages.sh");
+        Recorder("tools/release/get-release.sh");
     }
 
     /// <summary>The clone's folder, whose name contains a space.</summary>

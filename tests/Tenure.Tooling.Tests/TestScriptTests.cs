@@ -11,7 +11,7 @@ public sealed class TestScriptTests : IDisposable
         _tree.Write("tests/Store.Tests/needs.txt", "debian strace strace\ncpu-bound\nseconds 9\n");
         _tree.Write("tests/Wire.Tests/needs.txt", "cpu-bound\nseconds 10\n");
         _tree.Write("tests/Quick.slnf", """    "tests\\Cache.Tests\\Cache.Tests.csproj",""" + "\n");
-        _tree.Recorder("tools/get-cache.sh");
+        _tree.Recorder("tools/servers/get-cache.sh");
     }
 
     private string[] Installations => [.. _tree.Calls.Except(CallsOf("dotnet"))];

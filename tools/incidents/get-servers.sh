@@ -5,7 +5,7 @@
 # It also builds Tenure's command (DIR/tenure) and two samples (DIR/samples) from this source tree, each time.
 set -eu
 root=$(dirname -- "$(readlink -f -- "$0")")/../..
-. "$root/tools/unpack.sh"
+. "$root/tools/servers/unpack.sh"
 
 begin_unpacking "$@"
 if [ ! -d "$folder/etcd" ]; then
@@ -29,7 +29,7 @@ for program in nomad vault; do
     from_conda "$program"
     keep_program "$program"
 done
-"$root/tools/get-consul.sh" "$folder"
+"$root/tools/servers/get-consul.sh" "$folder"
 
 for project in src/Tenure.Cli samples/SingleWriterLog samples/FencedApi; do
     target=$folder/tenure

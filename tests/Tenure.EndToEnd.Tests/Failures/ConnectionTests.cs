@@ -30,7 +30,7 @@ public sealed class ConnectionTests : IDisposable
         CommandOutput run = await Command.RunAsync(
             "bash",
             [
-                Path.Combine(SourceTree.Root, "tools", "bench-connections.sh"),
+                Path.Combine(SourceTree.Root, "tools", "bench", "connections.sh"),
                 fault,
                 TenureCommand.Program,
                 TenureCommand.File,

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace Tenure.Hosting.Tests;
 
 /// <summary>This version continues in the database of a release's running service, without a migration.</summary>
-/// <remarks>tools/keep-release.sh runs this test with TENURE_KEEP. Then the release fills the database.</remarks>
+/// <remarks>tools/release/keep-release.sh runs this test with TENURE_KEEP. Then the release fills the database.</remarks>
 public sealed class StoredServiceTests
 {
     public static IEnumerable<object[]> Databases =>

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Tenure.Platforms.Tests;
 
-/// <summary>A system with the .NET runtime for another runtime identifier, as <c>tools/get-platforms.sh</c> unpacks it.</summary>
+/// <summary>A system with the .NET runtime for another runtime identifier, as <c>tools/servers/get-platforms.sh</c> unpacks it.</summary>
 public abstract class OtherRuntime(string runtime) : Machine
 {
     /// <summary>The SDK replaces this text in a launcher with the path of the program's assembly.</summary>
@@ -24,7 +24,7 @@ public abstract class OtherRuntime(string runtime) : Machine
         {
             Installed.Require(
                 RuntimeInformation.OSArchitecture == Architecture.X64 && Directory.Exists(_folder),
-                $"The runtime for {runtime} is not unpacked; on Debian for x64, tools/get-platforms.sh artifacts unpacks it.");
+                $"The runtime for {runtime} is not unpacked; on Debian for x64, tools/servers/get-platforms.sh artifacts unpacks it.");
             return _folder;
         }
     }

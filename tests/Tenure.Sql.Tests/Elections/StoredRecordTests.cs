@@ -21,7 +21,7 @@ public sealed class SqliteStoredRecordTests() : SqlStoredRecordTests(new SqliteD
     protected override string DumpCommand(DbConnectionStringBuilder database) => $"sqlite3 '{database["Data Source"]}' '.dump tenure_%'";
 }
 
-/// <summary>The database also has the fences, ticks and logs that tools/keep-release/Fences.cs wrote.</summary>
+/// <summary>The database also has the fences, ticks and logs that tools/release/Fences.cs wrote.</summary>
 public abstract class SqlStoredRecordTests(Database server, string backend) : StoredRecordSuite($"{backend}.sql"), IAsyncLifetime
 {
     private string _connectionString = "";

@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 namespace Tenure.Testing;
 
 /// <summary>An election with its beacon, a job and a group, as a release left them in one store, under this version.</summary>
-/// <remarks>tools/keep-release.sh runs this test with TENURE_KEEP. Then the release fills the store, which is exported.</remarks>
+/// <remarks>tools/release/keep-release.sh runs this test with TENURE_KEEP. Then the release fills the store, which is exported.</remarks>
 /// <param name="export">The name of the store's file in a release's folder <c>stores</c>.</param>
 public abstract class StoredRecordSuite(string export)
 {
@@ -29,7 +29,7 @@ public abstract class StoredRecordSuite(string export)
 
     protected virtual bool HasBeacons => true;
 
-    /// <summary>The arguments of tools/keep-release/Fences.cs, if the store can have fences.</summary>
+    /// <summary>The arguments of tools/release/Fences.cs, if the store can have fences.</summary>
     protected virtual string[]? FenceArguments => null;
 
     [SkippableTheory]

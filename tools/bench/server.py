@@ -27,7 +27,7 @@ import time
 
 ETCD = {
     "etcd 3.4": ["etcd"],
-    "etcd 3.5": [str(pathlib.Path(__file__).resolve().parent.parent / "artifacts/etcd-3.5/bin/etcd-3.5")],
+    "etcd 3.5": [str(pathlib.Path(__file__).resolve().parents[2] / "artifacts/etcd-3.5/bin/etcd-3.5")],
 }
 START_TIMEOUT = 120
 MAX_WRITE_MIB = 600
@@ -269,7 +269,7 @@ def counts():
 
 def ceiling():
     require("h2load", "Debian has it in nghttp2-client")
-    require(options.bare, "dotnet publish tools/Tenure.BareKestrel -r linux-x64 builds it, and --bare names it")
+    require(options.bare, "dotnet publish tools/bench/Tenure.BareKestrel -r linux-x64 builds it, and --bare names it")
     with Clusters() as clusters:
         bare = clusters.enter_context(subprocess.Popen([options.bare], stdout=subprocess.PIPE, text=True))
         clusters.callback(bare.kill)
@@ -308,10 +308,10 @@ if __name__ == "__main__":
     parser.add_argument("--seconds", type=positive, default=2, help="the length of a round, or of the writes before a signal (2)")
     parser.add_argument("--only", default="", metavar="REGEX", help="measure only the rows whose names match")
     parser.add_argument("--bare", default="artifacts/publish/Tenure.BareKestrel/release_linux-x64/Tenure.BareKestrel",
-                        help="the path of the native tools/Tenure.BareKestrel")
+                        help="the path of the native tools/bench/Tenure.BareKestrel")
     options = parser.parse_args()
     require(options.tenure, "./pack builds it")
     require(ETCD["etcd 3.4"][0], "Debian has it in etcd-server")
-    require(ETCD["etcd 3.5"][0], "run tools/get-etcd.sh artifacts")
+    require(ETCD["etcd 3.5"][0], "run tools/servers/get-etcd.sh artifacts")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     modes[options.mode]()

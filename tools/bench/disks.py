@@ -17,7 +17,7 @@ import time
 import urllib.request
 
 sys.dont_write_bytecode = True
-bench = importlib.import_module("bench-server")
+bench = importlib.import_module("server")
 http = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 SECONDS, INTERVAL = 6, 0.02

@@ -7,8 +7,8 @@ set -eu
 
 [ $# -eq 1 ] || { echo "Usage: keep-release.sh COMMIT" >&2 && exit 2; }
 [ -n "${PG_CLUSTER_CONF_ROOT:-}" ] || exec pg_virtualenv -t "$0" "$1"
-root=$(dirname -- "$(dirname -- "$(readlink -f -- "$0")")")
-"$root/tools/get-release.sh" "$1" "$root/artifacts/releases"
+root=$(readlink -f -- "$(dirname -- "$(readlink -f -- "$0")")/../..")
+"$root/tools/release/get-release.sh" "$1" "$root/artifacts/releases"
 kept=$root/tests/Released/$1
 mkdir "$kept"
 cd "$kept"
@@ -109,7 +109,7 @@ table() {
 fences() {
     work=$(mktemp -d)
     trap 'rm -rf "$work"' EXIT
-    cp "$root/tools/keep-release/Fences.cs" "$work"
+    cp "$root/tools/release/Fences.cs" "$work"
     cat >"$work/Fences.csproj" <<END
 <Project Sdk="Microsoft.NET.Sdk.Web">
   <PropertyGroup><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable></PropertyGroup>

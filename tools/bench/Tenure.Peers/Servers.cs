@@ -66,7 +66,7 @@ internal sealed partial class Servers : IDisposable
     }
 
     private static string Unpacked(string name, string script) => Installed(
-        Path.GetFullPath($"artifacts/{name}/bin/{name}"), $"run tools/get-{script}.sh artifacts");
+        Path.GetFullPath($"artifacts/{name}/bin/{name}"), $"run tools/servers/get-{script}.sh artifacts");
 
     private static string Installed(string path, string remedy) =>
         File.Exists(path) ? path : throw new InvalidOperationException($"{path} is missing: {remedy}.");

@@ -3,7 +3,7 @@
 # Each line appears when it did in the run, but half as fast, so that it can be read.
 set -eu
 
-root=$(dirname -- "$(dirname -- "$(readlink -f -- "$0")")")
+root=$(readlink -f -- "$(dirname -- "$(readlink -f -- "$0")")/../..")
 film=$1
 shift
 

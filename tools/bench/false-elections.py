@@ -2,9 +2,9 @@
 """Counts the elections of healthy clusters. Each SERVER is a command with etcd's flags, such as etcd or
 'tenure serve --election-timeout auto'.
 
-    tools/bench-false-elections.py idle SECONDS SERVER...
-    tools/bench-false-elections.py busy=30 SECONDS SERVER...     beside 30 busy loops, which all begin at once
-    tools/bench-false-elections.py jitter=20 SECONDS SERVER...   a proxy delays each direction between members by 0 to 20 ms
+    tools/bench/false-elections.py idle SECONDS SERVER...
+    tools/bench/false-elections.py busy=30 SECONDS SERVER...     beside 30 busy loops, which all begin at once
+    tools/bench/false-elections.py jitter=20 SECONDS SERVER...   a proxy delays each direction between members by 0 to 20 ms
 
 The servers run at the same time, each with three members on loopback. The condition begins when they have run quietly
 for ten seconds. The result is a Markdown table.

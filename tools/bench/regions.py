@@ -18,7 +18,7 @@ import sys
 import time
 
 sys.dont_write_bytecode = True
-clusters = importlib.import_module("bench-false-elections")
+clusters = importlib.import_module("false-elections")
 
 DATA, HEADERS, RESET, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 3, 4, 6, 8
 END_STREAM, ACK, END_HEADERS, INITIAL_WINDOW = 1, 1, 4, 4

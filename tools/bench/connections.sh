@@ -1,5 +1,5 @@
 #!/bin/bash
-# bench-connections.sh FAULT COMMAND...: starts three members in network namespaces, causes a fault, and prints the
+# connections.sh FAULT COMMAND...: starts three members in network namespaces, causes a fault, and prints the
 # milliseconds until a put succeeds again. COMMAND is `tenure serve` or `etcd`, with any further flags. FAULT is one of:
 #   killed  a follower is killed, and starts again 5 s later; this shows how much of the next figure is the start
 #   moved   a follower's machine disappears, and 5 s later the member starts under its name at another address

@@ -1,4 +1,4 @@
-# Sourced by tools/get-*.sh, which bring programs that the tests need and Debian's present release does not have.
+# Sourced by tools/servers/get-*.sh, which bring programs that the tests need and Debian's present release does not have.
 
 # begin_unpacking DIR: sets `folder`, where the programs go, and `work`, a folder inside it that vanishes at the end.
 # Whoever was interrupted has left half of it. So a program takes its name last, and in one step: see `keep`.

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures the memory of `tenure serve`, on Linux, through its JSON gateway.
 
-    tools/memory.py keys TENURE [KEYS [VALUE_BYTES]]   resident memory beside the accounted size, in ten steps
-    tools/memory.py soak TENURE [SECONDS [SEED]]       three members with 384 MiB each, hostile load and kills
+    tools/bench/memory.py keys TENURE [KEYS [VALUE_BYTES]]   resident memory beside the accounted size, in ten steps
+    tools/bench/memory.py soak TENURE [SECONDS [SEED]]       three members with 384 MiB each, hostile load and kills
 
 The soak exits with 1 if a member ends by itself, runs out of memory, does not start again, or differs in the end.
 """

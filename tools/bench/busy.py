@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Measures whether three busy members keep their leases. Each SERVER is a command with etcd's flags, such as 'tenure serve'
-or artifacts/etcd-3.5/bin/etcd-3.5, which tools/get-etcd.sh unpacks. The servers alternate, and each measurement has a new
+or artifacts/etcd-3.5/bin/etcd-3.5, which tools/servers/get-etcd.sh unpacks. The servers alternate, and each measurement has a new
 cluster. It needs root, ip and tc, and runs in network namespaces of its own. The result is Markdown.
 
   import-20, import-100  writers fill the links, which carry 20 or 100 Mbit/s from each member
@@ -28,8 +28,8 @@ import tempfile
 import time
 
 sys.dont_write_bytecode = True
-bench = importlib.import_module("bench-server")
-grpc = importlib.import_module("bench-regions")
+bench = importlib.import_module("server")
+grpc = importlib.import_module("regions")
 field = grpc.field
 
 KV, AUTH = "etcdserverpb.KV/", "etcdserverpb.Auth/"

@@ -4,7 +4,7 @@
 set -eu
 
 [ $# -eq 2 ] || { echo "Usage: get-release.sh COMMIT DIR" >&2 && exit 2; }
-root=$(dirname -- "$(dirname -- "$(readlink -f -- "$0")")")
+root=$(readlink -f -- "$(dirname -- "$(readlink -f -- "$0")")/../..")
 . "$root/tools/build.sh"
 commit=$1
 mkdir -p "$2"

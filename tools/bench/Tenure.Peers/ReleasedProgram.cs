@@ -5,11 +5,11 @@ internal sealed class ReleasedProgram : IDisposable
 {
     private readonly DirectoryInfo _folder;
 
-    /// <param name="release">A folder that tools/get-release.sh has made.</param>
+    /// <param name="release">A folder that tools/release/get-release.sh has made.</param>
     public ReleasedProgram(string release)
     {
         if (!File.Exists(Path.Combine(release, "Tenure.Elections.dll")))
-            throw new InvalidOperationException($"'{release}' has no release. Build one with tools/get-release.sh.");
+            throw new InvalidOperationException($"'{release}' has no release. Build one with tools/release/get-release.sh.");
         Name = new DirectoryInfo(release).Name;
         _folder = Directory.CreateTempSubdirectory("tenure-peers-");
         string[] files =
