@@ -27,12 +27,16 @@ native_command() {
 }
 
 # Each commit that changes the packages gives them a new version. NuGet never looks again at a version that it has
-# installed, so it would not notice a change. Without git, all packages have version 0.1.0. ./release sets the version
-# of its tag.
+# installed, so it would not notice a change. Uncommitted changes already have the version of the next commit, so that
+# committing them compiles nothing again. Without git, all packages have version 0.1.0. ./release sets the version of
+# its tag, and ./test keeps the one that it began with.
 package_version() {
     [ -z "${TENURE_RELEASE-}" ] || { echo "$TENURE_RELEASE" && return; }
+    [ -z "${TENURE_TESTED_VERSION-}" ] || { echo "$TENURE_TESTED_VERSION" && return; }
     set -- pack src templates docs/guide Directory.Build.props Directory.Packages.props
-    echo "0.1.$(git -C "$root" rev-list --count HEAD -- "$@" 2>/dev/null || echo 0)"
+    commits=$(git -C "$root" rev-list --count HEAD -- "$@" 2>/dev/null || echo 0)
+    [ -z "$(git -C "$root" --no-optional-locks status --porcelain -- "$@" 2>/dev/null)" ] || commits=$((commits + 1))
+    echo "0.1.$commits"
 }
 
 # The RID of this machine.

@@ -64,6 +64,19 @@ public sealed partial class RepositoryTests
         packages.ShouldBe(ProjectsOf("src/Packages.slnx"), ignoreOrder: true);
     }
 
+    [Theory]
+    [InlineData("", "false")]
+    [InlineData("1.2.3", "true")]
+    public async Task Only_a_release_has_its_commit_in_the_version_and_in_Source_Link(string release, string expected)
+    {
+        CommandOutput properties = await Command.RunAsync(
+            "dotnet",
+            ["msbuild", PathOf("src/Tenure.Common"), "-getProperty:EnableSourceLink,IncludeSourceRevisionInInformationalVersion"],
+            environment: new Dictionary<string, string> { ["TENURE_RELEASE"] = release });
+
+        properties.Lines.Count(line => line.Contains($"\"{expected}\"", StringComparison.Ordinal)).ShouldBe(2, properties.Text);
+    }
+
     [Fact]
     public async Task Every_test_project_is_in_the_solution() =>
         (await TrackedAsync("tests/*.Tests.csproj")).Select(Path.GetFileName).Except(ProjectsOf("Tenure.slnx"))

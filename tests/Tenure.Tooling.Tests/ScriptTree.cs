@@ -78,6 +78,7 @@ internal sealed class ScriptTree : IDisposable
         ["CI"] = "",
         ["TENURE_NATIVE"] = "",
         ["TENURE_RELEASE"] = "",
+        ["TENURE_TESTED_VERSION"] = "",
         ["NUGET_API_KEY"] = "",
     };
 
@@ -91,9 +92,9 @@ internal sealed class ScriptTree : IDisposable
     public void Recorder(string name) => Script(name, "echo \"${0##*/}\" \"$@\" >>\"$TREE/calls\"");
 
     /// <summary>Installs git, commits the files, and then runs a script with further commands of git.</summary>
-    public async Task CommitAsync(string script)
+    public async Task CommitAsync(string script = "")
     {
-        File.CreateSymbolicLink(this["bin/git"], Installed.Program("git", "git"));
+        if (!File.Exists(this["bin/git"])) File.CreateSymbolicLink(this["bin/git"], Installed.Program("git", "git"));
         Write(".gitignore", "artifacts\nbin\ncalls\nbroken\n");
         string commit = "git init && git add . && git -c user.name=a -c user.email=a@example.org -c commit.gpgSign=false commit -m a";
         (await Command.RunAsync("sh", ["-ec", $"{commit}\n{script}"], workingDirectory: Root)).ShouldSucceed(script);

@@ -73,6 +73,25 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Fact]
+    public async Task A_commit_of_what_was_tested_and_a_commit_of_a_page_build_nothing_again()
+    {
+        _tree.Write("tests/Wire.Tests/needs.txt", "packages\n");
+        _tree.Recorder("bin/clang");
+        await _tree.CommitAsync();
+        _tree.Write("src/Lease.cs", "");
+        (await _tree.RunAsync("test")).ShouldSucceed();
+        string[] builds = [.. CallsOf("dotnet")];
+
+        await _tree.CommitAsync();
+        _tree.Write("docs/leases.md", "");
+        await _tree.CommitAsync();
+        (await _tree.RunAsync("test")).ShouldSucceed();
+
+        CallsOf("dotnet").ShouldBe(builds);
+        builds.ShouldAllBe(call => call.Contains("Version=0.1.2 "));
+    }
+
+    [Fact]
     public async Task A_failed_build_counts_as_one_failure()
     {
         _tree.Write("broken", "");
