@@ -94,6 +94,12 @@ public sealed partial class RepositoryTests
             .ShouldBe(await TrackedAsync("tools/servers/get-*.sh"), ignoreOrder: true);
     }
 
+    /// <summary>Such a project starts before anything is installed.</summary>
+    [Fact]
+    public async Task A_project_that_only_computes_needs_nothing() =>
+        (await TrackedAsync("tests/*/needs.txt")).Select(PathOf).Select(File.ReadAllLines).Where(needs => needs.Contains("cpu-bound"))
+            .SelectMany(needs => needs).Select(need => need.Split(' ')[0]).ShouldBeSubsetOf(["cpu-bound", "seconds"]);
+
     private static string PathOf(string file) => Path.Combine(SourceTree.Root, file);
 
     private static IEnumerable<string> ProjectsOf(string solution) => XDocument.Load(PathOf(solution))

@@ -7,7 +7,7 @@ namespace Tenure.Tooling.Tests;
 internal sealed class ScriptTree : IDisposable
 {
     private const string Portable =
-        "awk cat cksum cut dirname grep gzip head id mkdir mv nice rm sh sleep sort tar touch tr";
+        "awk cat cksum cut dirname grep gzip head id mkdir mkfifo mv rm sh sleep sort tar touch tr";
 
     /// <summary>Commands whose GNU versions have more options, and a shell pattern for the usual ones.</summary>
     private static readonly Dictionary<string, string> GnuOnly = new()
@@ -20,11 +20,18 @@ internal sealed class ScriptTree : IDisposable
         ["xargs"] = "-[dr]|--?*",
     };
 
-    /// <summary>A build fails if the file `broken` exists, and waits for the file `go` if `hold` does.</summary>
+    /// <summary>
+    /// A build fails if the file `broken` exists, and waits for the file `go` if `hold` does. The tests fail if `failing` does.
+    /// </summary>
     private const string Sdk = """
         case $1 in
             --list-sdks) echo 10.0.100 && exit ;;
-            */Tenure.TestRunner.dll) shift && echo "runs $* with ${TENURE_NATIVE:-the assembly}" && exit ;;
+            */Tenure.TestRunner.dll)
+                read -r native || exit 130
+                shift 2 && echo "runs $* with ${native:-the assembly}"
+                [ ! -e "$TREE/failing" ]
+                exit
+                ;;
         esac
         echo "dotnet $*${RepositoryUrl:+ for $RepositoryUrl}" >>"$TREE/calls"
         [ ! -e "$TREE/broken" ] || { echo "error CS1002" && exit 1; }
@@ -76,7 +83,6 @@ internal sealed class ScriptTree : IDisposable
         ["PATH"] = this["bin"],
         ["TREE"] = Root,
         ["CI"] = "",
-        ["TENURE_NATIVE"] = "",
         ["TENURE_RELEASE"] = "",
         ["TENURE_TESTED_VERSION"] = "",
         ["NUGET_API_KEY"] = "",

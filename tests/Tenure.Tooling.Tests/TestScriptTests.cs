@@ -101,6 +101,25 @@ public sealed class TestScriptTests : IDisposable
         (test.ExitCode, test.Lines[^1]).ShouldBe((1, "0 passed, 1 failed, 0 skipped"));
     }
 
+    [Fact]
+    public async Task Packages_that_cannot_be_made_end_the_tests_that_have_started()
+    {
+        _tree.Write("tests/Wire.Tests/needs.txt", "packages\n");
+        _tree.Write("pack", "#!/bin/sh\nexit 1\n");
+
+        CommandOutput test = await _tree.RunAsync("test", "Wire");
+
+        (test.ExitCode, test.Lines[^1]).ShouldBe((1, "0 passed, 1 failed, 0 skipped"));
+    }
+
+    [Fact]
+    public async Task The_exit_code_is_that_of_the_runner()
+    {
+        _tree.Write("failing", "");
+
+        (await _tree.RunAsync("test", "Wire")).ExitCode.ShouldBe(1);
+    }
+
     [Theory]
     [InlineData("long", "Cache.Tests Store.Tests Wire.Tests")]
     [InlineData("long Wire", "Wire.Tests")]

@@ -41,6 +41,8 @@ internal sealed partial class DotnetTest(string settings, CancellationToken canc
         [
             // Tests that only compute would take both cores from a test that must renew a real lease in time.
             "-n", project.IsCpuBound ? "10" : "0",
+            // The second line of this file is the user and system time of the tests and their processes.
+            "sh", "-c", """trap 'times >"$0"' EXIT; "$@" """, $"{Results}/{name}.cpu",
             "dotnet", "test", $"artifacts/bin/{project.Name}/release/{project.Name}.dll", "--settings", settings,
             "--logger", $"trx;LogFileName={name}.trx", "--logger", "console;verbosity=normal",
             // A test that hangs is named and ended, so that the other projects still report. With a low priority, a test
@@ -49,7 +51,15 @@ internal sealed partial class DotnetTest(string settings, CancellationToken canc
             "--results-directory", Results, .. options,
         ];
         Directory.CreateDirectory(Results);
-        int exitCode = await RunProcessAsync(new ProcessStartInfo("nice", arguments), log, testEnded);
+        ProcessStartInfo start = new("nice", arguments);
+        if (project.IsCpuBound)
+        {
+            // They allocate much and hold no lease, so they can collect garbage seldom, in longer pauses.
+            start.Environment["DOTNET_gcConcurrent"] = "0";
+            start.Environment["DOTNET_GCgen0size"] = "4000000";
+        }
+
+        int exitCode = await RunProcessAsync(start, log, testEnded);
 
         List<TestResult> results = File.Exists(report) ? [.. TrxReport.Read(project.Name, report)] : [];
         string[] output = [.. File.ReadLines(log).Where(line => line.Trim() != "" && !TestEnded().IsMatch(line))];

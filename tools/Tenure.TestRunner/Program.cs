@@ -1,10 +1,12 @@
 using System.Runtime.InteropServices;
 using Tenure.TestRunner;
 
-// ./test starts this program in the repository's root.
+// ./test starts this program in the repository's root. With --early, it is still preparing the servers and packages.
+bool isEarly = args is ["--early", ..];
+if (isEarly) args = args[1..];
 if (args is not [var settings, _, ..])
 {
-    Console.Error.WriteLine("Usage: Tenure.TestRunner RUNSETTINGS PROJECT...");
+    Console.Error.WriteLine("Usage: Tenure.TestRunner [--early] RUNSETTINGS PROJECT...");
     return 2;
 }
 
@@ -19,7 +21,8 @@ try
     DotnetTest dotnet = new(settings, interrupted.Token);
     Scheduler scheduler = new(
         dotnet.IsLong ? new Resumption(PassedParts.Open(".", "projects"), dotnet.RunAsync).RunAsync : dotnet.RunAsync, Console.Out);
-    IReadOnlyList<TestResult> results = await scheduler.RunAsync([.. args[1..].Select(TestProject.Read)]);
+    Task prepared = isEarly ? Task.Run(WaitForPreparation).WaitAsync(interrupted.Token) : Task.CompletedTask;
+    IReadOnlyList<TestResult> results = await scheduler.RunAsync([.. args[1..].Select(TestProject.Read)], prepared);
     Summary summary = new(await new Repetition(dotnet.RepeatAsync, Console.Out).RunAsync(results));
     summary.WriteTo(Console.Out);
     return summary.Failed == 0 ? 0 : 1;
@@ -28,6 +31,14 @@ catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
 {
     Console.Error.WriteLine("The test run was interrupted.");
     return 130;
+}
+
+// When all is ready, ./test sends a line with the native command, if there is one. After a failure, it sends none.
+void WaitForPreparation()
+{
+    string? native = Console.ReadLine();
+    if (native is null) interrupted.Cancel();
+    else if (native != "") Environment.SetEnvironmentVariable("TENURE_NATIVE", native);
 }
 
 void Interrupt(PosixSignalContext signal)

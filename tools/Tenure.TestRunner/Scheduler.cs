@@ -7,10 +7,8 @@ namespace Tenure.TestRunner;
 internal sealed class Scheduler(
     Func<TestProject, Action<string>, Task<IReadOnlyList<TestResult>>> runProject, TextWriter output)
 {
-    /// <summary>Projects with real servers wait for much of their time. The CPU-bound ones use what they leave.</summary>
+    /// <summary>Projects with real servers wait for much of their time. One more lane uses what they leave.</summary>
     private const int WaitingProjectsAtOnce = 3;
-
-    private const int CpuBoundProjectsAtOnce = 1;
 
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
 
@@ -22,20 +20,33 @@ internal sealed class Scheduler(
 
     private int _finished;
 
-    public async Task<IReadOnlyList<TestResult>> RunAsync(IReadOnlyList<TestProject> projects)
+    /// <param name="prepared">Ends when the servers and packages are ready. The CPU-bound projects need neither.</param>
+    public async Task<IReadOnlyList<TestResult>> RunAsync(IReadOnlyList<TestProject> projects, Task prepared)
     {
         await using Timer progress = new(_ => ShowProgress(projects.Count), null, ProgressInterval, ProgressInterval);
-        await Task.WhenAll(
-            RunLaneAsync(projects.Where(project => project.IsCpuBound), CpuBoundProjectsAtOnce),
-            RunLaneAsync(projects.Where(project => !project.IsCpuBound), WaitingProjectsAtOnce));
+        // The longest projects start first, so that none of them is left to run alone at the end.
+        TestProject[] longestFirst = [.. projects.OrderByDescending(project => project.Seconds)];
+        TestProject[] waiting = [.. longestFirst.Where(project => !project.IsCpuBound)];
+        ConcurrentDictionary<TestProject, bool> started = [];
+        await Task.WhenAll([.. Enumerable.Range(0, WaitingProjectsAtOnce).Select(_ => RunLaneAsync(waiting)), FillGapsAsync()]);
         return [.. _results];
-    }
 
-    /// <summary>The longest projects start first, so that none of them is left to run alone at the end.</summary>
-    private Task RunLaneAsync(IEnumerable<TestProject> projects, int atOnce) => Parallel.ForEachAsync(
-        projects.OrderByDescending(project => project.Seconds),
-        new ParallelOptions { MaxDegreeOfParallelism = atOnce },
-        async (project, _) => await RunProjectAsync(project));
+        async Task RunLaneAsync(IEnumerable<TestProject> order)
+        {
+            await prepared;
+            foreach (TestProject project in order)
+            {
+                if (started.TryAdd(project, true)) await RunProjectAsync(project);
+            }
+        }
+
+        // After the CPU-bound projects, this lane takes the shortest ones, which add the least load.
+        async Task FillGapsAsync()
+        {
+            foreach (TestProject project in longestFirst.Except(waiting)) await RunProjectAsync(project);
+            await RunLaneAsync(Enumerable.Reverse(waiting));
+        }
+    }
 
     private async Task RunProjectAsync(TestProject project)
     {

@@ -14,11 +14,25 @@ public sealed class OutputTests
         IReadOnlyList<TestResult> results = [Test(1, Outcome.Passed), Test(2, Outcome.Skipped) with { Message = "No etcd." }];
 
         await new Scheduler((_, _) => Task.FromResult(results), _output)
-            .RunAsync([new("Store", IsCpuBound: true, Seconds: 9), new("Wire", IsCpuBound: true, Seconds: 10)]);
+            .RunAsync([new("Store", IsCpuBound: true, Seconds: 9), new("Wire", IsCpuBound: true, Seconds: 10)], Task.CompletedTask);
 
         Lines[0].ShouldContain("Wire: 1 passed, 0 failed, 1 skipped, in ");
         Lines[1].ShouldBe("    skipped 1: No etcd.");
         Lines[2].ShouldContain("Store: ");
+    }
+
+    [Fact]
+    public async Task Only_projects_that_compute_start_before_the_servers_are_ready_and_each_runs_once()
+    {
+        TaskCompletionSource prepared = new();
+        Task<IReadOnlyList<TestResult>> passed = Task.FromResult<IReadOnlyList<TestResult>>([Test(1, Outcome.Passed)]);
+
+        Task<IReadOnlyList<TestResult>> run = new Scheduler((_, _) => passed, TextWriter.Synchronized(_output))
+            .RunAsync([new("Sql"), new("Redis"), new("Wire", IsCpuBound: true)], prepared.Task);
+
+        Lines.ShouldHaveSingleItem().ShouldContain("Wire: ");
+        prepared.SetResult();
+        (await run).Count.ShouldBe(3);
     }
 
     [Fact]
