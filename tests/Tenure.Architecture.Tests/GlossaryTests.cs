@@ -24,7 +24,7 @@ public sealed partial class GlossaryTests
         .SelectMany(file => Repository.Read(file).Split('\n'))];
 
     private static readonly SyntaxNode[] Product = [.. SourceFiles("src/")
-        .Select(file => CSharpSyntaxTree.ParseText(Repository.Read(file), path: file).GetRoot())];
+        .Select(file => Repository.Parse(file).GetRoot())];
 
     [Fact]
     public void Identifiers_use_the_terms_of_the_field() => Product.SelectMany(RetiredInNames).ShouldBeEmpty();

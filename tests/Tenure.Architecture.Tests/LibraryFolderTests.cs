@@ -112,7 +112,7 @@ public sealed partial class LibraryFolderTests
             ["System", "System.Collections.Generic", "System.IO", "System.Linq", "System.Threading", "System.Threading.Tasks"];
         IEnumerable<SyntaxTree> trees = Repository.Files
             .Where(file => file.StartsWith(folder, StringComparison.Ordinal) && file.EndsWith(".cs", StringComparison.Ordinal))
-            .Select(file => CSharpSyntaxTree.ParseText(Repository.Read(file), path: file))
+            .Select(Repository.Parse)
             .Append(CSharpSyntaxTree.ParseText(string.Concat(usings.Select(name => $"global using {name};"))));
         string[] frameworks = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator);
         return CSharpCompilation.Create(assembly, trees, frameworks.Select(file => MetadataReference.CreateFromFile(file)));

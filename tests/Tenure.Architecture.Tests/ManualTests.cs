@@ -33,19 +33,21 @@ public sealed partial class ManualTests
 
     [Fact]
     public void Prose_names_versions_instead_of_commits() =>
-        Pages.SelectMany(page => Matches(page, CommitHash())).ShouldBeEmpty();
+        Pages.SelectMany(Prose).SelectMany(block => Matches(block, CommitHash())).ShouldBeEmpty();
 
     private static IEnumerable<string> RetiredWords(string page) =>
+        from block in Prose(page)
         from term in Glossary.Manual
-        from match in Matches(page, term.Retired)
+        from match in Matches(block, term.Retired)
         select $"{match}; write {term.Standard}";
 
-    private static IEnumerable<string> Matches(string page, Regex pattern) =>
+    private static IEnumerable<string> Matches((string Place, string Text) block, Regex pattern) =>
+        pattern.Matches(block.Text).Select(match => $"{block.Place} has '{match}'");
+
+    private static IEnumerable<(string Place, string Text)> Prose(string page) =>
         from block in Parse(page).Descendants<LeafBlock>()
         where block.Inline is not null
-        let prose = string.Join(' ', block.Inline!.Descendants<LiteralInline>())
-        from match in pattern.Matches(prose)
-        select $"{page}:{block.Line + 1} has '{match}'";
+        select ($"{page}:{block.Line + 1}", string.Join(' ', block.Inline!.Descendants<LiteralInline>()));
 
     private static IEnumerable<string> LongLines(string page)
     {

@@ -1,3 +1,7 @@
+using System.Collections.Concurrent;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
 namespace Tenure.Architecture.Tests;
 
 /// <summary>The source tree that these tests are about, and what was built from it.</summary>
@@ -25,6 +29,8 @@ internal static class Repository
             "",
         ];
 
+    private static readonly ConcurrentDictionary<string, SyntaxTree> Trees = [];
+
     /// <summary>The folder of the solution.</summary>
     public static string Root { get; } = FindRoot(new DirectoryInfo(AppContext.BaseDirectory));
 
@@ -38,6 +44,9 @@ internal static class Repository
 
     /// <summary>The text of a file, by its path from the root.</summary>
     public static string Read(string file) => File.ReadAllText(Path.Combine(Root, file));
+
+    /// <summary>A C# file, parsed once for all tests.</summary>
+    public static SyntaxTree Parse(string file) => Trees.GetOrAdd(file, path => CSharpSyntaxTree.ParseText(Read(path), path: path));
 
     /// <summary>The C# files below a folder, whose path from the root ends with a slash.</summary>
     public static IEnumerable<string> SourceFiles(string folder) =>

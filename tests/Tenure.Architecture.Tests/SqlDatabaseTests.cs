@@ -1,5 +1,4 @@
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Tenure.Architecture.Tests;
@@ -11,7 +10,7 @@ public sealed class SqlDatabaseTests
     private const string List = $"{Sql}SqlProviders.cs";
 
     private static readonly Dictionary<string, SyntaxNode> Sources = Repository.Files.Where(IsChecked)
-        .ToDictionary(file => file, file => CSharpSyntaxTree.ParseText(Repository.Read(file)).GetRoot());
+        .ToDictionary(file => file, file => Repository.Parse(file).GetRoot());
 
     /// <summary>The names of the folders that have a provider.</summary>
     private static readonly string[] Databases =

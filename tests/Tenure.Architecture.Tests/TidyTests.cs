@@ -1,5 +1,4 @@
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Tenure.Architecture.Tests;
@@ -92,7 +91,7 @@ public sealed partial class TidyTests
     /// <summary>A line break would change a raw or verbatim string, and a reference in a comment cannot have one.</summary>
     private static IEnumerable<string> LongLines(string file)
     {
-        SyntaxTree tree = CSharpSyntaxTree.ParseText(Repository.Read(file));
+        SyntaxTree tree = Repository.Parse(file);
         return from line in tree.GetText().Lines
                where line.Span.Length > MaxLineLength && !line.ToString().Contains("/// <inheritdoc", StringComparison.Ordinal)
                where !tree.GetRoot().FindToken(line.Start + (MaxLineLength / 2)).Parent!.AncestorsAndSelf().Any(IsRawString)
@@ -103,7 +102,7 @@ public sealed partial class TidyTests
     }
 
     private static IEnumerable<string> LongFunctions(string file) =>
-        from node in CSharpSyntaxTree.ParseText(Repository.Read(file)).GetRoot().DescendantNodes()
+        from node in Repository.Parse(file).GetRoot().DescendantNodes()
         where node is BaseMethodDeclarationSyntax or LocalFunctionStatementSyntax or AccessorDeclarationSyntax
         let span = node.GetLocation().GetLineSpan()
         let lines = span.EndLinePosition.Line - span.StartLinePosition.Line + 1

@@ -27,7 +27,7 @@ public sealed partial class UnusedCodeTests
     public void The_product_uses_every_name_that_it_declares()
     {
         SyntaxNode[] files = [.. Repository.SourceFiles("src/")
-            .Select(file => CSharpSyntaxTree.ParseText(Repository.Read(file), path: file).GetRoot())];
+            .Select(file => Repository.Parse(file).GetRoot())];
         Dictionary<string, int> mentions = files.SelectMany(file => file.DescendantTokens())
             .Where(token => token.IsKind(SyntaxKind.IdentifierToken))
             .CountBy(token => token.ValueText)

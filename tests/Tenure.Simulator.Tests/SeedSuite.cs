@@ -74,12 +74,13 @@ public abstract class SeedSuite(string? finder, int firstSeeds)
     [Fact]
     public void A_seed_decides_the_whole_run()
     {
-        ulong[] hashes = Hashes();
+        ulong[] hashes = Hashes(Check);
 
         hashes.ShouldBeUnique();
-        Hashes().ShouldBe(hashes);
+        Hashes(Run).ShouldBe(hashes);
 
-        ulong[] Hashes() => [.. Enumerable.Range(1, TestRun.Choose(3, 20)).Select(seed => Run((ulong)seed).TraceHash)];
+        static ulong[] Hashes(Func<ulong, SimulationResult> run) =>
+            [.. Enumerable.Range(1, TestRun.Choose(3, 20)).Select(seed => run((ulong)seed).TraceHash)];
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Sockets;
 
 namespace Tenure.Testing;
@@ -17,6 +18,7 @@ public static class Eventually
     public static readonly TimeSpan ProcessDeadline = 3 * Deadline;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The first response that is not null.</summary>
     public static async Task<T> HasAsync<T>(string what, Func<CancellationToken, Task<T?>> probe, TimeSpan? interval = null)
@@ -28,9 +30,10 @@ public static class Eventually
         {
             try
             {
+                long began = Stopwatch.GetTimestamp();
                 if (await probe(deadline.Token) is { } answer)
                     return answer;
-                await Task.Delay(interval ?? Interval, deadline.Token);
+                await Task.Delay(interval ?? IntervalAfter(Stopwatch.GetElapsedTime(began)), deadline.Token);
             }
             catch (Exception exception) when (IsNoResponse(exception))
             {
@@ -52,4 +55,7 @@ public static class Eventually
     /// <summary><c>HttpClient</c> does not wrap the socket's error if a server resets a connection that it has just accepted.</summary>
     public static bool IsNoResponse(Exception exception) =>
         exception is HttpRequestException or SocketException or IOException or OperationCanceledException;
+
+    /// <summary>A probe that starts a process or opens a connection would otherwise keep a core busy.</summary>
+    private static TimeSpan IntervalAfter(TimeSpan probe) => new(Math.Clamp(2 * probe.Ticks, Interval.Ticks, MaxInterval.Ticks));
 }

@@ -45,7 +45,7 @@ public sealed class LogOpenerTests : IDisposable
     [Fact]
     public async Task A_line_that_is_too_long_is_skipped_and_the_rest_is_read()
     {
-        string half = new('x', 10 * LogFile.LongestLine);
+        string half = new('x', TestRun.Choose(3, 10) * LogFile.LongestLine);
         LogRead read = await ReadAsync(Encoding.UTF8.GetBytes($"{Log}\n{half}\n12:00:07 node-c became leader epoch=3\n"));
         read.Problems.ShouldHaveSingleItem().ShouldContain("has 1 lines of more than");
         read.Log!.Events.Count().ShouldBe(3);

@@ -7,7 +7,7 @@ namespace Tenure.EndToEnd.Tests.Elections;
 public sealed class TenureElectionTests(SharedTenure shared) : EtcdElectionContract, IClassFixture<SharedTenure>
 {
     /// <summary>The same client loses a thousand leaderships on etcd.</summary>
-    protected override int Losses => 100;
+    protected override int Losses => TestRun.Choose(30, 100);
 
     protected override Task<EtcdCompatibleCluster> Cluster => shared.Cluster;
 

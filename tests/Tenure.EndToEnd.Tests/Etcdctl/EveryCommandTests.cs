@@ -22,9 +22,12 @@ public sealed class EveryCommandTests : IDisposable
         foreach (PortLease port in _ports) port.Dispose();
     }
 
+    /// <summary>In the usual run, each release of etcdctl has one of the two tests.</summary>
+    public static TheoryData<EtcdRelease> Releases(EtcdRelease usual) =>
+        TestRun.IsLong ? [EtcdRelease.Installed, EtcdRelease.Unpacked] : [usual];
+
     [SkippableTheory]
-    [InlineData(EtcdRelease.Installed)]
-    [InlineData(EtcdRelease.Unpacked)]
+    [MemberData(nameof(Releases), EtcdRelease.Installed)]
     public async Task Without_tls_and_users(EtcdRelease release)
     {
         await using TenureCluster cluster = await TenureCluster.StartAsync();
@@ -38,8 +41,7 @@ public sealed class EveryCommandTests : IDisposable
     }
 
     [SkippableTheory]
-    [InlineData(EtcdRelease.Installed)]
-    [InlineData(EtcdRelease.Unpacked)]
+    [MemberData(nameof(Releases), EtcdRelease.Unpacked)]
     public async Task With_tls_and_users(EtcdRelease release)
     {
         await using SecureCluster cluster = await SecureCluster.StartAsync();

@@ -7,11 +7,9 @@ public sealed class MongoBackendTests
 
     /// <summary>
     /// The usual run tests the whole adapter and the program. The rules of elections and fences are the same on every
-    /// record, so it takes only a few of them.
+    /// record, so it leaves them to the long run.
     /// </summary>
-    private const string UsualTests = "MongoRecordTests|ProgramTests"
-        + "|One_of_three_candidates|A_candidate_that_dies_is_followed|A_lower_token_is_refused"
-        + "|A_write_whose_response_is_lost|The_record_survives_a_restart|A_leader_that_was_paused_writes";
+    private const string UsualTests = "MongoRecordTests|ProgramTests";
 
     private static readonly ManualPage Page = new("docs/backends/custom.md");
 
@@ -44,7 +42,7 @@ public sealed class MongoBackendTests
         using TempFolder data = new(inMemory: true);
         user.Environment["MONGO_DATA"] = data.FullName;
         user.Environment["PATH"] = $"{Path.GetDirectoryName(mongod)}:{user.Environment["PATH"]}";
-        if (!TestRun.IsLong) (user.Environment["MONGO_MEMBERS"], user.Environment["TENURE_STALE_WRITES"]) = ("1", "20");
+        if (!TestRun.IsLong) user.Environment["MONGO_MEMBERS"] = "1";
         string tests = TestRun.Choose(
             $"Tests/bin/Debug/net10.0/MongoBackend.Tests.dll --filter '{UsualTests}'", "Tests --no-build");
 

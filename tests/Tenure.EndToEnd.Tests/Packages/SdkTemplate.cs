@@ -20,7 +20,7 @@ internal sealed record SdkTemplate(string Name, string Services, string Pipeline
 
     private static readonly KeyValuePair<string, string> Provider = new("Npgsql.EntityFrameworkCore.PostgreSQL", "10.0.0");
 
-    public static IReadOnlyList<SdkTemplate> All { get; } =
+    private static readonly SdkTemplate[] Usual =
     [
         new(
             "webapi",
@@ -33,6 +33,10 @@ internal sealed record SdkTemplate(string Name, string Services, string Pipeline
             "app.MapEndpoints(); app.UseSwagger();",
             [new("Swashbuckle.AspNetCore", "9.0.6"), Provider, .. Dependencies.Lowest]),
         new("webapiaot", "builder.AddEndpoints();", "app.MapEndpoints();", []),
+    ];
+
+    private static readonly SdkTemplate[] Further =
+    [
         new(
             "grpc",
             "builder.AddEndpoints(); builder.Services.AddGrpc(grpc => grpc.Interceptors.Add<Tenure.FenceInterceptor>());",
@@ -40,6 +44,8 @@ internal sealed record SdkTemplate(string Name, string Services, string Pipeline
             []),
         new("worker", "", "", []),
     ];
+
+    public static IReadOnlyList<SdkTemplate> All { get; } = TestRun.IsLong ? [.. Usual, .. Further] : Usual;
 
     /// <summary>The project's name. It differs from the template's, because a namespace must not be called like a type.</summary>
     public string Project => $"my{Name}";

@@ -10,6 +10,7 @@ public sealed class SdkTemplateTests(SdkServices services) : IClassFixture<SdkSe
     private const string Swashbuckle = "swagger/v1/swagger.json";
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task A_worker_elects()
     {
         await using SdkReplica worker = await services.StartAsync("worker");
@@ -27,6 +28,7 @@ public sealed class SdkTemplateTests(SdkServices services) : IClassFixture<SdkSe
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task A_gRPC_service_elects_and_refuses_a_former_leader()
     {
         await using SdkReplica service = await services.StartAsync("grpc");

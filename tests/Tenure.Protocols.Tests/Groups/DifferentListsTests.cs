@@ -5,9 +5,10 @@ namespace Tenure.Protocols.Tests.Groups;
 
 public sealed class DifferentListsTests
 {
+    public static TheoryData<int> Counts => [10, TestRun.Choose(2000, 20_000)];
+
     [Theory]
-    [InlineData(10)]
-    [InlineData(20_000)]
+    [MemberData(nameof(Counts))]
     public void Names_that_only_one_member_lists_move_to_it(int count)
     {
         SteppedGroup group = Of(3, Many(count));

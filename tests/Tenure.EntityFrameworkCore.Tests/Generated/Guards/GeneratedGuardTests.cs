@@ -8,7 +8,7 @@ namespace Tenure.EntityFrameworkCore.Tests.Generated;
 /// <summary>Compares what generated guards accept with the manual: see docs/dev/verification.md.</summary>
 public sealed class GeneratedGuardTests(ITestOutputHelper output)
 {
-    private const int UsualCount = 30;
+    private const int UsualCount = 12;
     private const int MaxPrinted = 10;
 
     [SkippableTheory]
