@@ -41,8 +41,6 @@ internal sealed partial class DotnetTest(string settings, CancellationToken canc
         [
             // Tests that only compute would take both cores from a test that must renew a real lease in time.
             "-n", project.IsCpuBound ? "10" : "0",
-            // The second line of this file is the user and system time of the tests and their processes.
-            "sh", "-c", """trap 'times >"$0"' EXIT; "$@" """, $"{Results}/{name}.cpu",
             "dotnet", "test", $"artifacts/bin/{project.Name}/release/{project.Name}.dll", "--settings", settings,
             "--logger", $"trx;LogFileName={name}.trx", "--logger", "console;verbosity=normal",
             // A test that hangs is named and ended, so that the other projects still report. With a low priority, a test
