@@ -13,7 +13,6 @@ public sealed class ArmTests(Qemu arm, Linux linux, SharedPostgres postgres)
     public async Task A_standby_takes_over_from_a_killed_leader() => await Scenarios.TakeOverAsync(await postgres.Server, arm, arm);
 
     [SkippableFact]
-    [Trait("Category", "Long")]
     public Task The_server_keeps_a_key_through_a_crash() => Scenarios.ServeAsync(arm);
 
     [SkippableFact]
