@@ -5,7 +5,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Tenure.Analyzers;
 
-/// <summary>Points at code of a leader that does harm when the leadership is lost.</summary>
+/// <summary>Points at code of a leader that does harm when the leadership is lost, and at work that cannot be added.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class LeaderWorkAnalyzer : DiagnosticAnalyzer
 {
@@ -16,7 +16,7 @@ public sealed class LeaderWorkAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         Rules.UnfencedWrite, Rules.CheckedWrite, Rules.ForgottenToken, Rules.LossIgnored, Rules.LossSwallowed, Rules.RefusalRetried,
-        Rules.ConditionAsParameter,
+        Rules.ConditionAsParameter, Rules.BuilderCallThrows,
     ];
 
     /// <inheritdoc/>
@@ -29,6 +29,7 @@ public sealed class LeaderWorkAnalyzer : DiagnosticAnalyzer
             if (start.Compilation.GetTypeByMetadataName("Tenure.Leadership") is null) return;
             Lazy<Registrations> registrations = new(() => new Registrations(start.Compilation));
             start.RegisterSymbolStartAction(type => Begin(type, registrations), SymbolKind.NamedType);
+            start.RegisterOperationAction(BuilderCalls.Check, OperationKind.Invocation);
         });
     }
 

@@ -71,4 +71,13 @@ internal static class Rules
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
         helpLinkUri: RulePages.Address("TEN0007"));
+
+    public static readonly DiagnosticDescriptor BuilderCallThrows = new(
+        "TEN0008",
+        "Give each kind of work its own builder",
+        "'{0}' always throws after '{1}'; {2}",
+        "Usage",
+        DiagnosticSeverity.Warning,
+        isEnabledByDefault: true,
+        helpLinkUri: RulePages.Address("TEN0008"));
 }
