@@ -26,6 +26,8 @@ internal sealed class Setting<T>(string key, T value, string syntax, Func<IConfi
 {
     private readonly List<Func<T, IEnumerable<string?>>> _rules = [];
 
+    public T Value => value;
+
     private string ValueText => typeof(T) == typeof(string) ? $"'{value}'" : FormattableString.Invariant($"{value}");
 
     /// <summary>Adds a rule with the message "KEY: VALUE must REQUIREMENT." For a secret, use <see cref="Check"/>.</summary>

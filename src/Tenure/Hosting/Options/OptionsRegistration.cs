@@ -24,7 +24,7 @@ internal static class OptionsRegistration
         where TOptions : class, IOptionTable
     {
         var validator = ServiceDescriptor.Singleton<IValidateOptions<TOptions>, OptionsValidator<TOptions>>(provider =>
-            CreateValidator<TOptions>(election: null, (name, _) => problemsInHost?.Invoke(provider, name) ?? []));
+            CreateValidator<TOptions>(provider, election: null, (name, _) => problemsInHost?.Invoke(provider, name) ?? []));
         builder.Services.TryAddEnumerable(validator);
         OptionsBuilder<TOptions> named = builder.Services.AddIndexedOptions<TOptions>(builder.Name).ValidateOnStart();
         if (configure is not null) named.Configure(configure);
@@ -36,6 +36,7 @@ internal static class OptionsRegistration
         where TOptions : class
     {
         services.TryAddSingleton(provider => new ApplicationOptionsFactories(services, provider));
+        services.TryAddSingleton(provider => new DurationWarnings(provider));
         // By its type, because the container reports a circular dependency only among constructors. Otherwise it hangs.
         services.TryAddSingleton<IOptionsFactory<TOptions>, IndexedOptionsFactory<TOptions>>();
         return services.AddOptions<TOptions>(name);
@@ -60,6 +61,7 @@ internal static class OptionsRegistration
         string name = builder.Name;
         ArgumentNullException.ThrowIfNull(configure);
         builder.Services.AddSingleton<IValidateOptions<TOptions>>(provider => CreateValidator<TOptions>(
+            provider,
             name,
             (_, service) => ProblemsOfElection(provider, name, service)
                 .Concat(builder.Registration.HasManyElections || builder.Registration.HasSiblings ? service.ProblemsIfShared() : [])));
@@ -94,10 +96,13 @@ internal static class OptionsRegistration
     }
 
     private static OptionsValidator<TOptions> CreateValidator<TOptions>(
-        string? election, Func<string, TOptions, IEnumerable<string>> problemsInHost)
+        IServiceProvider provider, string? election, Func<string, TOptions, IEnumerable<string>> problemsInHost)
         where TOptions : class, IOptionTable =>
         new(election, (name, options) =>
-            BrokenOptionsException.ThrowIfAny(name, options, options.Problems().Concat(problemsInHost(name, options))));
+        {
+            BrokenOptionsException.ThrowIfAny(name, options, options.Problems().Concat(problemsInHost(name, options)));
+            provider.GetRequiredService<DurationWarnings>().Check(options);
+        });
 
     private static IEnumerable<string> ProblemsOfElection(IServiceProvider provider, string name, IServiceOptions service)
     {

@@ -83,8 +83,11 @@ internal sealed class HostedJobSet
         return shared[key] = Define(job, workload.OptionsOf(job));
     }
 
-    private JobDefinition Define(JobRegistration job, ScheduleOptions options) =>
-        new(job.Name, options, options.Enabled ? options.ToPlan(_hosted.Election.Options) : null, job.Work);
+    private JobDefinition Define(JobRegistration job, ScheduleOptions options)
+    {
+        _hosted.Services.GetRequiredService<DurationWarnings>().Check(options);
+        return new(job.Name, options, options.Enabled ? options.ToPlan(_hosted.Election.Options) : null, job.Work);
+    }
 
     private Task<IEnumerable<NamedSchedule>> ReadAsync(JobRegistration job, CancellationToken abandoned) => SourceScope.ReadAsync(
         _hosted, async (scope, token) => ScheduleList.Collect(await job.Source!(scope, token), JobSetOptions.MaxJobs), abandoned);
