@@ -8,7 +8,7 @@ internal static partial class LogMessages
     public static void Failed(this ILogger logger, FenceException exception)
     {
         if (exception is FenceRefusedException refused)
-            logger.RequestRefused(
+            new RewordedLog(logger, "highest is (null)", "highest is unknown").RequestRefused(
                 refused.Presented.Scope,
                 refused.Presented.Holder,
                 refused.Presented.Number,

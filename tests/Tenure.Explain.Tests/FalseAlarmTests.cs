@@ -79,6 +79,13 @@ public sealed class FalseAlarmTests
             + "The fence refuses the token r#33@a: it was replaced by the token r#34@b.")
         .StaleWrites.ShouldHaveSingleItem();
 
+    [Theory]
+    [InlineData("unknown")]
+    [InlineData(" of ''")]
+    public void A_refusal_without_a_highest_token_is_read(string highest) => Replaced(
+            $"12:00:18 Election 'r': a fence (sql of 'r') refused 'a' with token 33: LeaseEnded; its highest is {highest}; writes: 1")
+        .StaleWrites.ShouldHaveSingleItem();
+
     [Fact]
     public void A_killed_leader_no_longer_counts_as_leader() =>
         Explained.Logs(Explained.Incident("etcd-leader-killed")).Worst()!.Overlap.ShouldBeNull();

@@ -18,7 +18,7 @@ internal sealed class RequestAbort : IDisposable
     {
         _context = context;
         _left = context.RequestAborted.UnsafeRegister(_ => _source.Cancel(), state: null);
-        string? endpoint = context.GetEndpoint()?.DisplayName;
+        string endpoint = RoutingContext.EndpointName(context);
         _aborted = requests.Aborted.UnsafeRegister(
             state =>
             {
@@ -26,7 +26,7 @@ internal sealed class RequestAbort : IDisposable
                 _ = _source.CancelAsync();
                 _ = CloseLaterAsync();
                 if (requests.HasTimedOut)
-                    routing.Failures.For(endpoint ?? "").RequestAborted(routing.Election.Name, endpoint, requests.DrainTime);
+                    routing.Failures.For(endpoint).RequestAborted(routing.Election.Name, endpoint, requests.DrainTime);
             },
             state: null);
     }

@@ -69,7 +69,7 @@ internal sealed class RoutingContext
     public bool HasBodyToForward(HttpContext context)
     {
         if (Arrival.Of(context).Body is not { IsUsedUp: true }) return true;
-        Failures.For(Election.Name).BodyUsedUp(Election.Name, context.GetEndpoint()?.DisplayName);
+        Failures.For(Election.Name).BodyUsedUp(Election.Name, EndpointName(context));
         return false;
     }
 
@@ -81,7 +81,7 @@ internal sealed class RoutingContext
         bool differsOnlyInBase = arrived.Length >= path.Length
             && (context.Request.PathBase.Value + path).EndsWith(arrived, StringComparison.Ordinal);
         if (IsGateway || differsOnlyInBase) return;
-        Failures.For(Election.Name).PathNotRestored(Election.Name, context.GetEndpoint()?.DisplayName);
+        Failures.For(Election.Name).PathNotRestored(Election.Name, EndpointName(context));
     }
 
     private bool IsPortCertain(string? scheme)
@@ -95,4 +95,6 @@ internal sealed class RoutingContext
     {
         if (!Interlocked.Exchange(ref _hasWarned, true)) Election.Context.Log.ClientHidden(Election.Name);
     }
+
+    public static string EndpointName(HttpContext context) => context.GetEndpoint()?.DisplayName ?? "unnamed endpoint";
 }

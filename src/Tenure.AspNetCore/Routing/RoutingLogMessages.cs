@@ -24,7 +24,7 @@ internal static partial class RoutingLogMessages
         "Election '{Election}': a request for '{Endpoint}' was aborted, because it had not ended {Limit} after its handover began. "
         + "New requests have waited meanwhile. Let a WebSocket or a stream end earlier, or give a slow request more time "
         + "with RequestDrainTimeout and the election's DrainTimeout")]
-    public static partial void RequestAborted(this ILogger logger, string election, string? endpoint, TimeSpan limit);
+    public static partial void RequestAborted(this ILogger logger, string election, string endpoint, TimeSpan limit);
 
     [LoggerMessage(441, LogLevel.Warning,
         "Election '{Election}': forwarded requests lose their client's address, port and certificate, because the record '"
@@ -46,10 +46,10 @@ internal static partial class RoutingLogMessages
         "Election '{Election}': a request for '{Endpoint}' is forwarded with the path that middleware has given it, so its receiver "
         + "cannot check the client's path. Rewrite paths before UseRouting, route no error page, and use neither a path in the "
         + "Address nor ForwardPathBase = false")]
-    public static partial void PathNotRestored(this ILogger logger, string election, string? endpoint);
+    public static partial void PathNotRestored(this ILogger logger, string election, string endpoint);
 
     [LoggerMessage(446, LogLevel.Error,
         "Election '{Election}': a request for '{Endpoint}' gets 503, because middleware has read its body before it was routed. "
         + "Move that middleware after UseRouting, or let it call EnableBuffering and rewind the body")]
-    public static partial void BodyUsedUp(this ILogger logger, string election, string? endpoint);
+    public static partial void BodyUsedUp(this ILogger logger, string election, string endpoint);
 }

@@ -63,7 +63,8 @@ internal sealed class LeaderCommandRun(Leadership leadership, GuardedCommand com
         finally
         {
             if (await TryEndAsync())
-                logger.CommandEnded(election, command.Name, token, command.ExitCode, ExitCode.SignalIn(command.ExitCode));
+                new RewordedLog(logger, "signal (null)", "signal none")
+                    .CommandEnded(election, command.Name, token, command.ExitCode, ExitCode.SignalIn(command.ExitCode));
             else leadership.ConfirmDeposition = null;
         }
     }

@@ -63,7 +63,7 @@ internal static partial class TenureDialect
             "who=candidate token=presented"),
         Event(27, WriteRefused,
             "Election '{election}': a fence ({fence} of '{scope}') refused '{who}' with token {token}: {problem}; "
-            + "its highest is {highest} of",
+            + "its highest is {highest}",
             "who=candidate token=presented"),
         Event(400, WriteRefused,
             "Election '{election}': refused a request of '{who}' with token {token}; the fence's highest is {highest}:",

@@ -28,7 +28,7 @@ internal static class FenceLine
         try
         {
             TLine? line = JsonSerializer.Deserialize(json, type);
-            problem = $"it has format {line?.Format}, but this version knows only {CurrentFormat}";
+            problem = line is null ? "it has no content" : $"it has format {line.Format}, but this version knows only {CurrentFormat}";
             return line is { Format: CurrentFormat } ? state(line) : null;
         }
         catch (Exception exception) when (exception is JsonException or ArgumentException)

@@ -53,6 +53,23 @@ public sealed class LedgerTests : IDisposable
     }
 
     [Fact]
+    public async Task A_refusal_without_a_highest_token_has_no_blanks_and_keeps_its_fields()
+    {
+        FencedDirectory data = await FencedDirectory.ProvisionAsync(_folder["data"], "other");
+        using (ILoggerFactory loggers = Loggers())
+        using (LeaderElection election = Election(loggers))
+        {
+            await using Leadership leadership = await election.CampaignAsync();
+            await Should.ThrowAsync<FenceRefusedException>(data.WriteAsync("file", "text"u8.ToArray(), leadership.Token));
+        }
+
+        JsonElement refused = WrittenLedger.Read(Path).Single(line => line.Text("event") == "WriteRefused");
+        refused.Text("message").ShouldEndWith("WrongScope; its highest is unknown; writes: 1");
+        refused.GetProperty("highest").ValueKind.ShouldBe(JsonValueKind.Null);
+        refused.GetProperty("leader").ValueKind.ShouldBe(JsonValueKind.Null);
+    }
+
+    [Fact]
     public async Task A_fence_in_memory_logs_a_tokens_first_change_only()
     {
         MemoryFence fence = new("work");

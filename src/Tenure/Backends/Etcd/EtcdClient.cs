@@ -172,7 +172,7 @@ internal sealed class EtcdClient : IDisposable
                 return response is { Canceled: false }
                     ? response
                     : throw new EtcdException(
-                        new GrpcStatus(GrpcStatusCode.Aborted, $"the watch was cancelled: {response?.CancelReason}"),
+                        new GrpcStatus(GrpcStatusCode.Aborted, $"the watch was cancelled: {response?.CancelReason}".TrimEnd(':', ' ')),
                         channel.Name);
             }
             catch (EtcdException exception)

@@ -48,7 +48,7 @@ internal sealed class ElectionJournal(ElectionContext context)
     public static string RefusalAdvice(string election, FenceStatus fence) =>
         "As far as this process knows, it still leads, but the fence knows a higher number. If the election was moved to another backend "
         + $"or restored, use `tenure repair`, or for this election run: "
-        + $"tenure lift {election} --above {fence.Highest?.Number} (see docs/backends/moving.md).";
+        + $"tenure lift {election} --above {(object?)fence.Highest?.Number ?? "TOKEN"} (see docs/backends/moving.md).";
 
     public void JoinHost()
     {

@@ -86,7 +86,7 @@ internal sealed class WriteJournal(ILogger logger, ElectionRuntime runtime, Acti
         (FencingToken token, FencingToken? highest) = (verdict.Token, verdict.Highest);
         if (verdict.Problem is not { } problem)
             _log.WriteAccepted(token.Scope, verdict.Fence, verdict.Scope, token.Holder, token.Number, token.Number, count);
-        else _log.WriteRefused(
+        else new RewordedLog(_log, "its highest is  of ''", "its highest is unknown").WriteRefused(
             token.Scope, verdict.Fence, verdict.Scope, token.Holder, token.Number, problem, highest?.Number, highest?.Holder, count);
     }
 

@@ -146,10 +146,13 @@ public sealed class FenceRefusedException : FenceException
     {
         FenceProblem.WrongScope =>
             $"The fence is for the election '{status.Scope}' and refuses the token {presented}.",
+        FenceProblem.HeldByAnother when status.Highest is null =>
+            $"The fence refuses the token {presented}: another candidate already uses this number.",
         FenceProblem.HeldByAnother =>
-            $"The fence refuses the token {presented}: '{status.Highest?.Holder}' already uses this number.",
+            $"The fence refuses the token {presented}: '{status.Highest.Holder}' already uses this number.",
         FenceProblem.LeaseEnded =>
             $"The fence refuses the token {presented}: its own lease had expired.",
+        _ when status.Highest is null => $"The fence refuses the token {presented}: it is no longer valid.",
         _ => $"The fence refuses the token {presented}: it was replaced by the token {status.Highest}.",
     };
 }

@@ -265,5 +265,5 @@ internal sealed class GroupJournal
 
     private string RefusalAdvice(FenceRefusedException refusal) =>
         "As far as this member knows, it still owns the partition. If the group was moved to another backend or restored, run: "
-        + $"tenure partitions {Name} --raise-above {refusal.Highest?.Number}";
+        + $"tenure partitions {Name} --raise-above {(object?)refusal.Highest?.Number ?? "TOKEN"}";
 }
