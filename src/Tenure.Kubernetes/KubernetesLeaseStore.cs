@@ -36,7 +36,7 @@ internal sealed class KubernetesLeaseStore : ILeaseStore<LeaseSnapshot>
 
     public ILease<LeaseSnapshot> CreateLease()
     {
-        Candidate candidate = new(_context.Options.CandidateId, _context.Options.LeaseDuration, _context.Runtime.NewGuid());
+        Candidate candidate = new(_context.Options.CandidateId, _context.Options.StoredLease, _context.Runtime.NewGuid());
         return new KubernetesLease(candidate, _leases, _stamps, _context.Runtime);
     }
 

@@ -10,7 +10,7 @@ internal sealed class PostgresLease(ElectionContext context, Guid id, PostgresLe
     : ILease<ElectionRow>
 {
     private readonly string _duration =
-        $"{Text((long)Math.Ceiling(context.Options.LeaseDuration.TotalMilliseconds))} milliseconds";
+        $"{Text((long)Math.Ceiling(context.Options.StoredLease.TotalMilliseconds))} milliseconds";
     private volatile bool _mayHold;
 
     public bool IsHeldIn(ElectionRow snapshot) => !snapshot.IsFree && snapshot.LeaseId == id;

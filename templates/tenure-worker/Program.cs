@@ -19,6 +19,9 @@ var jobs = builder.Services.AddJobs("jobs")
 // Add a line for each further job. They share the backend and the fence.
 jobs.Add<Work>("report", "30 2 * * *", job => job.Attempts = 3);
 
+// In the environment Development, a run survives ten minutes at a breakpoint. Elsewhere, this does nothing.
+builder.Services.AddTenureDebugging();
+
 using IHost host = builder.Build();
 if (args is ["provision"])
 {

@@ -24,6 +24,9 @@ internal sealed record MemberSettings(GroupLayout Layout, TimeSpan SettleTime, T
     /// <summary>How long a name that ends its process is first set aside; zero if none is.</summary>
     public TimeSpan SetAsideTime { get; init; }
 
+    /// <summary>Whether this member counts no crash. It still respects those that other members have counted.</summary>
+    public bool IgnoresCrashes { get; init; }
+
     /// <summary>The user's limit for the starts of names.</summary>
     public int? StartsPerSecond { get; init; }
 

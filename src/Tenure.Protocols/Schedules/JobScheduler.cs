@@ -333,8 +333,11 @@ internal sealed class JobScheduler(SchedulePlan plan, long token, string runner,
         return Write(WithRun(RunRequests.WithoutRerun(state, rerun.Tick), run), now);
     }
 
-    private static ScheduleState WithRun(ScheduleState state, RunState run) =>
-        state with { Runs = [run, .. state.Runs.Take(ScheduleState.MaxRuns - 1)] };
+    private ScheduleState WithRun(ScheduleState state, RunState run)
+    {
+        if (plan.IsCrashPlanned && HasFreeStop(run)) run = run with { IsStopped = true };
+        return state with { Runs = [run, .. state.Runs.Take(ScheduleState.MaxRuns - 1)] };
+    }
 
     /// <summary>
     /// After a reset, or a change of the jitter or the zone's rules, the next start is corrected first. A report is

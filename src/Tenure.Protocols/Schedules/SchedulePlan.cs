@@ -41,6 +41,9 @@ internal sealed record SchedulePlan(
     /// <summary>Whether ticks that come during a run are skipped.</summary>
     public bool SkipWhileRunning { get; init; }
 
+    /// <summary>Whether the end of this candidate's process during a run counts as a planned stop.</summary>
+    public bool IsCrashPlanned { get; init; }
+
     /// <summary>How long a run may take.</summary>
     public long? Timeout { get; init; }
 

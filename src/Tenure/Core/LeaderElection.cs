@@ -29,6 +29,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
         Context = context;
         Backend = backend;
         _connect = connect;
+        if (Options.IsDebugged && Runtime.Time == MachineTime.Instance) Runtime.LimitTime = RunningTime.Instance;
         Journal = new ElectionJournal(context);
         Health.FindFault = backend.Capabilities.FindFault;
         Clock = context.Family.Share(() => new ClockCheck(context, backend.Capabilities.Server, _disposed.Token));
@@ -143,6 +144,7 @@ public sealed partial class LeaderElection : ILeaderElection, IDisposable
     internal LeaderElection JoinHost()
     {
         Journal.JoinHost();
+        if (Options.IsDebugged) Context.Log.DebuggingActive(Name);
         return this;
     }
 

@@ -109,6 +109,14 @@ public sealed class LeaderElectionOptions : IOptionTable
     internal LeaseTerms Terms =>
         new(LeaseDuration, RenewInterval ?? LeaseDuration / 3, (int)Math.Clamp(ClockDrift * 1e6, -1, 1e6), DrainTimeout);
 
+    /// <summary>Whether the host is a developer's, where the sudden end of a process says nothing about its work.</summary>
+    internal bool IsInDevelopment { get; set; }
+
+    internal bool IsDebugged => DebugMark.IsIn(_name);
+
+    /// <summary>The duration that a backend requests. It follows from the name, by which other candidates judge the lease.</summary>
+    internal TimeSpan StoredLease => IsDebugged ? LeaseDuration + DebugLease.Extension : LeaseDuration;
+
     string IOptionTable.Title => "an election";
 
     IReadOnlyList<Setting> IOptionTable.Settings =>
@@ -139,6 +147,13 @@ public sealed class LeaderElectionOptions : IOptionTable
         var copy = (LeaderElectionOptions)MemberwiseClone();
         copy.TokensAbove = 0;
         return copy;
+    }
+
+    internal void MarkAsDebugged()
+    {
+        bool fits = FencingToken.IsName(_name) && FencingToken.IsName(CandidateId + DebugMark.Own)
+            && LeaseDuration < OptionRules.OneDay - DebugLease.Extension;
+        if (fits && !IsDebugged) _name += DebugMark.Own;
     }
 
     string IOptionTable.Subject(string election) => $"Election '{election}'";

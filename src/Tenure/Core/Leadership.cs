@@ -103,7 +103,7 @@ public sealed partial class Leadership : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout, TimeSpan.FromDays(30));
-        return new Watchdog(timeout, _clock.Time, () => Stall(timeout), _lost.Token);
+        return new Watchdog(timeout, _runtime.LimitTime, () => Stall(timeout), _lost.Token);
     }
 
     /// <summary>

@@ -5,6 +5,8 @@ namespace Tenure;
 /// <summary>How a member takes part in a group. The lease and the drain timeout are in <see cref="LeaderElectionOptions"/>.</summary>
 public sealed class GroupOptions : IOptionTable
 {
+    private TimeSpan? _setAsideTime;
+
     /// <summary>
     /// How long the members must be unchanged before partitions move to balance the load; by default thirty seconds. Make
     /// it longer than one step of a rolling restart, so that each partition moves only once. Partitions without an owner
@@ -23,9 +25,14 @@ public sealed class GroupOptions : IOptionTable
 
     /// <summary>
     /// How long no member starts a name that keeps ending its owner's process; by default five minutes. The time doubles with
-    /// each further crash, up to a day. With zero, no name is set aside.
+    /// each further crash, up to a day. With zero, no name is set aside. In the environment Development, crashes count only if
+    /// you set this option.
     /// </summary>
-    public TimeSpan SetAsideTime { get; set; } = TimeSpan.FromMinutes(5);
+    public TimeSpan SetAsideTime
+    {
+        get => _setAsideTime ?? TimeSpan.FromMinutes(5);
+        set => _setAsideTime = value;
+    }
 
     /// <summary>
     /// Whether the members of <c>RunForEachPartition</c> store the partitions' data themselves; by default false. A partition
@@ -44,6 +51,8 @@ public sealed class GroupOptions : IOptionTable
     /// resumes it; by default false. Until then it is a drained member, which can forward requests.
     /// </summary>
     public bool JoinDrained { get; set; }
+
+    internal bool HasSetAsideTime => _setAsideTime is not null;
 
     /// <summary>Set by the method that adds the group.</summary>
     internal GroupLayout Layout

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Tenure;
@@ -16,12 +17,17 @@ internal static class HostCandidates
     public static string[] ElectionNames(this IServiceCollection services) =>
         [.. services.Where(service => service.ServiceType == typeof(ILeaderElection)).Select(each => each.ServiceKey).OfType<string>()];
 
+    /// <summary>Test hosts often have the environment Development too, but must behave as production does.</summary>
+    public static bool IsDevelopment(this IServiceProvider services) =>
+        services.GetService<IHostEnvironment>()?.IsDevelopment() == true && services.GetService<BackendOverride>() is null;
+
     /// <param name="runtime">By default, the one that all elections of the host share.</param>
     public static ElectionContext ContextOf(this IServiceProvider services, string name, ElectionRuntime? runtime = null)
     {
         LeaderElectionOptions options = services.OptionsOf<LeaderElectionOptions>(name);
         // The options are evaluated when the host is built, which is before the application can add URLs to its server.
         options.Address ??= Registry.Of(services).Find(name)?.FindAddress?.Invoke(services);
+        options.IsInDevelopment = services.IsDevelopment();
         runtime ??= services.GetRequiredService<ElectionRuntime>();
         return new ElectionContext(name, options, runtime, services.GetRequiredService<ILogger<LeaderElection>>());
     }

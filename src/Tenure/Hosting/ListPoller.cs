@@ -119,9 +119,9 @@ internal abstract class ListPoller<T>(
         Task<T[]>? result = null;
         try
         {
-            result = await ended.ReceiveAsync(SlowRead, runtime.Time, over);
+            result = await ended.ReceiveAsync(SlowRead, runtime.LimitTime, over);
             if (result is null) OnSlow();
-            result ??= await ended.ReceiveAsync(interval.AtLeast(MinTimeout) - SlowRead, runtime.Time, over);
+            result ??= await ended.ReceiveAsync(interval.AtLeast(MinTimeout) - SlowRead, runtime.LimitTime, over);
             return await (result ?? throw new TimeoutException("The source did not respond."));
         }
         finally

@@ -120,6 +120,7 @@ public sealed class ScheduleOptions : IOptionTable
         {
             RetryUntilNextTick = RetryUntilNextTick,
             SkipWhileRunning = SkipWhileRunning,
+            IsCrashPlanned = candidate.IsInDevelopment,
             Timeout = (long?)Timeout?.TotalMilliseconds,
             Jitter = (long)Jitter.TotalMilliseconds,
             Parse = (expression, zone) => Timetable.OfStored(expression, zone)?.NextAfter,

@@ -14,6 +14,12 @@ internal static class Program
 
     public static async Task Main(string[] args)
     {
+        if (args is [nameof(DebuggedService), .. var settings])
+        {
+            await DebuggedService.RunAsync(settings);
+            return;
+        }
+
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
         builder.Logging.AddSimpleConsole(console => (console.TimestampFormat, console.UseUtcTimestamp) = ("O", true))
             .AddFilter("Microsoft.AspNetCore", LogLevel.Warning)

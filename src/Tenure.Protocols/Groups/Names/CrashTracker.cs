@@ -47,6 +47,7 @@ internal sealed class CrashTracker(MemberSettings settings, MemberState self)
 
     public void Observe(GroupState before, GroupState state)
     {
+        if (settings.IgnoresCrashes) return;
         foreach (MemberState member in CrashRules.Expired(before, state).Where(_ => IsEnabled))
         {
             int[] owned = [.. Enumerable.Range(0, before.Owners.Length).Where(partition => before.Owners[partition] == member.Seat)];

@@ -9,7 +9,7 @@ internal sealed class ConsulLeaseStore(ElectionContext context, ConsulClient cli
 
     private readonly ConsulSessions _sessions = new(
         $"{ElectionKey.NameOf(consul.KeyPrefix, context.Name)}: {context.Options.CandidateId}",
-        context.Options.LeaseDuration,
+        context.Options.StoredLease,
         consul.LockDelay,
         client);
 

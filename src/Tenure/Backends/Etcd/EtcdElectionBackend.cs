@@ -20,7 +20,7 @@ internal sealed class EtcdElectionBackend(ElectionContext context, EtcdClient cl
 
     public IElectionSession OpenSession()
     {
-        LeaseShare share = leases.Join(context.Name, context.Options.LeaseDuration);
+        LeaseShare share = leases.Join(context.Name, context.Options.StoredLease);
         return new CandidateBoundSession(new EtcdElectionSession(context, client, share), Lifetime);
     }
 

@@ -25,7 +25,15 @@ internal sealed class EtcdElectionSession(ElectionContext context, EtcdClient cl
         if (await PutKeyAsync(cancellationToken) is not { } createRevision) return null;
         _createRevision = createRevision;
         while (await PredecessorAsync(cancellationToken) is { } predecessor)
-            await WaitForDeletionAsync(predecessor.Key, predecessor.CreateRevision, cancellationToken);
+        {
+            // The long lease of a debugged process on this machine ends with that process.
+            await (DebugMark.IsAlive(predecessor.Value.ToStringUtf8()) switch
+            {
+                null => WaitForDeletionAsync(predecessor.Key, predecessor.CreateRevision, cancellationToken),
+                true => context.Runtime.DelayAsync(DebugLease.PollInterval, cancellationToken),
+                false => client.DeleteRangeAsync(new DeleteRangeRequest { Key = predecessor.Key }, cancellationToken),
+            });
+        }
 
         // This candidate's own key may have disappeared while it waited for others, with or without the lease.
         return await IsThereAsync(share.Key, createRevision, cancellationToken) ? createRevision + _offset : null;

@@ -18,7 +18,7 @@ internal sealed class InMemoryElectionBackend(InMemoryElection election, LeaderE
 
     public IElectionSession OpenSession()
     {
-        InMemorySession session = new(election, options.CandidateId, options.LeaseDuration, ThrowIfClosed);
+        InMemorySession session = new(election, options.CandidateId, options.StoredLease, ThrowIfClosed);
         if (takesOver) FormerLeaderLeft = election.Depose(successor: session);
         return session;
     }

@@ -34,7 +34,7 @@ internal sealed class LocalElectionSession(ElectionContext context, ElectionFold
 
         // The attempt cannot be cancelled. So nothing is still running when the campaign gives up and releases its
         // files.
-        return await AttemptAsync(() => Take(seen.Number + 1)) ? context.Options.LeaseDuration : null;
+        return await AttemptAsync(() => Take(seen.Number + 1)) ? context.Options.StoredLease : null;
     }
 
     /// <summary>The token came with the lease. Now that nobody waits, it deletes the files of former leaders.</summary>
@@ -89,7 +89,7 @@ internal sealed class LocalElectionSession(ElectionContext context, ElectionFold
             }
         });
         bool isRenewed = await renewal.WaitAsync(context.Options.LeaseDuration, context.Runtime.Time, cancellationToken);
-        return isRenewed ? context.Options.LeaseDuration : TimeSpan.Zero;
+        return isRenewed ? context.Options.StoredLease : TimeSpan.Zero;
     }
 
     /// <summary>
@@ -124,7 +124,7 @@ internal sealed class LocalElectionSession(ElectionContext context, ElectionFold
     private OwnClaim Prepare()
     {
         Claim claim = new(
-            folder.Election, context.Options.CandidateId, LocalNames.NewMark(context.Runtime.Random), context.Options.LeaseDuration, clock);
+            folder.Election, context.Options.CandidateId, LocalNames.NewMark(context.Runtime.Random), context.Options.StoredLease, clock);
         return OwnClaim.Prepare(folder, claim, context.Runtime);
     }
 

@@ -95,7 +95,7 @@ internal sealed class RecordLease(ElectionContext context, RecordLeaseStore stor
 
     private ElectionRecord Free() => ElectionRecord.Free(context.Name, _token, context.Runtime.NewGuid());
 
-    private ElectionRecord Held() => Free().HeldBy(context.Options.CandidateId, _campaign, context.Options.LeaseDuration);
+    private ElectionRecord Held() => Free().HeldBy(context.Options.CandidateId, _campaign, context.Options.StoredLease);
 
     private async Task<bool> TryWriteAsync(ElectionRecord record, string? expected, CancellationToken cancellationToken)
     {

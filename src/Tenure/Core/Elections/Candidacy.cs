@@ -12,6 +12,7 @@ namespace Tenure;
 internal sealed class Candidacy : ILeadershipOwner
 {
     private readonly string _election;
+    private readonly ElectionContext _context;
     private readonly LeaderElectionOptions _options;
     private readonly IElectionBackend _backend;
     private readonly ElapsedClock _clock;
@@ -32,6 +33,10 @@ internal sealed class Candidacy : ILeadershipOwner
     private Task _releases = Task.CompletedTask;
 
     private Leadership? _leadership;
+
+    /// <summary>The extension of a <see cref="DebugLease"/> covers only pauses. A leader that runs must still renew in time.</summary>
+    private Watchdog? _renewals;
+
     private long _number;
     private MonotonicTime _deadline;
     private MonotonicTime _due = MonotonicTime.Never;
@@ -43,13 +48,14 @@ internal sealed class Candidacy : ILeadershipOwner
     public Candidacy(ElectionContext context, IElectionBackend backend, ElectionJournal journal)
     {
         _election = context.Name;
+        _context = context;
         _options = context.Options;
         _backend = backend;
         _clock = context.Runtime.Clock;
         _runtime = context.Runtime;
         _journal = journal;
         _backoff = new Backoff(context.Options.RetryDelay, context.Runtime);
-        _holder = new LeaseHolder(context.Options.Terms);
+        _holder = new LeaseHolder(_options.Terms with { Duration = _options.StoredLease });
         _began = _clock.Now;
         _timer = _clock.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -138,6 +144,8 @@ internal sealed class Candidacy : ILeadershipOwner
     public void Granted(CampaignId campaign, MonotonicTime sent, LeaseGrant granted)
     {
         _journal.Granted();
+        if (_options.IsDebugged && granted.Duration < DebugLease.Extension && _context.Family.IsFirstReport(DebugLease.NotExtendedEvent))
+            _context.Log.DebuggingUnsupported(_election, granted.Duration);
         Step((now, effects) => _holder.Granted(campaign, sent - granted.Age, granted.Duration, now, effects));
     }
 
@@ -150,6 +158,7 @@ internal sealed class Candidacy : ILeadershipOwner
 
     public void Renewed(CampaignId campaign, MonotonicTime sent, LeaseGrant granted) => Step((now, effects) =>
     {
+        if (campaign == _campaign!.Id) _renewals?.ReportProgress();
         _journal.Renewed(now - sent, isGone: granted.Duration <= TimeSpan.Zero);
         _holder.Renewed(campaign, sent - granted.Age, granted.Duration, now, effects);
     });
@@ -260,9 +269,13 @@ internal sealed class Candidacy : ILeadershipOwner
         _journal.Writes.NewestToken = token;
         _leadership = new Leadership(this, token with { Writes = _journal.Writes }, _clock, _runtime, deadline);
         _longest = _leadership.Left;
+        if (_options.IsDebugged) _renewals = WatchRenewals(_campaign!.Id, _leadership.Lost);
         _journal.Elected(_leadership, _clock.Now - _began);
         _outcome.TrySetResult(_leadership);
     }
+
+    private Watchdog WatchRenewals(CampaignId campaign, CancellationToken lost) =>
+        new(_options.Terms.Validity(_options.LeaseDuration), _runtime.LimitTime, () => Ended(campaign, EndReason.DeadlinePassed), lost);
 
     private void EndLeadership(EndReason end)
     {

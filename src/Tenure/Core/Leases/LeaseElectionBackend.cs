@@ -24,7 +24,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
     public IElectionSession OpenSession() => new LeaseSession<T>(context, store, () => Volatile.Read(ref _evicted).Token);
 
     public async Task<LeaderInfo?> GetLeaderAsync(CancellationToken cancellationToken) =>
-        LeaderIn(await store.ReadAsync(cancellationToken));
+        ActiveLeaderIn(await store.ReadAsync(cancellationToken));
 
     /// <summary>Returns the holder as soon as it renews the lease, or null if the lease expires first.</summary>
     async Task<LeaderInfo?> IElectionBackend.GetLivingLeaderAsync(CancellationToken cancellationToken)
@@ -32,7 +32,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
         if (store.ExpiresLeases) return await GetLeaderAsync(cancellationToken);
         using ILeaseWatch<T> watch = store.CreateWatch();
         T last = await store.ReadAsync(cancellationToken);
-        while (last.Leader is not null)
+        while (last.Leader is not null && !IsAbandoned(last))
         {
             await watch.WaitAsync(last, last.Remaining, cancellationToken);
             T next = await store.ReadAsync(cancellationToken);
@@ -50,7 +50,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
         T snapshot = await reader.ReadAsync(cancellationToken);
         while (true)
         {
-            LeaderInfo? leader = LeaderIn(snapshot);
+            LeaderInfo? leader = ActiveLeaderIn(snapshot);
             yield return leader;
             snapshot = await reader.ReadNextAsync(snapshot, trusts: next => next.Leader == leader, cancellationToken);
         }
@@ -96,6 +96,11 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
         TimeSpan? remaining = snapshot.Remaining == TimeSpan.MaxValue ? null : snapshot.Remaining;
         return new LeaseReading(LeaderIn(snapshot), remaining, snapshot.Version) { LeaseId = snapshot.LeaseId };
     }
+
+    private bool IsAbandoned(T snapshot) => DebugLease.IsAbandoned(snapshot.Leader, snapshot.Remaining, context.Options);
+
+    /// <summary>Some callers campaign only while nobody leads, and only a campaign ends an abandoned lease.</summary>
+    private LeaderInfo? ActiveLeaderIn(T snapshot) => LeaderIn(snapshot) is { } leader && !IsAbandoned(snapshot) ? leader : null;
 
     private LeaderInfo? LeaderIn(T snapshot)
     {

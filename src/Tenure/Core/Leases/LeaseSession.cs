@@ -41,7 +41,7 @@ internal sealed class LeaseSession<T>(
             if (isAvailable && await _lease.TryTakeAsync(snapshot, cancellationToken) is { } token)
             {
                 _token = token;
-                return context.Options.LeaseDuration;
+                return context.Options.StoredLease;
             }
         }
         finally
@@ -62,7 +62,7 @@ internal sealed class LeaseSession<T>(
         _lease.LiftTokensAsync(_token, above, cancellationToken);
 
     public async Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken) =>
-        await _lease.RenewAsync(cancellationToken) ? context.Options.LeaseDuration : TimeSpan.Zero;
+        await _lease.RenewAsync(cancellationToken) ? context.Options.StoredLease : TimeSpan.Zero;
 
     public async Task WaitForRemovalAsync(CancellationToken cancellationToken)
     {
@@ -158,7 +158,20 @@ internal sealed class LeaseSession<T>(
         // A late snapshot does no harm here, because the next attempt checks the stored lease.
         for (T? next = snapshot; next is not null; next = await _reader.JitterAsync(next, cancellationToken))
         {
-            while (!IsAvailable(next)) next = await _reader.ReadNextAsync(next, trusts: _ => true, cancellationToken);
+            while (!IsAvailable(next)) next = await ReadNextAsync(next, cancellationToken);
         }
+    }
+
+    private async Task<T> ReadNextAsync(T held, CancellationToken cancellationToken)
+    {
+        if (!DebugMark.IsIn(held.Leader?.CandidateId)) return await _reader.ReadNextAsync(held, trusts: _ => true, cancellationToken);
+
+        // An eviction must not rely on a late snapshot.
+        T read = await _reader.ReadAsync(cancellationToken);
+        if (IsAvailable(read)) return read;
+        if (DebugLease.IsAbandoned(read.Leader, read.Remaining, context.Options) && await store.TryEvictAsync(read, cancellationToken))
+            read = await _reader.ReadAsync(cancellationToken);
+        if (!IsAvailable(read)) await context.Runtime.DelayAsync(DebugLease.PollInterval, cancellationToken);
+        return read;
     }
 }

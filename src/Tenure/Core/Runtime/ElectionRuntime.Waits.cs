@@ -22,10 +22,10 @@ internal partial class ElectionRuntime
 
     /// <summary>Calls the action once, no earlier than after the delay. The action must not block.</summary>
     public ITimer StartTimer(TimeSpan delay, Action elapsed) =>
-        Time.CreateTimer(_ => elapsed(), state: null, delay.RoundUpToMilliseconds(), Timeout.InfiniteTimeSpan);
+        LimitTime.CreateTimer(_ => elapsed(), state: null, delay.RoundUpToMilliseconds(), Timeout.InfiniteTimeSpan);
 
     /// <summary>Limits several calls together, or a call that must have ended before the caller continues.</summary>
-    public TimeoutScope StartTimeout(TimeSpan timeout, CancellationToken cancellationToken) => new(timeout, Time, cancellationToken);
+    public TimeoutScope StartTimeout(TimeSpan timeout, CancellationToken cancellationToken) => new(timeout, LimitTime, cancellationToken);
 
     /// <summary>Limits one call, whether or not it observes its token.</summary>
     /// <exception cref="TimeoutException">The time is over.</exception>

@@ -24,6 +24,9 @@ internal partial class ElectionRuntime(TimeProvider time, TaskScheduler tasks, R
 
     public TimeProvider Time => time;
 
+    /// <summary>The clock of time limits. In a debugged process, the time at a breakpoint does not count.</summary>
+    public TimeProvider LimitTime { get => field ?? time; set; }
+
     /// <summary>
     /// The clock that measures leaderships. All of them share one clock. If two clocks read the wall clock at different
     /// moments, they would disagree about the elapsed time when somebody changes the wall clock.

@@ -46,6 +46,7 @@ internal sealed class GroupRunner
             NamesInterval = options.NamesInterval,
             MissingAfter = election.Options.LeaseDuration.AtLeast(MinMissingTime),
             SetAsideTime = options.SetAsideTime,
+            IgnoresCrashes = election.Options.IsInDevelopment && !options.HasSetAsideTime,
             StartsPerSecond = options.StartsPerSecond,
             MaxMoveTime = work.Names is null ? TimeSpan.Zero : (election.Options.DrainTimeout / 10).AtMost(MaxMoveTime),
         };

@@ -98,7 +98,7 @@ internal sealed class Membership
         long date = _runner.Election.Clock.Date;
         Report(record.Receive(), isStopping, now);
         names?.Receive(now);
-        MonotonicTime silenceEnd = record.LastResponse + (MaxSilentLeases * Options.LeaseDuration);
+        MonotonicTime silenceEnd = record.LastResponse + (MaxSilentLeases * Options.StoredLease);
         if (ReasonToEnd(now, silenceEnd) is { } reason)
         {
             _runner.IsNamesRecordDown |= HasLostNamesRecord(now);

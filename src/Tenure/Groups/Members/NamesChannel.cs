@@ -31,7 +31,7 @@ internal sealed class NamesChannel : IDisposable
         _record = new(new NamesDocument(runner.Election, runner.NameJournal.RecordDamaged), runner.Election.Runtime, OnResponse, wake);
     }
 
-    private TimeSpan Lease => _runner.Election.Options.LeaseDuration;
+    private TimeSpan Lease => _runner.Election.Options.StoredLease;
 
     private MonotonicTime SilenceEnd => MonotonicTime.Later(_sentAt, _record.LastResponse) + (Membership.MaxSilentLeases * Lease);
 

@@ -90,7 +90,7 @@ internal sealed class TickRun : IEndPolicy, IDisposable
 
         TimeSpan limit = _isGivenUp ? MinDrainTime : _election.Options.DrainTimeout.AtLeast(MinDrainTime);
         _working = working;
-        _drained = working.WaitAsync(limit, _election.Runtime.Time);
+        _drained = working.WaitAsync(limit, _election.Runtime.LimitTime);
         await Task.WhenAny(_drained, _decided.Task);
         if (working.IsCompleted) return await working;
         if (_result is { Status: not RunStatus.Succeeded } result) return result;
