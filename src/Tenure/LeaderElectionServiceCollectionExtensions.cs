@@ -7,6 +7,7 @@ using Tenure.Jobs;
 using Tenure.Groups;
 using Tenure.InMemory;
 using Tenure.Repair;
+using Tenure.Replicas;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -53,7 +54,8 @@ public static class LeaderElectionServiceCollectionExtensions
         services.TryAddSingleton(provider => Single<ILeaderElection>(provider, services));
         services.TryAddSingleton(provider => Single<ILeaderStatus>(provider, services));
         services.TryAddSingleton(provider => new TenureRepair(provider));
-        services.TryAddSingleton<WorkloadWatch>(JobWatch.Start);
+        services.TryAddSingleton(provider => new ReplicaReporter(provider));
+        services.TryAddSingleton<WorkloadWatch>(StartWatches);
         return builder;
 
         Registration RegistrationIn(IServiceProvider provider) => provider.GetRequiredKeyedService<Registration>(name);
@@ -102,6 +104,12 @@ public static class LeaderElectionServiceCollectionExtensions
             .AddSingleton(provider => AsHostFence(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey)))
             .AddSingleton<IHostedService>(provider =>
                 new FencedDirectoryCheck(provider.GetRequiredKeyedService<FencedDirectory>(serviceKey), services.ElectionNames()));
+    }
+
+    private static void StartWatches(HostedElection hosted, CancellationToken stopping)
+    {
+        JobWatch.Start(hosted, stopping);
+        hosted.Services.GetRequiredService<ReplicaReporter>().Start();
     }
 
     private static HostFence AsHostFence(FencedDirectory directory) => new(directory, () => directory.Peek().Scope);

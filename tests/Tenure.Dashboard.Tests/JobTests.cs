@@ -24,7 +24,8 @@ public sealed class JobTests(Browser browser)
             chromium, cluster.Members[0].ClientUrl, new() { ViewportSize = new() { Width = 1100, Height = 700 }, TimezoneId = "UTC" });
         const string Report = "#job-rows tr[data-key=report]";
 
-        await open.ShowsAsync(Report, "0 0 29 2 * (UTC)none yetFeb 29");
+        await open.ShowsAsync(Report, "0 0 29 2 * (UTC)none yetin ");
+        (await open.Page.GetAttributeAsync($"{Report} time", "title")).ShouldStartWith("Feb 29");
         await jobs["report"].RunNowAsync();
         await open.ShowsAsync(Report, "failed: FormatException");
         await open.ShowsAsync($"{Report} td.bad", "failing");

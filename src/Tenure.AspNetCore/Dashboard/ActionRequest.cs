@@ -19,7 +19,8 @@ internal sealed record ActionRequest(
     int? Partition,
     long? Token,
     RepairChoices? Choices,
-    string? Plan)
+    string? Plan,
+    long? FailedUntil)
 {
     private const int MaxBytes = 16 * 1024;
 

@@ -44,9 +44,10 @@ internal sealed record ApplicationJob : JobListItem
         return new(hosted, new JobOverview(hosted.Name, State: null, IsRegistered: true, isEnabled, Finding: null), now);
     }
 
-    /// <summary>Whether a job's row shows this problem of the health check.</summary>
-    public static bool Shows(ElectionProblem problem) =>
-        problem.Kind == JobSetMonitor.Invalid || JobReport.ProblemKinds.Contains(problem.Kind);
+    /// <summary>Whether this replica and those that run the job disagree on whether it needs attention.</summary>
+    public bool Contradicts(HashSet<string> failedJobs) =>
+        Set is not null && Problem != JobProblem.Unreachable && failedJobs.Contains(Summary.Id) != Passes(JobFilter.Problems)
+        && (failedJobs.Contains(Summary.Id) || !RunsHere(_overview));
 
     /// <summary>Whether only a read can show if other replicas still run this disabled job of a set.</summary>
     public bool NeedsRead(DateTimeOffset now) =>

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Tenure.Dashboard;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
+using Tenure.Replicas;
 
 namespace Tenure.AspNetCore;
 
@@ -22,10 +23,20 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
     private readonly (HostedElection Owner, Lazy<HashSet<string>> DisabledSources)[] _sets =
         [.. hosted.Where(ApplicationJob.IsSet).Select(set => (set, new Lazy<HashSet<string>>(() => DisabledSourcesOf(set))))];
 
-    public async Task<JobPage> ReadAsync(PageQuery query, Action<ProblemRow> report)
+    private HashSet<string> _failedJobs = [];
+
+    public async Task<JobPage> ReadAsync(PageQuery query, Task<ReplicaPage> replicas, Action<ProblemRow> report)
     {
         SemaphoreSlim slots = CreateSlots();
-        return await JobPage.OfAsync(await ListAsync(report), query, ReadRowAsync);
+        List<ApplicationJob> jobs = await ListAsync(report);
+
+        // The result of a run is not announced, so only the reports show which records are worth another read.
+        HashSet<string> failed = (await replicas).FailedJobs();
+        if (!Interlocked.Exchange(ref _failedJobs, failed).SetEquals(failed)) cache.Remove<JobSnapshot>();
+        ILookup<bool, ApplicationJob> byDoubt = jobs.ToLookup(job => job.Contradicts(failed));
+        ApplicationJob[] read =
+            await Task.WhenAll(byDoubt[true].Take(ReplicaReport.MaxItems).Select(job => ReadInTurnAsync(job, slots, report)));
+        return await JobPage.OfAsync<ApplicationJob>([.. byDoubt[false], .. read, .. byDoubt[true].Skip(read.Length)], query, ReadRowAsync);
 
         async Task<JobRow> ReadRowAsync(ApplicationJob job) =>
             (job.Problem == JobProblem.Unreachable ? job : await ReadInTurnAsync(job, slots, report)).ToRow();
@@ -47,9 +58,20 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
                 ?? throw RefusalException.BadRequest($"Several sets have a job '{name}'. Add 'set'.");
         }
 
-        if (problems.FirstOrDefault(problem => problem.Kind != Unread) is { } failure)
-            throw new RefusalException(StatusCodes.Status503ServiceUnavailable, failure.Message);
+        ThrowIfIncomplete(problems);
         throw RefusalException.NotFound($"This application has no job '{name}'.");
+    }
+
+    /// <summary>Returns the job with this name or its tenants, or without a name all jobs.</summary>
+    /// <exception cref="RefusalException">The list may be incomplete, or no job matches.</exception>
+    public async Task<ApplicationJob[]> FindAllAsync(string? name, string? set)
+    {
+        ConcurrentQueue<ProblemRow> problems = [];
+        ApplicationJob[] found = [.. (await ListAsync(problems.Enqueue))
+            .Where(job => name is null || job.Summary.HasName(name) || job.Summary.Source == name)
+            .Where(job => set is null || job.Set == set)];
+        ThrowIfIncomplete(problems);
+        return found.Length > 0 ? found : throw RefusalException.NotFound("This application has no such job.");
     }
 
     public async Task<JobDetails> ReadDetailsAsync(ApplicationJob job)
@@ -69,6 +91,12 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
         return history.Value is { } runs
             ? details with { Runs = [.. runs.Select(run => RunRow.Of(run.State, run.ErrorMessage))] }
             : details with { Job = details.Job with { Note = $"The history is unreadable: {history.Error!.Message}" } };
+    }
+
+    private static void ThrowIfIncomplete(IEnumerable<ProblemRow> problems)
+    {
+        if (problems.FirstOrDefault(problem => problem.Kind != Unread) is { } failure)
+            throw new RefusalException(StatusCodes.Status503ServiceUnavailable, failure.Message);
     }
 
     private static ApplicationJob Apply(ApplicationJob job, Reading<JobSnapshot> record, Action<ProblemRow> report)
@@ -169,7 +197,8 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
                 set.Name,
                 Unread,
                 $"this replica does not run {foreign} of its jobs, and the problems of {uncounted} of them are "
-                + "neither counted nor filtered; use the page of a replica that runs them, or tenure schedule"));
+                + $"counted only if another replica reports them, up to {ReplicaReport.MaxItems}; "
+                + "use the page of a replica that runs them, or tenure schedule"));
         }
 
         IEnumerable<ApplicationJob> ofCatalog = listed.Select(job => new ApplicationJob(owner, job, others.At));

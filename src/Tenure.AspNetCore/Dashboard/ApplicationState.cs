@@ -5,7 +5,8 @@ using Tenure.Dashboard;
 namespace Tenure.AspNetCore;
 
 /// <summary>
-/// Everything that the page shows of an application. The problems and refused writes are one replica's.
+/// Everything that the page shows of an application. The problems and refused writes are those of the replica that responds.
+/// Those of the others are in their reports.
 /// </summary>
 internal sealed record ApplicationState(
     string Application,
@@ -18,7 +19,8 @@ internal sealed record ApplicationState(
     GroupPage Groups,
     ElectionPage Elections,
     IReadOnlyList<RefusedRow> Refused,
-    DateTimeOffset RefusedSince);
+    DateTimeOffset RefusedSince,
+    ReplicaPage Replicas);
 
 /// <summary>A problem of an election, a group or a job set. Most kinds are those of the health check.</summary>
 internal sealed record ProblemRow(string Name, string Kind, string Message)
@@ -34,5 +36,6 @@ internal sealed record ProblemRow(string Name, string Kind, string Message)
 [JsonSerializable(typeof(ApplicationState))]
 [JsonSerializable(typeof(JobDetails))]
 [JsonSerializable(typeof(RepairView))]
+[JsonSerializable(typeof(RerunResult))]
 [JsonSerializable(typeof(ActionRequest))]
 internal sealed partial class ApplicationJson : JsonSerializerContext;

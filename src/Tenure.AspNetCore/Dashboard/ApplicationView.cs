@@ -4,6 +4,8 @@ using Microsoft.Extensions.Hosting;
 using Tenure.Dashboard;
 using Tenure.Groups;
 using Tenure.Protocols.Groups;
+using Tenure.Protocols.Schedules;
+using Tenure.Replicas;
 
 namespace Tenure.AspNetCore;
 
@@ -14,20 +16,21 @@ internal sealed class ApplicationView
 
     private readonly IServiceProvider _services;
     private readonly bool _isReadOnly;
+    private readonly LocalReplica _self;
+    private readonly ApplicationReplicas _replicas;
     private readonly HostedElection[] _hosted;
     private readonly DateTimeOffset _started;
 
-    public ApplicationView(IServiceProvider services, bool isReadOnly)
+    public ApplicationView(IServiceProvider services, LocalReplica self, bool isReadOnly)
     {
         _services = services;
         _isReadOnly = isReadOnly;
-        _hosted = [.. Registry.Of(services).Registrations
-            .Select(registration => HostedElection.Find(services, registration.Name))
-            .OfType<HostedElection>()
-            .OrderBy(hosted => hosted.Name, StringComparer.Ordinal)];
+        _self = self;
+        _hosted = [.. self.Hosted];
         Cache = new ReadCache(services.GetService<TimeProvider>() ?? TimeProvider.System);
         Jobs = new ApplicationJobs(_hosted, Cache);
         FormerJobs = new FormerJobs(_hosted, Cache);
+        _replicas = new ApplicationReplicas(self, Cache);
         _started = Cache.Now;
     }
 
@@ -41,13 +44,18 @@ internal sealed class ApplicationView
     {
         Cache.RemoveExpired();
         ConcurrentQueue<ProblemRow> failures = [];
-        Task<JobPage> jobs = Jobs.ReadAsync(query, failures.Enqueue);
+        Task<ReplicaPage> replicas = _replicas.ReadAsync();
+        Task<JobPage> jobs = Jobs.ReadAsync(query, replicas, failures.Enqueue);
         Task<IReadOnlyList<FormerJobRow>> formerJobs = FormerJobs.SearchAsync(query.Search, failures.Enqueue);
-        Task<GroupPage> groups = ReadGroupsAsync(query, failures.Enqueue);
-        Task<ElectionPage> elections = ReadElectionsAsync(query, failures.Enqueue);
+        // The headline and the search cover all groups and elections, not only those that show.
+        Task<GroupRow[]> groups = Task.WhenAll(
+            _hosted.Where(hosted => hosted.Registration.HasPartitions).Select(hosted => ReadGroupAsync(hosted, query, failures.Enqueue)));
+        Task<ElectionRow[]> elections = Task.WhenAll(
+            _hosted.Where(hosted => !hosted.Registration.HasManyElections).Select(hosted => ReadElectionAsync(hosted, failures.Enqueue)));
         await Task.WhenAll(jobs, formerJobs, groups, elections);
 
-        IEnumerable<ProblemRow> problems = failures.Concat(_hosted.SelectMany(ProblemsOf))
+        IEnumerable<ProblemRow> problems = failures
+            .Concat(_self.Problems.Select(problem => new ProblemRow(problem.Name, problem.Kind, problem.Message!)))
             .DistinctBy(problem => (problem.Name, problem.Kind))
             .OrderBy(problem => problem.Kind != ElectionProblem.ServiceUnreachable)
             .ThenBy(problem => problem.Name, StringComparer.Ordinal);
@@ -62,17 +70,38 @@ internal sealed class ApplicationView
             [.. problems.Take(MaxProblems)],
             await jobs,
             await formerJobs,
-            await groups,
-            await elections,
+            PageOf(await groups, query),
+            PageOf(await elections, await replicas, query),
             [.. refused.Take(RefusedWriteList.Capacity)],
-            _started);
+            _started,
+            (await replicas).With(LeaseHolders(await jobs, await groups, await elections)));
     }
 
-    /// <summary>Leaves out what the list of jobs shows.</summary>
-    private static IEnumerable<ProblemRow> ProblemsOf(HostedElection hosted) =>
-        from problem in hosted.Election.Health.GetStatus().ProblemsAndWarnings
-        where !ApplicationJob.Shows(problem)
-        select new ProblemRow(hosted.Name, problem.Kind, OneLine.Of(problem.Message));
+    private static IEnumerable<string?> LeaseHolders(JobPage jobs, GroupRow[] groups, ElectionRow[] elections) =>
+    [
+        .. jobs.Rows.SelectMany(job => job.Tenants?.Rows ?? [job])
+            .Where(job => job is { Last.Result: RunStatus.Running, IsRunAbandoned: false }).Select(job => job.Last!.Runner),
+        .. groups.SelectMany(group => group.Members).Where(member => member.HasLease).Select(member => member.Name),
+        .. elections.Select(election => election.Holder),
+    ];
+
+    private static GroupPage PageOf(GroupRow[] all, PageQuery query)
+    {
+        GroupRow[] found = [.. all.Where(query.Finds).OrderByDescending(group => IsDeserted(group) || group.Names?.Problems > 0)];
+        return new GroupPage(all.Length, found.Length, [.. found.Take(query.GroupLimit)])
+        {
+            Deserted = all.Count(IsDeserted),
+            NameProblems = all.Sum(group => group.Names?.Problems),
+        };
+
+        static bool IsDeserted(GroupRow group) => !group.Members.Any(member => member.HasLease);
+    }
+
+    private static ElectionPage PageOf(ElectionRow[] all, ReplicaPage replicas, PageQuery query)
+    {
+        ElectionRow[] found = [.. all.Where(row => query.Matches(row.Name) || query.Matches(row.Holder))];
+        return new(all.Length, found.Length, [.. found.Take(query.Limit).Select(row => row with { Since = replicas.StartOf(row) })]);
+    }
 
     private static StatusReader StatusOf(HostedElection group) => group.GetService<PartitionGroup>().Status;
 
@@ -82,32 +111,15 @@ internal sealed class ApplicationView
         return health.IsCampaigning || health.WaitsForOtherKind ? "stands by" : "is not campaigning";
     }
 
-    private async Task<ElectionPage> ReadElectionsAsync(PageQuery query, Action<ProblemRow> report)
+    private async Task<ElectionRow> ReadElectionAsync(HostedElection hosted, Action<ProblemRow> report)
     {
-        HostedElection[] all = [.. _hosted.Where(hosted => !hosted.Registration.HasManyElections)];
-        HostedElection[] found = [.. all.Where(hosted => query.Matches(hosted.Name))];
-        ElectionRow[] rows = await Task.WhenAll(found.Take(query.Limit).Select(ReadRowAsync));
-        return new ElectionPage(all.Length, found.Length, rows);
-
-        async Task<ElectionRow> ReadRowAsync(HostedElection hosted)
-        {
-            LeaderElection election = hosted.Election;
-            // With the role in the key, this replica's own victory or loss shows at once.
-            string role = RoleOf(election.Health);
-            (LeaderInfo? leader, _, Exception? error) = await Cache.GetAsync(
-                (hosted, role), ReadCache.Recent, timeout => election.GetLeaderAsync(timeout).AsTask());
-            if (error is not null) report(ProblemRow.Unreachable(hosted.Name, error));
-            return new(hosted.Name, leader?.CandidateId, leader?.TokenNumber) { Role = role, Error = error?.Message };
-        }
-    }
-
-    private async Task<GroupPage> ReadGroupsAsync(PageQuery query, Action<ProblemRow> report)
-    {
-        HostedElection[] all = [.. _hosted.Where(hosted => hosted.Registration.HasPartitions)];
-        HostedElection[] found = [.. all.Where(hosted => query.Matches(hosted.Name))];
-        GroupRow[] rows =
-            await Task.WhenAll(found.Take(query.GroupLimit).Select(hosted => ReadGroupAsync(hosted, query, report)));
-        return new GroupPage(all.Length, found.Length, rows);
+        LeaderElection election = hosted.Election;
+        // With the role in the key, this replica's own victory or loss shows at once.
+        string role = RoleOf(election.Health);
+        (LeaderInfo? leader, _, Exception? error) = await Cache.GetAsync(
+            (hosted, role), ReadCache.Recent, timeout => election.GetLeaderAsync(timeout).AsTask());
+        if (error is not null) report(ProblemRow.Unreachable(hosted.Name, error));
+        return new(hosted.Name, leader?.CandidateId, leader?.TokenNumber) { Role = role, Error = error?.Message };
     }
 
     private async Task<GroupRow> ReadGroupAsync(HostedElection hosted, PageQuery query, Action<ProblemRow> report)

@@ -5,17 +5,18 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Tenure.Dashboard;
+using Tenure.Replicas;
 
 namespace Tenure.AspNetCore;
 
 /// <summary>The page and its API as HTTP. They use neither the application's JSON options nor reflection.</summary>
-internal sealed class DashboardEndpoints(IServiceProvider services, bool isReadOnly)
+internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica replica, bool isReadOnly)
 {
     private static readonly TimeSpan ActionTimeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan RepairTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan BulkTimeout = TimeSpan.FromMinutes(10);
 
     private readonly ILogger _logger = services.GetRequiredService<ILogger<LeaderElection>>();
-    private readonly ApplicationView _view = new(services, isReadOnly);
+    private readonly ApplicationView _view = new(services, replica, isReadOnly);
 
     private delegate Task Change(string name, string verb, ActionRequest request, CancellationToken timeout);
 
@@ -26,6 +27,8 @@ internal sealed class DashboardEndpoints(IServiceProvider services, bool isReadO
         group.MapGet("api/job", Api(JobAsync));
         group.MapPost("api/jobs/{verb}", Api(http => ActAsync(http, ChangeJobAsync)));
         group.MapPost("api/groups/{verb}", Api(http => ActAsync(http, ChangeGroupAsync)));
+        group.MapPost("api/failed-ticks/count", Api(CountFailedTicksAsync));
+        group.MapPost("api/failed-ticks/run-again", Api(RunFailedTicksAsync));
         group.MapPost("api/repair/plan", Api(PlanRepairAsync));
         group.MapPost("api/repair/apply", Api(RepairAsync));
     }
@@ -87,6 +90,35 @@ internal sealed class DashboardEndpoints(IServiceProvider services, bool isReadO
         return OperatorActions.ApplyAsync(group, verb, request, timeout);
     }
 
+    /// <summary>It needs the right to act, because it reads every job.</summary>
+    private async Task CountFailedTicksAsync(HttpContext http)
+    {
+        RerunResult count = await RerunAsync(await ReadActionAsync(http), failedUntil: null, http.RequestAborted);
+        await http.Response.WriteAsJsonAsync(count, ApplicationJson.Default.RerunResult);
+    }
+
+    private async Task RunFailedTicksAsync(HttpContext http)
+    {
+        ActionRequest request = await ReadActionAsync(http);
+        long failedUntil = request.FailedUntil ?? throw ActionRequest.Missing("failedUntil");
+        string subject = OneLine.Of(request.Name ?? request.Set ?? "the application");
+        RerunResult result = null!;
+        await ApplyAsync(
+            http, "run-failed-ticks", subject, BulkTimeout, async timeout => result = await RerunAsync(request, failedUntil, timeout));
+        string user = NameOf(http.User);
+        _logger.DashboardRerun(user, result.Ticks, result.Jobs, result.OmittedJobs);
+        http.Response.StatusCode = StatusCodes.Status200OK;
+        await http.Response.WriteAsJsonAsync(result, ApplicationJson.Default.RerunResult);
+    }
+
+    private async Task<RerunResult> RerunAsync(ActionRequest request, long? failedUntil, CancellationToken cancellationToken)
+    {
+        // A cached catalog may lack the newest tenants.
+        _view.Cache.Clear();
+        ApplicationJob[] jobs = await _view.Jobs.FindAllAsync(request.Name, request.Set);
+        return await new BulkRerun(_view.Cache.Now, failedUntil).RunAsync(jobs, cancellationToken);
+    }
+
     /// <summary>It needs the right to act, because it reads every job, and may campaign.</summary>
     private async Task PlanRepairAsync(HttpContext http)
     {
@@ -106,7 +138,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, bool isReadO
     {
         ActionRequest request = await ReadActionAsync(http);
         string shown = request.Plan ?? throw ActionRequest.Missing("plan");
-        await ApplyAsync(http, request.Describe("repair"), subject: "the application", RepairTimeout, async timeout =>
+        await ApplyAsync(http, request.Describe("repair"), subject: "the application", BulkTimeout, async timeout =>
         {
             RepairPlan plan = await PlanAsync(request, timeout);
             if (RepairView.Of(plan).Plan != shown)

@@ -16,4 +16,8 @@ internal static partial class DashboardLogMessages
     [LoggerMessage(387, LogLevel.Warning,
         "Dashboard: '{Path}' allows anonymous users, so everybody who can reach it can use it")]
     public static partial void DashboardOpen(this ILogger logger, string path);
+
+    [LoggerMessage(601, LogLevel.Information,
+        "Dashboard: '{User}' requested {Ticks} failed ticks of {Jobs} jobs again; {OmittedJobs} jobs have ticks that were left out")]
+    public static partial void DashboardRerun(this ILogger logger, string user, int ticks, int jobs, int omittedJobs);
 }

@@ -55,6 +55,14 @@ internal sealed class ReadCache(TimeProvider clock)
         }
     }
 
+    public void Remove<T>()
+    {
+        lock (_gate)
+        {
+            foreach (var key in _entries.Keys.Where(key => key.Item1 == typeof(T))) _entries.Remove(key);
+        }
+    }
+
     public void Clear()
     {
         lock (_gate) _entries.Clear();
@@ -72,7 +80,7 @@ internal sealed class ReadCache(TimeProvider clock)
         catch (Exception exception)
         {
             Exception error = timeout.IsCancellationRequested
-                ? new TimeoutException($"The store has not responded within {ReadTimeout.TotalSeconds} s")
+                ? new TimeoutException($"The backend has not responded within {ReadTimeout.TotalSeconds} s")
                 : exception;
             return new Reading<T>(default, sent, error);
         }

@@ -20,7 +20,7 @@ internal sealed class RefusalException(int status, string message) : Exception(O
         LeaderElectionException => new(StatusCodes.Status409Conflict, exception.Message),
         ArgumentException => BadRequest(exception.Message.Split(" (Parameter '")[0]),
         OperationCanceledException => new(
-            StatusCodes.Status503ServiceUnavailable, "The store does not respond. The action may still take effect."),
+            StatusCodes.Status503ServiceUnavailable, "The backend does not respond. The action may still take effect."),
         _ => null,
     };
 }

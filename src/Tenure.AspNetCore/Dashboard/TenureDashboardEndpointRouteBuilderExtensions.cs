@@ -2,8 +2,11 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Tenure;
 using Tenure.AspNetCore;
+using Tenure.Replicas;
 
 namespace Microsoft.AspNetCore.Builder;
 
@@ -31,7 +34,18 @@ public static class TenureDashboardEndpointRouteBuilderExtensions
         // The output cache ignores a response's Cache-Control.
         group.WithMetadata(new OutputCacheAttribute { NoStore = true });
         DashboardAccess.Require(group, endpoints.ServiceProvider, pattern);
-        new DashboardEndpoints(endpoints.ServiceProvider, options.ReadOnly).MapTo(group);
+        LocalReplica replica = EnableReports(endpoints.ServiceProvider, options);
+        new DashboardEndpoints(endpoints.ServiceProvider, replica, options.ReadOnly).MapTo(group);
         return group;
+    }
+
+    private static LocalReplica EnableReports(IServiceProvider services, TenureDashboardOptions options)
+    {
+        if (services.GetService<ReplicaReporter>() is not { } reporter) return new LocalReplica(services);
+        reporter.HasDashboard = true;
+        reporter.Replica.WantsMessages |= options.KeepErrorMessages;
+        // The host may have no work that would start it.
+        services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.Register(reporter.Start);
+        return reporter.Replica;
     }
 }

@@ -5,4 +5,10 @@ public sealed class TenureDashboardOptions
 {
     /// <summary>Whether the page offers no actions, and its API refuses them.</summary>
     public bool ReadOnly { get; set; }
+
+    /// <summary>
+    /// Whether all replicas store the whole messages of their health problems in the backend, so that each page shows them. They
+    /// can quote exceptions.
+    /// </summary>
+    public bool KeepErrorMessages { get; set; }
 }

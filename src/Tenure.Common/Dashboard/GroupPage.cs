@@ -6,6 +6,12 @@ namespace Tenure.Dashboard;
 internal sealed record GroupPage(int Total, int Found, IReadOnlyList<GroupRow> Rows)
 {
     public static readonly GroupPage Empty = new(0, 0, []);
+
+    /// <summary>How many of all groups have no running member. Only an application counts them.</summary>
+    public int? Deserted { get; init; }
+
+    /// <summary>How many names of all groups have a problem. Only an application counts them.</summary>
+    public int? NameProblems { get; init; }
 }
 
 /// <param name="Name">The group's name.</param>

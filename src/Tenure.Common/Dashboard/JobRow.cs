@@ -43,6 +43,9 @@ internal sealed record JobRow(string Name, string Id, JobProblem? Problem)
     /// <summary>The runs of the record, the newest first.</summary>
     public IReadOnlyList<TimelineBar> Timeline { get; init; } = [];
 
+    /// <summary>Null unless the row represents all tenants of a job.</summary>
+    public TenantSummary? Tenants { get; init; }
+
     public static JobRow Of(JobListItem job, ScheduleState? state)
     {
         JobRow row = new(job.Summary.Name, job.Summary.Id, job.Problem);

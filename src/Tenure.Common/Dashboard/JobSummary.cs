@@ -4,10 +4,13 @@ namespace Tenure.Dashboard;
 
 /// <summary>The little of a job's record that is needed to search, filter and sort thousands of jobs.</summary>
 /// <remarks>The id is a name of the job that an operator's rename does not change, so links use it.</remarks>
-internal sealed record JobSummary(string Name, string Id, JobVerdict Verdict, int FailedTicks)
+internal sealed record JobSummary(string Name, string Id, JobVerdict Verdict, int FailedTicks, long? LastStart)
 {
+    /// <summary>The job of a tenant is named SOURCE:TENANT. For other names, it is null.</summary>
+    public string? Source { get; } = Id.LastIndexOf(':') is > 0 and var colon ? Id[..colon] : null;
+
     public static JobSummary Of(string id, ScheduleState? state, JobVerdict verdict) =>
-        new(state?.Name ?? id, id, verdict, state?.FailedTicks?.Count ?? 0);
+        new(state?.Name ?? id, id, verdict, state?.FailedTicks?.Count ?? 0, state?.Last?.Started);
 
     public bool HasName(string name) => Name == name || Id == name;
 }

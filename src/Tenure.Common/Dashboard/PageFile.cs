@@ -14,7 +14,8 @@ internal sealed class PageFile
     /// <param name="source">The name of the script that knows where the data comes from.</param>
     private PageFile(string source)
     {
-        string[] scripts = ["common", "jobs", "groups", "names", "elections", "actions", "repair", source, "dashboard"];
+        string[] scripts =
+            ["common", "jobs", "output", "groups", "names", "elections", "replicas", "actions", "repair", source, "dashboard"];
         string script = string.Join('\n', scripts.Select(name => Read($"{name}.js")));
         string style = Read("dashboard.css");
         Html = Read("dashboard.html")

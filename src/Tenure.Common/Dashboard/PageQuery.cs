@@ -21,6 +21,12 @@ internal sealed record PageQuery(
 
     public int GroupLimit => Math.Max(1, Limit / RowsPerGroup);
 
+    /// <summary>Whether the tenants of a job share one row.</summary>
+    public bool FoldsTenants { get; private init; }
+
+    /// <summary>The jobs whose row also lists tenants without a problem.</summary>
+    public IReadOnlyList<string> Unfolded { get; private init; } = [];
+
     /// <summary>The group to which <see cref="Names"/> applies; empty for all.</summary>
     private string Group { get; init; } = "";
 
@@ -38,6 +44,8 @@ internal sealed record PageQuery(
             Number("offset") ?? 0,
             Math.Clamp(Number("jobLimit") ?? limit, 1, MaxLimit))
         {
+            FoldsTenants = Text("fold") == "true",
+            Unfolded = [.. valuesOf("unfold").OfType<string>().Take(MaxOpen)],
             Group = Text("group"),
             Names = new NameQuery(
                 Text("nameSearch"),
@@ -51,7 +59,16 @@ internal sealed record PageQuery(
             int.TryParse(Text(name), NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : null;
     }
 
-    public NameQuery NamesOf(string group) => Group is "" || Group == group ? Names : NameQuery.First;
+    /// <summary>Unless the search has found the group itself, it applies to the group's names.</summary>
+    public NameQuery NamesOf(string group)
+    {
+        NameQuery names = Group is "" || Group == group ? Names : NameQuery.First;
+        return names.Search is "" && !Matches(group) ? names with { Search = Search } : names;
+    }
+
+    public bool Finds(GroupRow group) => Matches(group.Name)
+        || group.Members.Any(member => Matches(member.Name))
+        || (group.Names?.Found > 0 && NamesOf(group.Name).Search == Search);
 
     public bool Matches(string? name) => name?.Contains(Search, StringComparison.OrdinalIgnoreCase) == true;
 }

@@ -12,6 +12,9 @@ internal sealed class GroupList
     /// <summary>Each request parses the status records anew, so it reads only this much of them.</summary>
     private const int MaxStatusBytes = 512 * 1024;
 
+    /// <summary>In so many groups, a search also covers the names and the members.</summary>
+    private const int MaxSearchedGroups = 100;
+
     private static readonly NamePage TooMany =
         NamePage.Unavailable("there are too many names for this page; use `tenure partitions`");
 
@@ -31,7 +34,15 @@ internal sealed class GroupList
         int budget = MaxStatusBytes;
         foreach (var group in found.Take(query.GroupLimit))
             rows.Add(RowOf(root, group.Name, GroupFormat.ReadStored(group.Value.Span), query, ref budget));
-        return (new(groups.Count, found.Length, rows), [.. groups.Select(group => group.Name)]);
+
+        int count = found.Length;
+        foreach (var group in groups.Where(group => !query.Matches(group.Name)).Take(MaxSearchedGroups))
+        {
+            GroupRow row = RowOf(root, group.Name, GroupFormat.ReadStored(group.Value.Span), query, ref budget);
+            if (query.Finds(row) && ++count <= query.GroupLimit) rows.Add(row);
+        }
+
+        return (new(groups.Count, count, rows), [.. groups.Select(group => group.Name)]);
     }
 
     private static GroupRow RowOf(StoreRoot root, string group, GroupState? state, PageQuery query, ref int budget)

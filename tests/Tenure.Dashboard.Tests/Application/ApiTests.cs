@@ -27,6 +27,8 @@ public sealed class ApiTests
             ("jobs/run-again", new { name = "report", tick = "2024-02-28T00:00:00Z" }, "409 Job 'report': cannot run"),
             ("jobs/cancel", new { name = "report" }, "409 Job 'report' has no run to cancel."),
             ("jobs/rename", new { name = "report", newName = " " }, "400 "),
+            ("failed-ticks/run-again", new { }, "400 The request needs 'failedUntil'."),
+            ("failed-ticks/count", new { name = "other" }, "404 This application has no such job."),
             ("groups/grow", new { name = "shop", count = 2 }, "404 This application has no group 'shop'."),
             ("groups/raise-tokens", new { name = "orders", token = -1 }, "400 "),
             ("groups/choose-owner", new { name = "orders", partition = 0, member = "x" }, "404 Group 'orders' has no member 'x'."),

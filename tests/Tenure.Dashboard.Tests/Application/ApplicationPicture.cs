@@ -17,6 +17,8 @@ internal static class ApplicationPicture
         ("reindex", Schedule.Never, "UTC"),
         ("statement:acme", "0 6 1 * *", "America/Denver"),
         ("statement:globex", "0 6 1 * *", "Asia/Tokyo"),
+        ("statement:initech", "0 6 1 * *", "UTC"),
+        ("statement:umbrella", "0 6 1 * *", "UTC"),
     ];
 
     public static async Task TakeAsync(IBrowser chromium, string folder)
@@ -32,7 +34,8 @@ internal static class ApplicationPicture
         await using OpenPage open = await OpenPage.OpenAsync(
             chromium, first.Url, new() { ViewportSize = new() { Width = 1280, Height = 700 }, TimezoneId = "Europe/Berlin" });
         await open.ShowsAsync("#filters", "Paused 1");
-        await open.ShowsAsync("#summary", "1 job needs attention");
+        await open.ShowsAsync("#summary", "1 job and 2 tenants need attention");
+        await Eventually.IsTrueAsync("all have reported", async _ => await open.Page.Locator("#replica-rows .good").CountAsync() == 3);
         await open.Page.ScreenshotAsync(new() { Path = Path.Combine(folder, "dashboard-application.png"), FullPage = true });
 
         void Add(WebApplicationBuilder builder)
@@ -47,7 +50,8 @@ internal static class ApplicationPicture
 
     private static async Task WorkAsync(string job, int round)
     {
-        bool fails = (job, round) is ("invoices", >= Rounds - 1) or ("import-orders", 8);
+        bool fails = (job, round)
+            is ("invoices", >= Rounds - 1) or ("import-orders", 8) or ("statement:acme" or "statement:globex", Rounds);
         await Pictures.PassAsync(TimeSpan.FromMilliseconds(fails ? 1200 : Random.Shared.Next(300, 800)));
         if (fails) throw new TimeoutException();
     }

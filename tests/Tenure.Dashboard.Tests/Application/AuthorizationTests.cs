@@ -117,6 +117,7 @@ public sealed class AuthorizationTests
 
         (await replica.GetAsync("../../status/api/state")).GetProperty("isReadOnly").GetBoolean().ShouldBeTrue();
         (await replica.PostAsync("../../status/api/jobs/resume", Report)).ShouldBe("403 This dashboard is read-only.");
+        (await replica.PostAsync("../../status/api/failed-ticks/run-again", new { failedUntil = 0 })).ShouldStartWith("403 ");
         (await replica.Jobs.GetJob("report").GetStatusAsync())!.IsPaused.ShouldBeTrue();
     }
 

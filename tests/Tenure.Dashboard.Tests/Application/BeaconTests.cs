@@ -34,7 +34,7 @@ public sealed class BeaconTests(Browser browser)
         await open.PollAsync("#problem-rows", $"cannot reach the beacon of 'web-2' at {closed.LocalEndPoint}");
         await open.PollAsync("#problem-rows", $"cannot listen on {taken.LocalEndpoint}");
         await leadership.ResignAsync();
-        await open.PollAsync("#summary", "1 problem");
+        await open.PollAsync("#replica-rows", "1 problem");
         taken.Stop();
         await open.PollAsync("#summary", "No problems");
     }

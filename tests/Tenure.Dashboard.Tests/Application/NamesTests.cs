@@ -28,15 +28,18 @@ public sealed class NamesTests(Browser browser)
         (await server.Page.Locator(".names td button").CountAsync()).ShouldBe(0);
 
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
-        await open.ShowsAsync("#summary", "1 name needs attention");
+        await open.ShowsAsync("#summary", "1 group tenant");
+        (await open.Page.Locator(".grid span").CountAsync()).ShouldBe(0);
         await open.ShowsAsync(".owners tr", "web-1active30 names");
         await open.ShowsAsync(FirstRow, $"{Hostile}web-1set aside until");
         await open.Page.GetByRole(AriaRole.Button, new() { Name = "Next" }).ClickAsync();
         await open.ShowsAsync(FirstRow, "t28web-1running");
         await open.ShowsAsync(".names nav", "21 to 30 of 30");
-        await open.Page.GetByLabel("Find a name").FillAsync("T37");
+        await open.Page.GetByLabel("Search").FillAsync("T37");
         await open.ShowsAsync(FirstRow, "t37");
-        await open.Page.GetByLabel("Find a name").FillAsync("w");
+        await server.Page.GetByLabel("Search").FillAsync("T37");
+        await server.ShowsAsync(FirstRow, "t37");
+        await open.Page.GetByLabel("Search").FillAsync("w");
         await open.ShowsAsync(FirstRow, Hostile);
         await open.ShowsAsync(".names tbody th", "WW\uFFFD");
         await PageTests.ShouldBeAccessibleAsync(open);

@@ -77,6 +77,10 @@ public sealed class PageTests(Browser browser)
         await replica.Jobs.GetJob("statement", "t9000").RunNowAsync();
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
 
+        await open.PollAsync("#job-rows tr:nth-child(2)", "t9000");
+        await open.Page.ClickAsync("#job-rows .tenants th button");
+        await open.ShowsAsync("#job-rows .tenant", "t0017");
+        await open.Page.GetByText("Show all 10,000 tenants").ClickAsync();
         await open.PollAsync("#job-rows tr:first-child", "statement:t9000");
         await open.ShowsAsync("#job-rows tr:nth-child(2)", "statement:t5000Expression: '<b>'");
         await open.ShowsAsync("#job-rows tr:nth-child(2)", "cannot run");
@@ -87,9 +91,9 @@ public sealed class PageTests(Browser browser)
         await open.ShowsAsync("#job-rows tr:last-child", "statement:t5000");
         await open.Page.GetByLabel("Search").FillAsync("T900");
         await open.Page.ClickAsync("#job-rows tr:only-child a");
-        await open.ShowsAsync("#no-messages", "set KeepErrorMessages");
+        await open.ShowsAsync("#no-output", "set KeepOutput");
         await ActAsync(open, "Dismiss failures");
-        await open.PollAsync("#summary", "1 job needs attention");
+        await open.PollAsync("#summary", "1 tenant needs attention");
 
         int before = store.Reads;
         Stopwatch time = Stopwatch.StartNew();
@@ -114,7 +118,7 @@ public sealed class PageTests(Browser browser)
         await ActAsync(open, "Resume: web-2");
         await open.PollAsync(".owners tr", "web-2active3");
         await open.PollAsync("#election-rows tr", "reportweb-");
-        await open.ShowsAsync("#no-refused", "None on this replica, web-1");
+        await open.ShowsAsync("#no-refused", "None on the replicas that report");
         await ShouldBeAccessibleAsync(open);
 
         await open.Page.ClickAsync("#job-rows a");
@@ -173,7 +177,7 @@ public sealed class PageTests(Browser browser)
         replica.Role = "operator";
 
         await TestRun.Choose<Func<Task>>(server.KillAsync, inLongRun: server.PauseAsync)();
-        await open.PollAsync("#summary", "The store cannot be reached");
+        await open.PollAsync("#summary", "The backend cannot be reached");
         await open.PollAsync("#job-rows tr", "reportunknown");
         await TestRun.Choose<Func<Task>>(server.ServeAsync, inLongRun: server.ResumeAsync)();
         await open.PollAsync("#job-rows td.good", "good");
@@ -259,7 +263,7 @@ public sealed class PageTests(Browser browser)
     }
 
     /// <summary>Strips the prefix <c>/edge</c>, replaces the host, and sends each request to the next replica.</summary>
-    private static Task<Replica> StartProxyAsync(params Replica[] replicas)
+    internal static Task<Replica> StartProxyAsync(params Replica[] replicas)
     {
         int requests = 0;
         return Replica.StartAsync(

@@ -1,8 +1,9 @@
 // ---- An operator's actions. Each needs a confirmation, because the rows can move under the pointer.
 // An action has a label, a path and a body to post, a text that explains it, and perhaps a field for the user to fill.
 
-// Longer than the application waits for its store.
+// Longer than the application waits for its backend.
 const actionTimeout = 40_000;
+const bulkTimeout = 610_000;
 let openAction = null;
 let noticeTimer = 0;
 
@@ -27,6 +28,37 @@ const runPastTick = (job, tick) => ({
     + "Anything else happens again, also what another scheduler did before this job existed."),
   field: { name: "tick", label: "Its time, such as 2027-01-31T02:30:00+01:00", value: tick ?? "" },
 });
+
+// Without a job, it applies to the whole application.
+const runFailedTicks = job => ({
+  label: "Run all failed ticks again",
+  text: "Counting the failed ticks …",
+  name: job?.name ?? state.application,
+  path: "failed-ticks/run-again",
+  body: job ? jobAddress(job) : {},
+  isBulk: true,
+});
+
+const ticksOfJobs = ({ ticks, jobs }) => `${counted(ticks, "failed tick")} of ${counted(jobs, "job")}`;
+
+function showBulkResult(text, { omittedJobs, omissions }) {
+  put(byId("confirm-text"), omittedJobs > 0 ? `${text} Ticks of ${counted(omittedJobs, "job")} are left out:` : text);
+  byId("confirm-omissions").replaceChildren(...omissions.map(({ reason, jobs, example }) =>
+    create("li", { textContent: `${example}${jobs > 1 ? ` and ${number.format(jobs - 1)} more` : ""}: ${reason}` })));
+}
+
+async function countFailedTicks(action) {
+  const { value: count, error } = await post("failed-ticks/count", action.body, bulkTimeout);
+  if (openAction !== action) return;
+  if (error) {
+    put(byId("confirm-text"), "Nothing was requested.");
+    return putOrHide(byId("confirm-error"), error);
+  }
+  showBulkResult(count.ticks > 0 ? `${ticksOfJobs(count)} will run again, each with its own time.` : "No failed tick can run again.", count);
+  action.body = { ...action.body, failedUntil: count.failedUntil };
+  put(byId("confirm-submit"), `Run ${counted(count.ticks, "tick")} again`);
+  byId("confirm-submit").ariaDisabled = count.ticks === 0;
+}
 
 const dismissFailures = job => onJob(job, "dismiss", "Dismiss failures",
   "The failed ticks, and any lost ones, stay undone, and are no longer reported. The history keeps them."
@@ -57,6 +89,7 @@ function jobActions({ job, pendingReruns }) {
     },
     { ...removeJob(job), closesDetails: true },
     (isRunning(job) || job.isRetrying || pendingReruns.length > 0) && cancelRun(job),
+    job.failedTicks.length > 1 && runFailedTicks(job),
     (job.failedTicks.length > 0 || job.problem === "Failing") && dismissFailures(job),
     job.problem === "InFuture" && onJob(job, "reset", "Reset", "The job counts from now. Ticks that a wrong clock has started will start again."),
   ];
@@ -105,7 +138,7 @@ function putActions(node, candidates, subject) {
     const button = node.children[index] ?? node.appendChild(create("button", { type: "button" }));
     put(button, action.label);
     if (subject) button.ariaLabel = `${action.label}: ${subject}`;
-    button.onclick = () => confirmAction(action);
+    button.onclick = () => confirmAction({ ...action });
   });
 }
 
@@ -114,7 +147,8 @@ function confirmAction(action) {
   put(byId("confirm-title"), `${action.label}: ${action.name}`);
   put(byId("confirm-text"), action.text);
   put(byId("confirm-submit"), action.label);
-  byId("confirm-submit").ariaDisabled = false;
+  byId("confirm-submit").ariaDisabled = Boolean(action.isBulk);
+  byId("confirm-omissions").replaceChildren();
   byId("confirm-error").hidden = true;
   byId("confirm-field").replaceChildren();
   if (action.field) {
@@ -122,6 +156,7 @@ function confirmAction(action) {
     byId("confirm-field").appendChild(create("label")).append(label, create("input", { required: true, autocomplete: "off", ...input }));
   }
   byId("confirm").showModal();
+  if (action.isBulk) countFailedTicks(action);
 }
 
 const post = (path, body, timeout) => request(path, {
@@ -139,16 +174,19 @@ async function submitAction(event) {
   const button = byId("confirm-submit");
   if (button.ariaDisabled === "true") return;
   button.ariaDisabled = true;
-  const { error } = await post(action.path, { ...action.body, ...Object.fromEntries(new FormData(event.target)) }, actionTimeout);
+  const body = { ...action.body, ...Object.fromEntries(new FormData(event.target)) };
+  const { value: result, error } = await post(action.path, body, action.isBulk ? bulkTimeout : actionTimeout);
+  const outcome = result ? `Requested ${ticksOfJobs(result)}.` : `“${action.label}” was accepted for ${action.name}.`;
 
   // The user may have closed the dialog while the request was under way.
   if (byId("confirm").open && openAction === action) {
+    if (result?.omittedJobs > 0) return showBulkResult(outcome, result);
     button.ariaDisabled = false;
     if (error) return putOrHide(byId("confirm-error"), error);
     byId("confirm").close();
     if (action.closesDetails) location.hash = "";
   }
-  notify(error ?? `“${action.label}” was accepted for ${action.name}.`);
+  notify(error ?? (result?.omittedJobs > 0 ? `${outcome} Others were left out.` : outcome));
 }
 
 function notify(text) {

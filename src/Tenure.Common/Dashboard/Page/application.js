@@ -1,36 +1,36 @@
-// ---- The source for MapTenure: one replica of an application. Behind a load balancer, each response may be another's.
+// ---- The source for MapTenure: an application. Behind a load balancer, each response may come from another replica.
 
 const source = {
   api: "api",
   interval: 2000,
   timeout: 15_000,
   silence: "The application does not respond.",
-  noMessages: "To see error messages here, set KeepErrorMessages in the job’s options. They are also in the log of the replica.",
-  origin: () => `This replica is ${state.replica}.`,
-  noElections: () => "No election has this in its name.",
+  origin: () => `The last response came from ${withoutAddress(state.replica)}.`,
+  noElections: () => "",
+
+  noOutput: (failure, keepsOutput) => keepsOutput
+    ? "The last failed run has no output, although others have: its replica lacks KeepOutput, or has not stored it. See that replica’s log."
+    : `To see the stack trace and the log of a failed run here, set KeepOutput in the job’s options.${failure.message ? "" : " For its message alone, set KeepErrorMessages."}`,
 
   show() {
-    const { jobs, groups, elections, problems } = state;
+    const { jobs, groups, elections, replicas } = state;
     const [summary, kind] = applicationCondition();
-    const totals = Object.entries({ job: jobs, group: groups, election: elections })
-      .map(([noun, { total }]) => total > 0 && counted(total, noun));
-    putHeadline(summary, [state.application, ...totals, state.isReadOnly && "read-only"], kind);
-    byId("election-section").hidden = elections.total === 0;
-    byId("problem-section").hidden = problems.length === 0;
-    fill(byId("problem-rows"), [...problems.keys()], index => index, ["name", "name bad"], (cells, index) => {
-      put(cells[0], problems[index].name);
-      put(cells[1], problems[index].message);
-    });
+    const totals = Object.entries({ job: jobs.total, group: groups.total, election: elections.total, replica: replicas.rows.length })
+      .map(([noun, total]) => total > 0 && counted(total, noun));
+    const isIncomplete = replicas.note || replicas.rows.some(replica => replica.state === "Unreported");
+    putHeadline(summary, [state.application, ...totals, isIncomplete && "not all replicas report", state.isReadOnly && "read-only"], kind);
+    byId("election-section").hidden = elections.found === 0;
+    showReplicas();
     showFormerJobs();
   },
 
   showElection(cells, row) {
     put(cells[0], row.name);
-    put(cells[6], row.role);
+    putTime(cells[4], row.since, row.token === null ? "" : "not reported");
   },
 
-  refusedNote: () => `${state.refused.length === 0 ? "None on" : "These are the writes of"} this replica, ${state.replica}, `
-    + `since ${moment(state.refusedSince)}. Each replica knows only its own.`,
+  refused: () => state.replicas.rows.flatMap(replica => replica.report?.refused ?? []).sort((a, b) => Date.parse(b.last) - Date.parse(a.last)),
+  refusedNote: () => source.refused().length === 0 ? "None on the replicas that report, since they started." : "",
 };
 
 function showFormerJobs() {
@@ -43,15 +43,30 @@ function showFormerJobs() {
   });
 }
 
-function applicationCondition() {
-  const { jobs, groups, problems } = state;
-  if (problems.some(problem => problem.kind === "service_unreachable")) return ["The store cannot be reached", "bad"];
+// Returns what needs attention, as links with their counts.
+function headlineLinks() {
+  const { jobs, groups, replicas } = state;
   // A row can be newer than the counts.
-  const count = Math.max(jobs.problems, jobs.rows.filter(job => job.problem || job.failedTicks.length > 0).length);
-  if (count > 0) return [needAttention(count, "job"), "bad"];
-  const names = groups.rows.reduce((sum, group) => sum + (group.names?.problems ?? 0), 0);
-  if (names > 0) return [needAttention(names, "name"), "bad"];
-  if (problems.length > 0) return [counted(problems.length, "problem"), "warn"];
-  const isDeserted = group => !group.members.some(member => member.hasLease);
-  return groups.rows.some(isDeserted) ? ["A group has no running member", "warn"] : ["No problems", "good"];
+  const ofJobs = Math.max(jobs.problems, jobs.rows.filter(job => job.problem || job.failedTicks.length > 0).length);
+  const link = (count, noun, section, filter) => ({ count, text: counted(count, noun), section, filter });
+  return [
+    link(ofJobs - jobs.tenantProblems, "job", "job-section", "problems"),
+    link(jobs.tenantProblems, "tenant", "job-section", "problems"),
+    link(groups.deserted, "group", "group-section"),
+    link(groups.nameProblems, "group tenant", "group-section"),
+    link(replicas.rows.filter(replicaNeedsAttention).length, "replica", "replicas"),
+  ].filter(({ count }) => count > 0);
+}
+
+function applicationCondition() {
+  const toReplicas = text => ({ text, section: "replicas" });
+  if (state.problems.some(problem => problem.kind === "service_unreachable")) return [toReplicas("The backend cannot be reached"), "bad"];
+  const links = headlineLinks();
+  if (links.length > 0) {
+    const list = links.flatMap((link, index) => [index === links.length - 1 ? " and " : ", ", link]).slice(1);
+    return [[...list, links.length === 1 && links[0].count === 1 ? " needs attention" : " need attention"], "bad"];
+  }
+  if (state.problems.length > 0) return [toReplicas(counted(state.problems.length, "problem")), "warn"];
+  const awaited = state.replicas.rows.filter(replica => replica.state === "Awaited").length;
+  return awaited > 0 ? [["No problems so far; checking ", toReplicas(counted(awaited, "replica"))], ""] : ["No problems", "good"];
 }

@@ -9,7 +9,8 @@ const source = {
   timeout: 5000,
   silence: "This member does not respond.",
   advice: "Try the page of another member.",
-  noMessages: "Error messages are in the log of the replica that ran the job.",
+  noOutput: () => "The error is in the log of the replica that ran the job. With KeepOutput, it is also on the application’s page.",
+  refused: () => state.refused,
   origin: () => `Member ${nameOf(state.self)} serves this page.`,
 
   show() {
@@ -28,7 +29,7 @@ const source = {
 
   noElections(total) {
     if (state.hasUsers) return hiddenByUsers;
-    if (total === 0) return state.electionsSince ? "There is none in the store." : noMajorityYet;
+    if (total === 0) return state.electionsSince ? "There is none in this cluster." : noMajorityYet;
     return shown.search ? "No election and no leader has this in its name."
       : "There are only idle jobs, which need no leader, or the seats of groups, which a search shows.";
   },
@@ -148,7 +149,7 @@ function showChanges() {
   const some = shown.allChanges ? all : all.slice(0, 6);
   fill(byId("change-rows"), some, change => change.term, ["", "name", "number", "", "number wide"], (cells, change, index) => {
     const before = all[index + 1];
-    putTime(cells[0], change.since, "");
+    putMoment(cells[0], change.since);
     put(cells[1], nameOf(change.leader));
     put(cells[2], change.gap === null ? "" : span(change.gap));
     put(cells[3], describeCause(change, before));

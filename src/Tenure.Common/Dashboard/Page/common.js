@@ -4,11 +4,13 @@
 
 const minute = 60_000;
 const pageSize = 50;
-const shown = { range: null, limit: pageSize, allChanges: false, open: new Set(), search: "", filter: "all", offset: 0, names: null };
+const shown = { range: null, limit: pageSize, allChanges: false, open: new Set(), unfolded: new Set(), search: "", filter: "all", offset: 0, names: null, section: null };
 let state = null;
 
 const byId = id => document.getElementById(id);
 const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
+const copyOf = template => byId(template).content.firstElementChild.cloneNode(true);
+const matchesSearch = (...texts) => texts.some(text => text?.toLowerCase().includes(shown.search.toLowerCase()));
 
 // ---- Words
 
@@ -20,8 +22,8 @@ const number = new Intl.NumberFormat("en");
 
 function moment(text) {
   const at = new Date(text);
-  const today = new Date().toDateString() === at.toDateString();
-  const day = at.getFullYear() === new Date().getFullYear() ? calendar : calendarWithYear;
+  const today = new Date(state.now).toDateString() === at.toDateString();
+  const day = at.getFullYear() === new Date(state.now).getFullYear() ? calendar : calendarWithYear;
   return today ? clock.format(at) : `${day.format(at)}, ${clock.format(at)}`;
 }
 
@@ -32,6 +34,14 @@ function span(milliseconds) {
   if (seconds < 100) return `${Math.round(seconds)} s`;
   if (seconds < 5400) return `${Math.round(seconds / 60)} min`;
   return seconds < 172_800 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86_400)} days`;
+}
+
+// The browser's clock may be wrong, so the present is that of the last response.
+function relative(text) {
+  const age = Date.parse(state.now) - Date.parse(text);
+  if (Math.abs(age) < 1000) return "now";
+  const length = Math.abs(age) < 10_000 ? `${Math.round(Math.abs(age) / 1000)} s` : span(age);
+  return age > 0 ? `${length} ago` : `in ${length}`;
 }
 
 const counted = (count, noun) => `${number.format(count)} ${noun}${count === 1 ? "" : "s"}`;
@@ -47,16 +57,21 @@ function put(node, value) {
   if (node.textContent !== text) node.textContent = text;
 }
 
-function putTime(cell, value, otherwise) {
-  const key = value ?? otherwise;
-  if (cell.dataset.value === key) return;
-  cell.dataset.value = key;
+function putTime(cell, value, otherwise, format = relative) {
   if (!value) return put(cell, otherwise);
-  const time = document.createElement("time");
-  time.dateTime = value;
-  time.title = new Date(value).toISOString();
-  time.textContent = moment(value);
-  cell.replaceChildren(time);
+  if (cell.firstElementChild?.dateTime !== value)
+    cell.replaceChildren(create("time", { dateTime: value, title: `${moment(value)} (${new Date(value).toISOString()})` }));
+  put(cell.firstElementChild, format(value));
+}
+
+// For a time that identifies its row, such as a tick.
+const putMoment = (cell, value) => putTime(cell, value, "", moment);
+
+// Keeps the cell on one line, so that a long text moves nothing. The whole text shows when the user points at it.
+function putClipped(cell, text) {
+  put(cell, text);
+  cell.classList.add("clipped");
+  cell.title = text ?? "";
 }
 
 function mark(node, name) {
@@ -66,30 +81,36 @@ function mark(node, name) {
   node.dataset.mark = name;
 }
 
-// Gives the table one row for each item. A row stays the same element as long as its key is there.
-function fill(body, items, keyOf, classes, update) {
-  const rows = new Map([...body.children].map(row => [row.dataset.key, row]));
-  const focused = body.contains(document.activeElement) ? document.activeElement : null;
+// Gives the parent one child for each item. A child stays the same element as long as its key is there.
+function reconcile(parent, items, keyOf, createChild, update) {
+  const keys = items.map((item, index) => String(keyOf(item, index)));
+  const wanted = new Set(keys);
+  const focused = parent.contains(document.activeElement) ? document.activeElement : null;
+  const children = new Map();
+  // Removing comes first, because a child that moves loses its selection.
+  for (const child of [...parent.children]) {
+    if (wanted.delete(child.dataset.key)) children.set(child.dataset.key, child);
+    else child.remove();
+  }
   items.forEach((item, index) => {
-    const key = String(keyOf(item));
-    let row = rows.get(key);
-    rows.delete(key);
-    if (!row) {
-      row = document.createElement("tr");
-      row.dataset.key = key;
-      classes.forEach((name, column) => {
-        const cell = document.createElement(column === 0 ? "th" : "td");
-        if (column === 0) cell.scope = "row";
-        if (name) cell.className = name;
-        row.append(cell);
-      });
-    }
-    if (body.children[index] !== row) body.insertBefore(row, body.children[index] ?? null);
-    update(row.children, item, index);
+    const child = children.get(keys[index]) ?? createChild(item);
+    children.delete(keys[index]);
+    child.dataset.key ??= keys[index];
+    if (parent.children[index] !== child) parent.insertBefore(child, parent.children[index] ?? null);
+    update(child, item, index);
   });
-  for (const row of rows.values()) row.remove();
-  // A row that moves loses the focus.
+  // It also loses the focus.
   if (focused?.isConnected && document.activeElement !== focused) focused.focus();
+}
+
+// Gives the table one row for each item, with a cell for each of the classes.
+function fill(body, items, keyOf, classes, update) {
+  const createRow = () => {
+    const row = create("tr");
+    row.append(...classes.map((className, column) => column === 0 ? create("th", { className, scope: "row" }) : create("td", { className })));
+    return row;
+  };
+  reconcile(body, items, keyOf, createRow, (row, item, index) => update(row.children, item, index));
 }
 
 function putMarked(node, [text, kind]) {
@@ -111,8 +132,11 @@ function rebuild(node, data, build) {
   node.replaceChildren(...build());
 }
 
-function putHeadline(summary, details, kind) {
-  put(byId("summary"), summary);
+// The headline is a text, or a list of texts and of links to sections.
+function putHeadline(parts, details, kind) {
+  rebuild(byId("summary"), parts, () => [parts].flat().map(part => part.section
+    ? create("a", { href: `#${part.section}`, textContent: part.text, onclick: event => openSection(event, part) }) : part));
+  const summary = byId("summary").textContent;
   put(byId("details"), details.filter(Boolean).join(" · "));
   mark(byId("headline"), kind);
   document.title = `${{ bad: "✖ ", warn: "! " }[kind] ?? ""}${summary} – Tenure`;

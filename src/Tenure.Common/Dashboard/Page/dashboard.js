@@ -2,7 +2,6 @@
 
 // Only the browser knows the page's address: a proxy may strip a prefix, and the last slash may be missing.
 const apiUrl = `${location.origin}${location.pathname.replace(/\/*$/, "/")}${source.api}`;
-let respondedAt = null;
 let timer = 0;
 let polls = 0;
 
@@ -30,8 +29,9 @@ async function request(path, options = {}) {
 function requestState(job) {
   // Above a job's details, only the headline shows.
   const query = new URLSearchParams(job ? { limit: 1 }
-    : { limit: shown.limit, search: shown.search, filter: shown.filter, offset: shown.offset, jobLimit: pageSize, ...shown.names });
+    : { limit: shown.limit, search: shown.search, filter: shown.filter, offset: shown.offset, jobLimit: pageSize, fold: !shown.search, ...shown.names });
   for (const name of shown.open) query.append("open", name);
+  for (const name of shown.unfolded) query.append("unfold", name);
   return request(`state?${query}`);
 }
 
@@ -46,7 +46,6 @@ async function refresh() {
   timer = setTimeout(refresh, source.interval);
   if (overview.error) return showFailure(overview.error);
   state = overview.value;
-  respondedAt = new Date();
   show(job, details);
 }
 
@@ -56,19 +55,21 @@ function show(job, details) {
   byId("stale").hidden = true;
   byId("overview").hidden = Boolean(job);
   source.show();
-  put(byId("origin"), `${source.origin()} Times are in the time zone of this browser; point at one for UTC.`);
+  put(byId("origin"), `${source.origin()} Times are in the time zone of this browser; point at one for its date and for UTC.`);
   if (job) return showJobDetails(job, details);
   showJobs();
   showGroups();
   showElections();
   showRefused();
   closeJobDetails();
+  byId(shown.section)?.scrollIntoView({ block: "nearest" });
+  shown.section = null;
 }
 
 function showFailure(error) {
   document.body.classList.add("stale");
   putHeadline("The state is unknown", [], "bad");
-  const sentences = [error, respondedAt && `You see its state as of ${moment(respondedAt)}.`, source.advice];
+  const sentences = [error, state && `You see its state as of ${moment(state.now)}.`, source.advice];
   putOrHide(byId("stale"), sentences.filter(Boolean).join(" "));
 }
 
@@ -84,7 +85,20 @@ function changeView(change) {
   refresh();
 }
 
-// Each new list costs reads at the store, so the page waits for a pause in the typing.
+function showList(search, filter) {
+  byId("search").value = search;
+  byId("filters").querySelector(`[value=${filter}]`).checked = true;
+  if (chosenJob()) location.hash = "";
+  changeView({ search, filter, offset: 0, names: null });
+}
+
+function openSection(event, { section, filter = "all" }) {
+  event.preventDefault();
+  shown.section = section;
+  showList("", filter);
+}
+
+// Each new list costs reads at the backend, so the page waits for a pause in the typing.
 function refreshAfterTyping() {
   polls++;
   clearTimeout(timer);
@@ -92,7 +106,7 @@ function refreshAfterTyping() {
 }
 
 byId("search").addEventListener("input", event => {
-  Object.assign(shown, { search: event.target.value.trim(), limit: pageSize, offset: 0 });
+  Object.assign(shown, { search: event.target.value.trim(), limit: pageSize, offset: 0, names: null });
   if (chosenJob()) location.hash = "";
   refreshAfterTyping();
 });

@@ -1,7 +1,7 @@
 // ---- Elections, and the writes of their former leaders
 
 function showRefused() {
-  const { refused } = state;
+  const refused = source.refused().filter(row => matchesSearch(row.election, row.holder));
   byId("refused").hidden = refused.length === 0;
   putOrHide(byId("no-refused"), source.refusedNote());
   fill(byId("refused-rows"), refused, row => `${row.token} ${row.election}`, ["", "name", "name", "number", "number wide", "name wide"], (cells, row) => {
@@ -18,7 +18,7 @@ function showElections() {
   const { rows, found, total } = state.elections;
   byId("elections").hidden = rows.length === 0;
   putOrHide(byId("no-elections"), rows.length > 0 ? "" : source.noElections(total));
-  const columns = ["name", "name", "number", "number cluster", "wide cluster", "number wide cluster", "wide application"];
+  const columns = ["name", "name", "number token", "number cluster", "since", "number wide cluster"];
   fill(byId("election-rows"), rows, row => row.name, columns, (cells, row) => {
     putMarked(cells[1], leaderOf(row));
     put(cells[2], row.token);

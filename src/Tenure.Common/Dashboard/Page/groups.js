@@ -10,17 +10,9 @@ const partitionCount = count => counted(count, "partition");
 function showGroups() {
   const { rows, found, total } = state.groups;
   byId("group-section").hidden = total === 0;
+  byId("group-legend").hidden = rows.every(group => group.names);
   byId("no-groups").hidden = rows.length > 0;
-  const list = byId("groups");
-  const parts = new Map([...list.children].map(part => [part.dataset.key, part]));
-  rows.forEach((group, index) => {
-    const part = parts.get(group.name) ?? byId("group-template").content.firstElementChild.cloneNode(true);
-    parts.delete(group.name);
-    part.dataset.key = group.name;
-    if (list.children[index] !== part) list.insertBefore(part, list.children[index] ?? null);
-    showGroup(part, group);
-  });
-  for (const part of parts.values()) part.remove();
+  reconcile(byId("groups"), rows, group => group.name, () => copyOf("group-template"), showGroup);
   showMore(byId("more-groups"), found, rows);
 }
 
@@ -41,6 +33,8 @@ function showGroup(part, group) {
   table.hidden = rows.length === 0;
   table.ariaLabel = `Owners in ${group.name}`;
   table.classList.toggle("dense", owners.length > maxNumberedCells);
+  // A group of names has thousands of partitions, which mean nothing to its user.
+  table.classList.toggle("of-names", Boolean(group.names));
   fill(table.tBodies[0], rows, member => member.seat, ["name", "wide", "number", "grid", "actions"], (cells, member) => {
     const [status, statusKind] = memberStatus(member, owned.get(member.seat).length);
     put(cells[0], withoutAddress(member.name));
@@ -49,7 +43,7 @@ function showGroup(part, group) {
     mark(cells[1], statusKind);
     put(cells[2], group.names ? nameCountOf(member) : number.format(owned.get(member.seat).length));
     mark(cells[3], member.hasLease ? "" : "bad");
-    showCells(cells[3], owned.get(member.seat).map(partition => [partition, group.members.find(next => next.seat === successors[partition])?.name]));
+    if (!group.names) showCells(cells[3], owned.get(member.seat).map(partition => [partition, group.members.find(next => next.seat === successors[partition])?.name]));
     putActions(cells[4], memberActions(group, member, owned.get(nobody)), member.name);
   });
   putActions(part.querySelector("span.actions"), groupActions(group, owners.length), group.name);
@@ -98,7 +92,7 @@ function showCells(cell, entries) {
 function showGroupChanges(part, group) {
   const [last] = group.changes;
   part.querySelector("details").hidden = !last;
-  put(part.querySelector("summary"), last && `Last change at ${moment(last.at)}: ${last.reason}`);
+  put(part.querySelector("summary"), last && `Last change ${relative(last.at)}: ${last.reason}`);
   const table = part.querySelector("table.changes");
   table.ariaLabel = `Changes of ${group.name}`;
   fill(table.tBodies[0], [...group.changes.keys()], index => index, ["", "number", "name"], (cells, index) => {

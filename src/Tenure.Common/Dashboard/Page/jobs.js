@@ -17,7 +17,7 @@ const skipReasons = {
   StillRunning: "the job was still running",
   ScheduleChanged: "the schedule was changed",
   Removed: "the job was removed",
-  RecordLost: "the store lost the job’s record",
+  RecordLost: "the backend lost the job’s record",
   RanEarly: "a wrong clock had already run it",
 };
 
@@ -95,24 +95,77 @@ function showJobs() {
   byId("jobs-truncated").hidden = !isTruncated;
   for (const input of byId("filters").elements) put(input.nextElementSibling, number.format(state.jobs[input.value] ?? total));
 
-  const columns = ["name", "name wide", "", "number wide", "name wide", "wide", "wide", "", "actions wide"];
-  fill(byId("job-rows"), rows, job => job.set ? `${job.name}\n${job.set}` : job.name, columns, (cells, job) => {
-    const last = asKnown(job, job.last);
-    rebuild(cells[0], job.id, () => [create("a", { href: jobLink(job), textContent: job.name })]);
-    put(cells[1], scheduleOf(job));
-    putTime(cells[2], last?.started, job.expression ? "none yet" : "");
-    put(cells[3], last && durationOf(last));
-    if (job.problem === "Invalid") putMarked(cells[4], [job.note, "bad"]);
-    else putMarked(cells[4], last ? resultOf(last) : ["", ""]);
-    cells[4].title = last ? `on ${last.runner}` : "";
-    putBars(cells[5], job.timeline.map(run => asKnown(job, run)));
-    putTime(cells[6], job.next, "");
-    putMarked(cells[7], jobCondition(job));
-    cells[7].title = job.note ?? "";
-    putActions(cells[8], [job.expression && mainAction(job)], job.name);
+  putActions(byId("bulk-actions"), [runFailedTicks()]);
+  // The button keeps its place, so that nothing moves when a tick fails. Unread jobs may have failed ticks too.
+  byId("bulk-actions").classList.toggle("unused", state.jobs.failedTicks === 0 && !state.problems?.some(problem => problem.kind === "jobs_unread"));
+
+  const columns = ["name", "name wide", "wide", "number wide", "name wide", "wide", "wide", "", "actions wide"];
+  const keyOf = ({ job, kind }) => [job.name, job.set, ["tenants", "more"].includes(kind) && kind].filter(Boolean).join("\n");
+  fill(byId("job-rows"), rows.flatMap(linesOf), keyOf, columns, (cells, { job, kind, show }) => {
+    if (cells[0].parentElement.className !== kind) cells[0].parentElement.className = kind;
+    show(cells, job);
   });
 
   showPager(byId("pager"), state.jobs, shown.offset, pageSize, offset => changeView({ offset }));
+}
+
+// A job with tenants has a row for them all, rows for some of them, and one that leads to the rest.
+function linesOf(job) {
+  if (!job.tenants) return [{ job, kind: "", show: showJob }];
+  const { rows, found } = job.tenants;
+  return [
+    { job, kind: "tenants", show: showTenants },
+    ...rows.map(tenant => ({ job: tenant, kind: "tenant", show: cells => showJob(cells, tenant, tenantOf(tenant, job)) })),
+    rows.length > 0 && rows.length < found && { job, kind: "more", show: showMoreTenants },
+  ].filter(Boolean);
+}
+
+const tenantOf = (tenant, job) => tenant.name.startsWith(`${job.name}:`) ? tenant.name.slice(job.name.length + 1) : tenant.name;
+
+function showJob(cells, job, label = job.name) {
+  const last = asKnown(job, job.last);
+  rebuild(cells[0], [job.id, label], () => [create("a", { href: jobLink(job), textContent: withoutOverrides(label), title: job.name })]);
+  putClipped(cells[1], scheduleOf(job));
+  putTime(cells[2], last?.started, job.expression ? "none yet" : "");
+  put(cells[3], last && durationOf(last));
+  const [result, kind] = job.problem === "Invalid" ? [job.note, "bad"] : last ? resultOf(last) : ["", ""];
+  putClipped(cells[4], result);
+  mark(cells[4], kind);
+  if (last) cells[4].title += ` on ${last.runner}`;
+  putBars(cells[5], job.timeline.map(run => asKnown(job, run)));
+  putTime(cells[6], job.next, "");
+  putMarked(cells[7], jobCondition(job));
+  cells[7].title = job.note ?? "";
+  putActions(cells[8], [job.expression && mainAction(job)], job.name);
+}
+
+function tenantsCondition({ problem, tenants: { found, problems, paused, unread } }) {
+  if (problem === "Unreachable") return ["unknown", "bad"];
+  if (problems > 0) return [counted(problems, "problem"), "bad"];
+  if (unread > 0) return [`${number.format(unread)} not read`, "warn"];
+  return paused > 0 ? [paused === found ? "paused" : `${number.format(paused)} paused`, "warn"] : ["good", "good"];
+}
+
+function showTenants(cells, job) {
+  const { found, running, failedTicks, lastStart } = job.tenants;
+  const toggle = () => {
+    if (!shown.unfolded.delete(job.name)) shown.unfolded.add(job.name);
+    refresh();
+  };
+  rebuild(cells[0], job.name, () => [create("button", { type: "button", textContent: job.name, onclick: toggle })]);
+  cells[0].firstChild.ariaExpanded = shown.unfolded.has(job.name);
+  put(cells[1], counted(found, "tenant"));
+  putTime(cells[2], lastStart, "");
+  putClipped(cells[4], [failedTicks > 0 && counted(failedTicks, "failed tick"), running > 0 && `${number.format(running)} running`].filter(Boolean).join(", "));
+  mark(cells[4], failedTicks > 0 ? "bad" : "");
+  putTime(cells[6], job.next, "");
+  putMarked(cells[7], tenantsCondition(job));
+  putActions(cells[8], [failedTicks > 0 && { ...runFailedTicks(job), label: "Run all again" }], job.name);
+}
+
+function showMoreTenants(cells, { name, tenants }) {
+  rebuild(cells[0], name, () => [create("button", { type: "button", onclick: () => showList(`${name}:`, shown.filter) })]);
+  put(cells[0].firstChild, `Show all ${counted(tenants.found, "tenant")}`);
 }
 
 function showJobDetails(chosen, { value: details, error }) {
@@ -129,7 +182,9 @@ function showJobDetails(chosen, { value: details, error }) {
   showFacts(details);
   showFailedTicks(details);
   showSkips(details);
-  showRuns(details.job, details.runs.map(run => asKnown(details.job, run)));
+  const runs = details.runs.map(run => asKnown(details.job, run));
+  showOutputs(details.job, runs);
+  showRuns(details.job, runs);
 }
 
 // Gives the focus back to the link that has opened the details.
@@ -137,28 +192,30 @@ function closeJobDetails() {
   if (byId("job").hidden) return;
   byId("job").hidden = true;
   if (document.activeElement === byId("search")) return;
-  [...byId("job-rows").querySelectorAll("a")].find(link => link.textContent === byId("job-name").textContent)?.focus();
+  [...byId("job-rows").querySelectorAll("a")].find(link => link.title === byId("job-name").textContent)?.focus();
 }
 
 function showFacts({ job, lastSuccess, skipped, pendingReruns }) {
+  const inFull = time => `${relative(time)} (${moment(time)})`;
   const facts = [
     ["Condition", ...jobCondition(job)],
     job.problem ? ["Problem", job.note, "bad"] : ["Note", job.note, "warn"],
     ["Schedule", scheduleOf(job)],
-    ["Next run", job.next && moment(job.next)],
+    ["Next run", job.next && inFull(job.next)],
     ["Ticks to run again", pendingReruns.map(moment).join(" · ")],
-    ["Last success", job.expression && (lastSuccess ? moment(lastSuccess) : "none yet")],
+    ["Last success", job.expression && (lastSuccess ? inFull(lastSuccess) : "none yet")],
     ["Skipped", Object.entries(skipped).map(([reason, count]) => `${counted(count, "tick")}: ${describeSkip(reason)}`).join(" · ")],
     ["Job set", job.set],
   ].filter(([, text]) => text);
-  rebuild(byId("job-facts"), facts, () => facts.flatMap(([term, text, kind]) =>
-    [create("dt", { textContent: term }), create("dd", { textContent: text, className: `condition ${kind ?? ""}` })]));
+  const parts = facts.flatMap(([term, text, kind]) => [{ tag: "dt", term, text: term }, { tag: "dd", term, text, kind }]);
+  reconcile(byId("job-facts"), parts, ({ tag, term }) => tag + term, ({ tag }) => create(tag, { className: "condition" }),
+    (node, { text, kind }) => putMarked(node, [text, kind ?? ""]));
 }
 
 function showFailedTicks({ job }) {
   byId("job-failures").hidden = job.failedTicks.length === 0;
   fill(byId("failure-rows"), job.failedTicks, tick => tick, ["", "actions"], (cells, tick) => {
-    putTime(cells[0], tick, "");
+    putMoment(cells[0], tick);
     putActions(cells[1], [runAgain(job, tick, "Run again")], moment(tick));
   });
 }
@@ -166,8 +223,8 @@ function showFailedTicks({ job }) {
 function showSkips({ job, skips }) {
   byId("job-skips").hidden = skips.length === 0;
   fill(byId("skip-rows"), skips, skip => `${skip.first} ${skip.reason}`, ["", "wide", "number", "", "actions"], (cells, skip) => {
-    putTime(cells[0], skip.first, "");
-    putTime(cells[1], skip.last, "");
+    putMoment(cells[0], skip.first);
+    putMoment(cells[1], skip.last);
     put(cells[2], number.format(skip.count));
     put(cells[3], describeSkip(skip.reason));
     putActions(cells[4], [skip.count === 1 ? runAgain(job, skip.last, "Run") : runPastTick(job, skip.first)], moment(skip.first));
@@ -186,16 +243,14 @@ function showRuns(job, runs) {
   putBars(byId("job-timeline"), recent);
   put(byId("job-scale"), `${counted(recent.length, "run")} since ${moment(recent.at(-1).started)}. `
     + `The highest bar is ${span(longestOf(recent))}, and striped runs did not succeed.`);
-  const lacksMessages = runs.some(run => run.result === "Failed" && !run.isCancelled) && !runs.some(run => run.message);
-  putOrHide(byId("no-messages"), lacksMessages ? source.noMessages : "");
 
   const newestOfTick = new Map(runs.toReversed().map(run => [run.tick, run]));
   const columns = ["", "wide", "number wide", "name wide", "wide", "name message", "actions"];
-  fill(byId("run-rows"), runs, run => `${run.tick} ${run.attempt} ${run.started}`, columns, (cells, run) => {
-    putTime(cells[0], run.tick, "");
+  fill(byId("run-rows"), runs, runKey, columns, (cells, run) => {
+    putMoment(cells[0], run.tick);
     putTime(cells[1], run.started, "");
     put(cells[2], durationOf(run));
-    put(cells[3], withoutAddress(run.runner));
+    putClipped(cells[3], withoutAddress(run.runner));
     put(cells[4], triggerOf(run));
     putMarked(cells[5], resultOf(run));
     const isUnfinished = newestOfTick.get(run.tick) === run && ["Failed", "Interrupted"].includes(run.result);

@@ -1,9 +1,9 @@
-// ---- The names of a group, those with a problem first. The user searches or pages in one group at a time.
+// ---- The names of a group, those with a problem first. The user pages in one group at a time.
 
 const namePageSize = 20;
 
 const nameView = group =>
-  shown.names?.group === group.name ? shown.names : { group: group.name, nameSearch: "", nameOffset: 0 };
+  shown.names?.group === group.name ? shown.names : { group: group.name, nameOffset: 0 };
 
 // A bidirectional override could make one name read like another.
 const withoutOverrides = name => name.replace(/[\u202A-\u202E\u2066-\u2069]/g, "\uFFFD");
@@ -17,9 +17,7 @@ function showNames(part, group) {
   if (rows.length === 0 && view.nameOffset > 0) return changeView({ names: { ...view, nameOffset: 0 } });
 
   putOrHide(part.querySelector(".note"), note && `Incomplete: ${note}.`);
-  part.querySelector(".title").hidden = total === 0;
   part.querySelector(".empty").hidden = rows.length > 0 || total === 0;
-  showNameSearch(part.querySelector("input"), group, view);
   showNamePager(part.querySelector("nav"), group, view);
 
   const table = part.querySelector("table");
@@ -28,11 +26,11 @@ function showNames(part, group) {
   const columns = ["name", "name wide", "", "wide", "number wide", "name wide", "actions"];
   fill(table.tBodies[0], rows, row => row.name, columns, (cells, row) => {
     put(cells[0], withoutOverrides(row.name));
-    put(cells[1], row.owner && withoutAddress(row.owner));
+    putClipped(cells[1], row.owner && withoutAddress(row.owner));
     putMarked(cells[2], nameCondition(row));
     putTime(cells[3], row.since, "");
     put(cells[4], row.failures > 0 ? number.format(row.failures) : "");
-    put(cells[5], row.error);
+    putClipped(cells[5], row.error);
     putActions(cells[6], [row.state === "SetAside" && releaseName(group, row.name)], row.name);
   });
 }
@@ -41,14 +39,6 @@ function nameCondition(row) {
   if (row.setAsideUntil) return [`${row.description} until ${moment(row.setAsideUntil)}`, "bad"];
   if (row.hasProblem) return [row.description, "bad"];
   return [row.description, row.state === "Running" ? "good" : "warn"];
-}
-
-function showNameSearch(input, group, view) {
-  if (input.value.trim() !== view.nameSearch) input.value = view.nameSearch;
-  input.oninput = () => {
-    shown.names = { group: group.name, nameSearch: input.value.trim(), nameOffset: 0 };
-    refreshAfterTyping();
-  };
 }
 
 function showNamePager(pager, group, view) {

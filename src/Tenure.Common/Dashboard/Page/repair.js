@@ -1,6 +1,5 @@
 // ---- The repair of all elections, jobs and groups. It shows its plan first, and again after each choice.
 
-const repairTimeout = 610_000;
 const maxSteps = 200;
 let repairPlan = null;
 let repairRequests = 0;
@@ -26,7 +25,7 @@ function beginRepairRequest(text) {
 
 async function planRepair() {
   const sent = beginRepairRequest("Comparing …");
-  const { value, error } = await post("repair/plan", { choices: repairChoices() }, repairTimeout);
+  const { value, error } = await post("repair/plan", { choices: repairChoices() }, bulkTimeout);
   if (sent !== repairRequests) return;
   if (error) {
     put(byId("repair-text"), "Nothing was changed.");
@@ -51,7 +50,7 @@ async function applyRepair(event) {
   if (!repairPlan) return;
   const { plan, steps } = repairPlan;
   beginRepairRequest("Repairing …");
-  const { error } = await post("repair/apply", { choices: repairChoices(), plan }, repairTimeout);
+  const { error } = await post("repair/apply", { choices: repairChoices(), plan }, bulkTimeout);
   if (error && byId("repair").open) {
     await planRepair();
     return putOrHide(byId("repair-error"), error);

@@ -50,6 +50,9 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
         }
     }
 
+    /// <summary>When the candidate's last leadership has begun.</summary>
+    public DateTimeOffset LeadsSince { get; private set; }
+
     /// <summary>The token number of the candidate's last leadership, which may still last.</summary>
     public long? LastToken => _leadership?.Token.Number;
 
@@ -94,6 +97,7 @@ internal sealed class ElectionHealth(LeaderElectionOptions options, TimeProvider
 
     public void Leads(Leadership leadership)
     {
+        LeadsSince = time.GetUtcNow();
         _leadership = leadership;
         _polledLeader = null;
         lock (_gate) _vacantSince = null;

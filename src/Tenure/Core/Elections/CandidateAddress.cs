@@ -16,6 +16,8 @@ internal static class CandidateAddress
     public static string Join(string name, Uri? address) =>
         address is not null && IsValid(address) ? $"{name}@{address.AbsoluteUri}" : name;
 
+    public static string NameOf(string candidateId) => Of(candidateId) is null ? candidateId : candidateId[..candidateId.LastIndexOf('@')];
+
     /// <summary>Returns null if the name does not end with an address.</summary>
     public static Uri? Of(string candidateId)
     {

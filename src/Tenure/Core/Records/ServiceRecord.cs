@@ -9,7 +9,7 @@ namespace Tenure.Records;
 internal sealed class ServiceRecord(ElectionContext context, IVersionedObject stored, CancellationToken disposed) : IVersionedObject
 {
     /// <summary>The tightest service is Kubernetes, whose annotations hold 256 KiB of text.</summary>
-    private const int MaxContentLength = 128 * 1024;
+    public const int MaxContentLength = 128 * 1024;
 
     private const int MaxKeyLength = 128;
 

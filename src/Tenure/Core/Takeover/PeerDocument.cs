@@ -5,32 +5,19 @@ namespace Tenure.Takeover;
 
 /// <summary>
 /// The record that lists the beacons of the replicas of an election, a job set or a group. It only says whom to watch, and
-/// is no consent to an eviction. Each replica restores its own entry, so a damaged content counts as empty (ADR 81).
+/// is no consent to an eviction (ADR 81).
 /// </summary>
-internal sealed class PeerDocument(LeaderElection election) : Document<PeerEntry[]>(election.OpenRecord(Key))
+internal sealed class PeerDocument(LeaderElection election) : EntryListDocument<PeerEntry>(election.OpenRecord(Key))
 {
     public const string Key = "tenure-peers";
 
     /// <summary>An entry has less than 1,000 bytes, so they fit into a record.</summary>
     public const int MaxEntries = 128;
 
-    private const int CurrentFormat = 1;
-
-    protected override PeerEntry[] Missing => [];
-
-    protected override PeerEntry[] Parse(ReadOnlySpan<byte> content)
+    protected override PeerEntry[] ParseEntries(ReadOnlySpan<byte> content)
     {
-        try
-        {
-            if (JsonSerializer.Deserialize(content, BeaconJson.Default.StoredFormat) is { Format: > CurrentFormat and var format })
-                throw new LeaderElectionException($"{Name} has format {format}, which needs a later version", isTransient: false);
-            StoredPeer?[] peers = JsonSerializer.Deserialize(content, BeaconJson.Default.StoredPeers)?.Peers ?? [];
-            return [.. peers.Select(EntryOf).OfType<PeerEntry>().DistinctBy(entry => entry.Beacon).Take(MaxEntries)];
-        }
-        catch (JsonException)
-        {
-            return [];
-        }
+        StoredPeer?[] peers = JsonSerializer.Deserialize(content, BeaconJson.Default.StoredPeers)?.Peers ?? [];
+        return [.. peers.Select(EntryOf).OfType<PeerEntry>().DistinctBy(entry => entry.Beacon).Take(MaxEntries)];
     }
 
     protected override byte[] Serialize(PeerEntry[] state)

@@ -1,0 +1,55 @@
+// ---- What runs have left behind: a panel for each, with its progress, its stack trace and its last log lines.
+// Panels and lines stay the same elements, so that a refresh neither closes a panel nor clears a selection.
+
+const libraryFrame = /^\s+at (System|Microsoft|Npgsql|MySqlConnector|Dapper|Polly|StackExchange|Amazon|Azure|Tenure(?!\S*\.Tests\.))\./;
+const logLevels = { Trace: "trce", Debug: "dbug", Information: "info", Warning: "warn", Error: "fail", Critical: "crit" };
+
+const runKey = run => `${run.tick} ${run.attempt} ${run.started}`;
+const hasFailed = run => run.result === "Failed" && !run.isCancelled;
+
+function showOutputs(job, runs) {
+  const kept = runs.filter(run => run.output);
+  const failure = runs.find(hasFailed);
+  byId("job-outputs").hidden = kept.length === 0;
+  putOrHide(byId("no-output"), failure && !failure.output ? source.noOutput(failure, kept.length > 0) : "");
+
+  const cause = job.problem || job.failedTicks.length > 0 ? kept.find(hasFailed) : null;
+  const createPanel = run => Object.assign(copyOf("output-template"), { open: run === cause || run.result === "Running" });
+  reconcile(byId("outputs"), kept, run => `${job.id} ${runKey(run)}`, createPanel, showOutput);
+}
+
+function showOutput(panel, run) {
+  const { stackTrace, lines, omittedLines, progress, progressText, traceId } = run.output;
+  putMarked(panel.querySelector("summary .condition"), resultOf({ ...run, message: null }));
+  put(panel.querySelector("summary .layout"), `· tick of ${moment(run.tick)} · on ${withoutAddress(run.runner)}`);
+
+  const bar = panel.querySelector("progress");
+  bar.parentElement.hidden = progress === null && !progressText;
+  bar.hidden = progress === null;
+  bar.value = progress ?? 0;
+  put(bar.nextElementSibling, [progress !== null && `${Math.floor(progress * 100 + 1e-9)}%`, progressText].filter(Boolean).join(" · "));
+
+  const stack = panel.querySelector(".stack");
+  rebuild(stack, stackTrace, () => (stackTrace?.split(/\r?\n/) ?? []).map(line => create("div", { className: kindOfFrame(line), textContent: line })));
+  putOrHide(panel.querySelector(".omitted"), omittedLines > 0 ? `Only the log has the ${counted(omittedLines, "earlier line")}.` : "");
+  showLog(panel.querySelector(".log"), lines, omittedLines);
+  putOrHide(panel.querySelector(".trace"), traceId && `Trace id ${traceId}`);
+}
+
+function kindOfFrame(line) {
+  if (libraryFrame.test(line) || /^\s*--- /.test(line)) return "library";
+  return /^\s+at /.test(line) ? "own" : "";
+}
+
+// It follows the newest line, unless the user has scrolled up.
+function showLog(log, lines, omittedLines) {
+  const follows = log.scrollTop + log.clientHeight >= log.scrollHeight - 4;
+  reconcile(log, lines, (line, index) => `${omittedLines + index} ${line.time}`, createLogLine, () => {});
+  if (follows) log.scrollTop = log.scrollHeight;
+}
+
+function createLogLine({ time, level, category, message }) {
+  const line = create("div", { className: level, title: category });
+  line.append(create("span", { textContent: `${clock.format(new Date(time))} ${logLevels[level] ?? level} ${category.split(".").at(-1)} ` }), message);
+  return line;
+}

@@ -1,0 +1,52 @@
+// ---- The replicas of an application, and their problems
+
+// By default, a message that may quote an exception comes only from its own replica. Behind a load balancer, it would come and go.
+let knownMessages = new Map();
+
+const replicaKey = replica => replica.report?.id ?? replica.name;
+const replicaNeedsAttention = replica => replica.state === "Silent" || replica.report?.problemCount > 0;
+// The SDK appends the whole hash of the commit.
+const shortVersion = version => version?.replace(/(\+[0-9a-f]{7})[0-9a-f]+$/, "$1");
+
+function replicaCondition({ state: condition, report, aliveAt }) {
+  if (condition === "Unreported") return ["does not report", "warn"];
+  if (condition === "Silent") return [`does not respond; last seen ${relative(aliveAt)}`, "bad"];
+  if (report.problemCount > 0) return [counted(report.problemCount, "problem"), "bad"];
+  return condition === "Awaited" ? ["checking …", "warn"] : ["good", "good"];
+}
+
+// The problems that the page's own reads have found, and that no report has.
+const problemsOfPage = () => state.problems.filter(({ name, kind }) =>
+  !state.replicas.rows.some(({ report }) => report?.problems.some(problem => problem.name === name && problem.kind === kind)));
+
+function showReplicas() {
+  const rows = state.replicas.rows.filter(({ name, report }) => matchesSearch(name, report?.application, shortVersion(report?.version)));
+  byId("replica-section").hidden = rows.length === 0;
+  fill(byId("replica-rows"), rows, replicaKey, ["name", "name wide", "name", "name wide", "wide", ""], (cells, replica) => {
+    put(cells[0], withoutOverrides(replica.name));
+    putClipped(cells[1], replica.report?.application);
+    putClipped(cells[2], shortVersion(replica.report?.version));
+    putClipped(cells[3], shortVersion(replica.report?.tenureVersion));
+    putTime(cells[4], replica.report?.started, "");
+    putMarked(cells[5], replicaCondition(replica));
+  });
+  putOrHide(byId("replica-note"), state.replicas.note);
+  showProblems();
+}
+
+function showProblems() {
+  const reported = state.replicas.rows.flatMap(replica => (replica.report?.problems ?? [])
+    .map(problem => ({ ...problem, replica: replica.name, key: `${replicaKey(replica)} ${problem.kind} ${problem.name}` })));
+  const ofPage = problemsOfPage().map(problem => ({ ...problem, replica: withoutAddress(state.replica), key: `${problem.kind} ${problem.name}` }));
+  const all = [...ofPage, ...reported];
+  const fullest = (message, known) => known?.startsWith(message ?? "") ? known : message;
+  knownMessages = new Map(all.map(({ key, message }) => [key, fullest(message, knownMessages.get(key))]));
+
+  const rows = all.filter(({ name, replica, kind, key }) => matchesSearch(name, replica, kind, knownMessages.get(key)));
+  byId("problem-section").hidden = rows.length === 0;
+  fill(byId("problem-rows"), rows, problem => problem.key, ["name", "name", "name bad"], (cells, problem) => {
+    put(cells[0], problem.name);
+    put(cells[1], problem.replica);
+    put(cells[2], knownMessages.get(problem.key) ?? `${problem.kind}: see the replica’s log, or set KeepErrorMessages in MapTenure`);
+  });
+}

@@ -1,0 +1,102 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Tenure.Jobs;
+
+namespace Tenure.Replicas;
+
+/// <summary>Describes this host from what it already knows. It sends no request.</summary>
+internal sealed class LocalReplica
+{
+    /// <summary>Keeps the requests independent of the number of registrations.</summary>
+    private const int MaxLists = 8;
+
+    private const int MaxMessageLength = 1000;
+
+    private readonly IServiceProvider _services;
+    private readonly TimeProvider _clock;
+    private readonly DateTimeOffset _started;
+
+    public LocalReplica(IServiceProvider services)
+    {
+        _services = services;
+        _clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
+        _started = Now;
+    }
+
+    public Guid Id { get; } = Guid.NewGuid();
+
+    public DateTimeOffset Now => _clock.GetUtcNow();
+
+    /// <inheritdoc cref="ReplicaReport.WantsMessages"/>
+    public bool WantsMessages { get; set; }
+
+    public IReadOnlyList<HostedElection> Hosted => field ??= [.. Registry.Of(_services).Registrations
+        .Select(registration => HostedElection.Find(_services, registration.Name))
+        .OfType<HostedElection>()
+        .OrderBy(hosted => hosted.Name, StringComparer.Ordinal)];
+
+    /// <summary>The elections that may have a <see cref="ReplicaDocument"/>. A worker may share only some of them with the page.</summary>
+    public IEnumerable<HostedElection> ListOwners => Hosted
+        .OrderBy(hosted => !hosted.Registration.HasManyElections)
+        .ThenBy(hosted => hosted.Registration.Workload is null)
+        .Take(MaxLists);
+
+    /// <summary>Leaves out the problems of single jobs, which follow from their records.</summary>
+    public IEnumerable<ReportedProblem> Problems =>
+        from hosted in Hosted
+        from problem in hosted.Election.Health.GetStatus().ProblemsAndWarnings
+        where problem.Kind != JobSetMonitor.Invalid && !JobReport.ProblemKinds.Contains(problem.Kind)
+        select new ReportedProblem(hosted.Name, problem.Kind, OneLine.Of(problem.Message));
+
+    private IEnumerable<ReportedLeadership> Leaderships =>
+        from hosted in Hosted
+        let leadership = hosted.Election.Health.Leadership
+        where leadership is not null
+        select new ReportedLeadership(hosted.Name, leadership.Token.Number, hosted.Election.Health.LeadsSince);
+
+    private IEnumerable<string> FailedJobs =>
+        from hosted in Hosted
+        where hosted.Registration.Workload is JobSetWorkload
+        from job in hosted.GetService<JobSet>().GetOverview()
+        where job.IsEnabled && (job.Finding is not null || job.State?.FailedTicks is not null)
+        select job.Name;
+
+    /// <param name="quotesExceptions">Whether all problems have their messages.</param>
+    public ReplicaReport Describe(bool quotesExceptions)
+    {
+        ReportedProblem[] problems = [.. Problems.DistinctBy(problem => (problem.Name, problem.Kind))];
+        IEnumerable<string> names = Hosted.Select(hosted => CandidateAddress.NameOf(hosted.Election.Options.CandidateId));
+        ReplicaReport report = new(
+            Id,
+            [.. names.Distinct().DefaultIfEmpty(Environment.MachineName)],
+            _services.GetService<IHostEnvironment>()?.ApplicationName ?? "",
+            VersionOf(Assembly.GetEntryAssembly()),
+            VersionOf(typeof(LeaderElection).Assembly),
+            _started,
+            problems.Length,
+            [.. problems.Select(problem => problem with { Message = MessageOf(problem) })],
+            [.. Leaderships],
+            [.. Hosted.SelectMany(hosted => hosted.Election.Journal.RefusedWrites?.All() ?? []).OrderByDescending(row => row.Last)],
+            [.. FailedJobs.Order(StringComparer.Ordinal)],
+            WantsMessages);
+        return report.WithAtMost(ReplicaReport.MaxItems);
+
+        string? MessageOf(ReportedProblem problem)
+        {
+            string message = string.Concat(problem.Message!.EnumerateRunes().Take(MaxMessageLength));
+            return quotesExceptions ? message : WithoutQuotes(problem.Kind, message);
+        }
+    }
+
+    /// <summary>The messages of two kinds are known to quote an exception only after a colon. In a set, they begin with 'JOB':.</summary>
+    private static string? WithoutQuotes(string kind, string message)
+    {
+        if (kind is not (ElectionProblem.WorkFailing or ElectionProblem.NoLeader)) return null;
+        int kept = message.StartsWith('\'') ? 2 : 1;
+        return string.Join(": ", message.Split(": ").Take(kept));
+    }
+
+    private static string VersionOf(Assembly? assembly) =>
+        assembly?.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
+}

@@ -1,0 +1,57 @@
+using Tenure.Dashboard;
+
+namespace Tenure.Replicas;
+
+/// <summary>What only one host knows about itself. It is a stored format.</summary>
+/// <param name="Id">Identifies the host, because names need not be unique.</param>
+/// <param name="Names">The ids of its candidates, without their addresses. Usually they all have the same one.</param>
+/// <param name="ProblemCount">Also counts the problems for which the record has no room.</param>
+/// <param name="FailedJobs">Some jobs of its sets that need attention, for the page of a replica that does not run them.</param>
+/// <param name="WantsMessages">Whether its page lets all replicas store the messages of exceptions.</param>
+internal sealed record ReplicaReport(
+    Guid Id,
+    string[] Names,
+    string Application,
+    string Version,
+    string TenureVersion,
+    DateTimeOffset Started,
+    int ProblemCount,
+    ReportedProblem[] Problems,
+    ReportedLeadership[] Leaderships,
+    RefusedRow[] Refused,
+    string[] FailedJobs,
+    bool WantsMessages)
+{
+    public const int MaxItems = 100;
+
+    public ReplicaReport WithAtMost(int items) => this with
+    {
+        Names = [.. Names.Take(Math.Max(1, items))],
+        Problems = [.. Problems.Take(items)],
+        Leaderships = [.. Leaderships.Take(items)],
+        Refused = [.. Refused.Take(items)],
+        FailedJobs = [.. FailedJobs.Take(items)],
+    };
+
+    /// <summary>Messages do not count, because some contain a duration, and would cause a write at each poll.</summary>
+    public bool HasSameState(ReplicaReport other) =>
+        Problems.Select(KeyOf).SequenceEqual(other.Problems.Select(KeyOf))
+        && Leaderships.SequenceEqual(other.Leaderships)
+        && Refused.SequenceEqual(other.Refused)
+        && FailedJobs.SequenceEqual(other.FailedJobs);
+
+    /// <summary>The serializer does not check the elements of arrays.</summary>
+    public bool IsValid()
+    {
+        object?[] items = [.. Names, .. Problems, .. Leaderships, .. Refused, .. FailedJobs];
+        return Names.Length > 0 && items.All(item => item is not null);
+    }
+
+    private static (string, string, bool) KeyOf(ReportedProblem problem) => (problem.Name, problem.Kind, problem.Message is null);
+}
+
+/// <param name="Name">The election, group or job set.</param>
+/// <param name="Message">Null if it may quote an exception, and the user has not allowed to store that.</param>
+internal sealed record ReportedProblem(string Name, string Kind, string? Message);
+
+internal sealed record ReportedLeadership(string Election, long Token, DateTimeOffset Since);

@@ -1,0 +1,137 @@
+using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Tenure.Records;
+
+namespace Tenure.Replicas;
+
+/// <summary>
+/// Keeps a host's entry in one <see cref="ReplicaDocument"/>, if the application has a dashboard. It writes only after a change
+/// or a request. Its failures reach neither a work nor the health check.
+/// </summary>
+internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
+{
+    private static readonly TimeSpan IdlePoll = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ActivePoll = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long after a request somebody probably still has the page open.</summary>
+    private static readonly TimeSpan ActiveTime = TimeSpan.FromSeconds(30);
+
+    /// <summary>A dashboard usually comes with a deployment, so the search for its list soon becomes rare.</summary>
+    private static readonly TimeSpan MinSearchPause = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan MaxSearchPause = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
+
+    /// <summary>How long a backend that does not respond can delay the stop.</summary>
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>A test's fake clock must neither stop the reports nor multiply them.</summary>
+    private readonly ElectionRuntime _runtime = ElectionRuntime.Of(time: null);
+
+    private readonly CancellationTokenSource _disposed = new();
+    private readonly HashSet<string> _warned = [];
+    private volatile HostedElection? _listOwner;
+    private ReplicaReport? _written;
+    private long _requestedAt;
+    private int _isStarted;
+
+    public LocalReplica Replica { get; } = new(services);
+
+    /// <summary>Whether this host serves a dashboard, and so creates the lists. Set it before the start.</summary>
+    public bool HasDashboard { get; set; }
+
+    /// <summary>The first call starts the reports, which last until the host stops.</summary>
+    public void Start()
+    {
+        if (Interlocked.Exchange(ref _isStarted, 1) == 1 || services.GetService<IHostApplicationLifetime>() is not { } lifetime) return;
+        Task reports = _runtime.Run(() => RunAsync(lifetime.ApplicationStopping));
+
+        // The entry is removed while the works drain. After this callback, the host disposes of the backend.
+        lifetime.ApplicationStopped.Register(() =>
+        {
+            if (_listOwner is not null) Task.WaitAny([reports], LeaveTimeout);
+        });
+    }
+
+    public void Dispose() => _disposed.Cancel();
+
+    private async Task RunAsync(CancellationToken stopping)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, _disposed.Token);
+        TimeSpan pause = HasDashboard ? TimeSpan.Zero : MinSearchPause;
+        while (await _runtime.TryDelayAsync(pause, ended.Token))
+        {
+            // Describing thousands of jobs must not hold up the threads that renew leases.
+            await await _runtime.RunBlocking(() => PollAsync(ended.Token));
+            if (_listOwner is null) pause = (pause + pause + MinSearchPause).AtMost(MaxSearchPause);
+            else pause = Stopwatch.GetElapsedTime(_requestedAt) < ActiveTime ? ActivePoll : IdlePoll;
+        }
+
+        if (_listOwner is { } owner) await TryAsync(owner, LeaveAsync, _disposed.Token);
+    }
+
+    private async Task PollAsync(CancellationToken ended)
+    {
+        foreach (HostedElection owner in _listOwner is { } known ? [known] : Replica.ListOwners)
+        {
+            if (_listOwner is null || _listOwner == owner) await TryAsync(owner, ReportAsync, ended);
+            else if (HasDashboard) await TryAsync(owner, CreateAsync, ended);
+        }
+    }
+
+    private async Task TryAsync(HostedElection owner, Func<HostedElection, CancellationToken, Task> use, CancellationToken ended)
+    {
+        if (ended.IsCancellationRequested) return;
+        using Activity untraced = Untraced.Start();
+        using TimeoutScope timeout = _runtime.StartTimeout(RequestTimeout, ended);
+        try
+        {
+            await use(owner, timeout.Token);
+        }
+        catch (Exception exception)
+        {
+            if (ended.IsCancellationRequested) return;
+
+            // The election's own requests report an outage, and an application without a dashboard needs no permission.
+            bool isRefused = exception is NotSupportedException or LeaderElectionException { IsTransient: false };
+            bool warns = isRefused && (HasDashboard || _listOwner == owner) && _warned.Add(owner.Name);
+            owner.Logger.ReplicaNotReported(warns ? LogLevel.Warning : LogLevel.Debug, owner.Name, OneLine.Of(exception.Message));
+            if (isRefused && _listOwner == owner) _listOwner = null;
+        }
+    }
+
+    private static Task CreateAsync(HostedElection owner, CancellationToken cancellationToken) =>
+        new ReplicaDocument(owner.Election).UpdateAsync(seen => seen.Version is null ? seen.State : null, cancellationToken);
+
+    private async Task ReportAsync(HostedElection owner, CancellationToken cancellationToken)
+    {
+        ReplicaReport? report = null;
+        await new ReplicaDocument(owner.Election).UpdateAsync(WithOwnEntry, cancellationToken);
+        _written = report;
+
+        ReplicaEntry[]? WithOwnEntry(Versioned<ReplicaEntry[]> seen)
+        {
+            _listOwner = seen.Version is not null || HasDashboard ? owner : null;
+            if (_listOwner is null) return null;
+
+            DateTimeOffset now = Replica.Now;
+            ReplicaEntry? own = seen.State.FirstOrDefault(IsOwn);
+            ReplicaEntry[] others = [.. seen.State.Where(entry => !IsOwn(entry) && !entry.IsExpired(now))];
+            report = Replica.Describe(Replica.WantsMessages || others.Any(entry => entry.Report.WantsMessages));
+            bool isRequested = own is not { RequestedAt: null };
+            if (others.Length >= ReplicaDocument.MaxEntries || (!isRequested && _written?.HasSameState(report) == true)) return null;
+            if (isRequested) _requestedAt = Stopwatch.GetTimestamp();
+
+            // A new replica may replace a crashed one, which then expires even if nobody opens the page.
+            if (_written is null) others = [.. others.Select(entry => entry.WithRequest(now))];
+            return [.. others, new(report, own?.RequestedAt ?? own?.AliveAt ?? now, RequestedAt: null)];
+        }
+    }
+
+    private Task LeaveAsync(HostedElection owner, CancellationToken cancellationToken) => new ReplicaDocument(owner.Election)
+        .UpdateAsync(seen => seen.State.Any(IsOwn) ? Array.FindAll(seen.State, entry => !IsOwn(entry)) : null, cancellationToken);
+
+    private bool IsOwn(ReplicaEntry entry) => entry.Report.Id == Replica.Id;
+}

@@ -1,0 +1,102 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Playwright;
+
+namespace Tenure.Dashboard.Tests.Application;
+
+/// <summary>The page says why a run has failed, and what a running one does.</summary>
+[Collection(nameof(Browser))]
+public sealed class OutputTests(Browser browser)
+{
+    private const string Markup = "<img src=x onerror=\"document.title='owned'\">";
+
+    private volatile bool _isFixed;
+
+    [SkippableFact]
+    public async Task Two_clicks_lead_from_fifty_failed_tenants_to_the_line_of_code_and_all_run_again()
+    {
+        IBrowser chromium = await browser.StartAsync();
+        InMemoryElections store = new();
+        IEnumerable<NamedSchedule> tenants = Enumerable.Range(10, 50).Select(number => new NamedSchedule($"t{number}", Schedule.Never));
+        await using Replica a = await Replica.StartAsync(Add), b = await Replica.StartAsync(Add, name: "web-2");
+        await using Replica c = await Replica.StartAsync(Add, name: "web-3");
+        await using Replica proxy = await PageTests.StartProxyAsync(a, b, c);
+        await using OpenPage open = await OpenPage.OpenAsync(chromium, $"{proxy.App.Urls.Single()}/edge/tenure/");
+        await open.Page.Clock.SetFixedTimeAsync("2001-01-01");
+        await Eventually.IsTrueAsync("all are stored", async token => (await a.Jobs.ListJobsAsync(token)).Count == 50);
+        await open.PollAsync("#job-rows tr:only-child", "bill50 tenants");
+        string columns = await PositionsOfColumnsAsync(open);
+        foreach (NamedSchedule tenant in tenants) await a.Jobs.GetJob("bill", tenant.Name).RunNowAsync();
+        await open.PollAsync("#summary", "50 tenants need attention");
+        await open.PollAsync("#job-rows .tenants time", " s ago");
+        (await PositionsOfColumnsAsync(open)).ShouldBe(columns);
+
+        await open.Page.ClickAsync("#summary a");
+        await open.Page.ClickAsync("#job-rows a");
+
+        await open.PollAsync(".stack .own", "OutputTests.cs:line");
+        await Assertions.Expect(open.Page.Locator(".stack .own").First).ToBeInViewportAsync();
+        await open.ShowsAsync(".stack", Markup);
+        await open.ShowsAsync(".log", Markup);
+        (await open.Page.Locator("main img").CountAsync()).ShouldBe(0);
+        await PageTests.ShouldBeAccessibleAsync(open);
+
+        _isFixed = true;
+        await open.Page.ClickAsync("#summary a");
+        await open.Page.ClickAsync("#bulk-actions button");
+        await open.ShowsAsync("#confirm-submit", "Run 50 ticks again");
+        await PageTests.ShouldBeAccessibleAsync(open);
+        await open.Page.ClickAsync("#confirm-submit");
+        await open.ShowsAsync("#notice", "Requested 50 failed ticks of 50 jobs");
+        await open.PollAsync("#summary", "No problems");
+        await open.PollAsync("#details", "3 replicas");
+
+        void Add(WebApplicationBuilder builder) => builder.Services.UseInMemoryElections(store).AddJobs("shop")
+            .ConfigureDefaults(job => job.KeepOutput = true).AddForEach("bill", (_, _) => Task.FromResult(tenants), Bill);
+    }
+
+    [SkippableFact]
+    public async Task Progress_is_live_and_a_selection_survives_it()
+    {
+        IBrowser chromium = await browser.StartAsync();
+        using SemaphoreSlim step = new(0);
+        await using Replica replica = await Replica.StartAsync(
+            builder => builder.Services.AddJobs("shop").UseInMemory().Add("import", Schedule.Never, ImportAsync, job => job.KeepOutput = true));
+        await replica.Jobs.GetJob("import").RunNowAsync();
+        await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
+        await open.Page.ClickAsync("#job-rows a");
+        await open.PollAsync(".output p", "25%");
+        await open.Page.Locator(".log div", new() { HasText = "file 1" }).SelectTextAsync();
+
+        step.Release();
+        await open.PollAsync(".output p", "50%");
+        step.Release();
+        await open.PollAsync(".output[open] summary", "succeeded");
+
+        await open.ShowsAsync(".log", "file 2");
+        (await open.Page.EvaluateAsync<string>("() => getSelection().toString()")).ShouldContain("file 1");
+
+        async Task ImportAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+        {
+            for (int file = 1; file <= 2; file++)
+            {
+                Log(services, $"file {file}");
+                tick.ReportProgress(file, total: 4);
+                await step.WaitAsync(lost);
+            }
+        }
+    }
+
+    private static Task<string> PositionsOfColumnsAsync(OpenPage open) => open.Page.EvaluateAsync<string>(
+        "() => JSON.stringify([...document.querySelectorAll('#jobs thead th')].map(cell => cell.getBoundingClientRect()))");
+
+    private static void Log(IServiceProvider services, string line) =>
+        services.GetRequiredService<ILogger<OutputTests>>().Log(LogLevel.Warning, default, line, exception: null, (text, _) => text);
+
+    private Task Bill(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+    {
+        Log(services, Markup);
+        return _isFixed ? Task.CompletedTask : throw new FormatException(Markup.PadRight(300, 'W'));
+    }
+}
