@@ -80,17 +80,35 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
         JobDetails details = JobDetails.Of(job.ToRow(), job.State);
         if (job.State?.Last is not { } last) return details;
 
-        // A long history is many records. But a run's message is stored after its result, so a read may lack it.
+        // A long history is many records, so it is read again only if it may have changed.
         (HostedElection, string, RunState) key = (job.Owner, job.Summary.Name, last);
+        DateTimeOffset began = cache.Now;
         Reading<IReadOnlyList<JobRun>> history =
             await cache.GetAsync(key, ReadCache.Lasting, job.Open().GetHistoryAsync);
-        bool mayLackMessage = history.Value is [{ Result: RunResult.Failed, ErrorMessage: null }, ..]
-            && history.At.ToUnixTimeMilliseconds() - last.Ended < ReadCache.Recent.TotalMilliseconds;
-        if (mayLackMessage) history = await cache.GetAsync(key, ReadCache.Live, job.Open().GetHistoryAsync);
+        bool wasCached = history.At <= began;
+        if (wasCached) history = await cache.GetAsync(key, MaxAgeOf(history, last), job.Open().GetHistoryAsync);
 
         return history.Value is { } runs
-            ? details with { Runs = [.. runs.Select(run => RunRow.Of(run.State, run.ErrorMessage))] }
+            ? details with { Runs = [.. runs.Select(ToRow)] }
             : details with { Job = details.Job with { Note = $"The history is unreadable: {history.Error!.Message}" } };
+    }
+
+    /// <summary>The output changes during a run, and is stored after its result, as the message is.</summary>
+    private static TimeSpan MaxAgeOf(Reading<IReadOnlyList<JobRun>> history, RunState last)
+    {
+        bool isRecent = history.At.ToUnixTimeMilliseconds() - (last.Ended ?? last.Started) < ReadCache.Recent.TotalMilliseconds;
+        if (isRecent) return ReadCache.Live;
+        if (last.Status != RunStatus.Running) return ReadCache.Lasting;
+        return history.Value is [{ Output: not null }, ..] ? ReadCache.Live : ReadCache.Recent;
+    }
+
+    private static RunRow ToRow(JobRun run)
+    {
+        RunRow row = RunRow.Of(run.State, run.ErrorMessage);
+        if (run.Output is not { } output) return row;
+        LogLineRow[] lines = [.. output.Lines.Select(line => new LogLineRow(line.Time, $"{line.Level}", line.Category, line.Message))];
+        OutputRow kept = new(output.StackTrace, lines, output.OmittedLines, output.Progress, output.ProgressText, output.TraceId);
+        return row with { Output = kept };
     }
 
     private static void ThrowIfIncomplete(IEnumerable<ProblemRow> problems)

@@ -97,6 +97,9 @@ internal sealed record RunRow(
     bool IsCancelled,
     string? Message)
 {
+    /// <summary>Only the page of an application has it.</summary>
+    public OutputRow? Output { get; init; }
+
     public static RunRow Of(RunState run, string? message) => new(
         DateTimeOffset.FromUnixTimeMilliseconds(run.Started),
         run.Ended - run.Started,

@@ -89,10 +89,10 @@ internal sealed class LocalReplica
         }
     }
 
-    /// <summary>The messages of two kinds are known to quote an exception only after a colon. In a set, they begin with 'JOB':.</summary>
+    /// <summary>These kinds are known to quote an exception only after a colon. In a set, they begin with 'JOB':.</summary>
     private static string? WithoutQuotes(string kind, string message)
     {
-        if (kind is not (ElectionProblem.WorkFailing or ElectionProblem.NoLeader)) return null;
+        if (kind is not (ElectionProblem.WorkFailing or ElectionProblem.NoLeader or JobSetMonitor.SourceFailing)) return null;
         int kept = message.StartsWith('\'') ? 2 : 1;
         return string.Join(": ", message.Split(": ").Take(kept));
     }

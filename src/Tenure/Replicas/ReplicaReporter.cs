@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Tenure.Records;
 
 namespace Tenure.Replicas;
 
@@ -97,7 +96,8 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
             // The election's own requests report an outage, and an application without a dashboard needs no permission.
             bool isRefused = exception is NotSupportedException or LeaderElectionException { IsTransient: false };
             bool warns = isRefused && (HasDashboard || _listOwner == owner) && _warned.Add(owner.Name);
-            owner.Logger.ReplicaNotReported(warns ? LogLevel.Warning : LogLevel.Debug, owner.Name, OneLine.Of(exception.Message));
+            string failure = OneLine.Of(exception.Message);
+            owner.Logger.ReplicaNotReported(warns ? LogLevel.Warning : LogLevel.Debug, owner.Name, failure);
             if (isRefused && _listOwner == owner) _listOwner = null;
         }
     }

@@ -41,8 +41,8 @@ public sealed class BulkRerunTests
     [Fact]
     public async Task A_job_takes_ten_ticks_at_a_time()
     {
-        await using Replica replica =
-            await Replica.StartAsync(builder => builder.Services.AddLeaderElection("report").UseInMemory().RunOnSchedule("0 0 29 2 *", Fail));
+        await using Replica replica = await Replica.StartAsync(
+            builder => builder.Services.AddLeaderElection("report").UseInMemory().RunOnSchedule("0 0 29 2 *", Fail));
         ScheduledJob job = replica.App.Services.GetRequiredService<ScheduledJob>();
         for (int failed = 1; failed <= 11; failed++)
         {
@@ -70,7 +70,8 @@ public sealed class BulkRerunTests
     {
         JsonElement count = default;
         await Eventually.IsTrueAsync($"{runs} runs have started", () => Volatile.Read(ref _runs) == runs);
-        await Eventually.IsTrueAsync($"{ticks} have failed", async _ => TicksOf(count = await PostAsync(replica, "count", new { })) == ticks);
+        await Eventually.IsTrueAsync(
+            $"{ticks} have failed", async _ => TicksOf(count = await PostAsync(replica, "count", new { })) == ticks);
         return new { failedUntil = count.GetProperty("failedUntil").GetInt64() };
     }
 

@@ -61,8 +61,8 @@ public sealed class OutputTests(Browser browser)
     {
         IBrowser chromium = await browser.StartAsync();
         using SemaphoreSlim step = new(0);
-        await using Replica replica = await Replica.StartAsync(
-            builder => builder.Services.AddJobs("shop").UseInMemory().Add("import", Schedule.Never, ImportAsync, job => job.KeepOutput = true));
+        await using Replica replica = await Replica.StartAsync(builder => builder.Services.AddJobs("shop").UseInMemory()
+            .Add("import", Schedule.Never, ImportAsync, job => job.KeepOutput = true));
         await replica.Jobs.GetJob("import").RunNowAsync();
         await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
         await open.Page.ClickAsync("#job-rows a");

@@ -40,8 +40,9 @@ public sealed class ReplicaTests
 
         void AddWork(WebApplicationBuilder builder)
         {
+            LeaderElectionException failure = new(Secret, isTransient: false);
             builder.Services.AddJobs("shop").UseRecords((_, name) => _store.Open(name))
-                .AddForEach("bill", (_, _) => Task.FromException<IEnumerable<NamedSchedule>>(new FormatException(Secret)), Replica.Succeed);
+                .AddForEach("bill", (_, _) => Task.FromException<IEnumerable<NamedSchedule>>(failure), Replica.Succeed);
             Join(builder, "outbox").RunWhileLeader((leadership, lost) =>
             {
                 MemoryFence fence = new("outbox");
