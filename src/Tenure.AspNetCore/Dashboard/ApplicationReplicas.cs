@@ -4,7 +4,7 @@ using Tenure.Replicas;
 namespace Tenure.AspNetCore;
 
 /// <summary>Reads the reports of all replicas, and requests new ones while somebody has the page open.</summary>
-internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache)
+internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache, bool isDevelopment)
 {
     public async Task<ReplicaPage> ReadAsync()
     {
@@ -19,8 +19,9 @@ internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache)
             .Select(entry => new ReplicaRow(entry.Report.Names[0], entry.StateAt(now), entry.AliveAt, entry.Report))];
         return new ReplicaPage([.. rows.Where(row => !HasRestarted(row))], NoteOf(lists));
 
-        bool HasRestarted(ReplicaRow row) =>
-            row.State != ReplicaState.Running && rows.Any(other => other.Name == row.Name && other.Report!.Started > row.AliveAt);
+        // Stopping a debugger kills the process, and the next one has another id in its name.
+        bool HasRestarted(ReplicaRow row) => row.State != ReplicaState.Running
+            && rows.Any(other => other != row && (other.Name == row.Name || isDevelopment) && other.Report!.Started > row.AliveAt);
     }
 
     private static string? NoteOf(Reading<ReplicaEntry[]>[] lists)

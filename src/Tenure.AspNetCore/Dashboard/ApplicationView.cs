@@ -30,7 +30,7 @@ internal sealed class ApplicationView
         Cache = new ReadCache(services.GetService<TimeProvider>() ?? TimeProvider.System);
         Jobs = new ApplicationJobs(_hosted, Cache);
         FormerJobs = new FormerJobs(_hosted, Cache);
-        _replicas = new ApplicationReplicas(self, Cache);
+        _replicas = new ApplicationReplicas(self, Cache, services.GetRequiredService<IHostEnvironment>().IsDevelopment());
         _started = Cache.Now;
     }
 

@@ -75,6 +75,8 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
     {
         foreach (HostedElection owner in _listOwner is { } known ? [known] : Replica.ListOwners)
         {
+            // The application decides when an election without work first connects.
+            if (owner.Registration.Workload is null && !HasDashboard) continue;
             if (_listOwner is null || _listOwner == owner) await TryAsync(owner, ReportAsync, ended);
             else if (HasDashboard) await TryAsync(owner, CreateAsync, ended);
         }
@@ -118,7 +120,8 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
 
             DateTimeOffset now = Replica.Now;
             ReplicaEntry? own = seen.State.FirstOrDefault(IsOwn);
-            ReplicaEntry[] others = [.. seen.State.Where(entry => !IsOwn(entry) && !entry.IsExpired(now))];
+            // Only a replica that joins drops entries. With a wrong clock, it would otherwise do so at each response.
+            ReplicaEntry[] others = [.. seen.State.Where(entry => own is null ? !entry.IsExpired(now) : !IsOwn(entry))];
             report = Replica.Describe(Replica.WantsMessages || others.Any(entry => entry.Report.WantsMessages));
             bool isRequested = own is not { RequestedAt: null };
             if (others.Length >= ReplicaDocument.MaxEntries || (!isRequested && _written?.HasSameState(report) == true)) return null;

@@ -44,6 +44,7 @@ public sealed class BulkRerunTests
         await using Replica replica = await Replica.StartAsync(
             builder => builder.Services.AddLeaderElection("report").UseInMemory().RunOnSchedule("0 0 29 2 *", Fail));
         ScheduledJob job = replica.App.Services.GetRequiredService<ScheduledJob>();
+        await Eventually.HasAsync("the job is stored", job.GetStatusAsync);
         for (int failed = 1; failed <= 11; failed++)
         {
             await job.RunAgainAsync(new DateTimeOffset(1980 + (4 * failed), 2, 29, 0, 0, 0, TimeSpan.Zero));

@@ -36,7 +36,8 @@ public sealed class OutputTests(Browser browser)
         await open.Page.ClickAsync("#job-rows a");
 
         await open.PollAsync(".stack .own", "OutputTests.cs:line");
-        await Assertions.Expect(open.Page.Locator(".stack .own").First).ToBeInViewportAsync();
+        await open.ShowsAsync(".origin", "OutputTests.Bill in ");
+        (await open.Page.Locator(".origin").BoundingBoxAsync())!.Y.ShouldBeLessThan(open.Page.ViewportSize!.Height);
         await open.ShowsAsync(".stack", Markup);
         await open.ShowsAsync(".log", Markup);
         (await open.Page.Locator("main img").CountAsync()).ShouldBe(0);

@@ -21,7 +21,7 @@ public sealed class ReplicaTests
         await using Replica bank = await Replica.StartAsync(builder => Join(builder, "payroll"), name: "bank-1");
         await using Replica worker = await Replica.StartAsync(AddWork, map: _ => { }, name: "worker-1");
 
-        JsonElement state = await ListsAsync(web, "web-1 Running, worker-1 Running", "job_source_failing", "\"key\":\"memory\"");
+        JsonElement state = await ListsAsync(web, "web-1 Running, worker-1 Running", "service_unreachable", "\"key\":\"memory\"");
         state.GetProperty("replicas").GetProperty("rows")[1].GetProperty("report").GetProperty("tenureVersion").GetString()
             .ShouldStartWith("0.1.");
         await Eventually.IsTrueAsync("the start of the leadership shows", async _ =>
@@ -40,9 +40,9 @@ public sealed class ReplicaTests
 
         void AddWork(WebApplicationBuilder builder)
         {
-            LeaderElectionException failure = new(Secret, isTransient: false);
-            builder.Services.AddJobs("shop").UseRecords((_, name) => _store.Open(name))
-                .AddForEach("bill", (_, _) => Task.FromException<IEnumerable<NamedSchedule>>(failure), Replica.Succeed);
+            builder.Services.AddLeaderElection("audit")
+                .UseRecords((_, name) => new FailingRecord(_store.Open(name), () => new IOException(Secret)))
+                .RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
             Join(builder, "outbox").RunWhileLeader((leadership, lost) =>
             {
                 MemoryFence fence = new("outbox");
@@ -125,7 +125,7 @@ public sealed class ReplicaTests
         JsonElement state = default;
         await Eventually.IsTrueAsync($"the page lists {rows} with [{string.Join(", ", texts)}]", async _ =>
         {
-            state = await replica.GetWithoutOutageAsync("state");
+            state = await replica.GetAsync("state");
             return RowsOf(state) == rows && texts.All(state.GetProperty("replicas").GetRawText().Contains);
         });
         return state;

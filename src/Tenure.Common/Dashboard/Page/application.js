@@ -16,7 +16,7 @@ const source = {
     const { jobs, groups, elections, replicas } = state;
     const [summary, kind] = applicationCondition();
     const totals = Object.entries({ job: jobs.total, group: groups.total, election: elections.total, replica: replicas.rows.length })
-      .map(([noun, total]) => total > 0 && counted(total, noun));
+      .map(([noun, total]) => total > 0 && { text: counted(total, noun), section: `${noun}-section` });
     const isIncomplete = replicas.note || replicas.rows.some(replica => replica.state === "Unreported");
     putHeadline(summary, [state.application, ...totals, isIncomplete && "not all replicas report", state.isReadOnly && "read-only"], kind);
     byId("election-section").hidden = elections.found === 0;

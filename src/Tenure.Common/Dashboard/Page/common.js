@@ -132,14 +132,17 @@ function rebuild(node, data, build) {
   node.replaceChildren(...build());
 }
 
-// The headline is a text, or a list of texts and of links to sections.
-function putHeadline(parts, details, kind) {
-  rebuild(byId("summary"), parts, () => [parts].flat().map(part => part.section
+// Each part is a text, or a link to a section.
+function putParts(node, parts) {
+  rebuild(node, parts, () => parts.map(part => part.section
     ? create("a", { href: `#${part.section}`, textContent: part.text, onclick: event => openSection(event, part) }) : part));
-  const summary = byId("summary").textContent;
-  put(byId("details"), details.filter(Boolean).join(" · "));
+}
+
+function putHeadline(summary, details, kind) {
+  putParts(byId("summary"), [summary].flat());
+  putParts(byId("details"), details.filter(Boolean).flatMap(part => [" · ", part]).slice(1));
   mark(byId("headline"), kind);
-  document.title = `${{ bad: "✖ ", warn: "! " }[kind] ?? ""}${summary} – Tenure`;
+  document.title = `${{ bad: "✖ ", warn: "! " }[kind] ?? ""}${byId("summary").textContent} – Tenure`;
 }
 
 function showPager(pager, { rows, found }, offset, size, goTo) {

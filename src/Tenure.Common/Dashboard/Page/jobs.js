@@ -250,7 +250,7 @@ function showRuns(job, runs) {
     putMoment(cells[0], run.tick);
     putTime(cells[1], run.started, "");
     put(cells[2], durationOf(run));
-    putClipped(cells[3], withoutAddress(run.runner));
+    put(cells[3], withoutAddress(run.runner));
     put(cells[4], triggerOf(run));
     putMarked(cells[5], resultOf(run));
     const isUnfinished = newestOfTick.get(run.tick) === run && ["Failed", "Interrupted"].includes(run.result);

@@ -26,7 +26,7 @@ function showNames(part, group) {
   const columns = ["name", "name wide", "", "wide", "number wide", "name wide", "actions"];
   fill(table.tBodies[0], rows, row => row.name, columns, (cells, row) => {
     put(cells[0], withoutOverrides(row.name));
-    putClipped(cells[1], row.owner && withoutAddress(row.owner));
+    put(cells[1], row.owner && withoutAddress(row.owner));
     putMarked(cells[2], nameCondition(row));
     putTime(cells[3], row.since, "");
     put(cells[4], row.failures > 0 ? number.format(row.failures) : "");

@@ -29,8 +29,10 @@ function showOutput(panel, run) {
   bar.value = progress ?? 0;
   put(bar.nextElementSibling, [progress !== null && `${Math.floor(progress * 100 + 1e-9)}%`, progressText].filter(Boolean).join(" · "));
 
-  const stack = panel.querySelector(".stack");
-  rebuild(stack, stackTrace, () => (stackTrace?.split(/\r?\n/) ?? []).map(line => create("div", { className: kindOfFrame(line), textContent: line })));
+  const frames = (stackTrace?.split(/\r?\n/) ?? []).map(line => ({ className: kindOfFrame(line), textContent: line }));
+  rebuild(panel.querySelector(".stack"), stackTrace, () => frames.map(frame => create("div", frame)));
+  // Below an ORM and its driver, the user's first frame can be a screen away.
+  putOrHide(panel.querySelector(".origin"), frames.find(frame => frame.className === "own")?.textContent.trim().replace(/\(.*?\)/, ""));
   putOrHide(panel.querySelector(".omitted"), omittedLines > 0 ? `Only the log has the ${counted(omittedLines, "earlier line")}.` : "");
   showLog(panel.querySelector(".log"), lines, omittedLines);
   putOrHide(panel.querySelector(".trace"), traceId && `Trace id ${traceId}`);
