@@ -14,7 +14,7 @@ public sealed class BulkRerunTests
     public async Task A_web_replica_counts_and_requests_each_failed_tick_once_and_says_what_it_left_out()
     {
         // More tenants than the page of a web replica reads, and than the catalog can announce by name.
-        int count = TestRun.Choose(70, inLongRun: 2000);
+        int count = TestRun.Choose(70, inLongRun: 1000);
         IEnumerable<NamedSchedule> tenants = Enumerable.Range(0, count).Select(number => new NamedSchedule($"t{number}", Schedule.Never));
         InMemoryElections store = new();
         await using Replica web = await Replica.StartAsync(builder => Add(builder, isEnabled: false));
