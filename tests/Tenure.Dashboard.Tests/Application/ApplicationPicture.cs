@@ -30,6 +30,7 @@ internal static class ApplicationPicture
         await using Replica third = await Replica.StartAsync(Add, name: "web-3");
         while (++round <= Rounds) await Task.WhenAll(Schedules.Select(job => RunAsync(first.Jobs.GetJob(job.Name), round)));
         await first.Jobs.GetJob("newsletter").PauseAsync();
+        await first.Jobs.GetJob("import-orders").DismissFailuresAsync();
 
         await using OpenPage open = await OpenPage.OpenAsync(
             chromium, first.Url, new() { ViewportSize = new() { Width = 1280, Height = 700 }, TimezoneId = "Europe/Berlin" });
