@@ -57,7 +57,8 @@ public sealed class RunPagesTests
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(OutputPage.Blocks("json").Single())));
         builder.Logging.SetMinimumLevel(LogLevel.None).AddConfiguration(builder.Configuration.GetSection("Logging"));
-        if (logging != "default") builder.Services.AddSerilog(_ => { }, preserveStaticLogger: true, writeToProviders: logging == "Serilog");
+        if (logging != "default")
+            builder.Services.AddSerilog(_ => { }, preserveStaticLogger: true, writeToProviders: logging == "Serilog");
         var jobs = builder.Services.AddJobs("shop").UseInMemory().Add<Import>("import", Schedule.Never);
 
         jobs.ConfigureDefaults(job => job.KeepOutput = true);

@@ -31,7 +31,8 @@ internal static class StartupChecks
     {
         string election = hosted.Name;
         IEnumerable<string?> ofFilters = hosted.Registration.Filters.Select(filter => filter.Problem?.Invoke(hosted));
-        string?[] found = [.. hosted.Registration.Workload?.StartupProblems(hosted) ?? [], .. ofFilters, hosted.WorkServices.CheckContainer()];
+        IEnumerable<string> ofWorkload = hosted.Registration.Workload?.StartupProblems(hosted) ?? [];
+        string?[] found = [.. ofWorkload, .. ofFilters, hosted.WorkServices.CheckContainer()];
         string[] problems = [.. found.OfType<string>().Select(problem => $"Election '{election}': {problem}")];
         if (problems.Length > 0) throw new BrokenOptionsException(election, typeof(LeaderElectionOptions), problems);
     }
