@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace Tenure.EntityFrameworkCore.Tests;
 
 /// <summary>Each kind of work passes the real fence and guard in a unit test, and a former leader does not.</summary>
@@ -55,17 +57,20 @@ public sealed class WorkTesterTests(PostgresDatabase postgres, SqliteDatabase sq
         await sqlite.ResetAsync();
         await using (Shop shop = sqlite.Open()) await shop.Database.CreateFenceAsync("strict");
         await using ServiceProvider services = new ServiceCollection()
+            .AddSingleton<TimeProvider>(new FakeTimeProvider(DateTimeOffset.UtcNow))
             .AddWorkTester().AddDbContext<Shop>(options => sqlite.Configure(options))
             .AddJobs("strict").FenceDbContext<Shop>().WithStrictFencing()
             .Add("order", "@daily", (scope, _, _, _) => scope.GetRequiredService<Shop>().AddOrderAsync("once"))
             .AddRunFilter((run, next) => run.Services.GetRequiredService<Shop>().Database.ExecuteOnceAsync(run.Tick!, _ => next(run)))
             .Services.BuildServiceProvider();
-        Tick tick = new("order", DateTimeOffset.UtcNow);
+        Tick tick = new("order", services.GetRequiredService<TimeProvider>().GetUtcNow());
 
         await services.GetRequiredService<WorkTester>().RunJobAsync(tick);
         await services.GetRequiredService<WorkTester>().RunJobAsync(tick);
 
         (await sqlite.ReadAsync()).ShouldBe(["seed", "once"]);
+        (await Should.ThrowAsync<InvalidOperationException>(services.GetRequiredService<WorkTester>().RunJobAsync("order")))
+            .Message.ShouldContain("an earlier test has committed it");
     }
 
     private static LeaderElectionBuilder Register(IServiceCollection services, string kind, string name) => kind switch

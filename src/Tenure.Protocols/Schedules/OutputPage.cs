@@ -8,7 +8,7 @@ internal sealed record OutputPage(IReadOnlyList<OutputEntry> Entries)
     /// <summary>The key of the record in the job's election.</summary>
     public const string Key = "schedule-output";
 
-    /// <summary>In bytes of JSON. Two of the largest entries fit, so a run never displaces the last failure.</summary>
+    /// <summary>In bytes of JSON. Two of the largest entries fit, so a run never displaces the last failed tick.</summary>
     public const int MaxSize = 64_000;
 
     private const int MaxFailures = 5;
@@ -47,9 +47,15 @@ internal sealed record OutputPage(IReadOnlyList<OutputEntry> Entries)
             .Where(entry => !entry.Run.IsSameRun(output.Run) && IsListed(entry.Run))
             .ToLookup(entry => entry.Run.Status == RunStatus.Succeeded);
 
+        // Failures that a retry has made good must not displace the last attempt of a tick that stays failed.
+        IEnumerable<OutputEntry> failures = bySuccess[false]
+            .Where(entry => job.FailedTicks?.Contains(entry.Run.Tick) == true)
+            .DistinctBy(entry => entry.Run.Tick)
+            .Union(bySuccess[false]);
+
         List<OutputEntry> kept = [output];
         int room = MaxSize - SizeOf(output);
-        foreach (OutputEntry entry in bySuccess[false].Take(MaxFailures).Concat(bySuccess[true].Take(MaxSuccesses)))
+        foreach (OutputEntry entry in failures.Take(MaxFailures).Concat(bySuccess[true].Take(MaxSuccesses)))
         {
             room -= SizeOf(entry);
             if (room >= 0) kept.Add(entry);

@@ -6,6 +6,9 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
     /// <summary>Outlasts a breakpoint, and is still a valid timeout for work that derives one from it.</summary>
     private static readonly TimeSpan Duration = TimeSpan.FromDays(1);
 
+    /// <summary>A former leader's work may retry until it is cancelled. Other work must first get to its next writes.</summary>
+    private static readonly TimeSpan TimeAfterRefusal = TimeSpan.FromSeconds(2);
+
     private static readonly Lock Gate = new();
 
     /// <summary>All tests of a process share it, because a tenant's database may outlive a test, and only a work can read it.</summary>
@@ -13,13 +16,15 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
 
     private readonly HostedElection _hosted;
     private readonly bool _isFormer;
+    private bool _wasRefused;
     private bool _hasEnded;
 
-    private TestLeadership(HostedElection hosted, FencingToken token, bool isFormer)
+    private TestLeadership(HostedElection hosted, string scope, long above, bool isFormer)
     {
         _hosted = hosted;
         _isFormer = isFormer;
         ElectionRuntime runtime = hosted.Election.Runtime;
+        FencingToken token = NextToken(scope, above, "test", new WriteJournal(hosted.Logger, runtime, (_, _, _) => OnRefused()));
         Leadership = new Leadership(this, token, runtime.Clock, runtime, runtime.Clock.Now + Duration);
     }
 
@@ -32,12 +37,11 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
     public static async Task<TestLeadership> BeginAsync(HostedElection hosted, string scope, bool isFormer)
     {
         long highest = await ReadHighestAsync(hosted);
-        FencingToken own = await RaiseAsync(hosted, scope, highest, "test");
-        if (isFormer) await RaiseAsync(hosted, scope, highest, "another-replica");
-        return new TestLeadership(hosted, own, isFormer);
+        TestLeadership leader = new(hosted, scope, highest, isFormer);
+        await leader.RaiseAsync(leader.Leadership.Token);
+        if (isFormer) await leader.RaiseAsync(leader.NextToken(scope, highest, "another-replica", writes: null));
+        return leader;
     }
-
-    public WorkRun CreateRun(CancellationToken stopping) => new(_hosted.Election, Leadership, policy: null, finishTime: null, stopping);
 
     /// <summary>
     /// Ends a former leader's lease, when its work is about to start. Its contexts then also refuse to write to a tenant's
@@ -48,7 +52,7 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
         if (_isFormer) Leadership.Forfeit();
     }
 
-    /// <summary>A former leader is not cancelled, so that its work goes on to its writes.</summary>
+    /// <summary>A former leader is not cancelled yet, so that its work goes on to its writes.</summary>
     void ILeadershipOwner.Wake()
     {
     }
@@ -67,16 +71,6 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
 
     public ValueTask DisposeAsync() => Leadership.DisposeAsync();
 
-    private static async Task<FencingToken> RaiseAsync(HostedElection hosted, string scope, long above, string holder)
-    {
-        long number;
-        lock (Gate) number = _lastNumber = Math.Max(_lastNumber, above) + 1;
-        FencingToken token = FencingToken.Create(scope, number, holder);
-        if (scope != hosted.Name && !hosted.Registration.HasPartitions) token.SetOrigin(new TokenOrigin(hosted.Name, LeadsPerRun: true));
-        await TimedRaise.RaiseAsync(hosted.Fences, token, hosted.Election.Runtime, CancellationToken.None);
-        return token;
-    }
-
     private static async Task<long> ReadHighestAsync(HostedElection hosted)
     {
         List<FencingToken?> tokens = [];
@@ -87,6 +81,29 @@ internal sealed class TestLeadership : ILeadershipOwner, IAsyncDisposable
         }
 
         return tokens.Max(token => token?.Number) ?? 0;
+    }
+
+    private FencingToken NextToken(string scope, long above, string holder, WriteJournal? writes)
+    {
+        long number;
+        lock (Gate) number = _lastNumber = Math.Max(_lastNumber, above) + 1;
+        FencingToken token = FencingToken.Create(scope, number, holder) with { Writes = writes };
+        bool isOfJobSet = scope != _hosted.Name && !_hosted.Registration.HasPartitions;
+        if (isOfJobSet) token.SetOrigin(new TokenOrigin(_hosted.Name, LeadsPerRun: true));
+        return token;
+    }
+
+    private Task RaiseAsync(FencingToken token) => TimedRaise.RaiseAsync(_hosted.Fences, token, _hosted.Election.Runtime, default);
+
+    private void OnRefused()
+    {
+        if (_isFormer && !Interlocked.Exchange(ref _wasRefused, true)) _ = EndLaterAsync();
+
+        async Task EndLaterAsync()
+        {
+            await _hosted.Election.Runtime.DelayAsync(TimeAfterRefusal, CancellationToken.None);
+            End(LossReason.DeadlinePassed);
+        }
     }
 
     private void End(LossReason reason)

@@ -22,12 +22,12 @@ public sealed class WorkTester
     internal WorkTester(IServiceProvider services) => _services = services;
 
     /// <summary>
-    /// Whether another replica takes over just before each run. As after a pause, the lease has ended, but the work is not
-    /// cancelled. Each fenced write throws a <see cref="FenceRefusedException"/>.
+    /// Whether another replica takes over just before each run. As after a pause, the lease has ended, but the work is
+    /// cancelled only two seconds after the first refusal. Each fenced write throws a <see cref="FenceRefusedException"/>.
     /// </summary>
     public bool IsFormerLeader { get; set; }
 
-    /// <summary>Whether the last run of a job did not succeed, and a host would give its tick another attempt.</summary>
+    /// <summary>Whether the last run of a job did not succeed, has an attempt left, and no filter has ended its retries.</summary>
     public bool WouldRetry { get; private set; }
 
     private IEnumerable<HostedElection> Elections =>
@@ -42,46 +42,24 @@ public sealed class WorkTester
         long time = Timetable.Now(_services.GetService<TimeProvider>() ?? TimeProvider.System);
         // ExecuteOnceAsync skips a tick that is not later than the last one.
         lock (_gate) time = _lastTick = Math.Max(time, _lastTick + 1);
-        return RunJobAsync(new Tick(job, DateTimeOffset.FromUnixTimeMilliseconds(time)) { ScheduleName = tenant }, cancellationToken);
+        Tick tick = new(job, DateTimeOffset.FromUnixTimeMilliseconds(time)) { ScheduleName = tenant };
+        return RunTickAsync(tick, mustBeNew: true, cancellationToken);
     }
 
     /// <summary>Runs one attempt of a tick. The job's <see cref="ScheduleOptions.Timeout"/> does not apply.</summary>
     /// <param name="tick">Has the job's name, the time, the attempt, and the tenant as <see cref="Tick.ScheduleName"/>.</param>
     /// <param name="cancellationToken">Cancels the run, which then throws.</param>
-    public async Task RunJobAsync(Tick tick, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(tick);
-        CallerContext.Leave();
-        RegisteredJob[] jobs = [.. Elections.SelectMany(RegisteredJob.In)];
-        RegisteredJob job = Array.Find(jobs, each => each.Has(tick)) ?? throw Unknown("job", tick.Job, jobs.Select(each => each.Name));
-        Tick own = job.ForRun(tick);
-        bool hasAttemptLeft = own.Attempt < job.GetOptions().Attempts;
-
-        await using TestLeadership leader = await TestLeadership.BeginAsync(job.Hosted, own.Job, IsFormerLeader);
-        using TickRun run = new(job.Hosted.Election, leader.Leadership, CancellationToken.None) { IsRetried = _ => hasAttemptLeft };
-        await using CancellationTokenRegistration cancelled = cancellationToken.Register(() => run.Abort("a cancellation"));
-        TickResult result = await run.ExecuteAsync((work, _) => work.ExecuteAsync(job.Hosted.WorkServices, RunAsync), own, timeout: null);
-        await run.FindHungAsync();
-
-        WouldRetry = result.Status != RunStatus.Succeeded && run.IsRetriedAfter(result.Status);
-        if (result.Outcome.Thrown is { } thrown) ExceptionDispatchInfo.Throw(thrown);
-        if (result.Status != RunStatus.Succeeded) cancellationToken.ThrowIfCancellationRequested();
-        ThrowIfStalled(leader);
-
-        Task RunAsync(WorkScope scope, CancellationToken lost)
-        {
-            leader.OnStarting();
-            return TickAttempt.RunAsync(job.Work, scope, own, lost);
-        }
-    }
+    public Task RunJobAsync(Tick tick, CancellationToken cancellationToken = default) =>
+        RunTickAsync(tick, mustBeNew: false, cancellationToken);
 
     /// <summary>Runs all works of an election's <c>RunWhileLeader</c>, until they return, one throws or the token ends them.</summary>
+    /// <remarks>A hosted service does not return, even when it has finished, so it needs the token.</remarks>
     /// <param name="election">The election's name.</param>
     /// <param name="cancellationToken">Cancels the works, as the stop of a host does. That is not a failure.</param>
     public Task RunLeaderWorkAsync(string election, CancellationToken cancellationToken = default)
     {
         HostedElection hosted = Find("election with RunWhileLeader", election, each => WorksOf(each).Any());
-        return RunAllAsync(hosted, election, [.. WorksOf(hosted).Select(work => (Call)work.CallAsync)], cancellationToken);
+        return RunAllAsync(hosted, election, [.. WorksOf(hosted).Select(work => (WorkCall)work.CallAsync)], cancellationToken);
 
         static IEnumerable<LeaderWork> WorksOf(HostedElection hosted) =>
             (hosted.Registration.Workload as LeaderWorkload)?.Works.Where(work => work.IsUserCode) ?? [];
@@ -116,8 +94,6 @@ public sealed class WorkTester
         bool Has(HostedElection each) => each.Registration.HasPartitions ? GroupScope.Contains(each.Name, election) : each.Name == election;
     }
 
-    private delegate Task Call(WorkScope scope, CancellationToken lost);
-
     private static ArgumentException Unknown(string kind, string name, IEnumerable<string> known) => new(
         $"These services have no {kind} '{name}'. They have: {string.Join(", ", known.Take(20).DefaultIfEmpty("none"))}.");
 
@@ -141,50 +117,44 @@ public sealed class WorkTester
             : throw new ArgumentException($"The partitions of '{group}' are numbers below {layout.Count}, not '{name}'.", nameof(name));
     }
 
-    /// <summary>The first failure cancels the other works, and is thrown when all have ended.</summary>
-    private async Task RunAllAsync(HostedElection hosted, string scope, Call[] works, CancellationToken cancellationToken)
+    private async Task RunTickAsync(Tick tick, bool mustBeNew, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(tick);
+        CallerContext.Leave();
+        RegisteredJob[] jobs = [.. Elections.SelectMany(RegisteredJob.In)];
+        RegisteredJob job = Array.Find(jobs, each => each.Has(tick)) ?? throw Unknown("job", tick.Job, jobs.Select(each => each.Name));
+        Tick own = job.ForRun(tick);
+        bool hasAttemptLeft = own.Attempt < job.GetOptions().Attempts;
+
+        await using TestLeadership leader = await TestLeadership.BeginAsync(job.Hosted, own.Job, IsFormerLeader);
+        using TickRun run = new(job.Hosted.Election, leader.Leadership, CancellationToken.None) { IsRetried = _ => hasAttemptLeft };
+        await using CancellationTokenRegistration cancelled = cancellationToken.Register(() => run.Abort("a cancellation"));
+        TickResult result = await run.ExecuteAsync((work, _) => work.ExecuteAsync(job.Hosted.WorkServices, RunAsync), own, timeout: null);
+        await run.FindHungAsync();
+
+        WouldRetry = result.Status != RunStatus.Succeeded && run.IsRetriedAfter(result.Status);
+        if (result.Outcome.Thrown is { } thrown) ExceptionDispatchInfo.Throw(thrown);
+        ThrowIfStalled(leader);
+        if (result.Status != RunStatus.Succeeded) throw TickAttempt.ReturnedLate(own);
+        if (mustBeNew && run.Positions?.Any(found => !found.IsCommitted && own.IsCoveredBy(found.Tick)) == true)
+        {
+            throw new InvalidOperationException(
+                $"The tick {own} was skipped, because an earlier test has committed it. Use a new database, or advance the clock.");
+        }
+
+        Task RunAsync(WorkScope scope, CancellationToken lost)
+        {
+            leader.OnStarting();
+            return TickAttempt.RunAsync(job.Work, scope, own, lost);
+        }
+    }
+
+    private async Task RunAllAsync(HostedElection hosted, string scope, WorkCall[] works, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         await using TestLeadership leader = await TestLeadership.BeginAsync(hosted, scope, IsFormerLeader);
-        // Otherwise, a test whose timeout has passed during the raise would succeed without its work.
-        cancellationToken.ThrowIfCancellationRequested();
-        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        int waiting = works.Length;
-        Exception? failure = null;
-        await using (WorkScope root = hosted.WorkServices.CreateScope(leader.Leadership))
-            await Task.WhenAll(works.Select(work => RunAsync(root, work)));
-        if (failure is not null) ExceptionDispatchInfo.Throw(failure);
+        using WorksUnderTest all = new(hosted, leader, works, cancellationToken);
+        await all.RunAsync();
         ThrowIfStalled(leader);
-
-        async Task RunAsync(WorkScope root, Call work)
-        {
-            using WorkRun run = leader.CreateRun(stop.Token);
-            WorkOutcome outcome = await run.ExecuteAsync(root, (services, lost) => StartAsync(work, services, lost));
-            if (outcome is WorkOutcome.Failed or WorkOutcome.Refused) await FailAsync(outcome.Thrown!);
-        }
-
-        async Task StartAsync(Call work, WorkScope services, CancellationToken lost)
-        {
-            // No work starts after the end of its lease, so all must have begun by then.
-            if (Interlocked.Decrement(ref waiting) == 0) ready.SetResult();
-            await ready.Task;
-            leader.OnStarting();
-            try
-            {
-                await work(services, lost);
-            }
-            catch (Exception exception) when (!lost.IsCancellationRequested)
-            {
-                // The disposal of a hosted service waits for the end of those that have started after it.
-                await FailAsync(exception);
-            }
-        }
-
-        Task FailAsync(Exception exception)
-        {
-            Interlocked.CompareExchange(ref failure, exception, null);
-            return stop.CancelAsync();
-        }
     }
 }

@@ -39,6 +39,47 @@ public sealed class WorkTesterTests
     }
 
     [Fact]
+    public async Task A_former_leader_that_catches_its_refusal_is_cancelled_and_does_not_succeed()
+    {
+        MemoryFence fence = new("job");
+        _services.AddLeaderElection("job").WithFence(_ => fence).RunOnSchedule("@daily", async (_, _, own, lost) =>
+        {
+            Should.Throw<FenceRefusedException>(() => fence.Raise(own.Token));
+            await Task.Delay(Timeout.Infinite, lost).SuppressThrowing();
+        });
+        await using ServiceProvider services = _services.BuildServiceProvider();
+        WorkTester tester = services.GetRequiredService<WorkTester>();
+
+        tester.IsFormerLeader = true;
+
+        await Assert.ThrowsAsync<OperationCanceledException>(() => tester.RunJobAsync("job").WaitAsync(Eventually.Deadline));
+    }
+
+    [Theory]
+    [InlineData("filter", "before the work of 'relay' had started")]
+    [InlineData("constructor", "before the work of 'relay' had started")]
+    [InlineData("work", "has ignored its cancellation")]
+    public async Task Work_that_never_starts_or_never_ends_fails_the_test(string cancelledIn, string error)
+    {
+        using CancellationTokenSource timer = new();
+        TimeSpan drain = cancelledIn == "work" ? TimeSpan.FromSeconds(1) : Eventually.Deadline;
+        _services.AddLeaderElection("relay", relay => relay.DrainTimeout = drain)
+            .RunWhileLeader<Stubborn>()
+            .AddRunFilter((run, next) => Reach("filter") ? Task.Delay(Timeout.Infinite, run.CancellationToken) : next(run));
+        await using ServiceProvider services = _services.AddSingleton<Func<string, bool>>(Reach).BuildServiceProvider();
+
+        Task test = services.GetRequiredService<WorkTester>().RunLeaderWorkAsync("relay", timer.Token).WaitAsync(Eventually.Deadline);
+
+        (await Assert.ThrowsAnyAsync<Exception>(() => test)).Message.ShouldContain(error);
+
+        bool Reach(string place)
+        {
+            if (place == cancelledIn) timer.Cancel();
+            return place == cancelledIn;
+        }
+    }
+
+    [Fact]
     public async Task A_failure_ends_the_other_works_and_is_thrown()
     {
         _services.AddLeaderElection("relay").RunWhileLeader<Failing>().RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
@@ -86,6 +127,14 @@ public sealed class WorkTesterTests
 
         static async Task RefusesAsync(Func<Task> run, string words) =>
             (await Assert.ThrowsAsync<ArgumentException>(run)).Message.ShouldContain(words);
+    }
+
+    private sealed class Stubborn(Func<string, bool> reach) : ILeaderWork
+    {
+        private readonly bool _isLate = reach("constructor");
+
+        public Task RunAsync(Leadership leadership, CancellationToken lost) =>
+            !_isLate && reach("work") ? new TaskCompletionSource().Task : Task.CompletedTask;
     }
 
     private sealed class Failing : BackgroundService

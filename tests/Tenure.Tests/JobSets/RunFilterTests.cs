@@ -115,7 +115,7 @@ public sealed class RunFilterTests : IAsyncLifetime
     [InlineData("skips", 0, null)]
     [InlineData("does not await", 1, nameof(IOException))]
     [InlineData("retries", 1, nameof(InvalidOperationException))]
-    [InlineData("replaces", 1, nameof(FormatException))]
+    [InlineData("replaces", 1, nameof(IOException))]
     public async Task The_work_starts_at_most_once_and_its_exception_is_not_lost(string filter, int starts, string? error)
     {
         await StartAsync(async (context, next) =>
@@ -131,7 +131,7 @@ public sealed class RunFilterTests : IAsyncLifetime
 
         (await _replicas.StatusAsync("job", _ => true)).Runs.Single().Error.ShouldBe(error);
         _replicas.Started.Count.ShouldBe(starts);
-        if (filter == "replaces") await _replicas.LogsAsync("a run filter has replaced this exception");
+        if (filter == "replaces") await _replicas.LogsAsync("have both thrown");
     }
 
     [Fact]
@@ -144,7 +144,8 @@ public sealed class RunFilterTests : IAsyncLifetime
         await _replicas.Jobs.GetJob("job").RunNowAsync();
 
         (await ReportsAsync(host, "its work still runs")).Description!.ShouldContain("'job'");
-        end.SetResult();
+        end.SetException(new IOException());
+        await _replicas.LogsAsync("have both thrown");
     }
 
     private Task<IHost> StartAsync(Func<RunFilterContext, RunFilterDelegate, Task> filter, Action<ScheduleOptions>? configure = null) =>

@@ -79,6 +79,18 @@ public sealed class OutputLimitTests
     }
 
     [Fact]
+    public void Later_attempts_do_not_displace_the_output_of_a_failed_tick()
+    {
+        RunState[] runs = [.. Enumerable.Range(1, 9).Select(number => Failed with { Tick = number, Started = number })];
+        OutputBuffer buffer = new(TimeProvider.System);
+
+        OutputPage page = runs.Aggregate(
+            OutputPage.Empty, (stored, run) => stored.With(buffer.ToEntry(run, null), Job with { Runs = runs, FailedTicks = [1] })!);
+
+        page.Entries.Select(entry => entry.Run.Tick).ShouldBe([9, 8, 7, 6, 5, 1]);
+    }
+
+    [Fact]
     public void An_exception_whose_text_throws_still_has_its_frames() =>
         OutputText.StackTrace(Assert.Throws<BrokenException>(void () => throw new BrokenException())).ShouldContain("OutputLimitTests.cs");
 

@@ -4,7 +4,7 @@ namespace Tenure;
 
 /// <summary>
 /// One call of a work through its registration's filters. Whatever a filter does, the work starts at most once, the run does not
-/// end before it, and its failure does not become a success.
+/// end before it, and its exception is neither swallowed nor replaced.
 /// </summary>
 internal sealed class FilteredCall(WorkScope scope, object? subject, Func<Task> work, CancellationToken lost)
 {
@@ -20,11 +20,17 @@ internal sealed class FilteredCall(WorkScope scope, object? subject, Func<Task> 
     private static bool Wraps(Exception? outer, Exception inner) =>
         outer is not null && (outer == inner || Wraps(outer.InnerException, inner));
 
-    private Task RunFromAsync(int index) => index == scope.Services.Filters.Count ? work() : RunFilterAsync(index);
+    private Task RunFromAsync(int index) => index == scope.Services.Filters.Count ? StartAsync() : RunFilterAsync(index);
+
+    private Task StartAsync()
+    {
+        scope.Run?.HasStartedInTime = !lost.IsCancellationRequested;
+        return work();
+    }
 
     private async Task RunFilterAsync(int index)
     {
-        Rest rest = new(scope.Services.Election, () => RunFromAsync(index + 1));
+        Rest rest = new(this, index + 1);
         try
         {
             await scope.Services.Filters[index].InvokeAsync(this, rest.RunAsync);
@@ -34,24 +40,28 @@ internal sealed class FilteredCall(WorkScope scope, object? subject, Func<Task> 
             Task<Exception?> end = rest.Close();
             // The failure cancels the work, and the disposal of the scope then waits for it.
             if (!end.IsCompleted) scope.Own(rest);
-            else if (await end is { } replaced && !Wraps(thrown, replaced)) OnReplaced(replaced, thrown);
+            else if (await end is { } cause && !Wraps(thrown, cause)) Rethrow(cause, thrown);
             throw;
         }
 
         if (await rest.Close() is { } swallowed) ExceptionDispatchInfo.Throw(swallowed);
     }
 
-    private void OnReplaced(Exception replaced, Exception thrown)
+    /// <summary>An alert that fails must not hide why the work has failed, nor keep the host from resigning after a refusal.</summary>
+    private void Rethrow(Exception first, Exception second)
     {
-        // The host must learn of a refusal, so that it resigns.
-        if (WorkOutcome.Of(replaced) is WorkOutcome.Refused) ExceptionDispatchInfo.Throw(replaced);
-        if (replaced is OperationCanceledException && lost.IsCancellationRequested) return;
-        scope.Services.Candidate.Context.Failures.For(replaced)
-            .ExceptionReplaced(scope.Leadership.Token.Scope, thrown.GetType().Name, replaced);
+        LogSecond(second);
+        ExceptionDispatchInfo.Throw(first);
+    }
+
+    private void LogSecond(Exception? second)
+    {
+        if (second is null || (second is OperationCanceledException && lost.IsCancellationRequested)) return;
+        scope.Services.Candidate.Context.Failures.For(second).SecondException(scope.Leadership.Token.Scope, second);
     }
 
     /// <summary>What follows one filter.</summary>
-    private sealed class Rest(string election, Func<Task> run) : IAsyncDisposable
+    private sealed class Rest(FilteredCall call, int index) : IAsyncDisposable
     {
         private readonly TaskCompletionSource<Exception?> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private bool _isUsed;
@@ -61,14 +71,14 @@ internal sealed class FilteredCall(WorkScope scope, object? subject, Func<Task> 
             if (Interlocked.Exchange(ref _isUsed, true))
             {
                 throw new InvalidOperationException(
-                    $"Election '{election}': a run filter may call next only once, and before it returns. A second call would "
-                    + "get the services of the first, such as a DbContext with unsaved changes. To retry a job, set its Attempts.",
+                    $"Election '{call.Scope.Services.Election}': a run filter may call next only once, and before it returns. A second "
+                    + "call would get the first one's services, such as a DbContext with unsaved changes. To retry a job, set Attempts.",
                     _end.Task.IsCompleted ? await _end.Task : null);
             }
 
             try
             {
-                await run();
+                await call.RunFromAsync(index);
                 _end.SetResult(null);
             }
             catch (Exception exception)
@@ -85,6 +95,6 @@ internal sealed class FilteredCall(WorkScope scope, object? subject, Func<Task> 
             return _end.Task;
         }
 
-        public ValueTask DisposeAsync() => new(_end.Task);
+        public async ValueTask DisposeAsync() => call.LogSecond(await _end.Task);
     }
 }

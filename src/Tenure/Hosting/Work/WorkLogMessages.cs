@@ -22,6 +22,6 @@ internal static partial class WorkLogMessages
         + "A constructor or a factory blocks: move what it waits for into the work")]
     public static partial void CreationHangs(this ILogger logger, string election, string service, TimeSpan limit, long token);
 
-    [LoggerMessage(581, LogLevel.Warning, "Election '{Election}': a run filter has replaced this exception of the work with {Error}")]
-    public static partial void ExceptionReplaced(this ILogger logger, string election, string error, Exception exception);
+    [LoggerMessage(581, LogLevel.Warning, "Election '{Election}': a work and its filter have both thrown, and this is the later exception")]
+    public static partial void SecondException(this ILogger logger, string election, Exception exception);
 }

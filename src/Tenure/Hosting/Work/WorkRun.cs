@@ -71,6 +71,9 @@ internal sealed class WorkRun : IDisposable
     /// <summary>Whether the work has to end.</summary>
     public bool IsCancelled => _cancellation?.IsCancelled ?? Leadership.Lost.IsCancellationRequested;
 
+    /// <summary>Whether the work's filters and constructors have ended before any cancellation.</summary>
+    public bool HasStartedInTime { get; set; }
+
     private CancellationToken Token => _cancellation?.Token ?? Leadership.Lost;
 
     /// <summary>Raises the fences, so that the work's first read sees all writes of former leaders, and then runs the work.</summary>
@@ -104,9 +107,10 @@ internal sealed class WorkRun : IDisposable
     /// <summary>Gives up the work unless the result is disposed of in time. Otherwise it would keep its lease, and never start.</summary>
     public ITimer LimitCreation(Type service) => _election.Runtime.StartTimer(CreationLimit, () => GiveUp(service));
 
-    /// <summary>Another replica may have taken over while a constructor blocked.</summary>
+    /// <summary>Call it after a constructor. Another replica may have taken over while that blocked.</summary>
     public void ThrowIfGivenUp()
     {
+        HasStartedInTime &= !IsCancelled;
         if (Volatile.Read(ref _isGivenUp)) throw new OperationCanceledException("The work was created too late.", Token);
     }
 

@@ -30,7 +30,8 @@ internal sealed class JobHistory(ILeaderElection election)
         // The successes of a frequent job must not hide why a tick that is still listed has failed.
         OutputPage output = await _output.ReadOrEmptyAsync(cancellationToken);
         IEnumerable<HistoryEntry> olderFailures = output.Entries.Select(entry => entry.Run)
-            .Where(run => run.Status == RunStatus.Failed && job.FailedTicks?.Contains(run.Tick) == true)
+            .Select(run => run.Status == RunStatus.Running ? run with { Status = RunStatus.Interrupted } : run)
+            .Where(run => job.FailedTicks?.Contains(run.Tick) == true)
             .Where(run => entries.All(entry => entry.Run.Started >= run.Started && !entry.Run.IsSameRun(run)))
             .Select(run => stored.Find(entry => entry.Run.IsSameRun(run)) ?? new HistoryEntry(run));
         return [.. entries.Concat(olderFailures).Select(ToRun)];

@@ -78,6 +78,9 @@ internal sealed class TickAttempt
         Task WorkAsync() => work(scope.ServiceProvider, tick, scope.Leadership, lost);
     }
 
+    public static OperationCanceledException ReturnedLate(Tick tick) =>
+        new($"The run of the tick {tick} has not succeeded, because it has returned after its cancellation or the end of its lease.");
+
     /// <summary>Finds the run on any thread. In the run's own flow, a copy of its tick is enough.</summary>
     public static TickAttempt? Of(Tick tick)
     {
@@ -163,7 +166,7 @@ internal sealed class TickAttempt
         bool commitsInFilter;
         lock (_gate) commitsInFilter = _outstanding.Count > 0;
         await work();
-        if (_run.IsCancelled) throw new OperationCanceledException($"The run of the tick {_tick} has returned after its cancellation.");
+        if (_run.IsCancelled) throw ReturnedLate(_tick);
         if (!commitsInFilter) OnReturned();
     }
 
