@@ -20,7 +20,7 @@ public sealed partial class UnusedCodeTests
         "OnNext", "OnError", // IObserver
         "AcquireTime", "RenewTime", "Uid", // Kubernetes
         "Behavior", "NodeChecks", "Verb", // Consul
-        "DataBytes", "ElectionsSince", "Gap", "History", "RefusedSince", // The page of the dashboard
+        "DataBytes", "ElectionsSince", "Gap", "History", "ProblemCount", "RefusedSince", "TenureVersion", // The page of the dashboard
     ];
 
     [Fact]

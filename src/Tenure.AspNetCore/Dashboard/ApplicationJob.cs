@@ -35,6 +35,10 @@ internal sealed record ApplicationJob : JobListItem
         ? (Owner, Summary.Name, known.Last, known.NextStart, known.IsPaused, known.IsRequested, known.Expression)
         : (Owner, _overview.Name);
 
+    /// <summary>A replica whose slots are full learns late that another one has run the tick again.</summary>
+    public bool AwaitsRerun => Set is not null
+        && (State?.Last is { IsRerun: true, Status: RunStatus.Running } || State?.Reruns?.Any(rerun => rerun.Attempt == 1) == true);
+
     public static bool IsSet(HostedElection hosted) => hosted.Registration.Workload is JobSetWorkload;
 
     /// <summary>Returns the job of <c>RunOnSchedule</c>, without its record.</summary>

@@ -33,7 +33,7 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
         // The result of a run is not announced, so only the reports show which records are worth another read.
         HashSet<string> failed = (await replicas).FailedJobs();
         if (!Interlocked.Exchange(ref _failedJobs, failed).SetEquals(failed)) cache.Remove<JobSnapshot>();
-        ILookup<bool, ApplicationJob> byDoubt = jobs.ToLookup(job => job.Contradicts(failed));
+        ILookup<bool, ApplicationJob> byDoubt = jobs.ToLookup(job => job.AwaitsRerun || job.Contradicts(failed));
         ApplicationJob[] read =
             await Task.WhenAll(byDoubt[true].Take(ReplicaReport.MaxItems).Select(job => ReadInTurnAsync(job, slots, report)));
         return await JobPage.OfAsync<ApplicationJob>([.. byDoubt[false], .. read, .. byDoubt[true].Skip(read.Length)], query, ReadRowAsync);
@@ -145,6 +145,7 @@ internal sealed class ApplicationJobs(IReadOnlyList<HostedElection> hosted, Read
     {
         bool isWatched = job.Set is not null && job.State?.Last is not { Status: RunStatus.Running };
         TimeSpan maxAge = isWatched ? ReadCache.Lasting : ReadCache.Recent;
+        if (job.AwaitsRerun) maxAge = ReadCache.Live;
         Reading<JobSnapshot> record = await cache.GetAsync(job.Key, maxAge, async timeout =>
         {
             await slots.WaitAsync(timeout);

@@ -12,16 +12,21 @@ internal sealed class ApplicationReplicas(LocalReplica self, ReadCache cache, bo
         Reading<ReplicaEntry[]>[] lists = await Task.WhenAll(self.ListOwners.Select((owner, index) =>
             cache.GetAsync(owner, index == 0 ? ReadCache.Live : ReadCache.Recent, timeout => ReadListAsync(owner, timeout))));
         DateTimeOffset now = cache.Now;
-        ReplicaRow[] rows = [.. lists.SelectMany(list => list.Value ?? [])
+        ReplicaEntry[] entries = [.. lists.SelectMany(list => list.Value ?? [])
             .OrderByDescending(entry => entry.AliveAt)
             .Prepend(new ReplicaEntry(self.Describe(quotesExceptions: true), now, RequestedAt: null))
-            .DistinctBy(entry => entry.Report.Id)
-            .Select(entry => new ReplicaRow(entry.Report.Names[0], entry.StateAt(now), entry.AliveAt, entry.Report))];
-        return new ReplicaPage([.. rows.Where(row => !HasRestarted(row))], NoteOf(lists));
+            .DistinctBy(entry => entry.Report.Id)];
+        return new ReplicaPage([.. entries.Where(entry => !entries.Any(next => Replaces(next, entry))).Select(ToRow)], NoteOf(lists));
+
+        ReplicaRow ToRow(ReplicaEntry entry) => new(entry.Report.Names[0], entry.StateAt(now), entry.AliveAt, entry.Report)
+        {
+            Crashes = isDevelopment ? 0 : entries.Count(earlier => Replaces(entry, earlier)),
+        };
 
         // Stopping a debugger kills the process, and the next one has another id in its name.
-        bool HasRestarted(ReplicaRow row) => row.State != ReplicaState.Running
-            && rows.Any(other => other != row && (other.Name == row.Name || isDevelopment) && other.Report!.Started > row.AliveAt);
+        bool Replaces(ReplicaEntry next, ReplicaEntry earlier) =>
+            earlier.RequestedAt is not null && next.Report.Started > earlier.AliveAt && next.Report.Started > earlier.Report.Started
+            && (next.Report.Names[0] == earlier.Report.Names[0] || isDevelopment);
     }
 
     private static string? NoteOf(Reading<ReplicaEntry[]>[] lists)
@@ -74,4 +79,8 @@ internal sealed record ReplicaPage(IReadOnlyList<ReplicaRow> Rows, string? Note)
     }
 }
 
-internal sealed record ReplicaRow(string Name, ReplicaState State, DateTimeOffset? AliveAt, ReplicaReport? Report);
+internal sealed record ReplicaRow(string Name, ReplicaState State, DateTimeOffset? AliveAt, ReplicaReport? Report)
+{
+    /// <summary>How many processes with this name have recently ended without a graceful stop.</summary>
+    public int Crashes { get; init; }
+}

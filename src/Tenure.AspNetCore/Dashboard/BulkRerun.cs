@@ -9,8 +9,8 @@ namespace Tenure.AspNetCore;
 /// </summary>
 /// <param name="now">The clock of the ticks.</param>
 /// <param name="failedUntil">
-/// Null to count. Otherwise it is that of the count, and ticks that have failed since are left out. So a repeated request starts
-/// nothing twice, on whichever replica it arrives.
+/// Null to count. Otherwise it is that of the count, and ticks that have failed since are left out. Each job stores it, so a
+/// repeated request starts nothing twice, on whichever replica it arrives.
 /// </param>
 internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
 {
@@ -42,7 +42,7 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
         return new RerunResult(
             outcomes.Sum(outcome => outcome.Ticks),
             outcomes.Count(outcome => outcome.Ticks > 0),
-            failedUntil ?? outcomes.Select(outcome => outcome.LastFailure).DefaultIfEmpty().Max(),
+            failedUntil ?? outcomes.Select(outcome => outcome.LastFailure).Append(now.ToUnixTimeMilliseconds()).Max(),
             outcomes.Count(outcome => outcome.Reasons.Count > 0),
             [.. omissions.Take(MaxOmissions)]);
     }
@@ -90,12 +90,16 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
 
     private ScheduleState Request(ScheduleState state, Outcome outcome)
     {
-        foreach (long tick in (state.FailedTicks ?? []).Order())
+        // Ten old ticks that always fail must not block the others.
+        long? first = state.BulkRequest?.NextTick;
+        long? next = null;
+        foreach (long tick in (state.FailedTicks ?? []).OrderBy(tick => tick < first).ThenBy(tick => tick))
         {
             RunState? last = state.Runs.FirstOrDefault(run => run.Tick == tick);
             if (ObstacleOf(state, tick, last) is { } obstacle)
             {
                 outcome.Reasons.Add(obstacle);
+                if (state.Reruns?.Count >= RunRequests.MaxReruns) next ??= tick;
                 continue;
             }
 
@@ -105,7 +109,7 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
         }
 
         outcome.HasReruns = state.Reruns is not null;
-        return state;
+        return failedUntil is { } id && outcome.Ticks > 0 ? state with { BulkRequest = new(id, next) } : state;
     }
 
     private string? ObstacleOf(ScheduleState state, long tick, RunState? last)
@@ -115,6 +119,7 @@ internal sealed class BulkRerun(DateTimeOffset now, long? failedUntil)
         if (state.Reruns?.Count >= RunRequests.MaxReruns)
             return $"only {RunRequests.MaxReruns} ticks of a job can wait; repeat this when they have run";
         if ((last?.Ended ?? last?.Started) > failedUntil) return "a tick has failed after the count";
+        if (failedUntil is { } id && state.BulkRequest?.Id == id) return "the job has already received this request";
         return RunRequests.RerunProblem(state, tick, isKnown: true);
     }
 

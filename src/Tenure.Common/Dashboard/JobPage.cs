@@ -32,7 +32,7 @@ internal sealed record JobPage(int Total, int Found, int Problems, int Running, 
             .CountBy(source => source).Where(source => source.Value > 1).Select(source => source.Key)];
         IGrouping<object, TJob>[] found = [.. jobs
             .Where(job => job.Passes(query.Filter))
-            .Where(job => query.Matches(job.Summary.Name) || query.Matches(job.Summary.Id))
+            .Where(job => query.Matches(job.Summary.Name) || query.Matches(job.Summary.Id) || query.Matches(job.Summary.Error ?? ""))
             .OrderBy(job => job.Problem != JobProblem.Failing)
             .ThenBy(job => job.Problem is null)
             .ThenBy(job => job.Summary.FailedTicks == 0)

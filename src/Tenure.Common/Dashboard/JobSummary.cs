@@ -9,8 +9,14 @@ internal sealed record JobSummary(string Name, string Id, JobVerdict Verdict, in
     /// <summary>The job of a tenant is named SOURCE:TENANT. For other names, it is null.</summary>
     public string? Source { get; } = Id.LastIndexOf(':') is > 0 and var colon ? Id[..colon] : null;
 
+    /// <summary>The error of the last run, or else that of the newest failed tick.</summary>
+    public string? Error { get; private init; }
+
     public static JobSummary Of(string id, ScheduleState? state, JobVerdict verdict) =>
-        new(state?.Name ?? id, id, verdict, state?.FailedTicks?.Count ?? 0, state?.Last?.Started);
+        new(state?.Name ?? id, id, verdict, state?.FailedTicks?.Count ?? 0, state?.Last?.Started)
+        {
+            Error = state?.Last?.Error ?? state?.Runs.FirstOrDefault(run => state.FailedTicks?.Contains(run.Tick) == true)?.Error,
+        };
 
     public bool HasName(string name) => Name == name || Id == name;
 }

@@ -14,6 +14,8 @@ internal sealed record TenantSummary(
         string source = tenants[0].Summary.Source!;
         int problems = Count(JobFilter.Problems);
         int shown = query.Unfolded.Contains(source) ? UnfoldedRows : Math.Min(problems, FoldedRows);
+        // A second cause must not hide among many tenants with the first.
+        IEnumerable<TJob> ofEachError = tenants.Where(job => job.Passes(JobFilter.Problems)).DistinctBy(job => job.Summary.Error);
         return new JobRow(source, source, tenants[0].Problem)
         {
             Next = TimeOf(tenants.Min(job => job.Summary.Verdict.Due)),
@@ -25,7 +27,7 @@ internal sealed record TenantSummary(
                 Unread: tenants.Count(job => job.Summary.Verdict.AsOf == 0),
                 tenants.Sum(job => job.Summary.FailedTicks),
                 TimeOf(tenants.Max(job => job.Summary.LastStart)),
-                await Task.WhenAll(tenants.Take(shown).Select(readRow))),
+                await Task.WhenAll(ofEachError.Union(tenants).Take(shown).Select(readRow))),
         };
 
         int Count(JobFilter filter) => tenants.Count(job => job.Passes(filter));

@@ -122,7 +122,8 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
             ReplicaEntry? own = seen.State.FirstOrDefault(IsOwn);
             // Only a replica that joins drops entries. With a wrong clock, it would otherwise do so at each response.
             ReplicaEntry[] others = [.. seen.State.Where(entry => own is null ? !entry.IsExpired(now) : !IsOwn(entry))];
-            report = Replica.Describe(Replica.WantsMessages || others.Any(entry => entry.Report.WantsMessages));
+            bool isAskedForMessages = others.Any(entry => entry.Report.WantsMessages && entry.StateAt(now) != ReplicaState.Silent);
+            report = Replica.Describe(Replica.WantsMessages || isAskedForMessages);
             bool isRequested = own is not { RequestedAt: null };
             if (others.Length >= ReplicaDocument.MaxEntries || (!isRequested && _written?.HasSameState(report) == true)) return null;
             if (isRequested) _requestedAt = Stopwatch.GetTimestamp();

@@ -51,11 +51,16 @@ public sealed class BulkRerunTests
             await Eventually.IsTrueAsync("it has failed", async token => (await job.GetStatusAsync(token))!.FailedTicks.Count == failed);
         }
 
-        JsonElement result = await PostAsync(replica, "run-again", await CountsAsync(replica, ticks: 10, runs: 11));
+        object confirmed = await CountsAsync(replica, ticks: 10, runs: 11);
+        JsonElement result = await PostAsync(replica, "run-again", confirmed);
 
         TicksOf(result).ShouldBe(10);
         result.GetProperty("omissions").GetRawText().ShouldContain("only 10 ticks of a job can wait");
-        await Eventually.IsTrueAsync("they have run", () => Volatile.Read(ref _runs) == 21);
+        object second = await CountsAsync(replica, ticks: 10, runs: 21);
+        TicksOf(await PostAsync(replica, "run-again", confirmed)).ShouldBe(0, "it is a repetition");
+        await PostAsync(replica, "run-again", second);
+        await CountsAsync(replica, ticks: 10, runs: 31);
+        (await job.GetStatusAsync())!.Runs.Take(10).ShouldContain(run => run.Tick.Time.Year == 2024, "the eleventh gets its turn");
     }
 
     private static int TicksOf(JsonElement result) => result.GetProperty("ticks").GetInt32();

@@ -29,6 +29,7 @@ public sealed class OutputTests(Browser browser)
         string columns = await PositionsOfColumnsAsync(open);
         foreach (NamedSchedule tenant in tenants) await a.Jobs.GetJob("bill", tenant.Name).RunNowAsync();
         await open.PollAsync("#summary", "50 tenants need attention");
+        await open.PollAsync("#job-rows .tenant", nameof(TimeoutException));
         await open.PollAsync("#job-rows .tenants time", " s ago");
         (await PositionsOfColumnsAsync(open)).ShouldBe(columns);
 
@@ -98,6 +99,7 @@ public sealed class OutputTests(Browser browser)
     private Task Bill(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
     {
         Log(services, Markup);
+        if (!_isFixed && tick.ScheduleName == "t47") throw new TimeoutException();
         return _isFixed ? Task.CompletedTask : throw new FormatException(Markup.PadRight(300, 'W'));
     }
 }

@@ -86,6 +86,20 @@ public sealed class ReplicaTests
     }
 
     [Fact]
+    public async Task A_replica_that_has_replaced_a_crashed_one_says_so()
+    {
+        bool isDead = false;
+        await using Replica first = await Replica.StartAsync(
+            builder => Join(builder, "outbox", () => Volatile.Read(ref isDead) ? new IOException("a stand-in for a crash") : null));
+        await Eventually.IsTrueAsync("it has reported", () => _store.Writes > 0);
+        Volatile.Write(ref isDead, true);
+
+        await using Replica second = await Replica.StartAsync(builder => Join(builder, "outbox"));
+
+        await ListsAsync(second, "web-1 Running", "\"crashes\":1");
+    }
+
+    [Fact]
     public async Task Without_the_permission_the_page_says_so_and_lists_a_leader_as_unreported()
     {
         using LeaderElection old = RecordElection.Create(

@@ -78,6 +78,8 @@ function mainAction(job) {
 function jobActions({ job, pendingReruns }) {
   if (!job.expression) return [];
   return [
+    job.failedTicks.length === 1 && runAgain(job, job.failedTicks[0], "Run the failed tick again"),
+    job.failedTicks.length > 1 && runFailedTicks(job),
     runNow(job),
     runPastTick(job, job.last?.tick),
     job.isPaused
@@ -89,7 +91,6 @@ function jobActions({ job, pendingReruns }) {
     },
     { ...removeJob(job), closesDetails: true },
     (isRunning(job) || job.isRetrying || pendingReruns.length > 0) && cancelRun(job),
-    job.failedTicks.length > 1 && runFailedTicks(job),
     (job.failedTicks.length > 0 || job.problem === "Failing") && dismissFailures(job),
     job.problem === "InFuture" && onJob(job, "reset", "Reset", "The job counts from now. Ticks that a wrong clock has started will start again."),
   ];
@@ -180,7 +181,10 @@ async function submitAction(event) {
 
   // The user may have closed the dialog while the request was under way.
   if (byId("confirm").open && openAction === action) {
-    if (result?.omittedJobs > 0) return showBulkResult(outcome, result);
+    if (result?.omittedJobs > 0) {
+      put(button, "Requested");
+      return showBulkResult(outcome, result);
+    }
     button.ariaDisabled = false;
     if (error) return putOrHide(byId("confirm-error"), error);
     byId("confirm").close();

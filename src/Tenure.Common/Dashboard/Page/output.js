@@ -13,9 +13,12 @@ function showOutputs(job, runs) {
   byId("job-outputs").hidden = kept.length === 0;
   putOrHide(byId("no-output"), failure && !failure.output ? source.noOutput(failure, kept.length > 0) : "");
 
-  const cause = job.problem || job.failedTicks.length > 0 ? kept.find(hasFailed) : null;
+  const cause = job.problem || job.failedTicks.length > 0
+    ? kept.find(run => hasFailed(run) && (run === runs[0] || job.failedTicks.includes(run.tick))) ?? kept.find(hasFailed)
+    : null;
   const createPanel = run => Object.assign(copyOf("output-template"), { open: run === cause || run.result === "Running" });
-  reconcile(byId("outputs"), kept, run => `${job.id} ${runKey(run)}`, createPanel, showOutput);
+  const causeFirst = kept.toSorted((a, b) => (b === cause) - (a === cause));
+  reconcile(byId("outputs"), causeFirst, run => `${job.id} ${runKey(run)}`, createPanel, showOutput);
 }
 
 function showOutput(panel, run) {
@@ -32,10 +35,19 @@ function showOutput(panel, run) {
   const frames = (stackTrace?.split(/\r?\n/) ?? []).map(line => ({ className: kindOfFrame(line), textContent: line }));
   rebuild(panel.querySelector(".stack"), stackTrace, () => frames.map(frame => create("div", frame)));
   // Below an ORM and its driver, the user's first frame can be a screen away.
-  putOrHide(panel.querySelector(".origin"), frames.find(frame => frame.className === "own")?.textContent.trim().replace(/\(.*?\)/, ""));
+  putOrHide(panel.querySelector(".origin"), originOf(frames));
   putOrHide(panel.querySelector(".omitted"), omittedLines > 0 ? `Only the log has the ${counted(omittedLines, "earlier line")}.` : "");
   showLog(panel.querySelector(".log"), lines, omittedLines);
   putOrHide(panel.querySelector(".trace"), traceId && `Trace id ${traceId}`);
+}
+
+// Libraries seldom come with line numbers, and the filters around a work only pass its exception on.
+function originOf(frames) {
+  const end = frames.findIndex(frame => /^\s+at Tenure\.FilteredCall\./.test(frame.textContent));
+  const own = frames.slice(0, end < 0 ? undefined : end).filter(frame => frame.className === "own").map(frame => frame.textContent.trim());
+  return (own.find(text => text.includes(":line ")) ?? own.at(-1))
+    ?.replace(/\(.*?\)/, "")
+    .replace(/(<>c\w*\.)?<+(\w+)>\S*/, "$2");
 }
 
 function kindOfFrame(line) {

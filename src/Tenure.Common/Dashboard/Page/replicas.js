@@ -4,13 +4,14 @@
 let knownMessages = new Map();
 
 const replicaKey = replica => replica.report?.id ?? replica.name;
-const replicaNeedsAttention = replica => replica.state === "Silent" || replica.report?.problemCount > 0;
+const replicaNeedsAttention = replica => replica.state === "Silent" || replica.crashes > 0 || replica.report?.problemCount > 0;
 // The SDK appends the whole hash of the commit.
 const shortVersion = version => version?.replace(/(\+[0-9a-f]{7})[0-9a-f]+$/, "$1");
 
-function replicaCondition({ state: condition, report, aliveAt }) {
+function replicaCondition({ state: condition, report, aliveAt, crashes }) {
   if (condition === "Unreported") return ["does not report", "warn"];
   if (condition === "Silent") return [`does not respond; last seen ${relative(aliveAt)}`, "bad"];
+  if (crashes > 0) return [`${counted(crashes, "restart")} after a crash`, "bad"];
   if (report.problemCount > 0) return [counted(report.problemCount, "problem"), "bad"];
   return condition === "Awaited" ? ["checking …", "warn"] : ["good", "good"];
 }

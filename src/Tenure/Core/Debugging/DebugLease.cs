@@ -33,7 +33,7 @@ internal static partial class DebugLease
         + "The work survives ten minutes at a breakpoint")]
     public static partial void DebuggingActive(this ILogger logger, string election);
 
-    [LoggerMessage(NotExtendedEvent, LogLevel.Warning,
+    [LoggerMessage(591, LogLevel.Warning,
         "Election '{Election}': AddTenureDebugging does not support this backend, so a breakpoint may only last up to {Limit}")]
     public static partial void DebuggingUnsupported(this ILogger logger, string election, TimeSpan limit);
 }
