@@ -161,8 +161,8 @@ public sealed class ScheduledJobTests(PostgresDatabase postgres, SqliteDatabase 
 #pragma warning disable IDE0040 // On the page, the class is not nested.
     sealed class NightlyReport(Shop shop) : IScheduledWork
     {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            shop.Database.ExecuteOnceAsync(tick, async token =>
+        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+            await shop.Database.ExecuteOnceAsync(tick, async token =>
             {
                 shop.Add(new Report { Time = tick.Time, Orders = await shop.Orders.CountAsync(token) });
             }, lost);

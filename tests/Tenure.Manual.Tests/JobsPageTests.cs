@@ -72,8 +72,8 @@ public sealed class JobsPageTests
 
     internal sealed class Invoices(ShopContext db) : IScheduledWork
     {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            db.Database.ExecuteOnceAsync(tick, async token =>
+        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+            await db.Database.ExecuteOnceAsync(tick, async token =>
             {
                 foreach (Tenant tenant in await db.Tenants.ToListAsync(token))
                     db.Documents.Add(new Document { Kind = "invoice", Tenant = tenant.Id, Time = tick.Time });   // committed once
@@ -88,8 +88,8 @@ public sealed class JobsPageTests
 
     internal sealed class Statement(ShopContext db) : IScheduledWork
     {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            db.Database.ExecuteOnceAsync(tick, async token =>
+        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+            await db.Database.ExecuteOnceAsync(tick, async token =>
             {
                 await db.Documents.AddAsync(new Document { Kind = "statement", Tenant = tick.ScheduleName!, Time = tick.Time }, token);
             }, lost);

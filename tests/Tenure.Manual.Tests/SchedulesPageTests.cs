@@ -119,8 +119,8 @@ public sealed class SchedulesPageTests
 
     internal sealed class NightlyReport(ReportContext db) : IScheduledWork
     {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            db.Database.ExecuteOnceAsync(tick, async token =>
+        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+            await db.Database.ExecuteOnceAsync(tick, async token =>
             {
                 int sales = await db.Sales.CountAsync(sale => sale.Time < tick.Time, token);
                 db.Reports.Add(new Report { Time = tick.Time, Sales = sales });   // saved and committed once for this tick

@@ -101,8 +101,8 @@ public sealed partial class ManualTests
 #pragma warning disable IDE0040 // On the page, the class is not nested.
     sealed class NightlyReport(SqlFence fence, DbDataSource database) : IScheduledWork
     {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            fence.ExecuteOnceAsync(database, leadership.Token, tick, async (connection, transaction, _) =>
+        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+            await fence.ExecuteOnceAsync(database, leadership.Token, tick, async (connection, transaction, _) =>
             {
                 await connection.ExecuteAsync("INSERT INTO report (time) VALUES (@Time)", new { tick.Time }, transaction);
             }, lost);

@@ -208,8 +208,8 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
 
     sealed class BillWithWolverine(Billing db, IDbContextOutbox<Billing> outbox) : IScheduledWork
     {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+            await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
             {
                 await using var transaction = await db.Database.BeginTransactionAsync(lost);
                 if (!await db.Database.ClaimOnceAsync(tick, lost)) return;
@@ -221,8 +221,8 @@ public sealed class FrameworkTransactionTests(BillingDatabase database)
 
     sealed class BillWithCap(Billing db, ICapPublisher publisher) : IScheduledWork
     {
-        public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-            db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+            await db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
             {
                 await using var transaction = db.Database.BeginTransaction(publisher);
                 if (!await db.Database.ClaimOnceAsync(tick, lost)) return;

@@ -14,8 +14,8 @@ public static class BillingServices
 
 public sealed class Bill(BillingContext db) : IScheduledWork
 {
-    public Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
-        db.Database.ExecuteOnceAsync(
+    public async Task RunAsync(Tick tick, Leadership leadership, CancellationToken lost) =>
+        await db.Database.ExecuteOnceAsync(
             tick, async token => await db.AddAsync(new Invoice(Guid.NewGuid(), tick.ScheduleName!), token), lost);
 }
 

@@ -27,7 +27,7 @@ public sealed class TestingPageTests
         await db.Database.EnsureCreatedAsync();
         var tester = services.GetRequiredService<WorkTester>();
 
-        DateTimeOffset night = new(2027, 1, 31, 0, 0, 0, TimeSpan.Zero);
+        DateTimeOffset night = new(2026, 1, 31, 0, 0, 0, TimeSpan.Zero);
         await tester.RunJobAsync(new Tick("bill", night) { ScheduleName = "globex" });
         await tester.RunJobAsync(new Tick("bill", night, attempt: 2) { ScheduleName = "globex" });
         Assert.Single(db.Invoices, invoice => invoice.Tenant == "globex");
