@@ -30,7 +30,7 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
     private readonly ElectionRuntime _runtime = ElectionRuntime.Of(time: null);
 
     private readonly CancellationTokenSource _disposed = new();
-    private readonly HashSet<string> _warned = [];
+    private readonly HashSet<string> _refused = [];
     private volatile HostedElection? _listOwner;
     private ReplicaReport? _written;
     private long _requestedAt;
@@ -75,8 +75,9 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
     {
         foreach (HostedElection owner in _listOwner is { } known ? [known] : Replica.ListOwners)
         {
-            // The application decides when an election without work first connects.
-            if (owner.Registration.Workload is null && !HasDashboard) continue;
+            // The application decides when an election without work first connects. Repeated refusals would fill an audit log.
+            bool isSkipped = owner.Registration.Workload is null || (_written is null && _refused.Contains(owner.Name));
+            if (isSkipped && !HasDashboard) continue;
             if (_listOwner is null || _listOwner == owner) await TryAsync(owner, ReportAsync, ended);
             else if (HasDashboard) await TryAsync(owner, CreateAsync, ended);
         }
@@ -97,7 +98,7 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
 
             // The election's own requests report an outage, and an application without a dashboard needs no permission.
             bool isRefused = exception is NotSupportedException or LeaderElectionException { IsTransient: false };
-            bool warns = isRefused && (HasDashboard || _listOwner == owner) && _warned.Add(owner.Name);
+            bool warns = isRefused && _refused.Add(owner.Name) && (HasDashboard || _listOwner == owner);
             string failure = OneLine.Of(exception.Message);
             owner.Logger.ReplicaNotReported(warns ? LogLevel.Warning : LogLevel.Debug, owner.Name, failure);
             if (isRefused && _listOwner == owner) _listOwner = null;
@@ -122,8 +123,8 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
             ReplicaEntry? own = seen.State.FirstOrDefault(IsOwn);
             // Only a replica that joins drops entries. With a wrong clock, it would otherwise do so at each response.
             ReplicaEntry[] others = [.. seen.State.Where(entry => own is null ? !entry.IsExpired(now) : !IsOwn(entry))];
-            bool isAskedForMessages = others.Any(entry => entry.Report.WantsMessages && entry.StateAt(now) != ReplicaState.Silent);
-            report = Replica.Describe(Replica.WantsMessages || isAskedForMessages);
+            bool othersWantMessages = others.Any(entry => entry.Report.WantsMessages && entry.StateAt(now) != ReplicaState.Silent);
+            report = Replica.Describe(Replica.WantsMessages || othersWantMessages);
             bool isRequested = own is not { RequestedAt: null };
             if (others.Length >= ReplicaDocument.MaxEntries || (!isRequested && _written?.HasSameState(report) == true)) return null;
             if (isRequested) _requestedAt = Stopwatch.GetTimestamp();

@@ -50,7 +50,7 @@ public sealed class DebuggingDrills : IAsyncLifetime
     [Fact]
     public async Task After_each_kill_the_next_start_continues_without_a_lease_an_attempt_or_a_tenant_set_aside()
     {
-        ChildProcess process = await StartWorksAsync();
+        ChildProcess process = await StartWorksAsync("--Lease=00:10:00");
         for (int kills = 0; kills < 3; kills++)
         {
             process.Send(Signal.Kill);
@@ -103,6 +103,29 @@ public sealed class DebuggingDrills : IAsyncLifetime
 
         if (kills) await After_each_kill_the_next_start_continues_without_a_lease_an_attempt_or_a_tenant_set_aside();
         else await A_breakpoint_inside_fenced_transactions_loses_nothing_while_a_second_instance_waits();
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task On_etcd_a_host_outside_development_does_not_wait_either()
+    {
+        await using RealEtcdCluster etcd = await RealEtcdCluster.StartAsync();
+        _backend = $"etcd {etcd.Endpoints.Split(',')[0]}";
+        await A_host_outside_development_takes_over_after_the_usual_lease_and_fences_the_debugged_one();
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task After_a_loss_of_the_backends_data_the_work_starts_again_within_the_usual_lease()
+    {
+        await using RedisServer redis = await RedisServer.StartAsync();
+        _backend = $"redis {redis.Address}";
+        ChildProcess debugged = Start();
+        await BeginAsync(debugged, "leader");
+
+        await redis.CliAsync("FLUSHALL");
+
+        await Eventually.IsTrueAsync("it leads again", () => debugged.Output.Lines.Count(line => line == "began leader") > 1);
     }
 
     private static Task<string> LogsAsync(ChildProcess process, string text) =>

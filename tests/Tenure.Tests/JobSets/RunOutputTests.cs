@@ -65,10 +65,10 @@ public sealed class RunOutputTests : IAsyncLifetime
     [Fact]
     public async Task A_removal_clears_the_output()
     {
-        _replicas.Work = (_, lost) => Task.Run(() => Log("secret"), lost);
+        _replicas.Work = (_, lost) => Task.Run(() => Log("line", new IOException("see inner", new FormatException("secret"))), lost);
         await StartAsync();
         await _replicas.AdvanceAsync(Hour);
-        await OutputAsync(output => output.Lines.Count == 1);
+        (await OutputAsync(output => output.Lines.Count == 1)).Lines[0].Message.ShouldEndWith("see inner ---> FormatException: secret");
         await _host!.StopAsync();
         await _replicas.StartAsync("web", _ => { });
 
@@ -95,8 +95,8 @@ public sealed class RunOutputTests : IAsyncLifetime
         .Add("other", Hour, _replicas.RunAsync, job => job.KeepOutput = true)
         .Add("off", Hour, _replicas.RunAsync));
 
-    private void Log(string text) =>
-        _host!.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Shop").Log(LogLevel.Warning, 0, text, null, (line, _) => line);
+    private void Log(string text, Exception? error = null) =>
+        _host!.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Shop").Log(LogLevel.Warning, 0, text, error, (line, _) => line);
 
     private Task<RunOutput> OutputAsync(Func<RunOutput, bool> condition) => Eventually.HasAsync("the output", async token =>
         await _replicas.Jobs.GetJob("job").GetHistoryAsync(token) is [{ Output: { } output }] && condition(output) ? output : null);

@@ -9,11 +9,13 @@ internal sealed class ConsulLeaseStore(ElectionContext context, ConsulClient cli
 
     private readonly ConsulSessions _sessions = new(
         $"{ElectionKey.NameOf(consul.KeyPrefix, context.Name)}: {context.Options.CandidateId}",
-        context.Options.StoredLease,
+        context.Options.LeaseDuration,
         consul.LockDelay,
         client);
 
     public bool ExpiresLeases => true;
+
+    public bool ExtendsLeases => false;
 
     /// <param name="consul">Valid options.</param>
     /// <param name="shared">Connections that other elections use too; null for connections of its own.</param>

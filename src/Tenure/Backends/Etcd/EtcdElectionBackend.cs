@@ -21,6 +21,7 @@ internal sealed class EtcdElectionBackend(ElectionContext context, EtcdClient cl
     public IElectionSession OpenSession()
     {
         LeaseShare share = leases.Join(context.Name, context.Options.StoredLease);
+        share.IsDebugged = context.Options.IsDebugged;
         return new CandidateBoundSession(new EtcdElectionSession(context, client, share), Lifetime);
     }
 

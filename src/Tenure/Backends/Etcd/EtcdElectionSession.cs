@@ -13,7 +13,7 @@ internal sealed class EtcdElectionSession(ElectionContext context, EtcdClient cl
     private volatile bool _hasWon;
 
     /// <summary>Whether a standby may delete this candidate's key while it leads: see <see cref="RenewAsync"/>.</summary>
-    private bool IsEvictable => context.Options.FastTakeover;
+    private bool IsEvictable => context.Options.FastTakeover || context.Options.IsDebugged;
 
     public bool CanRepeatRelease => true;
 
@@ -26,13 +26,8 @@ internal sealed class EtcdElectionSession(ElectionContext context, EtcdClient cl
         _createRevision = createRevision;
         while (await PredecessorAsync(cancellationToken) is { } predecessor)
         {
-            // The long lease of a debugged process on this machine ends with that process.
-            await (DebugMark.IsAlive(predecessor.Value.ToStringUtf8()) switch
-            {
-                null => WaitForDeletionAsync(predecessor.Key, predecessor.CreateRevision, cancellationToken),
-                true => context.Runtime.DelayAsync(DebugLease.PollInterval, cancellationToken),
-                false => client.DeleteRangeAsync(new DeleteRangeRequest { Key = predecessor.Key }, cancellationToken),
-            });
+            if (DebugMark.IsIn(predecessor.Value.ToStringUtf8())) await EvictOrPauseAsync(predecessor, cancellationToken);
+            else await WaitForDeletionAsync(predecessor.Key, predecessor.CreateRevision, cancellationToken);
         }
 
         // This candidate's own key may have disappeared while it waited for others, with or without the lease.
@@ -70,6 +65,16 @@ internal sealed class EtcdElectionSession(ElectionContext context, EtcdClient cl
     }
 
     public Task ReleaseAsync(CancellationToken cancellationToken) => share.LeaveAsync(cancellationToken);
+
+    /// <summary>A debugged standby holds up the queue just as a debugged leader does.</summary>
+    private async Task EvictOrPauseAsync(KeyValue debugged, CancellationToken cancellationToken)
+    {
+        LeaseTimeToLiveResponse lease = await client.LeaseTimeToLiveAsync(new() { ID = debugged.Lease }, cancellationToken);
+        // etcd rounds the time down.
+        if (DebugLease.IsAbandoned(debugged.Value.ToStringUtf8(), TimeSpan.FromSeconds(lease.TTL + 1), context.Options))
+            await client.DeleteRangeAsync(new DeleteRangeRequest { Key = debugged.Key }, cancellationToken);
+        else await context.Runtime.DelayAsync(DebugLease.PollInterval, cancellationToken);
+    }
 
     /// <summary>
     /// Writes the candidate's key, unless an earlier attempt has done so, and returns its create revision. Returns null

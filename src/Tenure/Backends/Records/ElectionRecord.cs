@@ -38,6 +38,10 @@ internal sealed record ElectionRecord(
     [JsonIgnore]
     public TimeSpan Lease => TimeSpan.FromMilliseconds(LeaseMilliseconds);
 
+    /// <summary>How long others wait after a loss of this record. Nobody could then end a <see cref="DebugLease"/> early.</summary>
+    [JsonIgnore]
+    public TimeSpan UsualLease => DebugMark.IsIn(Holder) ? Lease - DebugLease.Extension : Lease;
+
     public static ElectionRecord Free(string election, long token, Guid write) =>
         new(Kind, CurrentFormat, election, token, Holder: null, Campaign: null, LeaseMilliseconds: 0, write);
 

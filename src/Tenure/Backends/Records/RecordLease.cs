@@ -102,7 +102,7 @@ internal sealed class RecordLease(ElectionContext context, RecordLeaseStore stor
         if (await store.Client.TryWriteAsync(record.ToBytes(), expected, cancellationToken) is not { } version)
             return false;
         _version = record.Holder is null ? null : version;
-        tokens.Add(record.Token, record.Lease);
+        tokens.Add(record.Token, record.UsualLease);
         return true;
     }
 

@@ -72,7 +72,7 @@ internal sealed class RecordLeaseStore : ILeaseStore<RecordSnapshot>, IMissingLe
         (long Token, TimeSpan Lease) known = Tokens.Highest;
         VersionedContent? found = await Client.ReadAsync(cancellationToken);
         ElectionRecord? record = found is null ? null : Parse(found.Content);
-        if (record is not null) Tokens.Add(record.Token, record.Lease);
+        if (record is not null) Tokens.Add(record.Token, record.UsualLease);
 
         TimeSpan duration = record?.Lease ?? TimeSpan.Zero;
         bool isLost = (record?.Token ?? 0) < known.Token;

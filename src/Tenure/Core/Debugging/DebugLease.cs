@@ -10,7 +10,7 @@ internal static partial class DebugLease
 {
     public const int NotExtendedEvent = 591;
 
-    /// <summary>Ten minutes remain after the margins for drift and for etcd's shared renewals. Other versions rely on this value.</summary>
+    /// <summary>Ten minutes remain after the margin for drift. Other versions rely on this value.</summary>
     public static readonly TimeSpan Extension = TimeSpan.FromMinutes(12);
 
     /// <summary>No service announces that such a lease is abandoned.</summary>
@@ -20,8 +20,8 @@ internal static partial class DebugLease
     /// <param name="holder">The lease's holder.</param>
     /// <param name="remaining">The rest of the lease, with its extension.</param>
     /// <param name="reader">The options of the candidate that would take it.</param>
-    public static bool IsAbandoned(LeaderInfo? holder, TimeSpan remaining, LeaderElectionOptions reader) =>
-        DebugMark.IsIn(holder?.CandidateId) && DebugMark.IsAlive(holder!.CandidateId) switch
+    public static bool IsAbandoned(string? holder, TimeSpan remaining, LeaderElectionOptions reader) =>
+        DebugMark.IsIn(holder) && DebugMark.IsAlive(holder!) switch
         {
             false => true,
             true when reader.IsDebugged => false,

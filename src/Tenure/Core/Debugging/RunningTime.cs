@@ -13,12 +13,16 @@ internal sealed class RunningTime : TimeProvider
     private readonly Lock _gate = new();
     private long _lastRead = MachineTime.Instance.GetTimestamp();
     private long _running;
+    private long _resumed;
 
     private RunningTime() => new DedicatedTimer(() => GetTimestamp()).Change(ReadInterval, ReadInterval);
 
     public static RunningTime Instance => Shared.Value;
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    /// <summary>How long the process has run since its last pause.</summary>
+    public TimeSpan SincePause => TimeSpan.FromTicks(GetTimestamp() - Volatile.Read(ref _resumed));
 
     public override long GetTimestamp()
     {
@@ -27,6 +31,7 @@ internal sealed class RunningTime : TimeProvider
             long gap = MachineTime.Instance.GetTimestamp() - _lastRead;
             _lastRead += gap;
             if (gap <= MaxGap.Ticks) _running += gap;
+            else _resumed = _running;
             return _running;
         }
     }

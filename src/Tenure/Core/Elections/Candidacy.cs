@@ -35,7 +35,10 @@ internal sealed class Candidacy : ILeadershipOwner
     private Leadership? _leadership;
 
     /// <summary>The extension of a <see cref="DebugLease"/> covers only pauses. A leader that runs must still renew in time.</summary>
-    private Watchdog? _renewals;
+    private ITimer? _usualDeadline;
+
+    /// <summary>When the last confirmed request for the lease was sent. Others count from then at the earliest.</summary>
+    private MonotonicTime _confirmed;
 
     private long _number;
     private MonotonicTime _deadline;
@@ -146,6 +149,7 @@ internal sealed class Candidacy : ILeadershipOwner
         _journal.Granted();
         if (_options.IsDebugged && granted.Duration < DebugLease.Extension && _context.Family.IsFirstReport(DebugLease.NotExtendedEvent))
             _context.Log.DebuggingUnsupported(_election, granted.Duration);
+        _confirmed = sent - granted.Age;
         Step((now, effects) => _holder.Granted(campaign, sent - granted.Age, granted.Duration, now, effects));
     }
 
@@ -158,7 +162,7 @@ internal sealed class Candidacy : ILeadershipOwner
 
     public void Renewed(CampaignId campaign, MonotonicTime sent, LeaseGrant granted) => Step((now, effects) =>
     {
-        if (campaign == _campaign!.Id) _renewals?.ReportProgress();
+        if (campaign == _campaign!.Id) _confirmed = sent - granted.Age;
         _journal.Renewed(now - sent, isGone: granted.Duration <= TimeSpan.Zero);
         _holder.Renewed(campaign, sent - granted.Age, granted.Duration, now, effects);
     });
@@ -256,6 +260,7 @@ internal sealed class Candidacy : ILeadershipOwner
     {
         _deadline = deadline;
         _lateness = TimeSpan.Zero;
+        if (_options.IsDebugged) ExpectRenewal(_campaign!.Id);
         if (_leadership is not null)
         {
             TimeSpan left = _leadership.Left;
@@ -269,13 +274,18 @@ internal sealed class Candidacy : ILeadershipOwner
         _journal.Writes.NewestToken = token;
         _leadership = new Leadership(this, token with { Writes = _journal.Writes }, _clock, _runtime, deadline);
         _longest = _leadership.Left;
-        if (_options.IsDebugged) _renewals = WatchRenewals(_campaign!.Id, _leadership.Lost);
         _journal.Elected(_leadership, _clock.Now - _began);
         _outcome.TrySetResult(_leadership);
     }
 
-    private Watchdog WatchRenewals(CampaignId campaign, CancellationToken lost) =>
-        new(_options.Terms.Validity(_options.LeaseDuration), _runtime.LimitTime, () => Ended(campaign, EndReason.DeadlinePassed), lost);
+    private void ExpectRenewal(CampaignId campaign)
+    {
+        TimeSpan age = _clock.Now - _confirmed;
+        if (_runtime.LimitTime is RunningTime running) age = age.AtMost(running.SincePause);
+        TimeSpan left = _options.Terms.Validity(_options.LeaseDuration) - age;
+        _usualDeadline?.Dispose();
+        _usualDeadline = _runtime.StartTimer(left.AtLeast(TimeSpan.Zero), () => Ended(campaign, EndReason.DeadlinePassed));
+    }
 
     private void EndLeadership(EndReason end)
     {

@@ -13,6 +13,9 @@ internal interface ILeaseStore<T> : IDisposable
     /// <summary>Whether the store itself ends a lease that is not renewed. Then a holder in a snapshot leads.</summary>
     bool ExpiresLeases => false;
 
+    /// <summary>Whether it stores a <see cref="DebugLease"/>. Only a store that shows a lease's remaining time may.</summary>
+    bool ExtendsLeases => true;
+
     /// <inheritdoc cref="BackendCapabilities.BatchesRequests"/>
     bool BatchesRequests => false;
 

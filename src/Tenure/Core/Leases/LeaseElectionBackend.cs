@@ -97,7 +97,7 @@ internal sealed class LeaseElectionBackend<T>(ElectionContext context, ILeaseSto
         return new LeaseReading(LeaderIn(snapshot), remaining, snapshot.Version) { LeaseId = snapshot.LeaseId };
     }
 
-    private bool IsAbandoned(T snapshot) => DebugLease.IsAbandoned(snapshot.Leader, snapshot.Remaining, context.Options);
+    private bool IsAbandoned(T snapshot) => DebugLease.IsAbandoned(snapshot.Leader?.CandidateId, snapshot.Remaining, context.Options);
 
     /// <summary>Some callers campaign only while nobody leads, and only a campaign ends an abandoned lease.</summary>
     private LeaderInfo? ActiveLeaderIn(T snapshot) => LeaderIn(snapshot) is { } leader && !IsAbandoned(snapshot) ? leader : null;

@@ -20,6 +20,8 @@ internal sealed class LeaseSession<T>(
 
     public bool CanRepeatRelease => true;
 
+    private TimeSpan Duration => store.ExtendsLeases ? context.Options.StoredLease : context.Options.LeaseDuration;
+
     public async Task<LeaseGrant?> TryAcquireLeaseAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -41,7 +43,7 @@ internal sealed class LeaseSession<T>(
             if (isAvailable && await _lease.TryTakeAsync(snapshot, cancellationToken) is { } token)
             {
                 _token = token;
-                return context.Options.StoredLease;
+                return Duration;
             }
         }
         finally
@@ -62,7 +64,7 @@ internal sealed class LeaseSession<T>(
         _lease.LiftTokensAsync(_token, above, cancellationToken);
 
     public async Task<LeaseGrant> RenewAsync(CancellationToken cancellationToken) =>
-        await _lease.RenewAsync(cancellationToken) ? context.Options.StoredLease : TimeSpan.Zero;
+        await _lease.RenewAsync(cancellationToken) ? Duration : TimeSpan.Zero;
 
     public async Task WaitForRemovalAsync(CancellationToken cancellationToken)
     {
@@ -169,7 +171,8 @@ internal sealed class LeaseSession<T>(
         // An eviction must not rely on a late snapshot.
         T read = await _reader.ReadAsync(cancellationToken);
         if (IsAvailable(read)) return read;
-        if (DebugLease.IsAbandoned(read.Leader, read.Remaining, context.Options) && await store.TryEvictAsync(read, cancellationToken))
+        bool isAbandoned = DebugLease.IsAbandoned(read.Leader?.CandidateId, read.Remaining, context.Options);
+        if (isAbandoned && await store.TryEvictAsync(read, cancellationToken))
             read = await _reader.ReadAsync(cancellationToken);
         if (!IsAvailable(read)) await context.Runtime.DelayAsync(DebugLease.PollInterval, cancellationToken);
         return read;

@@ -62,7 +62,8 @@ internal sealed class OutputLoggerProvider : ILoggerProvider
             try
             {
                 message = OutputText.Start(formatter(state, exception));
-                if (exception is not null) message += $" {exception.GetType().Name}: {OutputText.Start(exception.Message)}";
+                if (exception is not null) message += $" {Describe(exception)}";
+                if (exception?.InnerException is { } inner) message += $" ---> {Describe(inner.GetBaseException())}";
             }
             catch (Exception failure)
             {
@@ -72,5 +73,7 @@ internal sealed class OutputLoggerProvider : ILoggerProvider
 
             Output?.Add(logLevel, category, message);
         }
+
+        private static string Describe(Exception exception) => $"{exception.GetType().Name}: {OutputText.Start(exception.Message)}";
     }
 }

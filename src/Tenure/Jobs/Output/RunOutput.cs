@@ -29,7 +29,7 @@ public sealed class RunOutput
     /// <summary>The text of the last <see cref="Tick.ReportProgress"/>, or its counts.</summary>
     public string? ProgressText => _stored.ProgressText;
 
-    /// <summary>The id of the run's trace; null if OpenTelemetry does not listen to Tenure's activities.</summary>
+    /// <summary>The id of the run's trace; null if the application has OpenTelemetry, which does not trace Tenure.</summary>
     public string? TraceId => _stored.TraceId;
 }
 

@@ -110,7 +110,7 @@ internal sealed class EtcdLease(long id, TimeSpan duration, EtcdClient client, E
             if (_isOver || !_shares.Contains(share)) return Task.FromResult(new LeaseResult(requestedAt, TimeSpan.Zero));
             share.Kept = requestedAt;
             if (_attempt is not null) return _attempt;
-            if (_isGranted && requestedAt - _last.Sent < _fresh) return Task.FromResult(_last);
+            if (_isGranted && requestedAt - _last.Sent < _fresh && !share.IsDebugged) return Task.FromResult(_last);
             // The attempt starts on a background task, so it cannot end before this assignment.
             return _attempt = runtime.Run(() => AttemptAsync(share));
         }

@@ -35,6 +35,9 @@ internal sealed class LeaseShare(EtcdLease lease, string election, long number, 
     /// <inheritdoc cref="EtcdLease.Gone"/>
     public void Gone() => lease.Gone();
 
+    /// <summary>Whether the lease is a <see cref="DebugLease"/>, which must be renewed as often as a usual one.</summary>
+    public bool IsDebugged { get; set; }
+
     /// <summary>Adds the missing permission to etcd's refusal of a request for <see cref="Key"/>.</summary>
     public LeaderElectionException PermissionDenied(EtcdException refusal) => new(
         $"{refusal.Message}: a role of the user needs the permission readwrite on the prefix '{election}/'",
