@@ -4,7 +4,7 @@
 # kept.
 set -eu
 tools=$(readlink -f -- "$(dirname -- "$0")")
-. "$tools/servers/unpack.sh"
+. "$tools/unpack.sh"
 
 [ $# -ne 1 ] || set -- "$1/platforms"
 begin_unpacking "$@"

@@ -50,7 +50,8 @@ public sealed class DebuggingDrills : IAsyncLifetime
     [Fact]
     public async Task After_each_kill_the_next_start_continues_without_a_lease_an_attempt_or_a_tenant_set_aside()
     {
-        ChildProcess process = await StartWorksAsync("--Lease=00:10:00");
+        // On an empty Redis, the first candidate waits for one lease.
+        ChildProcess process = await StartWorksAsync(_backend == "postgres" ? ["--Lease=00:10:00"] : []);
         for (int kills = 0; kills < 3; kills++)
         {
             process.Send(Signal.Kill);
