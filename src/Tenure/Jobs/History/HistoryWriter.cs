@@ -13,9 +13,6 @@ internal sealed class HistoryWriter
     private const int MaxExceptions = 4;
     private const string Separator = " ---> ";
 
-    /// <summary>How long the writes may delay a resignation.</summary>
-    private static readonly TimeSpan FlushTime = TimeSpan.FromSeconds(3);
-
     private readonly LeaderElection _election;
     private readonly ScheduleOptions _options;
     private readonly ILogger _log;
@@ -31,6 +28,9 @@ internal sealed class HistoryWriter
 
     /// <summary>The job's record as the leader last saw it.</summary>
     public ScheduleState? Record { get; set; }
+
+    /// <summary>How long the writes may delay a resignation. An output is needed most when the backend is overloaded.</summary>
+    private TimeSpan FlushTime => TimeSpan.FromSeconds(_options.KeepOutput ? 10 : 3);
 
     /// <summary>Returns null if the job's record is all the history that the options need.</summary>
     public static HistoryWriter? For(LeaderElection election, ScheduleOptions options, ILogger logger) =>
