@@ -7,7 +7,7 @@ namespace Tenure.TestRunner;
 internal sealed class Scheduler(
     Func<TestProject, Action<string>, Task<IReadOnlyList<TestResult>>> runProject, TextWriter output)
 {
-    /// <summary>Projects with real servers wait for much of their time. One more lane uses what they leave.</summary>
+    /// <summary>Projects with real servers wait for much of their time. The CPU-bound ones use what they leave.</summary>
     private const int WaitingProjectsAtOnce = 3;
 
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
@@ -26,26 +26,17 @@ internal sealed class Scheduler(
         await using Timer progress = new(_ => ShowProgress(projects.Count), null, ProgressInterval, ProgressInterval);
         // The longest projects start first, so that none of them is left to run alone at the end.
         TestProject[] longestFirst = [.. projects.OrderByDescending(project => project.Seconds)];
-        TestProject[] waiting = [.. longestFirst.Where(project => !project.IsCpuBound)];
-        ConcurrentDictionary<TestProject, bool> started = [];
-        await Task.WhenAll([.. Enumerable.Range(0, WaitingProjectsAtOnce).Select(_ => RunLaneAsync(waiting)), FillGapsAsync()]);
+        ConcurrentQueue<TestProject> computing = new(longestFirst.Where(project => project.IsCpuBound));
+        ConcurrentQueue<TestProject> waiting = new(longestFirst.Where(project => !project.IsCpuBound));
+        IEnumerable<Task> lanes = Enumerable.Range(0, WaitingProjectsAtOnce).Select(_ => RunLaneAsync(waiting, prepared));
+        await Task.WhenAll([.. lanes, RunLaneAsync(computing, Task.CompletedTask)]);
         return [.. _results];
+    }
 
-        async Task RunLaneAsync(IEnumerable<TestProject> order)
-        {
-            await prepared;
-            foreach (TestProject project in order)
-            {
-                if (started.TryAdd(project, true)) await RunProjectAsync(project);
-            }
-        }
-
-        // After the CPU-bound projects, this lane takes the shortest ones, which add the least load.
-        async Task FillGapsAsync()
-        {
-            foreach (TestProject project in longestFirst.Except(waiting)) await RunProjectAsync(project);
-            await RunLaneAsync(Enumerable.Reverse(waiting));
-        }
+    private async Task RunLaneAsync(ConcurrentQueue<TestProject> projects, Task ready)
+    {
+        await ready;
+        while (projects.TryDequeue(out TestProject? project)) await RunProjectAsync(project);
     }
 
     private async Task RunProjectAsync(TestProject project)
