@@ -35,7 +35,7 @@ public sealed class ConsulServer : IAsyncDisposable
     /// <summary>What it logged.</summary>
     private OutputLog Log => _agent!.Output;
 
-    private static string Program => Installed.Unpacked("consul", "tools/servers/get-consul.sh artifacts");
+    private static string Program => Installed.Unpacked("consul", "get-consul.sh");
 
     /// <summary>Starts a server that serves, or skips the test where there is no Consul.</summary>
     /// <param name="settings">Further ones, each in HCL.</param>

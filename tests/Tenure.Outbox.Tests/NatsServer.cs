@@ -16,7 +16,7 @@ internal sealed class NatsServer : IAsyncDisposable
     /// <summary>Starts it on the data that it last had under this name.</summary>
     public async Task ServeAsync(string store = "data")
     {
-        Installed.Require(File.Exists(Executable), "nats-server is not installed; the Debian package nats-server has it.");
+        Installed.FileOf("nats-server", Executable);
         _process = ChildProcess.Start(Executable, ["--jetstream", "--addr=127.0.0.1", $"--port={Port}", $"--store_dir={_folder[store]}"]);
         await _process.Errors.WaitForAsync(line => line.Contains("Server is ready", StringComparison.Ordinal), "NATS serves");
     }

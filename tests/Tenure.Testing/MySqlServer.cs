@@ -27,7 +27,7 @@ public sealed class MySqlServer : IDatabaseServer
 
     public int Port => _port.Number;
 
-    private static string MySqlProgram => Installed.Unpacked("mysql-server", "tools/servers/get-mysql.sh artifacts");
+    private static string MySqlProgram => Installed.Unpacked("mysql-server", "get-mysql.sh");
 
     /// <summary>Starts Debian's MariaDB, or skips the test where it is not installed.</summary>
     public static Task<MySqlServer> StartMariaDbAsync() =>

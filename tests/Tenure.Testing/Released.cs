@@ -32,10 +32,11 @@ public sealed record Released(string Commit)
     {
         get
         {
+            Installed.Listed("release");
             string assembly = Path.Combine(SourceTree.Root, "artifacts", "releases", Commit, "tenure.dll");
             Installed.Require(
                 File.Exists(assembly),
-                $"The command of {Commit} is not built: ./test builds it where the clone's history reaches back to "
+                $"The command of {Commit} is not built: ./test all builds it where the clone's history reaches back to "
                 + "that commit, and so does tools/release/get-release.sh.");
             return assembly;
         }

@@ -27,6 +27,20 @@ public sealed class PackScriptTests
     }
 
     [Fact]
+    public async Task The_libraries_need_no_command_and_are_not_packed_again_with_it()
+    {
+        using ScriptTree tree = new();
+        tree.Recorder("bin/clang");
+
+        (await tree.RunAsync("pack", "libraries")).ShouldSucceed();
+        tree.Calls.Select(call => string.Join(' ', Words(call)[1..3]))
+            .ShouldBe(["build src/Libraries.slnf", "pack src/Libraries.slnf"]);
+
+        (await tree.RunAsync("pack", "--no-build")).ShouldSucceed();
+        tree.Calls.Skip(2).Select(call => Words(call)[2]).ShouldBe(["src/Tenure.Cli", "src/Tenure.Cli", "src/Tenure.Cli"]);
+    }
+
+    [Fact]
     public async Task It_packs_again_only_after_an_assembly_was_compiled_again()
     {
         const string Assembly = "artifacts/bin/Tenure/release/Tenure.dll";
@@ -34,13 +48,13 @@ public sealed class PackScriptTests
         tree.Write("src/Tenure/Tenure.csproj", "");
         await tree.RunAsync("pack", "--no-build");
         await tree.RunAsync("pack", "--no-build");
-        tree.Calls.Length.ShouldBe(2);
+        tree.Calls.Length.ShouldBe(3);
 
         tree.Write(Assembly, "");
         File.SetLastWriteTime(tree[Assembly], DateTime.Now.AddMinutes(1));
         await tree.RunAsync("pack", "--no-build");
 
-        tree.Calls.Length.ShouldBe(4);
+        tree.Calls.Length.ShouldBe(6);
     }
 
     [Fact]
@@ -53,7 +67,7 @@ public sealed class PackScriptTests
 
         (await tree.RunAsync("pack", "--no-build")).ShouldSucceed();
 
-        tree.Calls[0].ShouldContain("RuntimeIdentifiers=\"linux-x64;linux-musl-x64;osx-arm64;any\"");
+        tree.Calls[1].ShouldContain("RuntimeIdentifiers=\"linux-x64;linux-musl-x64;osx-arm64;any\"");
     }
 
     [Fact]
@@ -67,7 +81,7 @@ public sealed class PackScriptTests
 
         await tree.RunAsync("pack", "--no-build");
 
-        tree.Calls.Length.ShouldBe(before + 2);
+        tree.Calls.Length.ShouldBe(before + 3);
     }
 
     private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);

@@ -31,7 +31,7 @@ public sealed class ReleaseScriptTests
 
         (await tree.RunAsync("release")).ShouldSucceed();
 
-        tree.Calls.Select(call => call.Split(' ')[1]).ShouldBe(["build", "pack", "pack"]);
+        tree.Calls.Select(call => call.Split(' ')[1]).ShouldBe(["build", "pack", "pack", "pack"]);
         tree.Calls.ShouldAllBe(call => call.Contains("Version=1.2.3 ") && call.EndsWith(" for https://example.org/team/tenure"));
     }
 

@@ -12,7 +12,7 @@ public sealed partial class RepositoryTests
     [SkippableFact]
     public async Task The_workflows_pass_actionlint()
     {
-        string actionlint = Installed.Unpacked("actionlint", "tools/servers/get-actionlint.sh artifacts");
+        string actionlint = Installed.Unpacked("actionlint", "get-actionlint.sh");
 
         CommandOutput check = await Command.RunAsync(actionlint, [], workingDirectory: SourceTree.Root);
 
@@ -62,6 +62,8 @@ public sealed partial class RepositoryTests
 
         packages.Except(ProjectsOf("Tenure.slnx")).ShouldBeEmpty();
         packages.ShouldBe(ProjectsOf("src/Packages.slnx"), ignoreOrder: true);
+        string libraries = File.ReadAllText(PathOf("src/Libraries.slnf"));
+        packages.Where(package => !libraries.Contains($"\\{package}", StringComparison.Ordinal)).ShouldBe(["Tenure.Cli.csproj"]);
     }
 
     [Theory]
@@ -88,8 +90,8 @@ public sealed partial class RepositoryTests
         string[] needs = [.. (await TrackedAsync("tests/*/needs.txt")).Select(PathOf).SelectMany(File.ReadLines)];
 
         needs.Where(need => !Need().IsMatch(need)).ShouldBeEmpty();
-        needs.Where(need => need.StartsWith("script ", StringComparison.Ordinal))
-            .Select(need => $"tools/servers/{need.Split(' ')[1]}")
+        needs.Where(need => need.Contains("script ", StringComparison.Ordinal))
+            .Select(need => $"tools/servers/{need.Split(' ')[^1]}")
             .Distinct()
             .ShouldBe(await TrackedAsync("tools/servers/get-*.sh"), ignoreOrder: true);
     }
@@ -98,7 +100,7 @@ public sealed partial class RepositoryTests
     [Fact]
     public async Task A_project_that_only_computes_needs_nothing() =>
         (await TrackedAsync("tests/*/needs.txt")).Select(PathOf).Select(File.ReadAllLines).Where(needs => needs.Contains("cpu-bound"))
-            .SelectMany(needs => needs).Select(need => need.Split(' ')[0]).ShouldBeSubsetOf(["cpu-bound", "seconds"]);
+            .SelectMany(needs => needs).Select(need => need.Replace("all ", "").Split(' ')[0]).ShouldBeSubsetOf(["cpu-bound", "seconds"]);
 
     private static string PathOf(string file) => Path.Combine(SourceTree.Root, file);
 
@@ -116,6 +118,6 @@ public sealed partial class RepositoryTests
     [GeneratedRegex(@"[<>:""|?*\\]|[. ](/|$)|(^|/)(con|prn|aux|nul|com\d|lpt\d)([./]|$)", RegexOptions.IgnoreCase)]
     private static partial Regex RefusedByWindows();
 
-    [GeneratedRegex(@"^(debian \S+ \S+|script \S+|release|old-release \w+|packages|cpu-bound|seconds \d+)$")]
+    [GeneratedRegex(@"^(all|cpu-bound|old-release \w+|(all )?(debian \S+ \S+|script \S+|release|packages|seconds \d+))$")]
     private static partial Regex Need();
 }

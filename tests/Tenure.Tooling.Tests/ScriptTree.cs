@@ -28,6 +28,7 @@ internal sealed class ScriptTree : IDisposable
             --list-sdks) echo 10.0.100 && exit ;;
             */Tenure.TestRunner.dll)
                 read -r native || exit 130
+                echo "$TENURE_WITHHELD" >"$TREE/artifacts/withheld"
                 shift 2 && echo "runs $* with ${native:-the assembly}"
                 [ ! -e "$TREE/failing" ]
                 exit

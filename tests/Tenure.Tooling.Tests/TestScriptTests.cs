@@ -7,7 +7,15 @@ public sealed class TestScriptTests : IDisposable
 
     public TestScriptTests()
     {
-        _tree.Write("tests/Cache.Tests/needs.txt", "debian cache-server cached\nscript get-cache.sh\nrelease\nold-release 0ld\n");
+        _tree.Write("tests/Cache.Tests/needs.txt", """
+            debian cache-server cached
+            all debian strace strace
+            all debian proxy proxy
+            all script get-cache.sh
+            all release
+            old-release 0ld
+            """);
+        _tree.Write("tests/Platform.Tests/needs.txt", "all\ndebian wine wine\n");
         _tree.Write("tests/Store.Tests/needs.txt", "debian strace strace\ncpu-bound\nseconds 9\n");
         _tree.Write("tests/Wire.Tests/needs.txt", "cpu-bound\nseconds 10\n");
         _tree.Write("tests/Quick.slnf", """    "tests\\Cache.Tests\\Cache.Tests.csproj",""" + "\n");
@@ -15,6 +23,9 @@ public sealed class TestScriptTests : IDisposable
     }
 
     private string[] Installations => [.. _tree.Calls.Except(CallsOf("dotnet"))];
+
+    private string[] Withheld =>
+        File.ReadAllText(_tree["artifacts/withheld"]).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
 
     public void Dispose() => _tree.Dispose();
 
@@ -25,7 +36,7 @@ public sealed class TestScriptTests : IDisposable
 
         test.ExitCode.ShouldBe(2);
         test.ErrorText.ShouldBe(
-            "No test project has a name that contains: Nonsense. There are: Cache.Tests Store.Tests Wire.Tests");
+            "No test project has a name that contains: Nonsense. There are: Cache.Tests Platform.Tests Store.Tests Wire.Tests");
         Directory.Exists(_tree["artifacts"]).ShouldBeFalse();
     }
 
@@ -51,21 +62,65 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_a_name_the_whole_solution_is_built_once_every_need_is_met_and_the_command_is_native()
+    public async Task The_usual_run_builds_and_installs_nothing_that_only_all_tests_need()
     {
-        _tree.Write("tests/Wire.Tests/needs.txt", "packages\n");
-        _tree.Recorder("bin/clang");
+        _tree.Write("tests/Wire.Tests/needs.txt", "all packages\n");
 
         CommandOutput test = await _tree.RunAsync("test");
 
+        test.Lines[^1].ShouldBe("runs --complete tests/usual.runsettings Cache.Tests Store.Tests Wire.Tests with the assembly");
+        Installations.ShouldBe(["install-packages.sh cache-server:cached strace:strace"]);
+        string build = CallsOf("dotnet").ShouldHaveSingleItem();
+        build.ShouldContain("RunAnalyzers=false");
+        File.ReadAllText(_tree[build.Split(' ')[2]]).ShouldNotContain("Platform");
+        Withheld.ShouldBe(["get-cache.sh", "packages", "proxy", "release"], ignoreOrder: true);
+    }
+
+    [Fact]
+    public async Task A_project_of_all_tests_runs_when_it_is_named()
+    {
+        CommandOutput test = await _tree.RunAsync("test", "Platform");
+
+        test.Lines[^1].ShouldBe("runs tests/usual.runsettings Platform.Tests with the assembly");
+        Installations.ShouldBe(["install-packages.sh wine:wine"]);
+    }
+
+    [Fact]
+    public async Task What_the_analyzers_have_compiled_is_not_compiled_again()
+    {
+        (await _tree.RunAsync("test", "--analyze")).Lines[^1].ShouldStartWith("runs --complete tests/usual.runsettings Cache");
+        (await _tree.RunAsync("test", "Wire")).ShouldSucceed();
+        (await _tree.RunAsync("test", "all")).ShouldSucceed();
+
+        CallsOf("dotnet").ShouldHaveSingleItem().ShouldMatch("^dotnet build Tenure.slnx .*RunAnalyzers=true");
+    }
+
+    [Fact]
+    public async Task A_build_without_the_analyzers_does_not_count_for_them()
+    {
+        (await _tree.RunAsync("test", "all")).ShouldSucceed();
+        (await _tree.RunAsync("test", "--analyze", "all")).ShouldSucceed();
+
+        CallsOf("dotnet build Tenure.slnx").Select(call => call.Contains("RunAnalyzers=true")).ShouldBe([false, true]);
+    }
+
+    [Fact]
+    public async Task For_all_tests_the_whole_solution_is_built_once_every_need_is_met_and_the_command_is_native()
+    {
+        _tree.Write("tests/Wire.Tests/needs.txt", "all packages\n");
+        _tree.Recorder("bin/clang");
+
+        CommandOutput test = await _tree.RunAsync("test", "all");
+
         test.Lines[^1].ShouldStartWith(
-            $"runs tests/usual.runsettings Cache.Tests Store.Tests Wire.Tests with {_tree["artifacts/native"]}");
+            $"runs tests/all.runsettings Cache.Tests Platform.Tests Store.Tests Wire.Tests with {_tree["artifacts/native"]}");
+        Withheld.ShouldBeEmpty();
         CallsOf("dotnet build").ShouldHaveSingleItem().ShouldStartWith("dotnet build Tenure.slnx");
         CallsOf("dotnet pack").ShouldAllBe(call => call.Contains("BuildProjectReferences=false"));
         string[] expected =
         [
             "install-packages.sh build-essential:gcc",
-            "install-packages.sh cache-server:cached strace:strace",
+            "install-packages.sh cache-server:cached proxy:proxy strace:strace wine:wine",
             $"get-cache.sh {_tree["artifacts"]}",
             "get-release.sh abc1234 artifacts/releases",
         ];
@@ -121,7 +176,7 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Theory]
-    [InlineData("long", "Cache.Tests Store.Tests Wire.Tests")]
+    [InlineData("long", "Cache.Tests Platform.Tests Store.Tests Wire.Tests")]
     [InlineData("long Wire", "Wire.Tests")]
     [InlineData("resume Wire", "Wire.Tests")]
     public async Task The_long_run_has_all_projects_or_the_named_ones(string arguments, string projects) =>

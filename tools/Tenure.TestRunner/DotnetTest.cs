@@ -17,6 +17,8 @@ internal sealed partial class DotnetTest(string settings, CancellationToken canc
 
     private int _repetitions;
 
+    public bool IsUsual => Path.GetFileName(settings) == "usual.runsettings";
+
     public bool IsLong => Path.GetFileName(settings) == "long.runsettings";
 
     /// <param name="testEnded">Receives the line that <c>dotnet test</c> prints for each test.</param>

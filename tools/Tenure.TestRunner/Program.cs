@@ -4,9 +4,12 @@ using Tenure.TestRunner;
 // ./test starts this program in the repository's root. With --early, it is still preparing the servers and packages.
 bool isEarly = args is ["--early", ..];
 if (isEarly) args = args[1..];
+// With --complete, the projects are all of the usual run.
+bool isComplete = args is ["--complete", ..];
+if (isComplete) args = args[1..];
 if (args is not [var settings, _, ..])
 {
-    Console.Error.WriteLine("Usage: Tenure.TestRunner [--early] RUNSETTINGS PROJECT...");
+    Console.Error.WriteLine("Usage: Tenure.TestRunner [--early] [--complete] RUNSETTINGS PROJECT...");
     return 2;
 }
 
@@ -22,8 +25,11 @@ try
     Scheduler scheduler = new(
         dotnet.IsLong ? new Resumption(PassedParts.Open(".", "projects"), dotnet.RunAsync).RunAsync : dotnet.RunAsync, Console.Out);
     Task prepared = isEarly ? Task.Run(WaitForPreparation).WaitAsync(interrupted.Token) : Task.CompletedTask;
-    IReadOnlyList<TestResult> results = await scheduler.RunAsync([.. args[1..].Select(TestProject.Read)], prepared);
-    Summary summary = new(await new Repetition(dotnet.RepeatAsync, Console.Out).RunAsync(results));
+    TestProject[] projects = [.. args[1..].Select(name => TestProject.Read(name, dotnet.IsUsual))];
+    IReadOnlyList<TestResult> results = await scheduler.RunAsync(projects, prepared);
+    results = await new Repetition(dotnet.RepeatAsync, Console.Out).RunAsync(results);
+    if (isComplete) results = [.. results, .. new UsualRunCheck(".", results).Run(Console.Out)];
+    Summary summary = new(results);
     summary.WriteTo(Console.Out);
     return summary.Failed == 0 ? 0 : 1;
 }

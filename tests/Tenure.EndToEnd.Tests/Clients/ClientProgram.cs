@@ -6,7 +6,7 @@ namespace Tenure.EndToEnd.Tests.Clients;
 /// </summary>
 internal sealed class ClientProgram : IDisposable
 {
-    private const string Script = "tools/servers/get-etcd-clients.sh artifacts";
+    private const string Script = "get-etcd-clients.sh";
 
     // The first program of all waits until the client itself is compiled.
     private static readonly TimeSpan Compilation = TimeSpan.FromMinutes(4);

@@ -65,7 +65,7 @@ public sealed class EveryCommandTests : IDisposable
     private static Tour Begin(EtcdRelease release, Dictionary<string, string> variables) => new(
         release == EtcdRelease.Installed
             ? Installed.Program("etcdctl", "etcd-client")
-            : Installed.Unpacked("etcdctl-3.5", "tools/servers/get-etcd.sh artifacts"),
+            : Installed.Unpacked("etcdctl-3.5", "get-etcd.sh"),
         variables);
 
     private static async Task EnableUsersAsync(Tour tour, EtcdRelease release)

@@ -87,7 +87,7 @@ public sealed class MovingTests(ITestOutputHelper output) : IDisposable
         await new Client(etcd.Endpoints, "no prefix").RunAsync("snapshot", "save", _folder["mirror.db"]);
         await member.StopAsync();
         Directory.Delete(member.DataFolder, recursive: true);
-        CommandOutput restore = await Command.RunAsync(Installed.Unpacked("etcdctl-3.5", "tools/servers/get-etcd.sh artifacts"), [
+        CommandOutput restore = await Command.RunAsync(Installed.Unpacked("etcdctl-3.5", "get-etcd.sh"), [
             "snapshot", "restore", _folder["mirror.db"], "--bump-revision", $"{revision}", "--mark-compacted",
             "--data-dir", member.DataFolder,
             "--name", member.Name, "--initial-cluster", $"{member.Name}={member.PeerUrl}",

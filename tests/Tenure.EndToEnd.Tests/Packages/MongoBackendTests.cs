@@ -29,7 +29,7 @@ public sealed class MongoBackendTests
     [SkippableFact]
     public async Task A_copy_of_the_sample_passes_the_contracts_on_a_replica_set()
     {
-        string mongod = Installed.Unpacked("mongod", "tools/servers/get-mongodb.sh artifacts");
+        string mongod = Installed.Unpacked("mongod", "get-mongodb.sh");
         using Newcomer user = await Newcomer.ArriveAsync();
 
         await user.TypeAsync("mongo", $"""

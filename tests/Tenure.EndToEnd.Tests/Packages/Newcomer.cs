@@ -2,7 +2,7 @@ namespace Tenure.EndToEnd.Tests.Packages;
 
 /// <summary>
 /// A new user with an empty home directory. NuGet knows the package sources of this machine. The packages of
-/// <c>./pack</c> are built, but not installed.
+/// <c>./pack libraries</c> are built, but not installed.
 /// </summary>
 internal sealed class Newcomer : IDisposable
 {
@@ -43,10 +43,10 @@ internal sealed class Newcomer : IDisposable
     /// <summary>The path of a file or folder in the home directory.</summary>
     public string this[string name] => _home[name];
 
-    /// <summary>Builds the packages, and then creates the user.</summary>
+    /// <summary>Builds the packages of the libraries, and then creates the user.</summary>
     public static async Task<Newcomer> ArriveAsync()
     {
-        await Package.BuildAllAsync();
+        await Package.BuildLibrariesAsync();
         return new Newcomer();
     }
 

@@ -7,7 +7,8 @@ namespace Tenure.EndToEnd.Tests.Packages;
 /// <param name="path">The path of the package's file.</param>
 internal sealed class Package(string path)
 {
-    private static readonly Lazy<Task<IReadOnlyList<Package>>> All = new(PackAsync);
+    private static readonly Lazy<Task> Libraries = new(() => PackAsync("libraries", "--no-build"));
+    private static readonly Lazy<Task<IReadOnlyList<Package>>> All = new(PackAllAsync);
 
     private readonly Lazy<Dictionary<string, string>> _files = new(() => Read(path));
 
@@ -39,13 +40,19 @@ internal sealed class Package(string path)
     /// <summary>Builds all packages from the compiled assemblies, once for all tests.</summary>
     public static Task<IReadOnlyList<Package>> BuildAllAsync() => All.Value;
 
-    private static async Task<IReadOnlyList<Package>> PackAsync()
+    /// <summary>Builds those of the libraries and the template, which need no native compiler.</summary>
+    public static Task BuildLibrariesAsync() => Libraries.Value;
+
+    private static async Task<IReadOnlyList<Package>> PackAllAsync()
     {
-        CommandOutput pack = await Command.RunAsync(
-            System.IO.Path.Combine(SourceTree.Root, "pack"), ["--no-build"], within: TimeSpan.FromMinutes(10));
-        pack.ShouldSucceed();
+        Installed.Listed("packages");
+        await PackAsync("--no-build");
         return [.. Directory.GetFiles(Folder, "*.nupkg").Select(file => new Package(file))];
     }
+
+    private static async Task PackAsync(params string[] arguments) =>
+        (await Command.RunAsync(System.IO.Path.Combine(SourceTree.Root, "pack"), arguments, within: TimeSpan.FromMinutes(10)))
+            .ShouldSucceed();
 
     private static Dictionary<string, string> Read(string file)
     {

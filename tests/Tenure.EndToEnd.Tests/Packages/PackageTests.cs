@@ -95,6 +95,7 @@ public sealed class PackageTests
     [InlineData("linux-musl-arm64")]
     public async Task On_Alpine_the_SDK_installs_the_command_that_needs_no_glibc(string runtime)
     {
+        await Package.BuildAllAsync();
         using Newcomer user = await Newcomer.ArriveAsync();
 
         await user.TypeAsync(".", $"""

@@ -15,6 +15,7 @@ public sealed class FirstMinute(ITestOutputHelper report)
     [SkippableFact]
     public async Task Whoever_types_what_the_page_says_has_a_worker_that_elects_and_fences()
     {
+        await Package.BuildAllAsync();
         using Newcomer user = await Newcomer.ArriveAsync();
         await using TenureCluster tenure = await TenureCluster.StartAsync();
         user.Environment["ETCDCTL_ENDPOINTS"] = tenure.Endpoints;

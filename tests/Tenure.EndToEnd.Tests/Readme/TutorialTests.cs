@@ -75,7 +75,8 @@ public sealed partial class TutorialTests
         // As if the user's clone had built the packages.
         Directory.CreateDirectory(user["clone"]);
         Directory.CreateSymbolicLink(user["clone/artifacts"], Path.Combine(SourceTree.Root, "artifacts"));
-        await user.TypeAsync("clone", ReadmeText.Blocks("sh").ShouldHaveSingleItem().Replace("./pack\n", "", StringComparison.Ordinal));
+        string installation = ReadmeText.Blocks("sh").ShouldHaveSingleItem();
+        await user.TypeAsync("clone", installation.Replace("./pack libraries\n", "", StringComparison.Ordinal));
 
         IReadOnlyList<string> scripts = ReadmeText.Blocks("sh", Page);
         await user.TypeAsync(".", scripts[0]);

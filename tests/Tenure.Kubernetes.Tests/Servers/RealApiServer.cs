@@ -42,7 +42,7 @@ internal sealed class RealApiServer : ApiServer
     }
 
     /// <summary>A program of Kubernetes. Where it is missing, the test is skipped, and fails in CI.</summary>
-    public static string Program(string name) => Installed.Unpacked(name, "tools/servers/get-kubernetes.sh artifacts");
+    public static string Program(string name) => Installed.Unpacked(name, "get-kubernetes.sh");
 
     public override async Task ServeAsync()
     {

@@ -6,7 +6,7 @@ public sealed class Azurite : ObjectServer
     public override IBucket Connect(int port) => new AzureContainer(port);
 
     protected override ChildProcess Launch(int port, string folder) => ChildProcess.Start(
-        Installed.Unpacked("azurite-blob", "tools/servers/get-object-stores.sh artifacts"),
+        Installed.Unpacked("azurite-blob", "get-object-stores.sh"),
         [
             "--blobHost", "127.0.0.1", "--blobPort", $"{port}", "--location", folder,
             "--skipApiVersionCheck", "--disableTelemetry", "--silent",

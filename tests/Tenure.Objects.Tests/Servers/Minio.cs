@@ -6,7 +6,7 @@ public sealed class Minio : ObjectServer
     public override IBucket Connect(int port) => new S3Bucket(port);
 
     protected override ChildProcess Launch(int port, string folder) => ChildProcess.Start(
-        Installed.Unpacked("minio", "tools/servers/get-object-stores.sh artifacts"),
+        Installed.Unpacked("minio", "get-object-stores.sh"),
         ["server", "--address", $"127.0.0.1:{port}", folder],
         new Dictionary<string, string>
         {

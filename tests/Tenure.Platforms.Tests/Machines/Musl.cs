@@ -5,7 +5,7 @@ public sealed class Musl() : OtherRuntime("linux-musl-x64")
 {
     protected override Task<string[]> PrepareAsync(string[] variables)
     {
-        Installed.Require(File.Exists("/lib/ld-musl-x86_64.so.1"), "musl is not installed; the Debian package musl has it.");
+        Installed.FileOf("musl", "/lib/ld-musl-x86_64.so.1");
         return Task.FromResult<string[]>(["env", $"DOTNET_ROOT_X64={Dotnet}", $"LD_LIBRARY_PATH={Root}", .. variables]);
     }
 }

@@ -7,7 +7,7 @@ internal sealed class GarnetServer : IAsyncDisposable
 {
     public const string Atomic = "--lua --lua-transaction-mode";
 
-    private readonly string _program = Installed.Unpacked("garnet-server", "tools/servers/get-garnet.sh artifacts");
+    private readonly string _program = Installed.Unpacked("garnet-server", "get-garnet.sh");
     private readonly PortLease _port = PortLease.Take();
     private readonly TempFolder _folder = new(inMemory: true);
     private ChildProcess? _process;

@@ -16,7 +16,7 @@ public sealed class RedisServer : IAsyncDisposable
     private ChildProcess? _process;
 
     private RedisServer(string program, bool isSentinel) =>
-        (_program, _isSentinel) = (Installed.Unpacked(program, "tools/servers/get-redis.sh artifacts"), isSentinel);
+        (_program, _isSentinel) = (Installed.Unpacked(program, "get-redis.sh"), isSentinel);
 
     public int Port => _port.Number;
 

@@ -38,5 +38,5 @@ public sealed class RealEtcdCluster : EtcdCompatibleCluster
     /// <summary>The file of that etcd. The test is skipped where it is missing.</summary>
     public static string ProgramOf(EtcdRelease release) => release == EtcdRelease.Installed
         ? Installed.Program("etcd", "etcd-server")
-        : Installed.Unpacked("etcd-3.5", "tools/servers/get-etcd.sh artifacts");
+        : Installed.Unpacked("etcd-3.5", "get-etcd.sh");
 }

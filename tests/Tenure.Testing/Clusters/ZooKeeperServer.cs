@@ -42,7 +42,7 @@ public sealed class ZooKeeperServer : IAsyncDisposable
     public static void Require()
     {
         Installed.Program("java", "default-jre-headless");
-        Installed.Require(File.Exists(Jar), $"{Jar} is not installed; the Debian package zookeeper has it.");
+        Installed.FileOf("zookeeper", Jar);
     }
 
     /// <summary>Kills the process as a crash does, and waits until it is gone.</summary>

@@ -32,7 +32,7 @@ public sealed class PostgresServer : IDatabaseServer
     /// <summary>Starts a server that serves, or skips the test where PostgreSQL is not installed.</summary>
     public static async Task<PostgresServer> StartAsync(Dictionary<string, string>? settings = null)
     {
-        Installed.Require(File.Exists($"{Programs}/postgres"), "postgres is not installed; the Debian package postgresql-15 has it.");
+        Installed.FileOf("postgresql-15", $"{Programs}/postgres");
         PostgresServer server = new(settings ?? []);
         await Template.CopyToAsync(server._folder);
         await server.ServeAsync();

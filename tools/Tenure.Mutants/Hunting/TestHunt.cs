@@ -49,7 +49,7 @@ internal static class TestHunt
         ];
         var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = folder };
         start.RedirectStandardOutput = start.RedirectStandardError = true;
-        // The tests of the usual run must find the mutant, and the native command does not contain it.
+        // The tests must find the mutant in their usual size, and the native command does not contain it.
         start.Environment.Remove("TENURE_LONG");
         start.Environment.Remove("TENURE_NATIVE");
         XDocument settings = XDocument.Load(SourceTree.PathOf("tests/usual.runsettings"));

@@ -6,7 +6,7 @@ using Xunit.Sdk;
 namespace Tenure.Mutants.Hunting;
 
 /// <summary>
-/// The process that runs tests of the usual run against a mutant, and prints a line for each. It calls xunit itself,
+/// The process that runs tests of <c>./test all</c> against a mutant, and prints a line for each. It calls xunit itself,
 /// because the four processes of <c>dotnet test</c> cost more than most tests. <see cref="TestHunt"/> is the other side.
 /// </summary>
 internal static class TestTarget
