@@ -1,7 +1,7 @@
 namespace Tenure.Testing;
 
 /// <summary>
-/// The command <c>tenure</c> of this build. If <c>./test</c> names a file of native code in TENURE_NATIVE, the tests
+/// The command <c>tenure</c> of this build. If <c>./test all</c> names a file of native code in TENURE_NATIVE, the tests
 /// use that file. Otherwise they use the assembly.
 /// </summary>
 public static class TenureCommand

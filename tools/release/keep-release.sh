@@ -1,7 +1,7 @@
 #!/bin/sh
 # keep-release.sh COMMIT: makes tests/Released/COMMIT, which holds what users of that commit have on their disks, what must be found in it by every later version, and
 # what the commit promised. Run it once for each release, and put its commit into tests/Released/upgrade-from.
-# Run ./test first, which builds the tests and installs their servers. It also needs pg_virtualenv (postgresql-common) and sqlite3, and the
+# Run ./test all first, which builds the tests and installs their servers. It also needs pg_virtualenv (postgresql-common) and sqlite3, and the
 # ports 20941 to 20947 of 127.0.0.1.
 set -eu
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # get-etcd-clients.sh DIR: brings clients of etcd for the tests that use them as their users do. DIR/etcd-node has etcd3
 # from npm. DIR/etcd-go has etcd's own client for Go with a compiler, from Debian's trixie. Debian's present release has
-# the one for Python, so ./test installs it. What is there already is kept.
+# the one for Python, so ./test all installs it. What is there already is kept.
 set -eu
 . "$(dirname -- "$0")/unpack.sh"
 
