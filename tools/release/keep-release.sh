@@ -149,7 +149,7 @@ flags() {
 events() {
     {
         git -C "$root" grep -h -A 9 'LoggerMessage(' "$release" -- src |
-            grep -oE 'LoggerMessage\([0-9]+|partial void [A-Za-z0-9]+'
+            grep -oE 'LoggerMessage\((EventId = )?[0-9]+|partial void [A-Za-z0-9]+'
         git -C "$root" grep -hoE 'EventId\([0-9]+, nameof\([A-Za-z0-9]+' "$release" -- src | tr , '\n'
     } | sed 's/.*[( ]//' | paste -d ' ' - - | sort -n
 }
