@@ -17,6 +17,9 @@ public sealed record Released(string Commit)
     /// <summary>Version 0.1.535, which knows no aliases, holds or other kinds. Only the long run builds it.</summary>
     public static Released Version535 { get; } = new("10949f9");
 
+    /// <summary>Version 0.1.878, which signs no request, and whose backups name no end of a log. Only the long run builds it.</summary>
+    public static Released Version878 { get; } = new("8227fb2");
+
     /// <summary>The commit whose data tools/release/keep-release.sh is keeping; null in a run of the tests.</summary>
     public static string? Keeping { get; } = Environment.GetEnvironmentVariable("TENURE_KEEP");
 

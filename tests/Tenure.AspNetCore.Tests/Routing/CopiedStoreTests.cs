@@ -17,6 +17,7 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ShortLease = TimeSpan.FromSeconds(1);
     private static readonly Lazy<Type> Previous = new(() => Released.Previous.Load(typeof(CopiedService)));
+    private static readonly Lazy<Type> Version878 = new(() => Released.Version878.Load(typeof(CopiedService)));
 
     private readonly Rows _production = [];
     private readonly List<(WebApplication App, PortLease Port)> _hosts = [];
@@ -48,13 +49,23 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
     [InlineData("gateway", true, true)]
     public async Task A_copy_sends_no_request_to_the_original(string role, bool redirects, bool isOriginalPrevious)
     {
-        await StartProductionAsync(new(role == "leader" ? role : "member") { Renewal = Short, IsPrevious = isOriginalPrevious });
-        WebApplication staging = await StartAsync(new(role) { Timeout = Short, Redirects = redirects }, await CopyAsync());
+        WebApplication staging = await StartRefusingCopyAsync(role, redirects, VersionOf(isOriginalPrevious));
 
-        await RefusesUntilAsync(staging, body => body.Contains("has seen no renewal", StringComparison.Ordinal));
-        await RefusesUntilAsync(staging, _ => isOriginalPrevious || _log.Ids.Contains(FaultFound));
+        await RefusesUntilAsync(staging, _ => _log.Ids.Contains(FaultFound));
 
-        _log.Ids.Count(id => id == FaultFound).ShouldBe(isOriginalPrevious ? 0 : 1);
+        _log.Ids.Count(id => id == FaultFound).ShouldBe(1);
+    }
+
+    [SkippableTheory]
+    [InlineData("leader", false)]
+    [InlineData("member", false)]
+    [InlineData("gateway", true)]
+    [Trait("Category", "Long")]
+    public async Task A_copy_sends_no_request_to_an_original_of_version_878_and_reports_no_fault(string role, bool redirects)
+    {
+        await StartRefusingCopyAsync(role, redirects, Version878.Value);
+
+        _log.Ids.ShouldNotContain(FaultFound);
     }
 
     [Fact]
@@ -91,9 +102,9 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
     [InlineData("member", false)]
     public async Task Requests_are_routed_beside_the_previous_release(string role, bool isOwnerPrevious)
     {
-        await StartProductionAsync(new(role) { Renewal = Short, IsPrevious = isOwnerPrevious });
+        await StartProductionAsync(new(role) { Renewal = Short, Version = VersionOf(isOwnerPrevious) });
 
-        (await PostAsync(await StartAsync(new(role) { IsPrevious = !isOwnerPrevious }, _production))).ShouldBe("production");
+        (await PostAsync(await StartAsync(new(role) { Version = VersionOf(!isOwnerPrevious) }, _production))).ShouldBe("production");
     }
 
     [Fact]
@@ -162,6 +173,16 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
 
     private static PartitionGroup Group(WebApplication host) => host.Services.GetRequiredService<PartitionGroup>();
 
+    private static Type VersionOf(bool isPrevious) => isPrevious ? Previous.Value : typeof(CopiedService);
+
+    private async Task<WebApplication> StartRefusingCopyAsync(string role, bool redirects, Type original)
+    {
+        await StartProductionAsync(new(role == "leader" ? role : "member") { Renewal = Short, Version = original });
+        WebApplication staging = await StartAsync(new(role) { Timeout = Short, Redirects = redirects }, await CopyAsync());
+        await RefusesUntilAsync(staging, body => body.Contains("has seen no renewal", StringComparison.Ordinal));
+        return staging;
+    }
+
     /// <summary>Returns a copy after production's next renewal. Its leases can be shorter than production's.</summary>
     private async Task<Rows> CopyAsync(TimeSpan? lease = null)
     {
@@ -223,7 +244,6 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
 
     private async Task<WebApplication> StartAsync(Setup setup, Rows rows)
     {
-        Type service = setup.IsPrevious ? Previous.Value : typeof(CopiedService);
         PortLease port = PortLease.Take();
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(
         [
@@ -233,7 +253,7 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
         builder.Logging.ClearProviders().AddProvider(_log).AddFilter(null, LogLevel.None).AddFilter("Tenure", LogLevel.Information);
         Func<string, Task> beforeRead = name =>
             name.Contains(".seat-", StringComparison.Ordinal) ? setup.BeforeSeatRead() : Task.CompletedTask;
-        var app = (WebApplication)service.GetMethod(nameof(CopiedService.Build))!.Invoke(null, [builder, rows, beforeRead])!;
+        var app = (WebApplication)setup.Version.GetMethod(nameof(CopiedService.Build))!.Invoke(null, [builder, rows, beforeRead])!;
         _hosts.Add((app, port));
         await app.StartAsync();
         return app;
@@ -252,7 +272,7 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
 
         public bool Redirects { get; init; }
 
-        public bool IsPrevious { get; init; }
+        public Type Version { get; init; } = typeof(CopiedService);
 
         public Func<Task> BeforeSeatRead { get; init; } = () => Task.CompletedTask;
     }

@@ -2,19 +2,16 @@ using System.Net;
 
 namespace Tenure.AspNetCore.Tests;
 
-/// <summary>Gateways and replicas of the previous release cannot pass a client's connection on.</summary>
+/// <summary>Gateways and replicas of version 0.1.878 cannot pass a client's connection on.</summary>
 public sealed class UnsignedRequestTests
 {
     private const int ClientHidden = 442;
     private const int PortIsAmbiguous = 443;
 
     private static readonly Lazy<Type> Previous = new(() => Released.Previous.Load(typeof(GuardedService)));
+    private static readonly Lazy<Type> Version878 = new(() => Released.Version878.Load(typeof(GuardedService)));
 
     [SkippableTheory]
-    [InlineData("leader", "previous", "current", "Public")]
-    [InlineData("leader", "current", "previous", "Public")]
-    [InlineData("member", "previous", "current", "Secure Public")]
-    [InlineData("member", "current", "previous", "Secure Public")]
     [InlineData("member", "current", "gateway", "Public")]
     public async Task They_are_served_with_a_warning_if_the_port_is_certain(string role, string owner, string sender, string endpoints)
     {
@@ -30,11 +27,7 @@ public sealed class UnsignedRequestTests
     }
 
     [SkippableTheory]
-    [InlineData("previous", "current", null, 503)]
-    [InlineData("current", "previous", null, 503)]
     [InlineData("current", "gateway", null, 503)]
-    [InlineData("previous", "current", "Public", 403)]
-    [InlineData("current", "previous", "Public", 403)]
     [InlineData("current", "gateway", "Public", 403)]
     public async Task They_do_not_reach_a_port_that_Tenure_has_chosen_among_several(
         string owner, string sender, string? published, int status)
@@ -50,12 +43,42 @@ public sealed class UnsignedRequestTests
         await Eventually.IsTrueAsync("it says why", () => (owner == "current" ? receiver : other).Events.Contains(PortIsAmbiguous));
     }
 
+    [SkippableTheory]
+    [InlineData("leader", "878", "current", "Public")]
+    [InlineData("leader", "current", "878", "Public")]
+    [InlineData("member", "878", "current", "Secure Public")]
+    [InlineData("member", "current", "878", "Secure Public")]
+    [Trait("Category", "Long")]
+    public Task Requests_beside_version_878_are_served_with_a_warning(string role, string owner, string sender, string endpoints) =>
+        They_are_served_with_a_warning_if_the_port_is_certain(role, owner, sender, endpoints);
+
+    [SkippableTheory]
+    [InlineData("878", "current", null, 503)]
+    [InlineData("current", "878", null, 503)]
+    [InlineData("878", "current", "Public", 403)]
+    [InlineData("current", "878", "Public", 403)]
+    [Trait("Category", "Long")]
+    public Task Requests_beside_version_878_do_not_reach_a_chosen_port(string owner, string sender, string? published, int status) =>
+        They_do_not_reach_a_port_that_Tenure_has_chosen_among_several(owner, sender, published, status);
+
+    /// <summary>The endpoint sees the client's port, and refuses it. Without a signature, the status would be 503.</summary>
+    [SkippableTheory]
+    [InlineData("previous", "current")]
+    [InlineData("current", "previous")]
+    public Task Requests_beside_the_previous_release_are_signed(string owner, string sender) =>
+        They_do_not_reach_a_port_that_Tenure_has_chosen_among_several(owner, sender, published: null, status: 403);
+
     private static async Task<(GuardedReplicas.Replica, GuardedReplicas.Replica)> StartAsync(
         GuardedReplicas service, string role, string owner, string sender)
     {
         return (await service.StartAsync(role, VersionOf(owner)),
             await service.StartAsync(sender == "gateway" ? sender : role, VersionOf(sender)));
 
-        static Type? VersionOf(string name) => name == "previous" ? Previous.Value : null;
+        static Type? VersionOf(string name) => name switch
+        {
+            "previous" => Previous.Value,
+            "878" => Version878.Value,
+            _ => null,
+        };
     }
 }

@@ -110,6 +110,11 @@ public sealed partial class BackupAndRestoreTests : IDisposable
     }
 
     [Fact]
+    public async Task A_backup_of_version_878_cannot_be_compared() =>
+        (await RefusedAsync($"tenure backup choose '{Released.Version878["users.backup"]}'"))
+            .ShouldContain("does not say where its member's log ends");
+
+    [Fact]
     public async Task A_directory_or_file_with_the_name_verify_is_not_taken_for_the_command()
     {
         await RunAsync("tenure restore saved --data-dir verify; cp saved before");
@@ -170,7 +175,6 @@ public sealed partial class BackupAndRestoreTests : IDisposable
     [InlineData("script -qec 'tenure restore -' /dev/null >&2", "it is a terminal; pipe the backup into this command, or name its file")]
     [InlineData("script -qec 'tenure backup ./data -' /dev/null >&2", "standard output is a terminal; redirect it, or name a file")]
     [InlineData("tenure backup choose", "needs one FILE for each survivor")]
-    [InlineData("tenure backup choose saved", "does not say where its member's log ends")]
     [InlineData("head -c 100 saved | tenure backup choose -", "it is truncated")]
     [InlineData("tenure backup verify <saved", "needs one FILE")]
     [InlineData("tenure backup verify saved saved", "needs one FILE")]
