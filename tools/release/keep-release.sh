@@ -2,7 +2,7 @@
 # keep-release.sh COMMIT: makes tests/Released/COMMIT, which holds what users of that commit have on their disks, what must be found in it by every later version, and
 # what the commit promised. Run it once for each release, and put its commit into tests/Released/upgrade-from.
 # Run ./test all first, which builds the tests and installs their servers. It also needs pg_virtualenv (postgresql-common) and sqlite3, and the
-# ports 20941 to 20947 of 127.0.0.1.
+# ports 20941 to 20948 of 127.0.0.1.
 set -eu
 
 [ $# -eq 1 ] || { echo "Usage: keep-release.sh COMMIT" >&2 && exit 2; }
@@ -132,11 +132,14 @@ stores() {
     done
 }
 
-# The database of a service with a job set, a group of names and guarded tables, and the JSON of its page.
+# The database of a running service with startup steps, a job set, a group of names and guarded tables, and the JSON of its page.
 service() {
     mkdir service
-    TENURE_KEEP=$release dotnet test "$root/artifacts/bin/Tenure.Hosting.Tests/release/Tenure.Hosting.Tests.dll" \
-        --filter StoredServiceTests
+    # One process for each, because a beacon keeps its port until its process ends.
+    for kind in postgres mysql sqlite; do
+        TENURE_KEEP=$release dotnet test "$root/artifacts/bin/Tenure.Hosting.Tests/release/Tenure.Hosting.Tests.dll" \
+            --filter "StoredServiceTests&DisplayName~$kind"
+    done
 }
 
 # flags COMMAND...: all flags of a command and of those below it, as its help lists them.

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Text.Json.Nodes;
 using Microsoft.Data.Sqlite;
 using MySqlConnector;
 
@@ -60,6 +61,21 @@ internal sealed class ShopDatabase(IDatabaseServer? server) : IAsyncDisposable
         MySqlServer => $"mariadb {Place} <'{file}'",
         _ => $"{Installed.Program("sqlite3", "sqlite3")} -bail {Place} <'{file}'",
     });
+
+    /// <summary>Leaves what a restore to the time before the first reminder would.</summary>
+    public async Task LoseRemindersAsync()
+    {
+        await using DbContext context = Open();
+        await context.Database.ExecuteSqlRawAsync("DELETE FROM tenure_fence_position WHERE scope LIKE 'reminders%'");
+    }
+
+    /// <summary>The entries of the record in which replicas report to the dashboard.</summary>
+    public async Task<JsonArray> ReplicasAsync()
+    {
+        using LeaderElection shop = OpenElection("shop");
+        VersionedContent? record = await shop.OpenRecord("tenure-replicas").ReadAsync(CancellationToken.None);
+        return record is null ? [] : JsonNode.Parse(record.Content.Span)!["replicas"]!.AsArray();
+    }
 
     public Task<List<Invoice>> InvoicesAsync() => ReadAsync<Invoice>("SELECT * FROM invoices ORDER BY 1");
 

@@ -8,16 +8,18 @@ namespace Tenure.Hosting.Tests;
 /// <param name="name">The candidate's name.</param>
 /// <param name="database">Holds the elections and the data.</param>
 /// <param name="version"><see cref="ShopService"/>, or what <see cref="Released.Load"/> returns for it.</param>
-internal sealed class ShopReplica(string name, ShopDatabase database, Type version) : IAsyncDisposable
+/// <param name="stepVersion">The version of its startup steps.</param>
+internal sealed class ShopReplica(string name, ShopDatabase database, Type version, string stepVersion = "1") : IAsyncDisposable
 {
-    private const string Job = "invoices";
-
     private static readonly HttpClient Client = new(new SocketsHttpHandler { UseProxy = false });
 
     public string Name { get; } = name;
 
     public WebApplication App { get; } = (WebApplication)version.GetMethod(nameof(ShopService.Build))!
-        .Invoke(null, [name, database.For(name), database.IsPostgres])!;
+        .Invoke(null, [name, database.For(name), database.IsPostgres, stepVersion])!;
+
+    /// <summary>The startup steps that this replica has run.</summary>
+    public IEnumerable<string> Steps => App.Services.GetRequiredService<List<string>>();
 
     public async Task ChangeSchemaAsync(Func<DbContext, Task> change)
     {
@@ -27,24 +29,34 @@ internal sealed class ShopReplica(string name, ShopDatabase database, Type versi
 
     public Task<JsonNode> StateAsync() => GetAsync("state");
 
-    public Task<JsonNode> JobAsync() => GetAsync($"job?name={Job}");
+    public Task<JsonNode> JobAsync(string job = ShopService.Invoices) => GetAsync($"job?name={job}");
 
-    public async Task ActAsync(string verb, DateTimeOffset? tick = null)
+    public async Task ActAsync(string verb, DateTimeOffset? tick = null, string job = ShopService.Invoices)
     {
         using HttpResponseMessage response =
-            await Client.PostAsJsonAsync(Api($"jobs/{verb}"), new { name = Job, tick });
+            await Client.PostAsJsonAsync(Api($"jobs/{verb}"), new { name = job, tick });
         response.IsSuccessStatusCode.ShouldBeTrue(await response.Content.ReadAsStringAsync());
     }
 
     /// <summary>Returns when this replica has run a tick of another one.</summary>
-    public async Task RunAgainAsync(DateTimeOffset tick)
+    public async Task RunAgainAsync(DateTimeOffset tick, string job = ShopService.Invoices)
     {
-        await ActAsync("run-again", tick);
+        await ActAsync("run-again", tick, job);
         await Eventually.IsTrueAsync(
-            $"'{Name}' has run the tick again", async _ => (await JobAsync())["runs"]!.AsArray().Any(IsRerun));
+            $"'{Name}' has run the tick again", async _ => (await JobAsync(job))["runs"]!.AsArray().Any(IsRerun));
 
         bool IsRerun(JsonNode? run) =>
             (DateTimeOffset)run!["tick"]! == tick && $"{run["runner"]}" == Name && $"{run["result"]}" == "Succeeded";
+    }
+
+    /// <summary>Returns the tick of a requested run when it has succeeded.</summary>
+    public async Task<DateTimeOffset> RunNowAsync(string job)
+    {
+        int before = (await JobAsync(job))["runs"]!.AsArray().Count;
+        await ActAsync("run", job: job);
+        JsonNode run = await Eventually.HasAsync($"'{Name}' has run '{job}'", async _ =>
+            (await JobAsync(job))["runs"]!.AsArray().SkipLast(before).FirstOrDefault(run => $"{run!["result"]}" == "Succeeded"));
+        return (DateTimeOffset)run["tick"]!;
     }
 
     public async ValueTask DisposeAsync()

@@ -1,9 +1,10 @@
+using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 
 namespace Tenure.Hosting.Tests;
 
-/// <summary>A service with a job set, a group of names, guarded tables and the dashboard.</summary>
+/// <summary>A service with startup steps, a job set, a group of names, a leader, guarded tables and the dashboard.</summary>
 /// <remarks>
 /// It also runs on the libraries of the previous release. So it may use only their API, and its signature has no type
 /// of Tenure. Its names and its model must fit the databases in tests/Released.
@@ -13,33 +14,50 @@ internal static class ShopService
     /// <summary>The replica of this name fails each fifth tick, and the work of the tenant <c>west</c>.</summary>
     public const string Faulty = "faulty";
 
+    /// <summary>The beacon of the faulty replica. Later tests connect to it, so it is a port that they can claim.</summary>
+    public const int FaultyPort = 20948;
+
     public const string Failure = "no paper";
+
+    public const string Invoices = "invoices", Reminders = "reminders:north";
 
     public static readonly string[] Tenants = ["east", "north", "south", "west"];
 
-    public static WebApplication Build(string replica, Action<DbContextOptionsBuilder> database, bool isPostgres)
+    public static WebApplication Build(string replica, Action<DbContextOptionsBuilder> database, bool isPostgres, string stepVersion)
     {
+        List<string> steps = [];
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = "Development" });
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        builder.Services.AddRouting().AddDbContext<Books>(database);
+        builder.Services.AddRouting().AddSingleton(steps).AddDbContext<Books>(database);
         builder.Services.AddScoped<DbContext>(services => services.GetRequiredService<Books>());
         Connect(builder.Services.AddJobs("shop"))
-            .Add("invoices", "@every 1s", BillAsync, ConfigureInvoices)
+            .FenceDbContext<Books>()
+            .Configure(options => options.FastTakeoverEndpoint = new(IPAddress.Loopback, replica == Faulty ? FaultyPort : 0))
+            .RunAtStartup("prepare", (_, _) => StepAsync("prepare"), stepVersion)
+            .ExecuteOnceAtStartup<Books>("seed", stepVersion, (_, _) => StepAsync("seed"))
+            .Add(Invoices, "@every 1s", BillAsync, ConfigureInvoices)
             .AddForEach(
                 "reminders",
                 (_, _) => Task.FromResult<IEnumerable<NamedSchedule>>([new("north", Schedule.Never)]),
-                (_, _, _, _) => Task.CompletedTask);
-        Connect(builder.Services.AddLeaderElection("tenants")).RunForEachName(
+                (services, tick, _, lost) =>
+                    services.GetRequiredService<Books>().Database.ExecuteOnceAsync(tick, _ => Task.CompletedTask, lost));
+        Connect(builder.Services.AddLeaderElection("tenants")).FenceDbContext<Books>().RunForEachName(
             (_, _) => Task.FromResult<IEnumerable<string>>(Tenants),
             ServeAsync,
             group => group.SettleTime = TimeSpan.Zero);
+        Connect(builder.Services.AddLeaderElection("relay")).RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
         WebApplication app = builder.Build();
         app.MapTenure();
         return app;
 
         LeaderElectionBuilder Connect(LeaderElectionBuilder work) => (isPostgres ? work.UsePostgres() : work.UseSql())
-            .Configure(options => options.CandidateId = replica)
-            .FenceDbContext<Books>();
+            .Configure(options => options.CandidateId = replica);
+
+        Task StepAsync(string name)
+        {
+            steps.Add(name);
+            return Task.CompletedTask;
+        }
     }
 
     private static void ConfigureInvoices(ScheduleOptions job)
@@ -49,13 +67,16 @@ internal static class ShopService
         job.Attempts = 2;
         job.RetryDelay = TimeSpan.FromMilliseconds(100);
         job.HistoryLength = 1000;
-        job.KeepErrorMessages = true;
+        job.KeepOutput = true;
     }
 
     private static Task BillAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
     {
         string replica = leadership.Token.Holder!;
-        if (replica == Faulty && tick.Time.Second % 5 == 0) throw new InvalidOperationException(Failure);
+        tick.ReportProgress(1, 2);
+
+        // A throw would put the path of this file into the kept stack trace.
+        if (replica == Faulty && tick.Time.Second % 5 == 0) return Task.FromException(new InvalidOperationException(Failure));
         Books books = services.GetRequiredService<Books>();
         return books.Database.ExecuteOnceAsync(
             tick, async token => await books.AddAsync(new Invoice(0, tick.Time, replica), token), lost);

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -19,6 +21,7 @@ public sealed class StoredServiceTests
         Released release = new(commit);
         string dump = release[$"service/{kind}.sql"], pageFile = release[$"service/{kind}.page.json"];
         await using ShopDatabase database = await ShopDatabase.StartAsync(kind);
+        using PortLease port = await PortLease.TakeAsync(ShopService.FaultyPort);
         if (Released.Keeping is not null)
         {
             await using ShopReplica old = new(ShopService.Faulty, database, release.Load(typeof(ShopService)));
@@ -31,7 +34,19 @@ public sealed class StoredServiceTests
         JsonNode page = JsonNode.Parse(await File.ReadAllTextAsync(pageFile))!;
         await using ShopReplica replica = new("new", database, typeof(ShopService));
         await CheckRecordsAsync(database);
-        await replica.App.StartAsync();
+        if (release == Released.Version878)
+        {
+            // It stored no steps, no lists of replicas and no lost ticks.
+            await replica.App.StartAsync();
+        }
+        else
+        {
+            await StartAndCheckListsAsync(replica, database);
+            await CheckStepsAsync(replica, database);
+            await CheckLostTicksAsync(replica, database, page["reminders"].Deserialize<DateTimeOffset[]>()!);
+        }
+
+        // The page has the runs with their output, and the skipped ticks.
         Values(page["job"]!.DeepClone()).Except(Values(await replica.JobAsync())).ShouldBeEmpty();
 
         DateTimeOffset failed = (DateTimeOffset)page["job"]!["job"]!["failedTicks"]![0]!;
@@ -51,12 +66,23 @@ public sealed class StoredServiceTests
         await replica.ChangeSchemaAsync(context => context.Database.EnsureCreatedAsync());
         await replica.App.StartAsync();
         await database.HasAllWorkOfAsync(replica.Name);
+        await replica.ActAsync("pause");
+        DateTimeOffset paused = DateTimeOffset.UtcNow;
+        DateTimeOffset lost = await replica.RunNowAsync(ShopService.Reminders);
+        await database.LoseRemindersAsync();
+        DateTimeOffset committed = await replica.RunNowAsync(ShopService.Reminders);
+        await Eventually.IsTrueAsync("the pause has two ticks", () => DateTimeOffset.UtcNow > paused.AddSeconds(2));
+        await replica.ActAsync("resume");
         await Eventually.IsTrueAsync(
             "the history has outgrown the job's record", async _ => (await database.InvoicesAsync()).Count >= 25);
         await replica.ActAsync("pause");
         JsonNode job = await Eventually.HasAsync("the last run has ended", async _ =>
             await replica.JobAsync() is var shown && $"{shown["runs"]![0]!["result"]}" != "Running" ? shown : null);
-        return new() { ["job"] = job, ["state"] = await replica.StateAsync() };
+        JsonNode state = await replica.StateAsync();
+
+        // The page has requested a report, and an entry with an open request would expire.
+        await Eventually.IsTrueAsync("the replica has reported", async _ => (await database.ReplicasAsync())[0]!["requestedAt"] is null);
+        return new() { ["job"] = job, ["state"] = state, ["reminders"] = new JsonArray(lost, committed) };
     }
 
     /// <summary>Reads the catalog, the alias and the names before a new replica can write them anew.</summary>
@@ -74,6 +100,43 @@ public sealed class StoredServiceTests
         NamesSnapshot names = await new PartitionGroup(tenants).GetNamesAsync();
         names.Names.Single(name => name.Name == "west").State
             .ShouldBe(database.IsPostgres ? NameState.Unowned : NameState.Failing);
+    }
+
+    /// <summary>A replica takes a list that it cannot read for an empty one, so no error would show a changed format.</summary>
+    private static async Task StartAndCheckListsAsync(ShopReplica replica, ShopDatabase database)
+    {
+        JsonNode report = (await database.ReplicasAsync())[0]!["report"]!;
+        using TcpListener peer = new(IPAddress.Loopback, ShopService.FaultyPort);
+        peer.Start();
+
+        await replica.App.StartAsync();
+
+        // The release holds no lease of the set, so only the list of peers leads to its beacon.
+        using Socket connection = await peer.AcceptSocketAsync().WaitAsync(Eventually.Deadline);
+        JsonArray rewritten = await Eventually.HasAsync("the replica has joined the list", async _ =>
+            await database.ReplicasAsync() is var list && list.ToJsonString().Contains($"\"{replica.Name}\"") ? list : null);
+        Values(report).Except(Values(rewritten)).ShouldBeEmpty();
+    }
+
+    private static async Task CheckStepsAsync(ShopReplica replica, ShopDatabase database)
+    {
+        replica.Steps.ShouldBeEmpty("the release has run this version of them");
+        await using ShopReplica next = new("next", database, typeof(ShopService), stepVersion: "2");
+        await next.App.RunStartupStepsAsync();
+        next.Steps.ShouldBe(["prepare", "seed"]);
+    }
+
+    /// <summary>The release has listed the first tick as lost, and has noted the commit of the second.</summary>
+    private static async Task CheckLostTicksAsync(ShopReplica replica, ShopDatabase database, DateTimeOffset[] ticks)
+    {
+        ScheduledJob job = replica.App.Services.GetRequiredService<JobSet>().GetJob("reminders", "north");
+        (await job.GetStatusAsync())!.LostTicks.ShouldBe([ticks[0]]);
+
+        await database.LoseRemindersAsync();
+        await replica.RunNowAsync(ShopService.Reminders);
+        await replica.RunAgainAsync(ticks[0], ShopService.Reminders);
+
+        (await job.GetStatusAsync())!.LostTicks.ShouldBe([ticks[1]]);
     }
 
     /// <summary>Each value with its path. A later version may have further ones.</summary>
