@@ -36,6 +36,10 @@ internal sealed record OnDemandRules(SchedulePlan Plan, string Runner, bool HasS
         return this with { IsNew = false, ReplacedAt = null, Uncounted = IsNew ? uncounted : Uncounted };
     }
 
+    /// <summary>A schedule is no longer new once another reader on the same replica has found it in the record.</summary>
+    public OnDemandRules Beside(OnDemandRules? other) =>
+        IsNew && other is { IsNew: false } && ReferenceEquals(Plan, other.Plan) ? other : this;
+
     /// <summary>Returns what to write without the lease, or null.</summary>
     /// <param name="state">The record.</param>
     /// <param name="isStandby">Whether another replica has the lease, and so may keep its schedule for ever.</param>

@@ -8,6 +8,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
 {
     private readonly JobDefinition _definition = job.Definition;
     private volatile JobKnowledge _known = job.Known;
+    private volatile RecordSync? _beside;
     private LeaderElection? _candidate;
     private ScheduleDocument? _document;
     private bool _hasLeftAlias;
@@ -72,6 +73,16 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
         await CorrectAsync(await _document!.ReadAsync(cancellationToken), isStandby, cancellationToken);
     }
 
+    /// <summary>
+    /// Joins the leader and a read of its <see cref="SideReader"/>. Either can store a new schedule, and the other must not store it
+    /// again after another replica has replaced it.
+    /// </summary>
+    public void PairWith(RecordSync other)
+    {
+        _beside = other;
+        other._beside = this;
+    }
+
     public Task WaitForChangeAsync(CancellationToken cancellationToken) =>
         _document!.WaitForChangeAsync(LastRead?.Version, cancellationToken);
 
@@ -79,7 +90,7 @@ internal sealed class RecordSync(JobDispatcher dispatcher, TrackedJob job) : IDi
     public void Observe(ScheduleState state)
     {
         long now = dispatcher.Now;
-        JobKnowledge before = Known;
+        JobKnowledge before = Known with { Rules = Known.Rules?.Beside(_beside?.Known.Rules) };
         Known = before.With(state, now);
         if (Known.Rules is not { } rules) return;
         if (HasSource && rules.IsReplaced && !before.Rules!.IsReplaced) dispatcher.RefreshSources();

@@ -42,7 +42,7 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
             try
             {
                 await _wake.ReceiveAsync(pause, Set.Runtime.Time, over);
-                await ReadAsync(leader.Known, stopping);
+                await ReadAsync(leader, stopping);
                 long now = dispatcher.Now;
                 pause = _known!.ObserveAt(now) is { } at
                     ? TimeSpan.FromMilliseconds(Math.Min(at - now, TimeSpan.MillisecondsPerMinute)).AtLeast(MinPause)
@@ -81,9 +81,11 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
         };
     }
 
-    private async Task ReadAsync(JobKnowledge leader, CancellationToken stopping)
+    private async Task ReadAsync(RecordSync leader, CancellationToken stopping)
     {
-        using RecordSync record = new(dispatcher, _job with { Visit = null, Known = Merge(leader) });
+        JobKnowledge basis = leader.Known;
+        using RecordSync record = new(dispatcher, _job with { Visit = null, Known = Merge(basis) });
+        record.PairWith(leader);
         try
         {
             await record.OpenAsync(stopping);
@@ -93,6 +95,6 @@ internal sealed class SideReader(JobDispatcher dispatcher, TrackedJob job)
             _known = record.Known;
         }
 
-        _basis = leader.State;
+        _basis = basis.State;
     }
 }
