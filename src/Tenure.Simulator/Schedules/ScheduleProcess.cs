@@ -14,6 +14,9 @@ internal abstract class ScheduleProcess : RecordProcess
 
     private TimeSpan _disturbed = TimeSpan.MinValue;
 
+    /// <summary>When a write of the job's record last had a fault.</summary>
+    private TimeSpan _faultyWrite = TimeSpan.MinValue;
+
     protected ScheduleProcess(
         RecordWorld world, ScheduleChecker checker, string name, ProcessClock clock, string election, ILogger? logger)
         : base(world, name, clock, pollMilliseconds: [500, 2000], election, logger)
@@ -39,10 +42,14 @@ internal abstract class ScheduleProcess : RecordProcess
 
     public bool IsUndisturbedSince(TimeSpan time) => !IsDead && PausedUntil < time && _disturbed < time;
 
+    /// <summary>A pause can lose a response too, because the request times out in it.</summary>
+    public bool MayHaveLostResponse(ScheduleWrite write) => _faultyWrite >= write.SentAt || PausedUntil >= write.SentAt;
+
     public override void OnRequest(SimulatedObject record, ReadOnlyMemory<byte> content, bool isFaulty)
     {
         if (isFaulty) Disturb();
         if (record != World.Store.Data || content.IsEmpty) return;
+        if (isFaulty) _faultyWrite = World.Scheduler.Now;
 
         string header = Convert.ToBase64String(content.Span[..RecordHeader.Length(content.Span)!.Value]);
         bool isRetry = !_decisions.Remove(header, out var decision);

@@ -7,6 +7,9 @@ namespace Tenure.Simulator.Schedules;
 /// <summary>Checks that each planned tick starts, or is skipped with a true reason, a count and a log line.</summary>
 internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
 {
+    /// <summary>How many ranges of skips the manual promises in the record.</summary>
+    private const int ListedRanges = 10;
+
     /// <summary>The response to a write, and several slow turns.</summary>
     private static readonly TimeSpan LogTime = TimeSpan.FromSeconds(1);
 
@@ -15,6 +18,9 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
 
     /// <summary>The skips that the present leadership must log, also if the response to their write was lost.</summary>
     private readonly List<SkipLine> _owed = [];
+
+    /// <summary>The write after which each of them was first due in the log.</summary>
+    private readonly Dictionary<SkipLine, ScheduleWrite> _dueSince = [];
 
     public void Logged(SkipLine line)
     {
@@ -111,6 +117,7 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
             SkipLine line = new(range.Reason, range.First, range.Count);
             _stored.Add(line);
             _owed.Add(line);
+            _dueSince.Remove(line);
             if (IsBesideSchedule(before, write, range)) continue;
 
             long[] ticks = [.. passed.Where(tick => tick >= range.First && tick <= range.Last)];
@@ -125,27 +132,56 @@ internal sealed class SkipChecker(RecordWorld world, ScheduleScenario job)
         }
 
         passed = [.. passed.Where(tick => before?.SkippedRanges?.Any(range => WasDropped(range, tick)) != true)];
-        if (passed.Length > 0) world.Report("lost-tick", $"tick {Format(passed[0])} is neither started nor skipped");
-        foreach (SkipReason reason in Enum.GetValues<SkipReason>())
-        {
-            long counted = write.State.CountSkipped(reason) - (before?.CountSkipped(reason) ?? 0);
-            if (counted != ranges.Where(range => range.Reason == reason).Sum(range => range.Count))
-                world.Report("lost-tick", $"the count of the reason {reason} wrongly changes by {counted}");
-        }
+        CheckCounts(before, write, ranges, passed, isTrue);
 
         // The first leader logs the skips of a record that was created without a lease.
-        if (write.State.Token != 0) ExpectLines(write);
+        if (write.State.Token != 0) ExpectLines(write, changesSchedule: before?.Expression != write.State.Expression);
     }
 
-    private void ExpectLines(ScheduleWrite write)
+    /// <summary>The counts rise by the listed ticks. Only a write that fills the whole list may also count older ones.</summary>
+    private void CheckCounts(
+        ScheduleState? before, ScheduleWrite write, SkippedRange[] ranges, long[] unlisted, Func<SkipReason, long, bool> isTrue)
+    {
+        Dictionary<SkipReason, long> surplus = Enum.GetValues<SkipReason>().ToDictionary(reason => reason, SurplusOf);
+        foreach (long tick in unlisted)
+        {
+            bool isOldest = ranges.All(range => tick < range.First || IsBesideSchedule(before, write, range));
+            SkipReason[] reasons = [.. surplus.Keys.Where(reason => surplus[reason] > 0 && isTrue(reason, tick))];
+            if (ranges.Length < ListedRanges || !isOldest || reasons.Length == 0)
+            {
+                world.Report("lost-tick", $"tick {Format(tick)} is neither started nor skipped");
+                return;
+            }
+
+            world.Reach("skip only counted");
+
+            // A tick in a pause has that as its reason, although another one may be true too.
+            surplus[reasons.Contains(SkipReason.Paused) ? SkipReason.Paused : reasons[0]]--;
+        }
+
+        foreach ((SkipReason reason, long count) in surplus.Where(each => each.Value != 0))
+            world.Report("lost-tick", $"the count of the reason {reason} is wrong by {count}");
+
+        long SurplusOf(SkipReason reason) => write.State.CountSkipped(reason) - (before?.CountSkipped(reason) ?? 0)
+            - ranges.Where(range => range.Reason == reason).Sum(range => range.Count);
+    }
+
+    private void ExpectLines(ScheduleWrite write, bool changesSchedule)
     {
         _owed.RemoveAll(_logged.Contains);
         foreach (SkipLine line in _owed)
         {
+            _dueSince.TryAdd(line, write);
+            ScheduleWrite first = _dueSince[line];
             world.Scheduler.After(LogTime, () =>
             {
-                if (write.Sender.IsUndisturbedSince(write.SentAt) && !_logged.Contains(line))
-                    world.Report("skip-log", $"{write.Sender.Name} has not logged {line}");
+                if (!write.Sender.IsUndisturbedSince(write.SentAt) || _logged.Contains(line)) return;
+
+                // The guarantees state these two exceptions for the replica that has stored the skip.
+                bool isOvertaken = changesSchedule && first.Sender != write.Sender && first.Sender.MayHaveLostResponse(first);
+                if (first.Sender.IsDead) world.Reach("skip unlogged after a death");
+                else if (isOvertaken) world.Reach("skip unlogged after a lost response");
+                else world.Report("skip-log", $"{first.Sender.Name} has not logged {line}");
             });
         }
     }
