@@ -6,7 +6,6 @@ namespace Tenure.Hosting.Tests;
 public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixture<SharedPostgres>
 {
     private const string Elsewhere = "Host=127.0.0.1;Port=1;Username=nobody";
-    private const string Sessions = $"FROM pg_stat_activity WHERE usename = '{PostgresServer.Guarded}' AND application_name = 'tenure'";
 
     [SkippableTheory]
     [InlineData("only context")]
@@ -51,11 +50,8 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
 
         await PrepareAsync("new");
         host.Builder.Configuration["ConnectionStrings:shop"] = server.ConnectionStringOf(PostgresServer.Guarded, "new");
-        object? rotated = await server.AskAsync($"SELECT now(), count(pg_terminate_backend(pid)) {Sessions}");
 
-        await Eventually.IsTrueAsync(
-            "the election has connected again",
-            async _ => await server.AskAsync($"SELECT 1 {Sessions} AND backend_start > $1 AND query <> ''", rotated!) is not null);
+        await ReconnectedAsync(server);
     }
 
     [SkippableFact]
@@ -70,12 +66,8 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
 
         host.Builder.Configuration["ConnectionStrings:shop"] = server.ConnectionStringOf(PostgresServer.Guarded, "secret");
         await server.AskAsync("ALTER ROLE former NOLOGIN");
-        object? rotated = await server.AskAsync(
-            "SELECT now(), count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = 'former'");
 
-        await Eventually.IsTrueAsync(
-            "the election has connected again",
-            async _ => await server.AskAsync($"SELECT 1 {Sessions} AND backend_start > $1 AND query <> ''", rotated!) is not null);
+        await ReconnectedAsync(server);
     }
 
     [Fact]
@@ -210,6 +202,16 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IClassFixtu
 
     private static void ProvidePassword(NpgsqlDataSourceBuilder source) =>
         source.UsePasswordProvider(_ => "secret", (_, _) => new("secret"));
+
+    /// <summary>Ends the election's sessions, and returns when it uses a later one as <see cref="PostgresServer.Guarded"/>.</summary>
+    private static async Task ReconnectedAsync(PostgresServer server)
+    {
+        const string Later = "SELECT 1 FROM pg_stat_activity WHERE usename = $1 AND backend_start > $2 AND query <> ''";
+        object rotated = (await server.AskAsync("SELECT now()"))!;
+        Task connected = Eventually.IsTrueAsync(
+            "the election has connected again", async _ => await server.AskAsync(Later, PostgresServer.Guarded, rotated) is not null);
+        await server.EndSessionsUntilAsync(connected, "application_name = 'tenure' AND backend_start <= $1", rotated);
+    }
 
     private async Task<PostgresServer> PrepareAsync(string password)
     {

@@ -148,8 +148,7 @@ public sealed class OutboxServiceTests(ITestOutputHelper output) : IAsyncLifetim
 
         // The replicas get the new password later than the database does.
         await Server.AskAsync($"ALTER ROLE {PostgresServer.Guarded} PASSWORD 'second'");
-        await Server.AskAsync("SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = $1", PostgresServer.Guarded);
-        await WaitForHealthAsync("Degraded");
+        await Server.EndSessionsUntilAsync(WaitForHealthAsync("Degraded"), "usename = $1", PostgresServer.Guarded);
         await File.WriteAllTextAsync(PasswordFile, "second");
         await ServeAndRelayAsync();
     }

@@ -21,8 +21,7 @@ public sealed class CredentialTests(SharedPostgres shared) : PostgresTestBase(sh
         int refusals = Refusals();
 
         string second = $"{await SetPasswordAsync("second")};Password=second";
-        await SqlAsync($"SELECT count(pg_terminate_backend(pid, 60000)) FROM pg_stat_activity WHERE usename = '{PostgresServer.Guarded}'");
-        await UntilAsync("the old password is refused", () => Task.FromResult(Refusals() > refusals));
+        await EndSessionsUntilAsync(Eventually.IsTrueAsync("the old password is refused", () => Refusals() > refusals));
         _configuration["ConnectionString"] = second;
 
         await ReconnectedAsync(leadership);
@@ -57,6 +56,7 @@ public sealed class CredentialTests(SharedPostgres shared) : PostgresTestBase(sh
 
         _configuration["ConnectionString"] = Server.ConnectionString;
 
+        await EndSessionsUntilAsync(Eventually.IsTrueAsync("the change is logged", () => events.Ids.Contains(DatabaseChangeIgnored)));
         await ReconnectedAsync(leadership);
         events.Ids.Count(id => id == DatabaseChangeIgnored).ShouldBe(1);
     }

@@ -19,6 +19,8 @@ public abstract class PostgresTestBase(SharedPostgres shared) : ElectionTestBase
 
     protected string ConnectionString => $"{Server.ConnectionString};Database={Database}";
 
+    private string OwnSessions => $"datname = '{Database}' AND application_name = 'tenure'";
+
     public override async Task InitializeAsync()
     {
         Server = await shared.Server;
@@ -70,8 +72,10 @@ public abstract class PostgresTestBase(SharedPostgres shared) : ElectionTestBase
 
     /// <summary>Returns an aggregate over the library's sessions in this database.</summary>
     protected Task<object?> SessionsAsync(string aggregate, string condition = "true") =>
-        Server.AskAsync(
-            $"SELECT {aggregate} FROM pg_stat_activity WHERE datname = '{Database}' AND application_name = 'tenure' AND {condition}");
+        Server.AskAsync($"SELECT {aggregate} FROM pg_stat_activity WHERE {OwnSessions} AND {condition}");
+
+    /// <summary>Ends the library's sessions in this database until a wait for the effect is over.</summary>
+    protected Task EndSessionsUntilAsync(Task effect) => Server.EndSessionsUntilAsync(effect, OwnSessions);
 
     /// <summary>Ends the library's sessions, and returns when the leader has renewed on a new one.</summary>
     protected async Task ReconnectedAsync(Leadership leadership)

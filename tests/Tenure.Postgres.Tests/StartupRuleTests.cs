@@ -115,8 +115,7 @@ public sealed class StartupRuleTests(SharedPostgres shared) : PostgresTestBase(s
         await RunsAsync();
 
         await SqlAsync($"ALTER ROLE {Role} NOLOGIN");
-        await SessionsAsync("count(pg_terminate_backend(pid, 60000))");
-        await ReportsAsync(host, HealthStatus.Degraded, "not permitted to log in");
+        await EndSessionsUntilAsync(ReportsAsync(host, HealthStatus.Degraded, "not permitted to log in"));
         await SqlAsync($"ALTER ROLE {Role} LOGIN");
         await UntilAsync("the host connects again", async () => await SessionsAsync("count(*)") is > 0L);
         await ReportsAsync(host, HealthStatus.Healthy, "");

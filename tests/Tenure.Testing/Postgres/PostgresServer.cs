@@ -73,6 +73,20 @@ public sealed class PostgresServer : IDatabaseServer
     }
 
     /// <summary>
+    /// Ends the sessions that meet a condition, again and again until a wait for the effect is over. Once is not enough:
+    /// <c>pg_stat_activity</c> lacks a session that is still logging in, even if the server has accepted its password.
+    /// </summary>
+    public async Task EndSessionsUntilAsync(Task effect, string condition, params object[] parameters)
+    {
+        await Eventually.IsTrueAsync("the end of the sessions has its effect", async _ =>
+        {
+            await AskAsync($"SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE {condition}", parameters);
+            return effect.IsCompleted;
+        });
+        await effect;
+    }
+
+    /// <summary>
     /// Gives it a certificate, so that clients may ask for TLS. Its own shell writes the files, which must be the
     /// server's and nobody else's to read.
     /// </summary>
