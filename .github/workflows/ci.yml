@@ -46,3 +46,5 @@ jobs:
 
   all:
     uses: ./.github/workflows/servers.yml
+    with:
+      command: .ci/run all

@@ -12,5 +12,5 @@ jobs:
   long:
     uses: ./.github/workflows/servers.yml
     with:
-      arguments: long
+      command: .ci/run long
       minutes: 360

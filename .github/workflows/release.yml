@@ -14,6 +14,8 @@ env:
 jobs:
   tests:
     uses: ./.github/workflows/servers.yml
+    with:
+      command: .ci/run all
 
   # Ordinary builds skip the audit, so that a new advisory cannot break an old commit. Its warnings are errors.
   audit:

@@ -3,10 +3,10 @@ name: Tests with real servers
 on:
   workflow_call:
     inputs:
-      arguments:
-        description: The arguments of ./test
+      command:
+        description: The command that runs the tests
         type: string
-        default: ""
+        required: true
       minutes:
         type: number
         default: 90
@@ -48,7 +48,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       # The clone belongs to the runner's user, and the tests run as root, some with a home directory of their own.
       - run: git config --system safe.directory '*'
-      - run: .ci/run ${{ inputs.arguments }}
+      - run: ${{ inputs.command }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
