@@ -86,11 +86,10 @@ internal sealed class ApplicationDataSource(DbDataSource source)
     }
 
     private string CloneSettings(string? password) =>
-        new NpgsqlConnectionStringBuilder(source.ConnectionString)
+        new NpgsqlConnectionStringBuilder(ConnectionText.WithoutMultiplexing(source.ConnectionString))
         {
             Password = password,
             Pooling = false,
-            Multiplexing = false,
             PersistSecurityInfo = false,
         }
             .ConnectionString;

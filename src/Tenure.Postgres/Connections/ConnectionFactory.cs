@@ -84,13 +84,12 @@ internal sealed class ConnectionFactory(IEnumerable<string> connectionStrings, A
     /// </summary>
     private NpgsqlConnectionStringBuilder Settings(string connectionString, string host)
     {
-        NpgsqlConnectionStringBuilder settings = new(connectionString)
+        NpgsqlConnectionStringBuilder settings = new(ConnectionText.WithoutMultiplexing(connectionString))
         {
             Host = host,
             TargetSessionAttributes = null,
             Pooling = false,
             MaxAutoPrepare = 0,
-            Multiplexing = false,
             Enlist = false,
             CancellationTimeout = -1,
             TcpKeepAlive = true,

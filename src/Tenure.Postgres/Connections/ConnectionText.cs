@@ -71,6 +71,15 @@ internal static partial class ConnectionText
         }
     }
 
+    /// <summary>Npgsql 11 has no multiplexing, and code that names the property fails there when it is called.</summary>
+    public static string WithoutMultiplexing(string connectionString)
+    {
+        const string Keyword = "Multiplexing";
+        NpgsqlConnectionStringBuilder settings = new(connectionString);
+        if (settings.ContainsKey(Keyword)) settings.Remove(Keyword);
+        return settings.ConnectionString;
+    }
+
     /// <summary>Translates an address or a text for libpq into Npgsql's spelling; empty for everything else.</summary>
     private static string Foreign(string text)
     {
