@@ -3,6 +3,7 @@ using Microsoft.CodeAnalysis.Testing;
 namespace Tenure.Analyzers.Tests;
 
 /// <summary>The code that users copy shows how to do it right.</summary>
+[Trait("Category", "All")]
 public sealed class SampleTests
 {
     private const string Usings = """

@@ -1,5 +1,6 @@
 namespace Tenure.AspNetCore.Tests;
 
+[Trait("Category", "All")]
 public sealed class FencedApiSampleTests : PausedSampleSuite
 {
     private readonly PortLease _port = PortLease.Take();

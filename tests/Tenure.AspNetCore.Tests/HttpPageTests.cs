@@ -63,6 +63,7 @@ public sealed class HttpPageTests : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Curl_stores_a_report()
     {
         Installed.Program("curl", "curl");

@@ -4,6 +4,7 @@ namespace Tenure.AspNetCore.Tests;
 
 /// <summary>Pauses and kills members of the sample while clients write.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class ReplicatedLogFaultTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using static Tenure.AspNetCore.Tests.ReplicatedLog;
 namespace Tenure.AspNetCore.Tests;
 
 /// <summary>Checks what docs/library/replicas.md and the guide say, mostly on the sample.</summary>
+[Trait("Category", "All")]
 public sealed partial class ReplicatedLogSampleTests
 {
     [Fact]

@@ -4,6 +4,7 @@ namespace Tenure.Dashboard.Tests;
 
 /// <summary>The page can be used without a mouse, with a screen reader, on a phone, and in the dark.</summary>
 [Collection(nameof(Browser))]
+[Trait("Category", "All")]
 public sealed class AccessTests(Browser browser)
 {
     /// <summary>

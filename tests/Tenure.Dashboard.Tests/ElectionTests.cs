@@ -29,6 +29,7 @@ public sealed class ElectionTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_former_leader_whose_writes_are_refused()
     {
         IBrowser chromium = await browser.StartAsync();
@@ -65,6 +66,7 @@ public sealed class ElectionTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_search_finds_one_of_many()
     {
         IBrowser chromium = await browser.StartAsync();

@@ -7,6 +7,7 @@ namespace Tenure.Dashboard.Tests;
 
 /// <summary>The groups of partitions in the store.</summary>
 [Collection(nameof(Browser))]
+[Trait("Category", "All")]
 public sealed class GroupTests(Browser browser)
 {
     private const string Markup = "<img src=x onerror=\"document.title='owned'\">";

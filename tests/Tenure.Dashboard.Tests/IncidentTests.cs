@@ -4,6 +4,7 @@ namespace Tenure.Dashboard.Tests;
 
 /// <summary>Whoever opens the dashboard during an incident sees what has happened.</summary>
 [Collection(nameof(Browser))]
+[Trait("Category", "All")]
 public sealed class IncidentTests(Browser browser)
 {
     /// <summary>On a busy machine, a member that waits longer takes no other one for dead by mistake.</summary>

@@ -54,6 +54,7 @@ public sealed class JobTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Jobs_disappear_when_users_are_enabled()
     {
         IBrowser chromium = await browser.StartAsync();

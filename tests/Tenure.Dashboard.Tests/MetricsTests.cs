@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace Tenure.Dashboard.Tests;
 
 /// <summary>Dashboards and alerts that were written for etcd, and those in our manual, find their metrics.</summary>
+[Trait("Category", "All")]
 public sealed partial class MetricsTests
 {
     [SkippableFact]

@@ -7,6 +7,7 @@ using Tenure.Protocols.Schedules;
 namespace Tenure.Dashboard.Tests;
 
 /// <summary>The health check, both dashboards and the command say the same about the same records.</summary>
+[Trait("Category", "All")]
 public sealed class VerdictTests
 {
     private const long Hour = TimeSpan.MillisecondsPerHour;

@@ -7,6 +7,7 @@ namespace Tenure.Embedded.Tests;
 /// by default, for all three and the
 /// tests share two cores; and refused connections prove nothing, for a member that is stopped in this process lives on in it.
 /// </summary>
+[Trait("Category", "All")]
 public sealed class ClusterLeaderTests : ElectionContract
 {
     private readonly ClusterLeaderCoordinator _coordinator = new(options =>

@@ -3,4 +3,5 @@ using Tenure.Node.Tests.Peers;
 
 namespace Tenure.Embedded.Tests;
 
+[Trait("Category", "All")]
 public sealed class DeadConnectionTests() : DeadConnectionSuite(PeerStreams.Plain.With(new BlockingPeerSockets()));

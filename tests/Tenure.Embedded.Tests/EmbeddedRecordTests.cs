@@ -4,6 +4,7 @@ using Tenure.Node;
 namespace Tenure.Embedded.Tests;
 
 /// <summary>Records in the store of an embedded cluster of three.</summary>
+[Trait("Category", "All")]
 public sealed class EmbeddedRecordTests(SharedStore shared) : ElectionRecordContract, IClassFixture<SharedStore>
 {
     protected override Task<ICoordinator> CoordinatorAsync() => Task.FromResult<ICoordinator>(shared.Coordinator);

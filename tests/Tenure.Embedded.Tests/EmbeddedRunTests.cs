@@ -3,6 +3,7 @@ using System.Globalization;
 namespace Tenure.Embedded.Tests;
 
 /// <summary><c>tenure run</c> where its own processes are the cluster.</summary>
+[Trait("Category", "All")]
 public sealed class EmbeddedRunTests : IAsyncLifetime, IDisposable
 {
     private readonly NodeSet _set = new();

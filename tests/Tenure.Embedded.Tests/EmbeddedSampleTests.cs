@@ -1,5 +1,6 @@
 namespace Tenure.Embedded.Tests;
 
+[Trait("Category", "All")]
 public sealed class EmbeddedSampleTests : SampleSuite, IDisposable
 {
     private readonly NodeSet _set = new();

@@ -3,6 +3,7 @@ using Tenure.Contract;
 namespace Tenure.Embedded.Tests;
 
 /// <summary>The contract of elections, kept by the store of an embedded cluster.</summary>
+[Trait("Category", "All")]
 public sealed class OnStoreTests(SharedStore shared) : PreferenceContract, IClassFixture<SharedStore>
 {
     protected override int Losses => TestRun.Choose(30, 100);

@@ -1,5 +1,6 @@
 namespace Tenure.Embedded.Tests;
 
+[Trait("Category", "All")]
 public sealed class WarmUpTests
 {
     /// <summary>In production nobody hears where it fails, so somebody must hear it here.</summary>

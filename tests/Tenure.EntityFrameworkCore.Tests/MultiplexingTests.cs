@@ -13,7 +13,7 @@ public sealed class MultiplexingTests(PostgresDatabase database) : IClassFixture
     {
         await database.ResetAsync();
         await using Shop plain = database.Open();
-        await using var source = NpgsqlDataSource.Create($"{plain.Database.GetConnectionString()};Pooling=true;Multiplexing=true");
+        await using var source = NpgsqlDataSource.Create(PostgresServer.Multiplexed(plain.Database.GetConnectionString()!));
         await using Leader leader = await Leader.StartAsync(database, election => election.FenceDbContext<Shop>().Services
             .AddDbContext<Shop>(options => options.UseNpgsql(source)));
 

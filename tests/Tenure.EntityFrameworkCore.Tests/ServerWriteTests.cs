@@ -168,8 +168,10 @@ public abstract class MySqlFamilyWriteTests<TDatabase>(TDatabase database) : Ser
 
 public sealed class MariaWriteTests(MariaDatabase database) : MySqlFamilyWriteTests<MariaDatabase>(database);
 
+[Trait("Category", "All")]
 public sealed class MySqlWriteTests(MySqlDatabase database) : MySqlFamilyWriteTests<MySqlDatabase>(database);
 
+[Trait("Category", "All")]
 public sealed class PgBouncerWriteTests(PgBouncerDatabase database) : ServerWriteTests<PgBouncerDatabase>(database);
 
 public sealed partial class PostgresWriteTests(PostgresDatabase database) : ServerWriteTests<PostgresDatabase>(database)

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 namespace Tenure.Hosting.Tests;
 
 /// <summary>Runs the sample's AppHost, with Aspire's own orchestrator and dashboard, and without Docker.</summary>
+[Trait("Category", "All")]
 public sealed class AspireSampleTests
 {
     private const string Program = "samples/AspireShop/Shop/Program.cs";

@@ -100,6 +100,7 @@ public sealed class TelemetryTests
 
     /// <summary>Two replicas run each kind of work on each backend. The sampler records all spans of all libraries.</summary>
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task An_idle_service_makes_no_traces_although_the_sampler_ignores_parents()
     {
         await using PostgresServer postgres = await PostgresServer.StartAsync();
@@ -154,6 +155,7 @@ public sealed class TelemetryTests
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Category", "All")]
     public async Task The_connections_of_the_application_are_traced_and_those_of_renewals_are_not(bool isStarved)
     {
         await using ConsulServer consul = await ConsulServer.StartAsync(ClosesConnections);

@@ -1,5 +1,6 @@
 namespace Tenure.Kubernetes.Tests;
 
+[Trait("Category", "All")]
 public sealed class KubernetesSampleTests(SharedApiServer shared) : SampleSuite, IClassFixture<SharedApiServer>
 {
     protected override string Sample => "KubernetesWorker";

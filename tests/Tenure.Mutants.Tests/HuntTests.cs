@@ -24,6 +24,7 @@ public sealed class HuntTests
         [.. Mutants.Where((_, index) => index % Lanes == lane).Select(mutant => mutant.Name)];
 
     [Fact]
+    [Trait("Category", "All")]
     public void The_hunt_finds_a_mutant_with_a_seed_and_another_with_a_test()
     {
         Mutant[] two = [Named("vote-twice"), Named("acknowledgement-outlives-term")];

@@ -1,6 +1,7 @@
 namespace Tenure.Postgres.Tests;
 
 /// <summary>Deployments beside the previous release. The long run has such deployments on every backend.</summary>
+[Trait("Category", "All")]
 public sealed class DeploymentTests(SharedPostgres shared) : IClassFixture<SharedPostgres>
 {
     [SkippableFact]

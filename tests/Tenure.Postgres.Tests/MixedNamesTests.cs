@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace Tenure.Postgres.Tests;
 
 /// <summary>Members of a release and of this version share a group of names.</summary>
+[Trait("Category", "All")]
 public sealed class MixedNamesTests : IAsyncLifetime
 {
     /// <summary>It covers several reads of the list, and the time after which a member acts on differing lists.</summary>

@@ -4,6 +4,7 @@ using Npgsql;
 namespace Tenure.Postgres.Tests;
 
 /// <summary>The commands of docs/backends/moving.md, unchanged, from PostgreSQL to a cluster that speaks etcd's API.</summary>
+[Trait("Category", "All")]
 public sealed class MovingTests(SharedPostgres shared) : IClassFixture<SharedPostgres>
 {
     [SkippableFact]

@@ -1,5 +1,6 @@
 namespace Tenure.Postgres.Tests;
 
+[Trait("Category", "All")]
 public sealed class NightlyJobTests(SharedPostgres shared) : PausedSampleSuite, IClassFixture<SharedPostgres>
 {
     protected override string Sample => "NightlyJob";

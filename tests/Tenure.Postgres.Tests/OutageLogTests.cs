@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 
 namespace Tenure.Postgres.Tests;
 
+[Trait("Category", "All")]
 public sealed class OutageLogTests(ITestOutputHelper output) : ElectionTestBase
 {
     private const int Jobs = 36;

@@ -6,6 +6,7 @@ namespace Tenure.Postgres.Tests;
 /// The contract through a pooler in transaction mode, which lets nobody hear anything, whether candidates know that or
 /// not.
 /// </summary>
+[Trait("Category", "All")]
 public sealed class PooledElectionTests(PooledElectionTests.SharedPooler shared)
     : PreferenceContract, IClassFixture<PooledElectionTests.SharedPooler>
 {

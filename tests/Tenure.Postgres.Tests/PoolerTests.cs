@@ -5,6 +5,7 @@ using Tenure.Contract;
 namespace Tenure.Postgres.Tests;
 
 /// <summary>What a candidate makes of PgBouncer: where it may listen, and which of its responses are final.</summary>
+[Trait("Category", "All")]
 public sealed class PoolerTests(SharedPostgres shared) : ElectionTestBase, IClassFixture<SharedPostgres>
 {
     private static readonly EventId NothingToHear = 301;

@@ -1,5 +1,6 @@
 namespace Tenure.Postgres.Tests;
 
+[Trait("Category", "All")]
 public sealed class PostgresRunTests(SharedPostgres shared) : MixedVersionSuite, IClassFixture<SharedPostgres>
 {
     protected override async Task<string[]> PlaceAsync() => ["--connection", (await shared.Server).ConnectionString];

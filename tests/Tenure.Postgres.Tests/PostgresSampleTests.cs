@@ -1,5 +1,6 @@
 namespace Tenure.Postgres.Tests;
 
+[Trait("Category", "All")]
 public sealed class PostgresSampleTests(SharedPostgres shared) : SampleSuite, IClassFixture<SharedPostgres>
 {
     protected override string Sample => "PostgresWorker";

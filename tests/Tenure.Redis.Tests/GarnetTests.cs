@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 namespace Tenure.Redis.Tests;
 
 /// <summary>Garnet's scripts are absent, not atomic or atomic, depending on its flags.</summary>
+[Trait("Category", "All")]
 public sealed class GarnetTests : RedisTestBase
 {
     [SkippableFact]

@@ -36,6 +36,7 @@ public sealed class HandshakeTests : RedisTestBase
 
     /// <summary>The command has a later major version of the client.</summary>
     [Fact]
+    [Trait("Category", "All")]
     public async Task The_command_names_a_wrong_password_although_the_client_reports_a_closed_connection()
     {
         using StandInRedis server = new(StandInRedis.WrongPassword);

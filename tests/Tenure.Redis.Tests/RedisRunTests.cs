@@ -1,5 +1,6 @@
 namespace Tenure.Redis.Tests;
 
+[Trait("Category", "All")]
 public sealed class RedisRunTests(SharedDeployment shared) : MixedVersionSuite, IClassFixture<SharedDeployment>
 {
     protected override async Task<string[]> PlaceAsync() =>

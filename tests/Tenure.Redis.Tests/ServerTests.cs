@@ -86,6 +86,7 @@ public sealed class ServerTests : RedisTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_command_with_a_wrong_clock_is_stopped_with_either_permission()
     {
         using ProcessClock clock = new(TimeSpan.FromDays(365));

@@ -7,6 +7,7 @@ namespace Tenure.Sql.Tests;
 /// On MariaDB and MySQL, a transaction can end before its program ends it. What the program then writes on the connection
 /// is not fenced. So the next leader ends this connection, although nothing keeps it waiting.
 /// </summary>
+[Trait("Category", "All")]
 public abstract partial class MySqlFenceTests<TDatabase>(TDatabase database) : ServerFenceTests<TDatabase>(database)
     where TDatabase : Database
 {

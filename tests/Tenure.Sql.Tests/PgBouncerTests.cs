@@ -5,6 +5,7 @@ using Npgsql;
 namespace Tenure.Sql.Tests;
 
 /// <summary>Behind PgBouncer in transaction mode, each transaction of a connection may use another session.</summary>
+[Trait("Category", "All")]
 public sealed class PgBouncerTests
 {
     private static readonly FencingToken Former = FencingToken.Create("report", 1, "a"), Next = FencingToken.Create("report", 2, "b");

@@ -74,7 +74,7 @@ public sealed partial class PostgresFenceTests
     public async Task A_former_leader_that_retries_on_a_multiplexed_connection_writes_nothing(bool isOwned)
     {
         SqlFence fence = await ProvisionAsync();
-        await using var source = NpgsqlDataSource.Create($"{await Database.ConnectionStringAsync()};Pooling=true;Multiplexing=true");
+        await using var source = NpgsqlDataSource.Create(PostgresServer.Multiplexed(await Database.ConnectionStringAsync()));
         await using DbConnection former = await source.OpenConnectionAsync(), next = await Database.OpenAsync();
         Exception? last = null;
 

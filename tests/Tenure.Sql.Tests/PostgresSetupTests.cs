@@ -73,7 +73,7 @@ public sealed class PostgresSetupTests(PostgresDatabase database) : IClassFixtur
         await ProvisionAsync($"GRANT INSERT ON {_name} TO PUBLIC");
         await using DbConnection admin = await database.OpenAsync();
         await using NpgsqlDataSource source = NpgsqlDataSource.Create(
-            $"{await database.ConnectionStringAsync()};Pooling=true;Multiplexing=true{ShortTimeout}");
+            PostgresServer.Multiplexed(await database.ConnectionStringAsync()) + ShortTimeout);
         await using DbConnection multiplexed = await source.OpenConnectionAsync();
         await SetStandbysAsync("away");
         try

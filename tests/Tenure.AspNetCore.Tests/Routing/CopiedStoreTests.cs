@@ -100,6 +100,7 @@ public sealed class CopiedStoreTests : IAsyncLifetime, IDisposable
     [InlineData("leader", false)]
     [InlineData("member", true)]
     [InlineData("member", false)]
+    [Trait("Category", "All")]
     public async Task Requests_are_routed_beside_the_previous_release(string role, bool isOwnerPrevious)
     {
         await StartProductionAsync(new(role) { Renewal = Short, Version = VersionOf(isOwnerPrevious) });

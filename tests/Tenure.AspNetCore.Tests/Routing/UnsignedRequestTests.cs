@@ -65,6 +65,7 @@ public sealed class UnsignedRequestTests
     [SkippableTheory]
     [InlineData("previous", "current")]
     [InlineData("current", "previous")]
+    [Trait("Category", "All")]
     public Task Requests_beside_the_previous_release_are_signed(string owner, string sender) =>
         They_do_not_reach_a_port_that_Tenure_has_chosen_among_several(owner, sender, published: null, status: 403);
 

@@ -27,6 +27,7 @@ public sealed class SurvivorChoiceTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task One_log_gets_a_warning_and_its_name_stays_text()
     {
         File.Move(Save("a\e[2J", term: 3, index: 12, writes: 5), _folder["backup"]);

@@ -6,6 +6,7 @@ using Tenure.Testing.Elections;
 namespace Tenure.Cli.Tests.Bench;
 
 /// <summary>Runs <c>tenure bench</c> against real servers. No test depends on how fast they are.</summary>
+[Trait("Category", "All")]
 public sealed class BenchTests
 {
     private static readonly ManualPage Page = new("docs/cli/measure-a-cluster.md");

@@ -3,6 +3,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Clients;
 
+[Trait("Category", "All")]
 public sealed class ClientCommandTests : IDisposable
 {
     /// <summary>Taken and not listened on: whoever connects is refused.</summary>

@@ -3,6 +3,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Demo;
 
+[Trait("Category", "All")]
 public sealed class DemoCommandTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Signal = Tenure.Testing.Signal;
 
 namespace Tenure.Cli.Tests.Dev;
 
+[Trait("Category", "All")]
 public sealed class DevCommandTests
 {
     [Fact]

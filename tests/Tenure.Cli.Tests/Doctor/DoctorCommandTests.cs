@@ -16,6 +16,7 @@ public sealed class DoctorCommandTests
         "the server speaks TLS; write https:// before its address")]
     [InlineData("-ERR unknown command\r\n", "the server is neither etcd nor tenure serve: it does not speak HTTP")]
     [InlineData("", "the server is neither etcd nor tenure serve: it does not speak HTTP")]
+    [Trait("Category", "All")]
     public async Task A_server_of_another_kind_gets_one_line(string answer, string expected)
     {
         using TcpListener other = new(IPAddress.Loopback, 0);
@@ -33,6 +34,7 @@ public sealed class DoctorCommandTests
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task Nobody_responds()
     {
         using PortLease nobody = PortLease.Take();
@@ -54,6 +56,7 @@ public sealed class DoctorCommandTests
     [Theory]
     [InlineData("localhost", "tenure: Endpoints: 'localhost' must be an address with a port, such as http://127.0.0.1:2379.")]
     [InlineData("", "tenure: ENDPOINTS '': it must not be empty (see tenure doctor --help)")]
+    [Trait("Category", "All")]
     public async Task A_malformed_endpoint_is_refused(string endpoints, string expected)
     {
         CommandOutput output = await TenureCommand.RunAsync("doctor", endpoints);

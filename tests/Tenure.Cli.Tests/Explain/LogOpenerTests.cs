@@ -43,6 +43,7 @@ public sealed class LogOpenerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task A_line_that_is_too_long_is_skipped_and_the_rest_is_read()
     {
         string half = new('x', TestRun.Choose(3, 10) * LogFile.LongestLine);
@@ -53,6 +54,7 @@ public sealed class LogOpenerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task A_file_of_one_long_line_gets_one_line() =>
         (await ReadAsync(Encoding.UTF8.GetBytes(new string('x', 2 * LogFile.LongestLine))))
             .Problems.ShouldHaveSingleItem();
@@ -81,6 +83,7 @@ public sealed class LogOpenerTests : IDisposable
     [Theory]
     [InlineData(4)]
     [InlineData(12)]
+    [Trait("Category", "All")]
     public async Task A_gzip_file_that_is_cut_off_is_explained_with_a_warning(int missingBytes)
     {
         byte[] packed = Packed(Encoding.UTF8.GetBytes($"{Log}\n2026-12-23 12:00:09 order 4711 was paid\n"));

@@ -3,6 +3,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Fences;
 
+[Trait("Category", "All")]
 public sealed class FenceCommandTests : IDisposable
 {
     private readonly TempFolder _folder = new();

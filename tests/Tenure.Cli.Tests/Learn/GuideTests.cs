@@ -8,6 +8,7 @@ namespace Tenure.Cli.Tests.Learn;
 /// Runs the command of each page of the guide as its reader would type it, and looks for the lines that the page shows.
 /// The simulator gives the same numbers each time. With real processes, times, tokens and other numbers may differ.
 /// </summary>
+[Trait("Category", "All")]
 public sealed partial class GuideTests
 {
     private const string Folder = "docs/guide";

@@ -3,6 +3,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Learn;
 
+[Trait("Category", "All")]
 public sealed class LearnCommandTests
 {
     /// <summary>What a terminal sends for Ctrl-C.</summary>

@@ -9,6 +9,7 @@ public sealed class LiftCommandTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task A_leader_is_not_deposed_and_its_token_counts_if_it_is_high_enough()
     {
         using LeaderElection election = LeaderElection.CreateLocal(

@@ -8,6 +8,7 @@ using Tenure.Testing.Elections;
 namespace Tenure.Cli.Tests.Partitions;
 
 /// <summary><c>tenure partitions</c> for a group of names.</summary>
+[Trait("Category", "All")]
 public sealed class NamesTests : IDisposable
 {
     private readonly GroupProcesses _group = new();

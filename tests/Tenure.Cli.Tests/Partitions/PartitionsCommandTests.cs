@@ -5,6 +5,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Partitions;
 
+[Trait("Category", "All")]
 public sealed class PartitionsCommandTests : IDisposable
 {
     private readonly GroupProcesses _group = new();

@@ -15,11 +15,13 @@ public sealed class FastTakeoverTests : IDisposable
     [Theory]
     [InlineData(1, "--schedule", "@every 1s")]
     [InlineData(2, "--partitions", "2", "--settle-time", "3600")]
+    [Trait("Category", "All")]
     public Task A_job_and_the_partitions_of_a_group_move_without_waiting_for_the_lease(int commands, params string[] options) =>
         FollowsCrashAsync(commands, [.. Place("e"), .. options]);
 
     [Fact]
     [Trait("Category", "Liveness")]
+    [Trait("Category", "All")]
     public async Task A_crashed_leader_is_followed_on_tenure_serve()
     {
         await using TenureCluster cluster = await TenureCluster.StartAsync();
@@ -49,6 +51,7 @@ public sealed class FastTakeoverTests : IDisposable
             (_, _) => { }));
 
     [Fact]
+    [Trait("Category", "All")]
     public Task Nobody_is_evicted_unless_the_leader_and_the_standby_both_have_the_option()
     {
         const string Without = "--lease 6", With = $"{Without} --fast-takeover-endpoint 127.0.0.1:0";
@@ -71,6 +74,7 @@ public sealed class FastTakeoverTests : IDisposable
 
     /// <summary>The leader is paused until its command has tried the late write. Otherwise it would kill the command first.</summary>
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task After_false_evidence_a_fence_refuses_the_late_write_and_the_living_leader_ends_its_command()
     {
         const string Setup = "PATH=$PATH:/usr/sbin; ip link set lo up && ip address add 10.0.0.7/32 dev lo && nft add table inet wall "
@@ -112,6 +116,7 @@ public sealed class FastTakeoverTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task A_port_that_is_in_use_is_refused_in_one_line()
     {
         using TcpListener other = new(IPAddress.Loopback, 0);

@@ -4,6 +4,7 @@ using Tenure.Testing;
 namespace Tenure.Cli.Tests.Run;
 
 /// <summary>What the commands write to the file of <c>--ledger</c>.</summary>
+[Trait("Category", "All")]
 public sealed class LedgerTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -7,6 +7,7 @@ using Tenure.Testing;
 namespace Tenure.Cli.Tests.Run;
 
 /// <summary>A job set beside a release, which has the job as an election of its own.</summary>
+[Trait("Category", "All")]
 public sealed class MovedJobTests : IDisposable
 {
     private const string Expression = "@every 1s";

@@ -6,6 +6,7 @@ namespace Tenure.Cli.Tests.Run;
 
 /// <summary>On one machine a command starts only when nothing of the command before it lives.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class OneMachineTests : IDisposable
 {
     /// <summary>Five processes, of which some refuse to end when they are asked, and two have left the group.</summary>

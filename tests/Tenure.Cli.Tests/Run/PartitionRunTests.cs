@@ -6,6 +6,7 @@ using static Tenure.Cli.Tests.Run.ScheduledProcesses;
 namespace Tenure.Cli.Tests.Run;
 
 /// <summary><c>tenure run --partitions</c> and <c>--at-most</c>, with real processes and signals.</summary>
+[Trait("Category", "All")]
 public sealed class PartitionRunTests : IDisposable
 {
     private const string Wait = $"{Announce}; exec sleep 600";

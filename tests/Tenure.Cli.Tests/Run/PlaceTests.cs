@@ -3,6 +3,7 @@ using Tenure.Testing;
 namespace Tenure.Cli.Tests.Run;
 
 /// <summary>What <c>tenure run</c> says of a place that nobody named, or that a script has lost.</summary>
+[Trait("Category", "All")]
 public sealed class PlaceTests : IDisposable
 {
     private readonly TempFolder _folder = new();

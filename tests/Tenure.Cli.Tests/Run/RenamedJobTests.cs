@@ -4,6 +4,7 @@ using static Tenure.Cli.Tests.Run.ScheduledProcesses;
 namespace Tenure.Cli.Tests.Run;
 
 /// <summary><c>tenure run --former-name</c> beside a release.</summary>
+[Trait("Category", "All")]
 public sealed class RenamedJobTests : IDisposable
 {
     private readonly ScheduledProcesses _job = new();

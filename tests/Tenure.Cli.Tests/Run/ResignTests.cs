@@ -25,6 +25,7 @@ public sealed class ResignTests : IDisposable
     [InlineData("--lease 600")]
     [InlineData("--lease 600 --partitions 1")]
     [InlineData("--lease 600 --schedule @every_second --attempts 2")]
+    [Trait("Category", "All")]
     public async Task The_next_command_waits_until_a_paused_leader_has_ended_its_own(string options)
     {
         await using ChildProcess first = _orders.Start("a", options, "echo $$; exec sleep 600");
@@ -61,6 +62,7 @@ public sealed class ResignTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task The_job_of_a_host_starts_no_run_for_one_lease()
     {
         TimeSpan lease = TimeSpan.FromSeconds(4);
@@ -81,6 +83,7 @@ public sealed class ResignTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task A_group_waits_for_a_deposed_leader()
     {
         await using Leadership silent = await _orders.Election.CampaignAsync();
@@ -92,6 +95,7 @@ public sealed class ResignTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task A_leader_waits_for_a_deposed_member()
     {
         await using Leadership claim = await ClaimAsync();
@@ -107,6 +111,7 @@ public sealed class ResignTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task The_claim_of_a_group_is_no_leader()
     {
         await using Leadership claim = await ClaimAsync();

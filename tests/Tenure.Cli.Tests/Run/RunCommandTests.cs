@@ -3,6 +3,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Run;
 
+[Trait("Category", "All")]
 public sealed class RunCommandTests : IAsyncLifetime, IDisposable
 {
     /// <summary>In seconds: so long that no busy machine ends it.</summary>

@@ -2,6 +2,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Run;
 
+[Trait("Category", "All")]
 public sealed class LocalSampleTests : SampleSuite, IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -13,6 +14,7 @@ public sealed class LocalSampleTests : SampleSuite, IDisposable
     protected override Task<string[]> ArgumentsAsync() => Task.FromResult<string[]>(["--directory", _folder["elections"]]);
 }
 
+[Trait("Category", "All")]
 public sealed class EtcdSampleTests : SampleSuite, IAsyncLifetime
 {
     private RealEtcdCluster? _etcd;
@@ -34,6 +36,7 @@ public sealed class EtcdSampleTests : SampleSuite, IAsyncLifetime
 }
 
 [Collection(nameof(SharedZooKeeper))]
+[Trait("Category", "All")]
 public sealed class ZooKeeperSampleTests(SharedZooKeeper zooKeeper) : SampleSuite
 {
     protected override string Sample => "ZooKeeperWorker";

@@ -5,6 +5,7 @@ using static Tenure.Cli.Tests.Run.ScheduledProcesses;
 namespace Tenure.Cli.Tests.Run;
 
 /// <summary><c>tenure run --schedule</c> with failing commands, and with candidates that fail in the middle of a run.</summary>
+[Trait("Category", "All")]
 public sealed class ScheduledRunTests : IDisposable
 {
     private readonly ScheduledProcesses _job = new();

@@ -2,6 +2,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Run;
 
+[Trait("Category", "All")]
 public sealed class LocalRunTests : MixedVersionSuite, IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -13,6 +14,7 @@ public sealed class LocalRunTests : MixedVersionSuite, IDisposable
     protected override Task<string[]> PlaceAsync() => Task.FromResult<string[]>(["--directory", _folder["elections"]]);
 }
 
+[Trait("Category", "All")]
 public sealed class EtcdRunTests : MixedVersionSuite, IAsyncLifetime
 {
     private RealEtcdCluster? _etcd;
@@ -32,6 +34,7 @@ public sealed class EtcdRunTests : MixedVersionSuite, IAsyncLifetime
 }
 
 [Collection(nameof(SharedZooKeeper))]
+[Trait("Category", "All")]
 public sealed class ZooKeeperRunTests(SharedZooKeeper zooKeeper) : MixedVersionSuite
 {
     /// <summary>The server's longest session.</summary>

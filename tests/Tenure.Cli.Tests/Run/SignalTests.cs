@@ -38,6 +38,7 @@ public sealed class SignalTests : IDisposable
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task A_service_manager_that_signals_every_process_is_counted_once()
     {
         await using ChildProcess run = Run(
@@ -59,6 +60,7 @@ public sealed class SignalTests : IDisposable
     [InlineData("exec sleep 600", "TERM", 143, "Terminated")]
     [InlineData("exec sleep 600", "QUIT", 131, "Quit")]
     [InlineData("trap 'exit 5' TERM; while :; do sleep 0.05; done", "TERM", 5, "")]
+    [Trait("Category", "All")]
     public async Task Who_is_ended_by_a_signal_is_seen_to_be(string command, string signal, int exitCode, string seen)
     {
         // A shell tells the two apart: it names a signal that ended its child, and nothing where the child exited with the same code.
@@ -76,6 +78,7 @@ public sealed class SignalTests : IDisposable
 
     /// <summary>In a container the system spares the first process, so there is only the exit code.</summary>
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task The_first_process_of_a_container_exits_with_the_signals_number()
     {
         string[] container = ["--pid", "--fork", "--mount-proc", "--kill-child"];
@@ -104,6 +107,7 @@ public sealed class SignalTests : IDisposable
 
     /// <summary>Those that come late find the leadership being given back. Each of them would leave it to run out.</summary>
     [Fact]
+    [Trait("Category", "All")]
     public async Task A_burst_of_signals_does_not_keep_the_leadership_from_being_given_back()
     {
         await using ChildProcess run = Run("sh", "-c", "trap 'exit 5' TERM; echo up; while :; do sleep 0.01; done");

@@ -5,6 +5,7 @@ namespace Tenure.Cli.Tests.Run;
 
 /// <summary>Signals to <c>tenure run --schedule</c> in the middle of a run.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class StopSignalsTests : IDisposable
 {
     private const string Loop = "while :; do sleep 0.05; done 2>/dev/null";

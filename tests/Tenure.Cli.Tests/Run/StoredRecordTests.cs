@@ -5,6 +5,7 @@ using Tenure.Testing.Elections;
 
 namespace Tenure.Cli.Tests.Run;
 
+[Trait("Category", "All")]
 public sealed class LocalStoredRecordTests() : StoredRecordSuite("local.zip"), IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -20,6 +21,7 @@ public sealed class LocalStoredRecordTests() : StoredRecordSuite("local.zip"), I
     protected override Task ImportAsync(string file) => ZipFile.ExtractToDirectoryAsync(file, _folder["elections"]);
 }
 
+[Trait("Category", "All")]
 public sealed class EtcdStoredRecordTests() : StoredRecordSuite("etcd.json"), IAsyncLifetime
 {
     private RealEtcdCluster? _etcd;
@@ -48,6 +50,7 @@ public sealed class EtcdStoredRecordTests() : StoredRecordSuite("etcd.json"), IA
     }
 }
 
+[Trait("Category", "All")]
 public sealed class ZooKeeperStoredRecordTests() : StoredRecordSuite("zookeeper.zip"), IAsyncLifetime
 {
     private ZooKeeperServers? _servers;

@@ -6,6 +6,7 @@ namespace Tenure.Cli.Tests.Run;
 
 /// <summary>The command changes its user, and <c>tenure run</c> lacks the capability to signal it.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class UnstoppableCommandTests : IAsyncLifetime
 {
     private const string AsOtherUser = "setpriv --reuid 61002 sh -c 'echo $$; exec sleep 600 >&- 2>&-'";

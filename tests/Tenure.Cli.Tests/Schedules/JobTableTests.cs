@@ -4,6 +4,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Schedules;
 
+[Trait("Category", "All")]
 public sealed class JobTableTests : IDisposable
 {
     private static readonly ScheduleState Idle = new(

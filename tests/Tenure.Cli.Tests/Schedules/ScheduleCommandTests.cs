@@ -6,6 +6,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Schedules;
 
+[Trait("Category", "All")]
 public sealed class ScheduleCommandTests : IDisposable
 {
     private readonly ScheduledProcesses _job = new();

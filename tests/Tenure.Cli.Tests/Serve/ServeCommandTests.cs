@@ -5,6 +5,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Serve;
 
+[Trait("Category", "All")]
 public sealed class ServeCommandTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -5,6 +5,7 @@ using Tenure.Testing;
 namespace Tenure.Cli.Tests.Serve;
 
 /// <summary><c>tenure serve</c> as a unit of systemd with <c>Type=notify</c>. The test opens the socket that systemd would.</summary>
+[Trait("Category", "All")]
 public sealed class ServiceManagerTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -3,6 +3,7 @@ using Tenure.Testing;
 namespace Tenure.Cli.Tests.Serve;
 
 /// <summary>Lets systemd itself check the units in deploy/systemd.</summary>
+[Trait("Category", "All")]
 public sealed class SystemdUnitTests
 {
     [SkippableTheory]

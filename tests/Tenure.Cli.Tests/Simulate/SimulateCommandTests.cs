@@ -3,6 +3,7 @@ using Tenure.Testing;
 
 namespace Tenure.Cli.Tests.Simulate;
 
+[Trait("Category", "All")]
 public sealed class SimulateCommandTests
 {
     /// <summary>

@@ -7,6 +7,7 @@ namespace Tenure.Dashboard.Tests.Application;
 
 /// <summary>The names of a group, on the pages of the application and of its server.</summary>
 [Collection(nameof(Browser))]
+[Trait("Category", "All")]
 public sealed class NamesTests(Browser browser)
 {
     private const string Hostile = "z/../%2F<img src=x onerror=\"document.title='owned'\">?&+é";

@@ -64,6 +64,7 @@ public sealed class PageTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Ten_thousand_jobs_are_paged_filtered_and_searched_with_few_reads()
     {
         IBrowser chromium = await browser.StartAsync();

@@ -2,6 +2,7 @@ namespace Tenure.Embedded.Tests.Processes;
 
 /// <summary>An embedded cluster of three processes that are killed, stopped and asked to end.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class ProcessTests : IAsyncLifetime
 {
     private readonly List<WorkerCluster> _clusters = [];

@@ -5,6 +5,7 @@ namespace Tenure.EndToEnd.Tests.Clients;
 
 /// <summary>Runs the examples of docs/server/clients.md as its reader copies them, only with the address of another member.</summary>
 [Collection(Servers.Tenure)]
+[Trait("Category", "All")]
 public sealed class ClientPageTests(SharedTenure shared)
 {
     private const string Page = "docs/server/clients.md";

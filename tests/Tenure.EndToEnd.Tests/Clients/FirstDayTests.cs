@@ -5,6 +5,7 @@ namespace Tenure.EndToEnd.Tests.Clients;
 /// client's manual teaches, on three members of etcd and on three of Tenure. It must see the same.
 /// </summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class FirstDayTests
 {
     private static readonly ClusterOptions ThreeMembers = new(Members: 3);

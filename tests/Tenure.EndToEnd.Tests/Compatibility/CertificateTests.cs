@@ -8,6 +8,7 @@ namespace Tenure.EndToEnd.Tests.Compatibility;
 /// Certificates and keys that etcd accepts are accepted, and those that it refuses are refused. etcd runs the same
 /// tests in the long run.
 /// </summary>
+[Trait("Category", "All")]
 public sealed class CertificateTests
 {
     [SkippableTheory]

@@ -3,6 +3,7 @@ using System.Globalization;
 namespace Tenure.EndToEnd.Tests.Compatibility;
 
 /// <summary>What clients of etcd do by themselves after a refusal must not overload a member.</summary>
+[Trait("Category", "All")]
 public sealed class RetryTests
 {
     /// <summary>Older Go clients have no backoff between two attempts to open a watch.</summary>

@@ -4,6 +4,7 @@ namespace Tenure.EndToEnd.Tests.Compatibility;
 /// The ways in which common tools start etcd, with this machine's addresses. In the long run, etcd runs each line too,
 /// which shows that the line is a real one.
 /// </summary>
+[Trait("Category", "All")]
 public sealed class StartLineTests
 {
     private const string Plain = "http://127.0.0.1:2379/health";

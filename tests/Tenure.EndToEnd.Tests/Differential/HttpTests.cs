@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 namespace Tenure.EndToEnd.Tests.Differential;
 
 /// <summary>What clients that speak no gRPC ask of etcd on the same port.</summary>
+[Trait("Category", "All")]
 public sealed class HttpTests
 {
     private static readonly string[] OfTheServerAlone = ["cluster_id", "member_id", "raft_term"];

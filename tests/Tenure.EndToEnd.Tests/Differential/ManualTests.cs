@@ -6,6 +6,7 @@ using Tenure.Wire.Protos.Reflection;
 namespace Tenure.EndToEnd.Tests.Differential;
 
 /// <summary>docs/server/etcd-differences.md says of every service which of its methods are served.</summary>
+[Trait("Category", "All")]
 public sealed class ManualTests
 {
     [Fact]

@@ -1,6 +1,7 @@
 namespace Tenure.EndToEnd.Tests.Differential;
 
 /// <summary>The same random programs to etcd and to Tenure: every response must be the same.</summary>
+[Trait("Category", "All")]
 public sealed class RandomProgramTests
 {
     /// <summary>How many programs run at the same time. Each of them mostly waits for a response.</summary>

@@ -5,6 +5,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.EndToEnd.Tests.Differential;
 
 /// <summary>What random requests would hardly hit: each script is put to etcd and to Tenure.</summary>
+[Trait("Category", "All")]
 public sealed class ScriptedTests
 {
     private static readonly ByteString Zero = ByteString.CopyFrom(0);

@@ -7,6 +7,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.EndToEnd.Tests.Differential;
 
 /// <summary>Users and roles: each caller asks etcd and Tenure for the same, and gets the same response.</summary>
+[Trait("Category", "All")]
 public sealed class UserTests
 {
     private const string Nobody = "";

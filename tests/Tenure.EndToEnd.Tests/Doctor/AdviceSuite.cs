@@ -222,6 +222,7 @@ public abstract class AdviceSuite
         return found.AdviceOf("leader");
     }
 
+    [Trait("Category", "All")]
     public sealed class OnTenure : AdviceSuite
     {
         [SkippableFact]
@@ -279,6 +280,7 @@ public abstract class AdviceSuite
     }
 
     /// <summary>The findings that only etcd can have.</summary>
+    [Trait("Category", "All")]
     public sealed class OnlyOnEtcd
     {
         [SkippableFact]

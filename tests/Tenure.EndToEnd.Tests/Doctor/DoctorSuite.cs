@@ -148,8 +148,10 @@ public abstract class DoctorSuite(SharedCluster server)
     }
 }
 
+[Trait("Category", "All")]
 public sealed class TenureDoctorTests(SharedTenure server) : DoctorSuite(server), IClassFixture<SharedTenure>;
 
+[Trait("Category", "All")]
 public sealed class EtcdDoctorTests(SharedEtcd server) : DoctorSuite(server), IClassFixture<SharedEtcd>
 {
     [SkippableFact]

@@ -3,6 +3,7 @@ using Tenure.EndToEnd.Tests.Compatibility;
 namespace Tenure.EndToEnd.Tests.Doctor;
 
 /// <summary>Certificates that expire are named, and new files end that without a restart.</summary>
+[Trait("Category", "All")]
 public sealed class ExpiryTests
 {
     private const string AsClient = "--cacert ca.pem --cert app.pem --key app.key";

@@ -4,6 +4,7 @@ using Tenure.EndToEnd.Tests.Security;
 namespace Tenure.EndToEnd.Tests.Etcdctl;
 
 /// <summary>Every command in the help of etcdctl 3.4 and 3.5 works, without TLS and users and with both.</summary>
+[Trait("Category", "All")]
 public sealed class EveryCommandTests : IDisposable
 {
     /// <summary>These need no server: they read the files of an etcd, or help a shell.</summary>

@@ -21,5 +21,6 @@ public abstract class PerformanceSuite(SharedCluster shared) : EtcdctlSuite(shar
     public sealed class OnEtcd(SharedEtcd shared) : PerformanceSuite(shared);
 
     [Collection(Servers.Tenure)]
+    [Trait("Category", "All")]
     public sealed class OnTenure(SharedTenure shared) : PerformanceSuite(shared);
 }

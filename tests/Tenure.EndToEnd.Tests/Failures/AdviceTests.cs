@@ -4,6 +4,7 @@ using Tenure.EndToEnd.Tests.Etcdctl;
 namespace Tenure.EndToEnd.Tests.Failures;
 
 /// <summary>Follows the advice that <c>tenure serve</c> and the commands for members print.</summary>
+[Trait("Category", "All")]
 public sealed partial class AdviceTests : IAsyncLifetime
 {
     private readonly TempFolder _folder = new();

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 namespace Tenure.EndToEnd.Tests.Failures;
 
 /// <summary>Connections of real members that die without a sign, or never open.</summary>
+[Trait("Category", "All")]
 public sealed class ConnectionTests : IDisposable
 {
     private readonly TempFolder _folder = new();

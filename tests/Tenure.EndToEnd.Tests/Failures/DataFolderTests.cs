@@ -1,5 +1,6 @@
 namespace Tenure.EndToEnd.Tests.Failures;
 
+[Trait("Category", "All")]
 public sealed class DataFolderTests
 {
     /// <summary>The header of a log segment begins with eight bytes of magic; behind them is the number of its format.</summary>

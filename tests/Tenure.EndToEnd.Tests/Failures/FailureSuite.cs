@@ -42,6 +42,7 @@ public abstract class FailureSuite(SharedCluster server)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task When_each_member_is_killed_in_turn_writing_goes_on()
     {
         await using EtcdCompatibleCluster cluster = await server.StartAsync(Three);
@@ -58,6 +59,7 @@ public abstract class FailureSuite(SharedCluster server)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task When_all_members_are_killed_at_once_they_come_back_with_their_data()
     {
         await using EtcdCompatibleCluster cluster = await server.StartAsync(Three);
@@ -71,6 +73,7 @@ public abstract class FailureSuite(SharedCluster server)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task When_all_members_are_stopped_they_come_back_with_their_data()
     {
         await using EtcdCompatibleCluster cluster = await server.StartAsync(Three);
@@ -84,6 +87,7 @@ public abstract class FailureSuite(SharedCluster server)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_leader_that_was_paused_does_not_respond_with_stale_data()
     {
         await using EtcdCompatibleCluster cluster = await server.StartAsync(Three);
@@ -101,6 +105,7 @@ public abstract class FailureSuite(SharedCluster server)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_member_without_a_majority_acknowledges_nothing()
     {
         await using EtcdCompatibleCluster cluster = await server.StartAsync(Three);
@@ -119,6 +124,7 @@ public abstract class FailureSuite(SharedCluster server)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Without_a_leader_only_calls_that_need_one_are_refused_at_once()
     {
         await using EtcdCompatibleCluster cluster = await server.StartAsync(Three);

@@ -28,7 +28,9 @@ public abstract class LeaderlessWatchSuite(SharedCluster server)
         (await Should.ThrowAsync<EtcdException>(watch.ReadAsync(deadline.Token))).Status.ShouldBe(EtcdErrors.NoLeader);
     }
 
+    [Trait("Category", "All")]
     public sealed class OnEtcd(SharedEtcd server) : LeaderlessWatchSuite(server), IClassFixture<SharedEtcd>;
 
+    [Trait("Category", "All")]
     public sealed class OnTenure(SharedTenure server) : LeaderlessWatchSuite(server), IClassFixture<SharedTenure>;
 }

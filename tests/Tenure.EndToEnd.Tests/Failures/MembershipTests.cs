@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace Tenure.EndToEnd.Tests.Failures;
 
 /// <summary>What etcd has not, or does otherwise: growing without a gap, and members that lost their data.</summary>
+[Trait("Category", "All")]
 public sealed class MembershipTests
 {
     [Fact]

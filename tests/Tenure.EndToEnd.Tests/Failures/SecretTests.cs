@@ -7,6 +7,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.EndToEnd.Tests.Failures;
 
 /// <summary>Where nobody may find a password, its hash or a token, although a server had them in its hands.</summary>
+[Trait("Category", "All")]
 public sealed class SecretTests
 {
     [SkippableFact]

@@ -1,5 +1,6 @@
 namespace Tenure.EndToEnd.Tests.Fixtures;
 
+[Trait("Category", "All")]
 public sealed class ClusterTests
 {
     [SkippableFact]

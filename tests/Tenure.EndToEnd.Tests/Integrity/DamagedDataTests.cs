@@ -5,6 +5,7 @@ namespace Tenure.EndToEnd.Tests.Integrity;
 
 /// <summary>Files are lost or changed, and the operator follows the error messages and docs/server/recovery.md.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class DamagedDataTests
 {
     private const string Text = "will-be-changed";

@@ -7,6 +7,7 @@ namespace Tenure.EndToEnd.Tests.Integrity;
 /// A follower starts with an older copy of its directory, with this version or an earlier one on either side.
 /// </summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class OlderCopyTests
 {
     /// <summary>An election would repair the follower, so none may happen on a busy machine.</summary>

@@ -5,6 +5,7 @@ using Tenure.EndToEnd.Tests.Failures;
 namespace Tenure.EndToEnd.Tests.Maintenance;
 
 /// <summary>Backups, and new clusters that begin with them.</summary>
+[Trait("Category", "All")]
 public sealed class BackupTests : IDisposable
 {
     private readonly TempFolder _folder = new();

@@ -8,6 +8,7 @@ namespace Tenure.EndToEnd.Tests.Maintenance;
 
 /// <summary>A member whose disk is full, stalls or fails.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class FullDiskTests
 {
     [SkippableFact]

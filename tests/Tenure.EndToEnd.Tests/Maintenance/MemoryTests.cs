@@ -7,6 +7,7 @@ namespace Tenure.EndToEnd.Tests.Maintenance;
 
 /// <summary>Members whose heap is limited, and so small that little data fills it.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class MemoryTests
 {
     private const long Heap = 192 << 20;

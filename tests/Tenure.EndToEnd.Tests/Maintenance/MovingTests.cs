@@ -12,6 +12,7 @@ namespace Tenure.EndToEnd.Tests.Maintenance;
 /// <summary>
 /// A large etcd moves to a new cluster while somebody writes to it. The figures are in docs/dev/benchmark-methods.md.
 /// </summary>
+[Trait("Category", "All")]
 public sealed class MovingTests(ITestOutputHelper output) : IDisposable
 {
     private const int InTransaction = 100;

@@ -51,6 +51,7 @@ public abstract class QuotaSuite
             await RealEtcdCluster.StartAsync(new ClusterOptions(Members: 3), Quota);
     }
 
+    [Trait("Category", "All")]
     public sealed class OnTenure : QuotaSuite
     {
         protected override async Task<EtcdCompatibleCluster> StartAsync() =>

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace Tenure.EndToEnd.Tests.Packages;
 
 /// <summary>Checks what NuGet's gallery shows of a package.</summary>
+[Trait("Category", "All")]
 public sealed partial class GalleryTests
 {
     private const string Repository = "https://github.com/example/tenure";

@@ -1,6 +1,7 @@
 namespace Tenure.EndToEnd.Tests.Packages;
 
 /// <summary>A new user adds a store with the packages and the manual alone.</summary>
+[Trait("Category", "All")]
 public sealed class MongoBackendTests
 {
     private const string Sample = "samples/MongoBackend";

@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace Tenure.EndToEnd.Tests.Packages;
 
 /// <summary>Checks what the packages contain.</summary>
+[Trait("Category", "All")]
 public sealed class PackageTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 namespace Tenure.EndToEnd.Tests.Packages;
 
 /// <summary>Checks that the library does not need ASP.NET Core.</summary>
+[Trait("Category", "All")]
 public sealed class PlainRuntimeTests
 {
     private const string Program = """

@@ -4,6 +4,7 @@ using System.Text.Json;
 namespace Tenure.EndToEnd.Tests.Packages;
 
 /// <summary>Tenure's libraries in the SDK's templates, beside packages that many services have.</summary>
+[Trait("Category", "All")]
 public sealed class SdkTemplateTests(SdkServices services) : IClassFixture<SdkServices>
 {
     private const string OpenApi = "openapi/v1.json";

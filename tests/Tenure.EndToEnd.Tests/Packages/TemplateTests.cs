@@ -1,6 +1,7 @@
 namespace Tenure.EndToEnd.Tests.Packages;
 
 /// <summary>Uses the template as a new user does, with <c>dotnet new tenure-worker</c>.</summary>
+[Trait("Category", "All")]
 public sealed class TemplateTests
 {
     private static readonly string Install = $"""

@@ -8,6 +8,7 @@ namespace Tenure.EndToEnd.Tests.Readme;
 /// Follows the command's first page like a new user who has cloned the project and built the packages. Each block that is
 /// marked <c>sh</c> runs without changes. (Commands that do not end are marked <c>console</c>.)
 /// </summary>
+[Trait("Category", "All")]
 public sealed class FirstMinute(ITestOutputHelper report)
 {
     private const string Page = "docs/cli/README.md";

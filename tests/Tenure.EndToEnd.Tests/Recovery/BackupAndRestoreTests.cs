@@ -6,6 +6,7 @@ namespace Tenure.EndToEnd.Tests.Recovery;
 /// <summary>
 /// Backups of data directories, and restores with the files and directories that real installations have.
 /// </summary>
+[Trait("Category", "All")]
 public sealed partial class BackupAndRestoreTests : IDisposable
 {
     private const string Ready = "is ready for member";

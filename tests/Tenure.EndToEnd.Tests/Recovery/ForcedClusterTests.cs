@@ -6,6 +6,7 @@ namespace Tenure.EndToEnd.Tests.Recovery;
 /// A member that starts with <c>--force-new-cluster</c>, its former peers, and a restored member beside them.
 /// </summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed partial class ForcedClusterTests
 {
     private const string Force = "tenure serve --force-new-cluster";

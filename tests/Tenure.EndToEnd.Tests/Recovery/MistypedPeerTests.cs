@@ -4,6 +4,7 @@ using Tenure.EndToEnd.Tests.Doctor;
 namespace Tenure.EndToEnd.Tests.Recovery;
 
 /// <summary>An operator mistypes a peer URL, and follows the messages.</summary>
+[Trait("Category", "All")]
 public sealed partial class MistypedPeerTests
 {
     [SkippableFact]

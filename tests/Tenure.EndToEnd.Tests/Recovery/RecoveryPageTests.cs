@@ -2,6 +2,7 @@ namespace Tenure.EndToEnd.Tests.Recovery;
 
 /// <summary>Causes each disaster of docs/server/recovery.md, sees its alerts fire, and runs its commands unchanged.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class RecoveryPageTests
 {
     internal const string EnableUsers = "etcdctl user add root:SECRET; etcdctl user grant-role root root; etcdctl auth enable";

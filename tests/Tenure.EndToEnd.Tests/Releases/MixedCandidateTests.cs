@@ -2,6 +2,7 @@ namespace Tenure.EndToEnd.Tests.Releases;
 
 /// <summary>Candidates of the last release and of this version in one election.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class MixedCandidateTests
 {
     [SkippableFact]

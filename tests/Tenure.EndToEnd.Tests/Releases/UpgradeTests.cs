@@ -7,6 +7,7 @@ namespace Tenure.EndToEnd.Tests.Releases;
 
 /// <summary>Members of the last release and of this version in one cluster.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class UpgradeTests
 {
     /// <summary>Few, so that members that were away are sent snapshots by members of the other version.</summary>

@@ -7,6 +7,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.EndToEnd.Tests.Security;
 
 /// <summary>Permissions at members that have missed changes of the rules, or have no quorum.</summary>
+[Trait("Category", "All")]
 public sealed class LaggingMemberTests : IDisposable
 {
     private const string Root = "root:top";

@@ -7,6 +7,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.EndToEnd.Tests.Security;
 
 /// <summary>Each flag for a limit reaches the part of a member that it is meant for.</summary>
+[Trait("Category", "All")]
 public sealed class LimitFlagTests
 {
     [Fact]

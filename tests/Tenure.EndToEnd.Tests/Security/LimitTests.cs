@@ -10,6 +10,7 @@ namespace Tenure.EndToEnd.Tests.Security;
 
 /// <summary>What careless clients cost a member whose memory is capped, so that it would end if they cost too much.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class LimitTests : IAsyncLifetime
 {
     private const int Megabyte = 1 << 20;

@@ -7,6 +7,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.EndToEnd.Tests.Security;
 
 /// <summary>Our own commands for operators, on a cluster with TLS and users.</summary>
+[Trait("Category", "All")]
 public sealed class OperatorTests
 {
     [SkippableFact]

@@ -5,6 +5,7 @@ namespace Tenure.EndToEnd.Tests.Security;
 
 /// <summary>No other user of the machine can read a member's data.</summary>
 [UnsupportedOSPlatform("windows")]
+[Trait("Category", "All")]
 public sealed class PrivateFileTests
 {
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;

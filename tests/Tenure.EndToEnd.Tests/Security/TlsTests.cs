@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Tenure.EndToEnd.Tests.Security;
 
 /// <summary><c>tenure serve</c> with TLS, as etcd's own client and ours see it.</summary>
+[Trait("Category", "All")]
 public sealed class TlsTests
 {
     [SkippableFact]

@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Tenure.EntityFrameworkCore.Tests;
 
 /// <summary>Two processes of samples/TenantService gain and lose tenants, and one of them stops.</summary>
+[Trait("Category", "All")]
 public sealed class TenantServiceTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly string[] Tenants = ["acme", "globex", "initech"];

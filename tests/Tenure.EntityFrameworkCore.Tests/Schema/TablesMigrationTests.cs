@@ -31,6 +31,7 @@ public sealed class TablesMigrationTests
     [SkippableTheory]
     [InlineData("Migrate")]
     [InlineData("idempotent script")]
+    [Trait("Category", "All")]
     public async Task On_MariaDB(string way)
     {
         await using MySqlServer server = await MySqlServer.StartMariaDbAsync();

@@ -1,6 +1,7 @@
 namespace Tenure.Hosting.Tests;
 
 /// <summary>Replicas of the previous release and of this version share a job set, tenants and guarded tables.</summary>
+[Trait("Category", "All")]
 public sealed class MixedServiceTests
 {
     private static readonly Lazy<Type> Previous = new(() => Released.Previous.Load(typeof(ShopService)));

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Tenure.Hosting.Tests;
 
 /// <summary>A replica of the previous release shares a job set with one of this version, on a real PostgreSQL.</summary>
+[Trait("Category", "All")]
 public sealed class SharedSetTests
 {
     private readonly FakeTimeProvider _clock = new(DateTimeOffset.Parse("2026-03-10T12:00:00Z"));

@@ -153,6 +153,7 @@ public sealed class LargeResponseTests : ServiceTest
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task A_large_request_without_room_is_refused_and_passes_when_it_is_retried()
     {
         PutRequest put = new() { Key = Text("a"), Value = ByteString.CopyFrom(new byte[Megabyte]) };

@@ -3,6 +3,7 @@ using Tenure.Simulator.Compare.Tuning;
 namespace Tenure.Simulator.Tests.Compare;
 
 /// <summary>What the guide says about election timeouts and the size of a cluster.</summary>
+[Trait("Category", "All")]
 public sealed class TuningTests
 {
     private static readonly TimeSpan Min = TimeSpan.FromMilliseconds(300);

@@ -20,6 +20,7 @@ public sealed class SearchTests
             minStates: 10_000);
 
     [Fact]
+    [Trait("Category", "All")]
     public void With_pre_votes_a_term_has_at_most_one_leader() =>
         ShouldHold((RaftScene.Elections with { Bounds = OneTerm with { PreVote = true } }).Run(MaxStates, progress: null), minStates: 1000);
 

@@ -108,7 +108,7 @@ public sealed class JobRaiserTests(SharedPostgres shared) : BurstTestBase(shared
     [SkippableFact]
     public async Task A_multiplexed_data_source_raises_each_job_by_itself()
     {
-        await using NpgsqlDataSource multiplexed = NpgsqlDataSource.Create($"{ConnectionString};Pooling=true;Multiplexing=true");
+        await using NpgsqlDataSource multiplexed = NpgsqlDataSource.Create(PostgresServer.Multiplexed(ConnectionString));
         IFence fence = Fence.Over(multiplexed);
 
         await Task.WhenAll(Jobs(3).Select(job => fence.RaiseAsync(Token(job, 1))));

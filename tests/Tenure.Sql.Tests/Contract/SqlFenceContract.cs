@@ -91,8 +91,10 @@ public sealed class SqliteTransactionContractTests(SqliteDatabase database)
 public sealed class SqliteConditionContractTests(SqliteDatabase database)
     : DirectFenceContract<SqliteDatabase>(database, isInline: true);
 
+[Trait("Category", "All")]
 public sealed class SqlServerTransactionContractTests(SqlServerDatabase database)
     : DirectFenceContract<SqlServerDatabase>(database, isInline: false);
 
+[Trait("Category", "All")]
 public sealed class SqlServerConditionContractTests(SqlServerDatabase database)
     : DirectFenceContract<SqlServerDatabase>(database, isInline: true);

@@ -210,6 +210,7 @@ public sealed class MariaDbTableTests(MariaDatabase database) : MySqlTableContra
 }
 
 [Collection(nameof(MySqlDatabase))]
+[Trait("Category", "All")]
 public sealed class MySqlTableTests(MySqlDatabase database) : MySqlTableContract(database)
 {
     [SkippableFact]

@@ -32,6 +32,7 @@ public abstract class SqlRecordContract(Database database) : RecordContract
 public sealed class MariaDbRecordTests(MariaDatabase database) : SqlRecordContract(database);
 
 [Collection(nameof(MySqlDatabase))]
+[Trait("Category", "All")]
 public sealed class MySqlRecordTests(MySqlDatabase database) : SqlRecordContract(database);
 
 public sealed class SqliteRecordTests(SqliteDatabase database)

@@ -4,6 +4,7 @@ using Microsoft.Data.Sqlite;
 namespace Tenure.Sql.Tests;
 
 [Collection(nameof(MariaDatabase))]
+[Trait("Category", "All")]
 public sealed class MariaDbRunTests(MariaDatabase database) : RunSuite
 {
     [SkippableFact]
@@ -35,6 +36,7 @@ public sealed class MariaDbRunTests(MariaDatabase database) : RunSuite
 }
 
 /// <summary>The file is new and has SQLite's default journal.</summary>
+[Trait("Category", "All")]
 public sealed class SqliteRunTests : RunSuite, IDisposable
 {
     private readonly TempFolder _folder = new(inMemory: true);

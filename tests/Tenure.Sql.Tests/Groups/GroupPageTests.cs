@@ -23,6 +23,7 @@ public sealed class GroupPageTests(PostgresDatabase database) : IClassFixture<Po
         "tests/Tenure.Sql.Tests/Groups/GroupPageTests.cs", "tests/Tenure.EntityFrameworkCore.Tests/GroupTests.cs");
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Each_tenant_writes_to_a_guarded_table()
     {
         await using NpgsqlDataSource source = await CreateDatabaseAsync();
@@ -61,6 +62,7 @@ public sealed class GroupPageTests(PostgresDatabase database) : IClassFixture<Po
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task The_commands_write_to_a_subdirectory()
     {
         CommandOutput run = await Page.RunShellAsync(1, _folder.FullName);

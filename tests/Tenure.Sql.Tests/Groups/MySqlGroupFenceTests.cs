@@ -79,6 +79,7 @@ public sealed class MariaDbGroupFenceTests(MariaDatabase database) : MySqlFamily
     }
 }
 
+[Trait("Category", "All")]
 public sealed class MySqlGroupFenceTests(MySqlDatabase database) : MySqlFamilyGroupFenceTests<MySqlDatabase>(database)
 {
     protected override int BatchSize => TestRun.Choose(100, base.BatchSize);

@@ -24,6 +24,7 @@ public sealed class GuardPageTests(PostgresDatabase database) : IClassFixture<Po
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task The_commands_guard_tables_and_a_script_writes_as_the_leader()
     {
         await using DbConnection connection = await database.OpenAsync();
@@ -56,6 +57,7 @@ public sealed class GuardPageTests(PostgresDatabase database) : IClassFixture<Po
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task The_command_guards_an_outbox_of_two_jobs_and_removes_the_guard()
     {
         Installed.Program("sqlite3", "sqlite3");

@@ -4,6 +4,7 @@ namespace Tenure.Sql.Tests;
 public sealed class PostgresRepairTests(PostgresDatabase database) : RepairTests(database), IClassFixture<PostgresDatabase>
 {
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_wrong_name_or_database_or_too_few_rights_change_nothing()
     {
         await using RepairedShop shop = await RepairedShop.CreateAsync(Server);
@@ -59,6 +60,7 @@ public sealed class PostgresRepairTests(PostgresDatabase database) : RepairTests
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_backend_that_shows_no_last_token_is_compared_too_and_lifting_a_set_lifts_its_jobs()
     {
         using TempFolder folder = new(inMemory: true);
@@ -79,6 +81,7 @@ public sealed class PostgresRepairTests(PostgresDatabase database) : RepairTests
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_sound_job_is_left_alone_by_a_clock_that_is_behind_another_tenants_database_and_a_standby()
     {
         await using RepairedShop shop = await RepairedShop.CreateAsync(Server);
@@ -102,6 +105,7 @@ public sealed class PostgresRepairTests(PostgresDatabase database) : RepairTests
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_first_run_that_is_lost_with_its_record_is_listed_until_the_database_has_it()
     {
         await using RepairedShop shop = await RepairedShop.CreateAsync(Server);
@@ -125,6 +129,7 @@ public sealed class PostgresRepairTests(PostgresDatabase database) : RepairTests
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Ticks_that_a_replica_on_a_copy_has_listed_as_lost_are_not_run_again()
     {
         await using RepairedShop shop = await RepairedShop.CreateAsync(Server);
@@ -144,6 +149,7 @@ public sealed class PostgresRepairTests(PostgresDatabase database) : RepairTests
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_running_replica_repeats_the_pause_that_a_restore_has_undone()
     {
         await using RepairedShop shop = await RepairedShop.CreateAsync(Server);

@@ -11,6 +11,7 @@ public abstract class RepairTests(Database database)
     protected Database Server => database;
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task After_a_new_store_health_lists_idle_jobs_and_one_command_repairs_all_kinds()
     {
         await using RepairedShop shop = await RepairedShop.CreateAsync(database);
@@ -81,6 +82,7 @@ public abstract class RepairTests(Database database)
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Effects_that_a_restore_has_lost_are_listed_and_run_again_only_on_request()
     {
         await using RepairedShop shop = await RepairedShop.CreateAsync(database);

@@ -39,6 +39,7 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Leaders_write_hand_over_and_are_lifted()
     {
         await InstallAsync("--scope", "relay");
@@ -104,6 +105,7 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Groups_write_and_follow_their_operator()
     {
         await InstallAsync("--group", "billing", "--partition-column", "writer");
@@ -137,6 +139,7 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Names_stay_text()
     {
         const string Name = "o'\"`\\q; $tenure$ :x ü";
@@ -184,6 +187,7 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Without_the_table_of_fences_the_error_names_the_command_that_creates_it()
     {
         await CreateAsync();
@@ -201,6 +205,7 @@ public abstract class RestrictedUserTests(Database database) : IAsyncLifetime
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_service_that_may_not_read_its_fence_is_not_healthy()
     {
         await InstallAsync("--scope", "relay");
@@ -329,7 +334,9 @@ public sealed class PostgresRestrictedUserTests(PostgresDatabase database)
     : RestrictedUserTests(database), IClassFixture<PostgresDatabase>;
 
 [Collection(nameof(MariaDatabase))]
+[Trait("Category", "All")]
 public sealed class MariaDbRestrictedUserTests(MariaDatabase database) : RestrictedUserTests(database);
 
 [Collection(nameof(MySqlDatabase))]
+[Trait("Category", "All")]
 public sealed class MySqlRestrictedUserTests(MySqlDatabase database) : RestrictedUserTests(database);

@@ -52,6 +52,7 @@ public sealed class SqliteScriptTests(SqliteDatabase database) : ScriptTests(dat
 public sealed class MariaDbScriptTests(MariaDatabase database) : ScriptTests(database);
 
 [Collection(nameof(MySqlDatabase))]
+[Trait("Category", "All")]
 public sealed class MySqlScriptTests(MySqlDatabase database) : ScriptTests(database);
 
 public sealed class PostgresScriptTests(PostgresDatabase database) : ScriptTests(database), IClassFixture<PostgresDatabase>
@@ -61,6 +62,7 @@ public sealed class PostgresScriptTests(PostgresDatabase database) : ScriptTests
     private readonly PostgresDatabase _database = database;
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task The_command_and_the_call_of_the_page_make_the_same_script()
     {
         Page.ShouldHaveItsCodeIn(

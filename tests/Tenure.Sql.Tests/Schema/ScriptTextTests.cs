@@ -5,6 +5,9 @@ namespace Tenure.Sql.Tests;
 /// <summary>What can be checked of the script of <see cref="TenureTables"/> without a server.</summary>
 public sealed partial class ScriptTextTests
 {
+    private const string Grant = nameof(TenureTables.GrantTo), Fences = nameof(TenureTables.FenceTable);
+    private const string Schema = nameof(TenureTables.ElectionSchema), Elections = nameof(TenureTables.ElectionTable);
+
     /// <summary>Guards are left out: they belong to the user's tables, and no service creates them.</summary>
     [Theory]
     [InlineData("Postgres", SqlDialect.PostgreSql)]
@@ -47,25 +50,44 @@ public sealed partial class ScriptTextTests
     }
 
     [Theory]
-    [InlineData("sqlite", "--grant", "app", "SQLite has no users, so nothing can be granted to 'app'.")]
-    [InlineData("postgres", "--grant", "public", "'public' means every role: name the role of your service.")]
-    [InlineData("sqlserver", "--grant", "a\nb", "The user who gets the privileges must have a name, without control characters.")]
-    [InlineData("mysql", "--grant", "'app'@'%'", "''app'@'%'' cannot name a user: write user or user@host, without quotes.")]
-    [InlineData("mysql", "--grant", "@host", "'@host' cannot name a user: write user or user@host, without quotes.")]
-    [InlineData("mysql", "--election-schema", "a", "On MySQL, the schema 'a' is no setting of its own")]
-    [InlineData("mysql", "--election-table", "a;b", "'a;b' cannot name the table of elections: write table or schema.table")]
-    [InlineData("postgres", "--election-table", "tenure_fence", "'public.tenure_fence' cannot serve both elections and fences")]
-    [InlineData("postgres", "--table", "Public.tenure_election_record", "cannot serve both elections and fences")]
-    [InlineData("sqlite", "--election-table", "TENURE_FENCE_LOG", "cannot serve both elections and fences")]
-    [InlineData("mysql", "--election-table", "app.tenure_fence_position", "cannot serve both elections and fences")]
-    [InlineData("sqlserver", "--table", "tenure_record", "cannot serve both elections and fences")]
-    [InlineData("postgres", "--election-schema", "", "'' cannot name the schema of elections: it must have 1 to 63 bytes")]
+    [InlineData(SqlDialect.Sqlite, Grant, "app", "SQLite has no users, so nothing can be granted to 'app'.")]
+    [InlineData(SqlDialect.PostgreSql, Grant, "public", "'public' means every role: name the role of your service.")]
+    [InlineData(SqlDialect.SqlServer, Grant, "a\nb", "The user who gets the privileges must have a name, without control characters.")]
+    [InlineData(SqlDialect.MySql, Grant, "'app'@'%'", "''app'@'%'' cannot name a user: write user or user@host, without quotes.")]
+    [InlineData(SqlDialect.MySql, Grant, "@host", "'@host' cannot name a user: write user or user@host, without quotes.")]
+    [InlineData(SqlDialect.MySql, Schema, "a", "On MySQL, the schema 'a' is no setting of its own")]
+    [InlineData(SqlDialect.MySql, Elections, "a;b", "'a;b' cannot name the table of elections: write table or schema.table")]
+    [InlineData(SqlDialect.PostgreSql, Elections, "tenure_fence", "'public.tenure_fence' cannot serve both elections and fences")]
+    [InlineData(SqlDialect.PostgreSql, Fences, "Public.tenure_election_record", "cannot serve both elections and fences")]
+    [InlineData(SqlDialect.Sqlite, Elections, "TENURE_FENCE_LOG", "cannot serve both elections and fences")]
+    [InlineData(SqlDialect.MySql, Elections, "app.tenure_fence_position", "cannot serve both elections and fences")]
+    [InlineData(SqlDialect.SqlServer, Fences, "tenure_record", "cannot serve both elections and fences")]
+    [InlineData(SqlDialect.PostgreSql, Schema, "", "'' cannot name the schema of elections: it must have 1 to 63 bytes")]
     [InlineData(
-        "postgres", "--election-table", "a123456789b123456789c123456789d123456789e123456789f123456",
+        SqlDialect.PostgreSql, Elections, "a123456789b123456789c123456789d123456789e123456789f123456",
         "cannot name the table of elections: it must have 1 to 56 bytes")]
-    public async Task A_bad_name_gets_one_line_and_no_statement(string database, string flag, string value, string expected)
+    public void A_bad_name_is_refused(SqlDialect dialect, string setting, string value, string expected)
     {
-        CommandOutput run = await TenureCommand.RunAsync("fence", "sql", database, "--all", flag, value);
+        TenureTables tables = setting switch
+        {
+            Grant => new() { GrantTo = value },
+            Schema => new() { ElectionSchema = value },
+            Elections => new() { ElectionTable = value },
+            _ => new() { FenceTable = value },
+        };
+
+        Should.Throw<ArgumentException>(() => tables.Script(dialect)).Message.ShouldContain(expected);
+    }
+
+    [Theory]
+    [InlineData("--grant", "public", "'public' means every role")]
+    [InlineData("--table", "tenure_election", "cannot serve both elections and fences")]
+    [InlineData("--election-table", "tenure_fence", "cannot serve both elections and fences")]
+    [InlineData("--election-schema", "", "cannot name the schema of elections")]
+    [Trait("Category", "All")]
+    public async Task A_bad_name_gets_one_line_and_no_statement(string flag, string value, string expected)
+    {
+        CommandOutput run = await TenureCommand.RunAsync("fence", "sql", "postgres", "--all", flag, value);
 
         run.ExitCode.ShouldBe(2);
         run.Lines.ShouldBeEmpty();

@@ -90,7 +90,7 @@ public sealed class ServerCheckTests(PostgresDatabase postgres) : IClassFixture<
     public async Task A_fence_with_multiplexing_reports_its_status()
     {
         await using DbDataSource source =
-            Database.Source(SqlDialect.PostgreSql, $"{await postgres.ConnectionStringAsync()};Pooling=true;Multiplexing=true");
+            Database.Source(SqlDialect.PostgreSql, PostgresServer.Multiplexed(await postgres.ConnectionStringAsync()));
 
         ServerStatus? status = await new DataSourceFence(new SqlFence(_name), source).ReadServerAsync(default);
 

@@ -16,6 +16,7 @@ public sealed class WrongClockTests(PostgresDatabase postgres, MariaDatabase mar
     public Task A_clock_that_is_ahead_starts_no_tick_until_it_is_corrected() => ShouldWaitAsync(maria, Year, ClockReplica.Mode.Usual);
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public Task The_fence_finds_a_clock_that_is_behind_and_no_old_tick_is_owed_afterwards() =>
         ShouldWaitAsync(postgres, -Year, ClockReplica.Mode.OnlyFenceHasClock);
 

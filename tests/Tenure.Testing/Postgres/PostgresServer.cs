@@ -29,6 +29,13 @@ public sealed class PostgresServer : IDatabaseServer
 
     private string DataFolder => _folder["data"];
 
+    /// <summary>Adds multiplexing to a connection string, or skips the test with Npgsql 11, which has none.</summary>
+    public static string Multiplexed(string connectionString)
+    {
+        Skip.If(typeof(NpgsqlConnectionStringBuilder).GetProperty("Multiplexing") is null, "This Npgsql has no multiplexing.");
+        return $"{connectionString};Pooling=true;Multiplexing=true";
+    }
+
     /// <summary>Starts a server that serves, or skips the test where PostgreSQL is not installed.</summary>
     public static async Task<PostgresServer> StartAsync(Dictionary<string, string>? settings = null)
     {

@@ -8,6 +8,7 @@ namespace Tenure.Tests.Etcd;
 
 /// <summary>What happens on a real etcd between two requests of one candidate.</summary>
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class BetweenTwoPollsTests(FencedKeysOnEtcdTests.Server shared) : InterposedEtcdTestBase(shared)
 {
     /// <summary>Before 3.4.36 and 3.5.18 etcd tells no watch of a deletion at its first revision, once that is compacted.</summary>

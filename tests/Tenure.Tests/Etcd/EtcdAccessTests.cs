@@ -7,6 +7,7 @@ public sealed class EtcdAccessTests : Contract.ElectionTestBase
 
     /// <summary>The proxy passes on what etcd says, and not its code.</summary>
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_user_without_permission_is_refused_at_once_behind_the_proxy_too()
     {
         await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync(new(InMemory: true), "--bcrypt-cost", "4");
@@ -23,6 +24,7 @@ public sealed class EtcdAccessTests : Contract.ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_refused_renewal_names_the_missing_permission()
     {
         await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync(new(InMemory: true), "--bcrypt-cost", "4");
@@ -40,6 +42,7 @@ public sealed class EtcdAccessTests : Contract.ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_cluster_that_requires_certificates_is_led_with_them_and_not_without()
     {
         await using SecureEtcd etcd = await SecureEtcd.StartAsync();
@@ -64,6 +67,7 @@ public sealed class EtcdAccessTests : Contract.ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Certificates_that_are_replaced_in_their_files_are_used()
     {
         await using SecureEtcd etcd = await SecureEtcd.StartAsync();
@@ -85,6 +89,7 @@ public sealed class EtcdAccessTests : Contract.ElectionTestBase
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Members_that_nobody_named_are_asked_when_the_named_one_is_gone()
     {
         await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync(new ClusterOptions(Members: 3));

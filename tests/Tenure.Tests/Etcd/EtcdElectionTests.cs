@@ -4,6 +4,7 @@ using Tenure.Testing.Elections;
 namespace Tenure.Tests.Etcd;
 
 /// <summary>The contract of elections, kept by Debian's etcd.</summary>
+[Trait("Category", "All")]
 public sealed class EtcdElectionTests(EtcdElectionTests.SharedCluster shared)
     : EtcdElectionContract, IClassFixture<EtcdElectionTests.SharedCluster>
 {

@@ -9,9 +9,11 @@ public abstract class EtcdPartitionTests(EtcdCompatibleServer server) : Partitio
 {
     protected override async Task<ICoordinator> CoordinatorAsync() => new EtcdCoordinator(await server.Cluster);
 
+    [Trait("Category", "All")]
     public sealed class OnEtcd(FencedKeysOnEtcdTests.Server shared)
         : EtcdPartitionTests(shared), IClassFixture<FencedKeysOnEtcdTests.Server>;
 
+    [Trait("Category", "All")]
     public sealed class OnTenure(FencedKeysOnTenureTests.Server shared)
         : EtcdPartitionTests(shared), IClassFixture<FencedKeysOnTenureTests.Server>;
 }

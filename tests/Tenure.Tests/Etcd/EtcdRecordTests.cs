@@ -101,12 +101,14 @@ public abstract class EtcdRecordTests(EtcdCompatibleServer server) : ElectionRec
 
     private async Task<Etcdctl> EtcdctlAsync() => new((await server.Cluster).Endpoints);
 
+    [Trait("Category", "All")]
     public sealed class OnEtcd(FencedKeysOnEtcdTests.Server shared)
         : EtcdRecordTests(shared), IClassFixture<FencedKeysOnEtcdTests.Server>
     {
         protected override async Task<EtcdCompatibleCluster> StartAsync() => await RealEtcdCluster.StartAsync();
     }
 
+    [Trait("Category", "All")]
     public sealed class OnTenure(FencedKeysOnTenureTests.Server shared)
         : EtcdRecordTests(shared), IClassFixture<FencedKeysOnTenureTests.Server>
     {

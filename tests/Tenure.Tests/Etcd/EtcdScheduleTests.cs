@@ -9,6 +9,7 @@ public abstract class EtcdScheduleTests(EtcdCompatibleServer server) : ScheduleC
 {
     protected override async Task<ICoordinator> CoordinatorAsync() => new EtcdCoordinator(await server.Cluster);
 
+    [Trait("Category", "All")]
     public sealed class OnEtcd(FencedKeysOnEtcdTests.Server shared)
         : EtcdScheduleTests(shared), IClassFixture<FencedKeysOnEtcdTests.Server>;
 

@@ -7,6 +7,7 @@ namespace Tenure.Tests.Etcd;
 /// <summary>Elections on Debian's etcd while the thread pool is starved.</summary>
 [CollectionDefinition(nameof(EtcdThreadPoolTests), DisableParallelization = true)]
 [Collection(nameof(EtcdThreadPoolTests))]
+[Trait("Category", "All")]
 public sealed class EtcdThreadPoolTests : ThreadPoolContract
 {
     private RealEtcdCluster? _cluster;

@@ -154,12 +154,14 @@ public abstract class EtcdUserSuite : Contract.ElectionTestBase
         return cluster;
     }
 
+    [Trait("Category", "All")]
     public sealed class OnEtcd : EtcdUserSuite
     {
         protected override async Task<EtcdCompatibleCluster> StartAsync(string[] flags) =>
             await RealEtcdCluster.StartAsync(new(InMemory: true), ["--bcrypt-cost", "4", .. flags]);
     }
 
+    [Trait("Category", "All")]
     public sealed class OnTenure : EtcdUserSuite
     {
         protected override async Task<EtcdCompatibleCluster> StartAsync(string[] flags) => await TenureCluster.StartAsync(flags: flags);

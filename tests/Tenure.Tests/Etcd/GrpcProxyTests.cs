@@ -1,6 +1,7 @@
 namespace Tenure.Tests.Etcd;
 
 /// <summary>Elections through etcd's own proxy.</summary>
+[Trait("Category", "All")]
 public sealed class GrpcProxyTests : Contract.ElectionTestBase
 {
     /// <summary>The proxy renews on a clock of its own, so a response may take half a second.</summary>

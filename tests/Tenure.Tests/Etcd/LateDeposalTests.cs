@@ -5,6 +5,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.Tests.Etcd;
 
 /// <summary>The write of <c>tenure resign</c> may reach etcd long after its reads.</summary>
+[Trait("Category", "All")]
 public sealed class LateDeposalTests(FencedKeysOnEtcdTests.Server shared) : InterposedEtcdTestBase(shared)
 {
     [SkippableFact]

@@ -39,6 +39,7 @@ public sealed class NetworkChannelTests : Contract.ElectionTestBase
     /// client ever ends it.
     /// </summary>
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task Etcd_counts_no_failure_for_a_leadership_from_its_beginning_to_its_end()
     {
         await using RealEtcdCluster cluster = await RealEtcdCluster.StartAsync();

@@ -7,6 +7,7 @@ namespace Tenure.Tests.Etcd;
 /// leases from memory. strace is what holds
 /// the disk up.
 /// </summary>
+[Trait("Category", "All")]
 public sealed class StalledDiskTests : Contract.ElectionTestBase
 {
     [SkippableFact]

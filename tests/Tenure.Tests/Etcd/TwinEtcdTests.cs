@@ -9,6 +9,7 @@ namespace Tenure.Tests.Etcd;
 /// have the same ids, and tell the same address,
 /// at which only one of them listens.
 /// </summary>
+[Trait("Category", "All")]
 public sealed class TwinEtcdTests : IDisposable
 {
     private readonly PortLease _port =

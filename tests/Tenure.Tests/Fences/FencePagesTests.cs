@@ -51,6 +51,7 @@ public sealed class FencePagesTests : FenceContract
     }
 
     [Fact]
+    [Trait("Category", "All")]
     public async Task The_commands_write_to_the_directory()
     {
         (await Directories.RunShellAsync(0, _folder.FullName)).ExitCode.ShouldBe(0);

@@ -3,6 +3,7 @@ using Tenure.Testing.Elections;
 namespace Tenure.Tests.Fences;
 
 /// <summary>Keys behind a fence on an etcd with users.</summary>
+[Trait("Category", "All")]
 public sealed class FencedKeysAccessTests
 {
     [SkippableFact]

@@ -7,6 +7,7 @@ using Tenure.Wire.Protos;
 namespace Tenure.Tests.Fences;
 
 /// <summary>A member that was stopped goes on, and carries out the requests that it had received before.</summary>
+[Trait("Category", "All")]
 public sealed class FencedKeysLateRequestTests(FencedKeysOnEtcdTests.Server shared) : InterposedEtcdTestBase(shared)
 {
     /// <summary>A refusal says that nothing was changed, so it would be wrong here.</summary>

@@ -1,5 +1,6 @@
 namespace Tenure.Tests.Fences;
 
+[Trait("Category", "All")]
 public sealed class FencedKeysOnEtcdTests(FencedKeysOnEtcdTests.Server server)
     : FencedKeysSuite(server), IClassFixture<FencedKeysOnEtcdTests.Server>
 {

@@ -1,5 +1,6 @@
 namespace Tenure.Tests.Fences;
 
+[Trait("Category", "All")]
 public sealed class FencedKeysOnTenureTests(FencedKeysOnTenureTests.Server server)
     : FencedKeysSuite(server), IClassFixture<FencedKeysOnTenureTests.Server>
 {

@@ -95,8 +95,10 @@ public abstract class KeysGroupFenceTests(EtcdCompatibleServer server) : GroupFe
         await fence.For(token).PutAsync($"data/{token.Scope}", new byte[1], token);
 }
 
+[Trait("Category", "All")]
 public sealed class KeysOnEtcdGroupFenceTests(FencedKeysOnEtcdTests.Server server)
     : KeysGroupFenceTests(server), IClassFixture<FencedKeysOnEtcdTests.Server>;
 
+[Trait("Category", "All")]
 public sealed class KeysOnTenureGroupFenceTests(FencedKeysOnTenureTests.Server server)
     : KeysGroupFenceTests(server), IClassFixture<FencedKeysOnTenureTests.Server>;

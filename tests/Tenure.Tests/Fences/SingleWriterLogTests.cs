@@ -1,5 +1,6 @@
 namespace Tenure.Tests.Fences;
 
+[Trait("Category", "All")]
 public sealed class SingleWriterLogTests : PausedSampleSuite
 {
     protected override string Sample => "SingleWriterLog";

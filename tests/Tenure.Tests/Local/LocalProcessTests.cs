@@ -113,7 +113,8 @@ public sealed class LocalProcessTests : IDisposable
     [Trait("Category", "Liveness")]
     public async Task A_leader_that_was_stopped_for_longer_than_its_lease_is_followed_knows_it_at_once_and_writes_nothing_more()
     {
-        TimeSpan lease = TimeSpan.FromSeconds(2);
+        // The lease must outlast the start of both processes on a busy machine, or it ends before the pause.
+        TimeSpan lease = TimeSpan.FromSeconds(8);
         FencedDirectory fenced = await FencedDirectory.ProvisionAsync(_folder["fenced"], LocalWorker.Election);
         await using ChildProcess first = await LeadingAsync("a", lease);
         await first.WriteLineAsync(LocalWorker.Write + fenced.Path);

@@ -8,6 +8,7 @@ namespace Tenure.Tests.Schedules;
 public sealed class JobListingTests(FencedKeysOnEtcdTests.Server etcd) : IClassFixture<FencedKeysOnEtcdTests.Server>
 {
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_job_is_found_behind_a_whole_page_of_other_records()
     {
         using LeaderElection election = new EtcdCoordinator(await etcd.Cluster)

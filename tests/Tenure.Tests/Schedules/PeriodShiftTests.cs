@@ -263,7 +263,8 @@ public sealed class PeriodShiftTests
                 Story += $"\n{Text(now)} runs {Text(run.Tick)}";
             }
 
-            Skips.ShouldAllBe(tick => tick <= _state.Cursor, $"a skip cannot be run:{Story}");
+            // ShouldAllBe would compile its expression at each of the thousands of calls.
+            Skips.All(tick => tick <= _state.Cursor).ShouldBeTrue($"a skip cannot be run:{Story}");
         }
     }
 }

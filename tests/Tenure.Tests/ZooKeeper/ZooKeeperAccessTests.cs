@@ -9,6 +9,7 @@ namespace Tenure.Tests.ZooKeeper;
 
 /// <summary>Who may touch an election, and how a client says who it is.</summary>
 [Collection(nameof(OneZooKeeper))]
+[Trait("Category", "All")]
 public sealed class ZooKeeperAccessTests(ZooKeeperElectionTests.SharedServer shared)
     : ElectionTestBase
 {

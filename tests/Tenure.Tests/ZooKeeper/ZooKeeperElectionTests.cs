@@ -4,6 +4,7 @@ using Tenure.ZooKeeper;
 namespace Tenure.Tests.ZooKeeper;
 
 /// <summary>The contract of elections, kept by Debian's ZooKeeper, and beside it what is ZooKeeper's own.</summary>
+[Trait("Category", "All")]
 public sealed class ZooKeeperElectionTests(ZooKeeperElectionTests.SharedServer shared)
     : RemoteElectionContract, IClassFixture<ZooKeeperElectionTests.SharedServer>
 {

@@ -18,6 +18,7 @@ public sealed class ZooKeeperFailureTests(ZooKeeperElectionTests.SharedServer sh
 
     [SkippableTheory]
     [MemberData(nameof(Failures))]
+    [Trait("Category", "All")]
     public async Task The_failure_of_the_connected_server_costs_no_leadership(int server, Signal failure)
     {
         await using ZooKeeperCoordinator coordinator = new(await ZooKeeperServers.StartAsync(3));
@@ -39,6 +40,7 @@ public sealed class ZooKeeperFailureTests(ZooKeeperElectionTests.SharedServer sh
 
     [SkippableFact]
     [Trait("Category", "Liveness")]
+    [Trait("Category", "All")]
     public async Task A_leader_on_a_server_that_was_cut_off_stops_before_another_leads()
     {
         await using ZooKeeperServers servers = await ZooKeeperServers.StartAsync(3, canCutOffFirst: true);
@@ -58,6 +60,7 @@ public sealed class ZooKeeperFailureTests(ZooKeeperElectionTests.SharedServer sh
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_session_moves_with_its_znodes_and_one_that_was_closed_elsewhere_has_expired()
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
@@ -99,6 +102,7 @@ public sealed class ZooKeeperFailureTests(ZooKeeperElectionTests.SharedServer sh
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_candidate_that_may_not_create_is_shown_the_path_and_the_rule()
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
@@ -113,6 +117,7 @@ public sealed class ZooKeeperFailureTests(ZooKeeperElectionTests.SharedServer sh
     }
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_candidate_below_an_ephemeral_znode_is_shown_the_rule()
     {
         ZooKeeperCoordinator coordinator = await shared.CoordinatorAsync();
@@ -127,6 +132,7 @@ public sealed class ZooKeeperFailureTests(ZooKeeperElectionTests.SharedServer sh
 
     [SkippableFact]
     [Trait("Category", "Liveness")]
+    [Trait("Category", "All")]
     public async Task A_service_that_is_absent_at_the_start_is_waited_for()
     {
         await using ZooKeeperCoordinator coordinator = new(await ZooKeeperServers.StartAsync(1));

@@ -3,6 +3,7 @@ using Tenure.Contract;
 namespace Tenure.Tests.ZooKeeper;
 
 [Collection(nameof(OneZooKeeper))]
+[Trait("Category", "All")]
 public sealed class ZooKeeperPartitionTests(ZooKeeperElectionTests.SharedServer shared)
     : PartitionContract
 {

@@ -5,6 +5,7 @@ namespace Tenure.Tests.ZooKeeper;
 
 /// <summary>Records on Debian's ZooKeeper.</summary>
 [Collection(nameof(OneZooKeeper))]
+[Trait("Category", "All")]
 public sealed class ZooKeeperRecordTests(ZooKeeperElectionTests.SharedServer shared)
     : ElectionRecordContract
 {

@@ -3,6 +3,7 @@ using Tenure.Contract;
 namespace Tenure.Tests.ZooKeeper;
 
 [Collection(nameof(OneZooKeeper))]
+[Trait("Category", "All")]
 public sealed class ZooKeeperScheduleTests(ZooKeeperElectionTests.SharedServer shared)
     : ScheduleContract
 {

@@ -8,6 +8,7 @@ namespace Tenure.Tests.ZooKeeper;
 
 /// <summary>The elections of one host share a session, and each of them still has a lease of its own.</summary>
 [Collection(nameof(OneZooKeeper))]
+[Trait("Category", "All")]
 public sealed class ZooKeeperSharingTests(ZooKeeperElectionTests.SharedServer shared) : ElectionTestBase
 {
     private const int CreateAndRead = 0b101;

@@ -5,6 +5,7 @@ namespace Tenure.Tests.ZooKeeper;
 /// <summary>Elections on Debian's ZooKeeper while the thread pool is starved.</summary>
 [CollectionDefinition(nameof(ZooKeeperThreadPoolTests), DisableParallelization = true)]
 [Collection(nameof(ZooKeeperThreadPoolTests))]
+[Trait("Category", "All")]
 public sealed class ZooKeeperThreadPoolTests(ZooKeeperElectionTests.SharedServer shared)
     : ThreadPoolContract, IClassFixture<ZooKeeperElectionTests.SharedServer>
 {

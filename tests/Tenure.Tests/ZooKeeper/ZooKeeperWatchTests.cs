@@ -6,6 +6,7 @@ namespace Tenure.Tests.ZooKeeper;
 /// <summary>What happens between a read and the watch that is to tell of the next change.</summary>
 [Collection(nameof(OneZooKeeper))]
 [Trait("Category", "Liveness")]
+[Trait("Category", "All")]
 public sealed class ZooKeeperWatchTests(ZooKeeperElectionTests.SharedServer shared)
     : ElectionTestBase
 {
