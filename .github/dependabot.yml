@@ -6,17 +6,21 @@ updates:
     directory: /
     schedule:
       interval: monthly
-    exclude-paths:
-      # It tests the previous major version of each driver.
-      - tests/Tenure.Sql.PreviousDrivers/**
-      # It is compiled against the oldest compiler that must load it.
-      - src/Tenure.Analyzers/**
     ignore:
       # Later versions need a commercial license.
       - dependency-name: MediatR
         versions: [">= 13"]
+      # The analyzers are compiled against the oldest compiler that must load them.
+      - dependency-name: Microsoft.CodeAnalysis.*
+      # tests/Tenure.Sql.PreviousDrivers must stay a major version behind. newest.yml tests the next one.
+      - dependency-name: Npgsql
+        update-types: ["version-update:semver-major"]
+      - dependency-name: MySqlConnector
+        update-types: ["version-update:semver-major"]
+      - dependency-name: Microsoft.Data.Sqlite*
+        update-types: ["version-update:semver-major"]
       # Their major version follows that of .NET.
-      - dependency-name: Microsoft.EntityFrameworkCore.*
+      - dependency-name: "*EntityFrameworkCore*"
         update-types: ["version-update:semver-major"]
       - dependency-name: Microsoft.AspNetCore.*
         update-types: ["version-update:semver-major"]

@@ -32,6 +32,7 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 10.0.x
+      - run: dotnet pack src/Libraries.slnf -c Release -o artifacts/packages
       - run: dotnet pack
       - if: runner.os == 'Windows'
         run: dotnet test tests/Quick.slnf -c Release -s tests/quick.runsettings

@@ -6,7 +6,7 @@ using Tenure.TestRunner;
 
 namespace Tenure.Mutants.Tests;
 
-/// <summary>The long run plants every mutant. The usual run plants two, to show that the hunt works.</summary>
+/// <summary>The long run plants every mutant. <c>./test all</c> plants two, to show that the hunt works.</summary>
 public sealed class HuntTests
 {
     /// <summary>Many mutants only wait for a test's deadline. xunit runs classes side by side, but not rows.</summary>

@@ -105,7 +105,7 @@ public sealed class OutboxServiceTests(ITestOutputHelper output) : IAsyncLifetim
         (await leader.Process.WaitForExitAsync()).ShouldBe(signal == Signal.Kill ? 137 : 0, leader.Process.Output.ToString());
         _replicas.Remove(leader);
         await leader.DisposeAsync();
-        // A new process costs seconds of CPU time, and in the usual run one of the three is left to take over.
+        // A new process costs seconds of CPU time, and outside the long run one of the three is left to take over.
         if (TestRun.IsLong) _replicas.Add(new Replica($"{leader.Name}+", Server, _broker, PasswordFile));
     }
 

@@ -1,6 +1,6 @@
 namespace Tenure.Platforms.Tests;
 
-/// <summary>An emulated process is expensive, so the usual run starts few.</summary>
+/// <summary>An emulated process is expensive, so only the long run starts many.</summary>
 public sealed class ArmTests(Qemu arm, Linux linux, SharedPostgres postgres)
     : IClassFixture<Qemu>, IClassFixture<Linux>, IClassFixture<SharedPostgres>
 {

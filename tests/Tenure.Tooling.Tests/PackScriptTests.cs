@@ -40,18 +40,19 @@ public sealed class PackScriptTests
         tree.Calls.Skip(2).Select(call => Words(call)[2]).ShouldBe(["src/Tenure.Cli", "src/Tenure.Cli", "src/Tenure.Cli"]);
     }
 
-    [Fact]
-    public async Task It_packs_again_only_after_an_assembly_was_compiled_again()
+    [Theory]
+    [InlineData("artifacts/bin/Tenure/release/Tenure.dll")]
+    [InlineData("artifacts/releases/abc1234/Tenure.dll")]
+    public async Task It_packs_again_only_after_an_assembly_was_compiled_again(string assembly)
     {
-        const string Assembly = "artifacts/bin/Tenure/release/Tenure.dll";
         using ScriptTree tree = new();
         tree.Write("src/Tenure/Tenure.csproj", "");
         await tree.RunAsync("pack", "--no-build");
         await tree.RunAsync("pack", "--no-build");
         tree.Calls.Length.ShouldBe(3);
 
-        tree.Write(Assembly, "");
-        File.SetLastWriteTime(tree[Assembly], DateTime.Now.AddMinutes(1));
+        tree.Write(assembly, "");
+        File.SetLastWriteTime(tree[assembly], DateTime.Now.AddMinutes(1));
         await tree.RunAsync("pack", "--no-build");
 
         tree.Calls.Length.ShouldBe(6);

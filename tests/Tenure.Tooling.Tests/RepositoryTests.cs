@@ -50,6 +50,13 @@ public sealed partial class RepositoryTests
                 element.Name.LocalName is "Exec" or "PreBuildEvent" or "PostBuildEvent"))
             .ShouldBeEmpty();
 
+    /// <summary>Dependabot may add one. The library would then need a later version than its package requires.</summary>
+    [Fact]
+    public async Task No_library_overrides_the_version_of_a_dependency() =>
+        (await TrackedAsync("src/*.csproj"))
+            .Where(file => File.ReadAllText(PathOf(file)).Contains("VersionOverride", StringComparison.Ordinal))
+            .ShouldBe(["src/Tenure.Analyzers/Tenure.Analyzers.csproj"]);
+
     [Fact]
     public async Task The_script_and_dotnet_pack_make_the_same_packages()
     {

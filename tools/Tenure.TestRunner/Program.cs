@@ -28,7 +28,8 @@ try
     TestProject[] projects = [.. args[1..].Select(name => TestProject.Read(name, dotnet.IsUsual))];
     IReadOnlyList<TestResult> results = await scheduler.RunAsync(projects, prepared);
     results = await new Repetition(dotnet.RepeatAsync, Console.Out).RunAsync(results);
-    if (isComplete) results = [.. results, .. new UsualRunCheck(".", results).Run(Console.Out)];
+    bool isCI = Environment.GetEnvironmentVariable("CI") == "true";
+    if (isComplete) results = [.. results, .. new UsualRunCheck(".", results, countsSkipped: !isCI).Run(Console.Out)];
     Summary summary = new(results);
     summary.WriteTo(Console.Out);
     return summary.Failed == 0 ? 0 : 1;

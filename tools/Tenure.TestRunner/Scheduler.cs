@@ -28,14 +28,16 @@ internal sealed class Scheduler(
         TestProject[] longestFirst = [.. projects.OrderByDescending(project => project.Seconds)];
         ConcurrentQueue<TestProject> computing = new(longestFirst.Where(project => project.IsCpuBound));
         ConcurrentQueue<TestProject> waiting = new(longestFirst.Where(project => !project.IsCpuBound));
-        IEnumerable<Task> lanes = Enumerable.Range(0, WaitingProjectsAtOnce).Select(_ => RunLaneAsync(waiting, prepared));
-        await Task.WhenAll([.. lanes, RunLaneAsync(computing, Task.CompletedTask)]);
+        // A lane that has run out of waiting projects helps with the others, or they would end the run on one core.
+        IEnumerable<Task> lanes = Enumerable.Range(0, WaitingProjectsAtOnce)
+            .Select(_ => RunLaneAsync(computing, after: RunLaneAsync(waiting, after: prepared)));
+        await Task.WhenAll([.. lanes, RunLaneAsync(computing, after: Task.CompletedTask)]);
         return [.. _results];
     }
 
-    private async Task RunLaneAsync(ConcurrentQueue<TestProject> projects, Task ready)
+    private async Task RunLaneAsync(ConcurrentQueue<TestProject> projects, Task after)
     {
-        await ready;
+        await after;
         while (projects.TryDequeue(out TestProject? project)) await RunProjectAsync(project);
     }
 

@@ -7,18 +7,21 @@ namespace Tenure.TestRunner;
 /// of which tests the traits and filters select.
 /// </summary>
 /// <param name="root">The repository's folder.</param>
-internal sealed partial class UsualRunCheck(string root, IReadOnlyList<TestResult> results)
+/// <param name="countsSkipped">Outside CI, a test is also skipped if the machine lacks its server.</param>
+internal sealed partial class UsualRunCheck(string root, IReadOnlyList<TestResult> results, bool countsSkipped)
 {
     private const string Guarantees = "docs/start/guarantees.md";
 
     /// <summary>The share of the mutants whose finder must be in the usual run.</summary>
     private const double MinMutantShare = 0.9;
 
+    private readonly TestResult[] _ran = [.. results.Where(result => countsSkipped || result.Outcome != Outcome.Skipped)];
+
     public IReadOnlyList<TestResult> Run(TextWriter output) => [CheckPromises(), CheckMutants(output)];
 
     private TestResult CheckPromises()
     {
-        HashSet<string> ran = [.. results.Select(result => result.Method)];
+        HashSet<string> ran = [.. _ran.Select(result => result.Method)];
         List<string> problems = [];
         // Each section of the page is one promise.
         foreach (string section in File.ReadAllText(Path.Combine(root, Guarantees)).Split("\n## ").Skip(1))
@@ -52,7 +55,7 @@ internal sealed partial class UsualRunCheck(string root, IReadOnlyList<TestResul
             ["search", ..] => ("Tenure.Simulator.Tests", ".Search."),
             _ => ("Tenure.Simulator.Tests", ".CrashPoints."),
         };
-        return results.Any(result => result.Project == project && result.Name.Contains(namePart, StringComparison.OrdinalIgnoreCase));
+        return _ran.Any(result => result.Project == project && result.Name.Contains(namePart, StringComparison.OrdinalIgnoreCase));
     }
 
     private static TestResult Result(string name, List<string> problems) =>

@@ -76,7 +76,9 @@ internal static partial class ConnectionText
     {
         const string Keyword = "Multiplexing";
         NpgsqlConnectionStringBuilder settings = new(connectionString);
-        if (settings.ContainsKey(Keyword)) settings.Remove(Keyword);
+        // Npgsql refuses to remove a keyword that it does not know.
+        if (!settings.ContainsKey(Keyword)) return connectionString;
+        settings.Remove(Keyword);
         return settings.ConnectionString;
     }
 

@@ -23,7 +23,7 @@ public sealed class EveryCommandTests : IDisposable
         foreach (PortLease port in _ports) port.Dispose();
     }
 
-    /// <summary>In the usual run, each release of etcdctl has one of the two tests.</summary>
+    /// <summary>Outside the long run, each release of etcdctl has one of the two tests.</summary>
     public static TheoryData<EtcdRelease> Releases(EtcdRelease usual) =>
         TestRun.IsLong ? [EtcdRelease.Installed, EtcdRelease.Unpacked] : [usual];
 

@@ -97,5 +97,6 @@ public abstract class MemberSuite(SharedCluster server)
     [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd server) : MemberSuite(server), IClassFixture<SharedEtcd>;
 
+    [Trait("Category", "All")]
     public sealed class OnTenure(SharedTenure server) : MemberSuite(server), IClassFixture<SharedTenure>;
 }

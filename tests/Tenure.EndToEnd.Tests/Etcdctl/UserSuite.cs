@@ -45,5 +45,6 @@ public abstract class UserSuite(SharedCluster server)
     [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd server) : UserSuite(server), IClassFixture<SharedEtcd>;
 
+    [Trait("Category", "All")]
     public sealed class OnTenure(SharedTenure server) : UserSuite(server), IClassFixture<SharedTenure>;
 }

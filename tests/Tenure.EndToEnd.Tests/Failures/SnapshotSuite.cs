@@ -51,6 +51,7 @@ public abstract class SnapshotSuite(SharedCluster server)
     [Trait("Category", "Long")]
     public sealed class OnEtcd(SharedEtcd server) : SnapshotSuite(server), IClassFixture<SharedEtcd>;
 
+    [Trait("Category", "All")]
     public sealed class OnTenure(SharedTenure server) : SnapshotSuite(server), IClassFixture<SharedTenure>
     {
         protected override Task CaughtUpAsync(ClusterMember member) => member.Process.Errors.WaitForAsync(

@@ -7,7 +7,7 @@ public sealed class MongoBackendTests
     private const string Sample = "samples/MongoBackend";
 
     /// <summary>
-    /// The usual run tests the whole adapter and the program. The rules of elections and fences are the same on every
+    /// <c>./test all</c> tests the whole adapter and the program. The rules of elections and fences are the same on every
     /// record, so it leaves them to the long run.
     /// </summary>
     private const string UsualTests = "MongoRecordTests|ProgramTests";

@@ -1,7 +1,7 @@
 namespace Tenure.Objects.Tests;
 
 /// <summary>
-/// The tests of the election contract that depend on Azure's client or its names. Azurite is slow, so the usual run
+/// The tests of the election contract that depend on Azure's client or its names. Azurite is slow, so <c>./test all</c>
 /// leaves the library's other rules to the contract on S3.
 /// </summary>
 [Collection(nameof(Azurite))]

@@ -22,6 +22,8 @@ public sealed class UsualRunCheckTests : IDisposable
         Failures(Passed("One_leads_at_a_time"), Passed("A_token_is_always_higher")).ShouldBeEmpty();
         Failures(Passed("One_leads_at_a_time"))
             .ShouldBe(["docs/start/guarantees.md names A_token_is_always_higher, which ./test has not run."]);
+        Failures(Passed("One_leads_at_a_time"), Passed("A_token_is_always_higher") with { Outcome = Outcome.Skipped })
+            .ShouldHaveSingleItem();
     }
 
     [Fact]
@@ -49,6 +51,7 @@ public sealed class UsualRunCheckTests : IDisposable
 
     private void WritePage(string promises) => File.WriteAllText(_root["docs/start/guarantees.md"], $"# Guarantees\n\n{promises}");
 
-    private IEnumerable<string> Failures(params TestResult[] results) => new UsualRunCheck(_root.FullName, results)
-        .Run(TextWriter.Null).Where(result => result.Outcome == Outcome.Failed).Select(result => result.Message);
+    private IEnumerable<string> Failures(params TestResult[] results) =>
+        new UsualRunCheck(_root.FullName, results, countsSkipped: false)
+            .Run(TextWriter.Null).Where(result => result.Outcome == Outcome.Failed).Select(result => result.Message);
 }
