@@ -9,7 +9,6 @@ namespace Tenure.Kubernetes.Tests;
 /// no stand-in for that.
 /// </summary>
 [Collection(nameof(KubernetesRecordTests.SharedRealServer))]
-[Trait("Category", "All")]
 public sealed class ClientGoTests(KubernetesRecordTests.SharedRealServer shared) : ElectionTestBase
 {
     [SkippableFact]

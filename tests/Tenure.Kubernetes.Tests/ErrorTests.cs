@@ -7,7 +7,6 @@ using Tenure.Kubernetes.Tests.Servers;
 namespace Tenure.Kubernetes.Tests;
 
 /// <summary>What a server may answer that cannot be asked of the real one, and which of it heals.</summary>
-[Trait("Category", "All")]
 public sealed class ErrorTests : ElectionTestBase
 {
     private readonly StandInApiServer _server = new();

@@ -4,7 +4,6 @@ using Tenure.Kubernetes.Tests.Servers;
 namespace Tenure.Kubernetes.Tests;
 
 /// <summary>The contract of elections, kept by Kubernetes.</summary>
-[Trait("Category", "All")]
 public sealed class KubernetesElectionTests(SharedApiServer shared) : RemoteElectionContract, IClassFixture<SharedApiServer>
 {
     protected override int Losses => TestRun.Choose(30, base.Losses);

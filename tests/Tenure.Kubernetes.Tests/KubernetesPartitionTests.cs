@@ -3,7 +3,6 @@ using Tenure.Contract;
 namespace Tenure.Kubernetes.Tests;
 
 [Collection(nameof(KubernetesRecordTests.SharedRealServer))]
-[Trait("Category", "All")]
 public sealed class KubernetesPartitionTests(KubernetesRecordTests.SharedRealServer shared) : PartitionContract
 {
     protected override async Task<ICoordinator> CoordinatorAsync() =>

@@ -6,7 +6,6 @@ namespace Tenure.Kubernetes.Tests;
 
 /// <summary>Records on a real API server, because its limits and its rules for names matter here.</summary>
 [Collection(nameof(SharedRealServer))]
-[Trait("Category", "All")]
 public sealed class KubernetesRecordTests(KubernetesRecordTests.SharedRealServer shared) : ElectionRecordContract
 {
     protected override bool NotifiesOfDeletions => true;

@@ -1,6 +1,5 @@
 namespace Tenure.Kubernetes.Tests;
 
-[Trait("Category", "All")]
 public sealed class KubernetesSampleTests(SharedApiServer shared) : SampleSuite, IClassFixture<SharedApiServer>
 {
     protected override string Sample => "KubernetesWorker";

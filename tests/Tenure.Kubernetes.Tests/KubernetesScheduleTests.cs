@@ -3,7 +3,6 @@ using Tenure.Contract;
 namespace Tenure.Kubernetes.Tests;
 
 [Collection(nameof(KubernetesRecordTests.SharedRealServer))]
-[Trait("Category", "All")]
 public sealed class KubernetesScheduleTests(KubernetesRecordTests.SharedRealServer shared) : ScheduleContract
 {
     protected override async Task<ICoordinator> CoordinatorAsync() =>

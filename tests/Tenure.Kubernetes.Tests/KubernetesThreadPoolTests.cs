@@ -6,7 +6,6 @@ namespace Tenure.Kubernetes.Tests;
 /// <summary>Elections on Kubernetes while the thread pool is starved.</summary>
 [CollectionDefinition(nameof(KubernetesThreadPoolTests), DisableParallelization = true)]
 [Collection(nameof(KubernetesThreadPoolTests))]
-[Trait("Category", "All")]
 public sealed class KubernetesThreadPoolTests : ThreadPoolContract
 {
     private ApiServer? _server;

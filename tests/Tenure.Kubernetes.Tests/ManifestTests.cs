@@ -8,7 +8,6 @@ namespace Tenure.Kubernetes.Tests;
 /// knows only Leases.
 /// </summary>
 [Collection(nameof(KubernetesRecordTests.SharedRealServer))]
-[Trait("Category", "All")]
 public sealed class ManifestTests(KubernetesRecordTests.SharedRealServer shared) : ElectionTestBase
 {
     private const string Worker = "system:serviceaccount:reports:report";

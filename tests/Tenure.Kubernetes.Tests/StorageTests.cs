@@ -7,7 +7,6 @@ namespace Tenure.Kubernetes.Tests;
 
 /// <summary>Kubernetes stores its objects in `tenure serve` instead of etcd.</summary>
 [Collection(nameof(KubernetesRecordTests.SharedRealServer))]
-[Trait("Category", "All")]
 public sealed class StorageTests(KubernetesRecordTests.SharedRealServer shared) : ElectionTestBase
 {
     [SkippableFact]

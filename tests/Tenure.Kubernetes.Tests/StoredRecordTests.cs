@@ -3,7 +3,6 @@ using Tenure.Kubernetes.Tests.Servers;
 
 namespace Tenure.Kubernetes.Tests;
 
-[Trait("Category", "All")]
 public sealed class StoredRecordTests() : StoredRecordSuite("kubernetes.json"), IAsyncLifetime
 {
     /// <summary>The stand-in cannot list Leases. The first member of a group takes one of four seats.</summary>

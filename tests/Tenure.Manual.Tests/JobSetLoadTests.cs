@@ -16,6 +16,7 @@ public sealed class JobSetLoadTests
     private int _started;
 
     [SkippableFact]
+    [Trait("Category", "All")]
     public async Task More_jobs_at_midnight_than_the_server_has_connections_run_once_and_on_all_replicas()
     {
         await using PostgresServer server = await PostgresServer.StartAsync();

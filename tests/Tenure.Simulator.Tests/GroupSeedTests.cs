@@ -21,6 +21,7 @@ public sealed class GroupSeedTests() : SeedSuite("simulator groups", firstSeeds:
     [InlineData(59, "lists differ for good")]
     [InlineData(212, "list fills up again")]
     [InlineData(1342, "name always throws", "name commands")]
+    [Trait("Category", "All")]
     public void Names_run_or_are_reported(ulong seed, params string[] situations)
     {
         SimulationResult result = Check(seed);

@@ -4,11 +4,11 @@ using Tenure.Testing;
 namespace Tenure.Simulator.Tests;
 
 /// <summary>
-/// The seeds of one simulation. The usual run has the first seeds, and each that has found a fault or finds a mutant.
-/// The long run adds seeds that the commit chooses, so that in time each has its turn.
+/// The seeds of one simulation. The usual run has each that has found a fault or finds a mutant.
+/// <c>./test all</c> adds the first seeds. The long run adds seeds that the commit chooses, so that in time each has its turn.
 /// </summary>
 /// <param name="finder">How a mutant names this simulation, or null if only the tests run it.</param>
-/// <param name="firstSeeds">How many seeds the usual run has at least.</param>
+/// <param name="firstSeeds">How many first seeds run at least.</param>
 public abstract class SeedSuite(string? finder, int firstSeeds)
 {
     /// <summary>Each change of the product changes the runs, so a rare situation may need more than the first seeds.</summary>
@@ -68,7 +68,7 @@ public abstract class SeedSuite(string? finder, int firstSeeds)
         ];
 
         if (finder is not null) ofMutants.ShouldNotBeEmpty();
-        foreach (ulong seed in KnownSeeds.Union(ofMutants).Where(seed => seed > (ulong)firstSeeds)) Check(seed);
+        foreach (ulong seed in KnownSeeds.Union(ofMutants)) Check(seed);
     }
 
     [Fact]

@@ -71,7 +71,7 @@ public sealed class TestScriptTests : IDisposable
         test.Lines[^1].ShouldBe("runs --complete tests/usual.runsettings Cache.Tests Store.Tests Wire.Tests with the assembly");
         Installations.ShouldBe(["install-packages.sh cache-server:cached strace:strace"]);
         string build = CallsOf("dotnet").ShouldHaveSingleItem();
-        build.ShouldContain("RunAnalyzers=false");
+        build.ShouldContain("RunAnalyzers=false -p:IsUsualRun=true");
         File.ReadAllText(_tree[build.Split(' ')[2]]).ShouldNotContain("Platform");
         Withheld.ShouldBe(["get-cache.sh", "packages", "proxy", "release"], ignoreOrder: true);
     }

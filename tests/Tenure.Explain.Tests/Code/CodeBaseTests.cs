@@ -73,6 +73,7 @@ public sealed class CodeBaseTests
     public void Broken_code_is_read_without_complaint(string name, string text) => Reviewed.File(name, text).ShouldBeEmpty();
 
     [Fact]
+    [Trait("Category", "All")]
     public void The_time_grows_with_the_size_only()
     {
         // Ten megabytes, in one function, with a lock and a write in every few lines.
