@@ -131,20 +131,22 @@ public abstract partial class ServerFenceTests<TDatabase>
         settings["Port"] = relay.Port;
         await using DbDataSource source = Tests.Database.Source(Database.Dialect, settings.ConnectionString);
         await using DbConnection observer = await Database.OpenAsync();
-        Tick tick = TickAt(1);
-        TickUses.Track(tick);
 
-        Task<bool> attempt = fence.ExecuteOnceAsync(source, Token(1), tick, async (connection, transaction, cancellationToken) =>
+        await JobRun.AroundAsync(TickAt(1), async tick =>
         {
-            await CountOnceAsync(connection, transaction, cancellationToken);
-            relay.HoldAnswers();
-        });
-        await Eventually.IsTrueAsync("the tick is committed", async _ => await CountAsync(observer) == 1);
-        relay.Break();
-        await Should.ThrowAsync<DbException>(attempt);
-        relay.Pass();
+            Task<bool> attempt = fence.ExecuteOnceAsync(source, Token(1), tick, async (connection, transaction, cancellationToken) =>
+            {
+                await CountOnceAsync(connection, transaction, cancellationToken);
+                relay.HoldAnswers();
+            });
+            await Eventually.IsTrueAsync("the tick is committed", async _ => await CountAsync(observer) == 1);
+            relay.Break();
+            await Should.ThrowAsync<DbException>(attempt);
+            relay.Pass();
 
-        (await fence.ExecuteOnceAsync(source, Token(1), tick, CountOnceAsync)).ShouldBeFalse();
+            (await fence.ExecuteOnceAsync(source, Token(1), tick, CountOnceAsync)).ShouldBeFalse();
+        });
+
         (await CountAsync(observer)).ShouldBe(1);
     }
 

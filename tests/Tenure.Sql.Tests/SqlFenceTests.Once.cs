@@ -65,18 +65,16 @@ public abstract partial class SqlFenceTests<TDatabase>
     {
         SqlFence fence = await ProvisionAsync();
         await using DbConnection connection = await database.OpenAsync();
-        Tick first = TickAt(1), again = TickAt(1);
-        TickUses.Track(first);
-        TickUses.Track(again);
 
-        await (await fence.BeginOnceAsync(connection, Token(1), first))!.DisposeAsync();
-        (await fence.ExecuteOnceAsync(connection, Token(1), first, CountOnceAsync)).ShouldBeTrue();
-        (await fence.ExecuteOnceAsync(connection, Token(1), again, CountOnceAsync)).ShouldBeFalse();
-
-        foreach (Tick tick in (Tick[])[first, again])
+        foreach (bool isFirstRun in (bool[])[true, false])
         {
-            (await Should.ThrowAsync<InvalidOperationException>(fence.BeginOnceAsync(connection, Token(1), tick)))
-                .Message.ShouldContain("into one call");
+            await JobRun.AroundAsync(TickAt(1), async tick =>
+            {
+                if (isFirstRun) await (await fence.BeginOnceAsync(connection, Token(1), tick))!.DisposeAsync();
+                (await fence.ExecuteOnceAsync(connection, Token(1), tick, CountOnceAsync)).ShouldBe(isFirstRun);
+                (await Should.ThrowAsync<InvalidOperationException>(fence.BeginOnceAsync(connection, Token(1), tick)))
+                    .Message.ShouldContain("into one call");
+            });
         }
     }
 

@@ -32,13 +32,14 @@ public abstract partial class SqlFenceTests<TDatabase>
         SqlFence fence = await ProvisionAsync();
         await using DbConnection connection = await database.OpenAsync();
         await RunTicksAsync(connection, TickAt(2));
-        Tick run = Rerun(1);
-        TickUses.Track(run);
 
-        await using (DbTransaction? transaction = await fence.BeginOnceAsync(connection, Token(1), run))
-            await transaction!.CommitAsync();
+        await JobRun.AroundAsync(Rerun(1), async tick =>
+        {
+            await using (DbTransaction? transaction = await fence.BeginOnceAsync(connection, Token(1), tick))
+                await transaction!.CommitAsync();
+            await Should.ThrowAsync<InvalidOperationException>(fence.BeginOnceAsync(connection, Token(1), tick));
+        });
 
-        await Should.ThrowAsync<InvalidOperationException>(fence.BeginOnceAsync(connection, Token(1), run));
         (await fence.BeginOnceAsync(connection, Token(1), Rerun(1))).ShouldBeNull();
     }
 

@@ -7,12 +7,10 @@ namespace Tenure.EntityFrameworkCore;
 /// <summary>The contexts that a run or a delegate has created or used. It keeps none of them alive.</summary>
 internal sealed class NearbyContexts
 {
-    private static readonly ConditionalWeakTable<TickAttempt, NearbyContexts> OfRuns = [];
-
     private readonly ConditionalWeakTable<DbContext, Lease> _leases = [];
     private volatile bool _hasSuspects;
 
-    public static NearbyContexts Of(TickAttempt run) => OfRuns.GetValue(run, _ => new());
+    public static NearbyContexts Of(TickAttempt run) => run.Features.Get<NearbyContexts>();
 
     /// <summary>Whether the context has state that an earlier attempt may have changed. Another thread may be using it.</summary>
     public static bool HasState(DbContext context)

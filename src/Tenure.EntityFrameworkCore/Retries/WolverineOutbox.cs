@@ -1,25 +1,22 @@
-using System.Runtime.CompilerServices;
 using Tenure.Jobs;
 
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>
 /// Wolverine's outbox stores a message in the transaction, but also keeps it in memory, and sends it after a later commit.
-/// So a clean tracker does not make a retry safe.
+/// So a clean tracker does not make a retry safe. An instance marks a run that has resolved the outbox.
 /// </summary>
-internal static class WolverineOutbox
+internal sealed class WolverineOutbox
 {
     public const string Doubt = "Wolverine's outbox may still hold messages of the failed attempt";
-
-    private static readonly ConditionalWeakTable<TickAttempt, object?> Runs = [];
 
     /// <summary>Whether this is the outbox, or the entity of a message.</summary>
     public static bool Owns(Type type) => type.Namespace?.StartsWith("Wolverine.EntityFrameworkCore", StringComparison.Ordinal) == true;
 
     public static void OnResolved(Type service)
     {
-        if (TickAttempt.Current is { } run && Owns(service)) Runs.TryAdd(run, null);
+        if (TickAttempt.Current is { } run && Owns(service)) run.Features.Get<WolverineOutbox>();
     }
 
-    public static bool IsUsedBy(TickAttempt? run) => run is not null && Runs.TryGetValue(run, out _);
+    public static bool IsUsedBy(TickAttempt? run) => run?.Features.Find<WolverineOutbox>() is not null;
 }

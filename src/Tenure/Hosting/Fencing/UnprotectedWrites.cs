@@ -24,6 +24,13 @@ internal sealed class UnprotectedWrites(Registration election, ILogger logger)
 
     public bool IsStrict => election.IsStrict;
 
+    /// <summary>
+    /// For each job, the last tick that had committed when a write was refused. Its next attempt would find it done, and
+    /// succeed without that write.
+    /// </summary>
+    public ConcurrentDictionary<string, (DateTimeOffset Time, Exception Refusal)> IncompleteTicks { get; } =
+        new(concurrencyLevel: 1, capacity: 0);
+
     /// <summary>Returns true once for each subject of a warning.</summary>
     public bool IsFirst(object subject) => _logged.TryAdd(subject, true);
 

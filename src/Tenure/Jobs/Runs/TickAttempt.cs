@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Tenure.Protocols.Schedules;
@@ -11,14 +10,8 @@ namespace Tenure.Jobs;
 /// </summary>
 internal sealed class TickAttempt
 {
+    /// <summary>A field of the tick would not do, because <c>with</c> copies it.</summary>
     private static readonly ConditionalWeakTable<Tick, TickAttempt> OfTicks = [];
-
-    /// <summary>
-    /// For each job of an election, the last tick that had committed when a write was refused. Its next attempt would find it
-    /// done, and succeed without that write.
-    /// </summary>
-    private static readonly ConditionalWeakTable<UnprotectedWrites, ConcurrentDictionary<string, (DateTimeOffset, Exception)>>
-        Incomplete = [];
 
     private readonly Lock _gate = new();
     private readonly Tick _tick;
@@ -42,7 +35,7 @@ internal sealed class TickAttempt
         _token = scope.Leadership.Token;
         _unprotected = scope.Services.Unprotected;
         _lost = lost;
-        (DateTimeOffset time, Exception refusal) = Incomplete.GetOrCreateValue(_unprotected).GetValueOrDefault(tick.Job);
+        (DateTimeOffset time, Exception refusal) = _unprotected.IncompleteTicks.GetValueOrDefault(tick.Job);
         if (time == tick.Time) _refusal = refusal;
     }
 
@@ -53,6 +46,9 @@ internal sealed class TickAttempt
     public Tick Tick => _tick;
 
     public TickRun Run => _run;
+
+    /// <summary>What the fences and the ORMs keep about this run.</summary>
+    public Features Features { get; } = new();
 
     /// <summary>Counts the writes that a rollback of the tick's transaction does not undo.</summary>
     public int WritesBeside { get; private set; }
@@ -68,7 +64,6 @@ internal sealed class TickAttempt
     {
         TickAttempt attempt = new(tick, TickRun.OfCaller!, scope, lost);
         attempt.Run.Output?.ListenTo(scope.Services.Loggers);
-        TickUses.Track(tick);
         OfTicks.AddOrUpdate(tick, attempt);
         scope.BeginCall(attempt);
         if (scope.Services.Filters.Count == 0) await WorkAsync();
@@ -215,7 +210,7 @@ internal sealed class TickAttempt
     private void Remember(Exception refusal)
     {
         _refusal ??= refusal;
-        if (_hasCommitted) Incomplete.GetOrCreateValue(_unprotected)[_tick.Job] = (_tick.Time, refusal);
+        if (_hasCommitted) _unprotected.IncompleteTicks[_tick.Job] = (_tick.Time, refusal);
     }
 
     /// <summary>The expected end of one transaction of the tick.</summary>

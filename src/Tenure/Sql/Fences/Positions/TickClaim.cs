@@ -1,6 +1,5 @@
 using System.Data;
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using Tenure.Jobs;
 using Tenure.Protocols.Schedules;
 
@@ -23,7 +22,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     /// <summary>How long a claim waits for a lock that another transaction of the same run may hold.</summary>
     private static readonly TimeSpan SelfBlockTimeout = TimeSpan.FromSeconds(5);
 
-    private static readonly ConditionalWeakTable<TickAttempt, TickClaim> LastOfRun = [];
+    /// <summary>Null outside a run, because a test may pass its own tick to a job twice.</summary>
+    private readonly RunClaims? _ofRun = attempt?.Features.Get<RunClaims>();
 
     private readonly PositionRows _positions = new(row);
     private readonly long _time = tick.Time.ToUnixTimeMilliseconds();
@@ -140,7 +140,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     }
 
     /// <summary>Lets the run repeat a transaction whose outcome is unknown.</summary>
-    public void Abandon() => TickUses.Remove(tick, _id);
+    public void Abandon() => _ofRun?.Remove(_id);
 
     /// <inheritdoc cref="PositionRows.RestoreDatabaseAsync"/>
     public Task RestoreDatabaseAsync(DbTransaction transaction) => _positions.RestoreDatabaseAsync(transaction);
@@ -165,17 +165,16 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
             ? await TryStoreRerunAsync(transaction, stored, CancellationToken.None)
             : await TryAdvanceAsync(transaction, stored, CancellationToken.None);
         if (!isStored) return Outcome.Conflict;
-        TickUses.TryAdd(tick, _id);
+        _ofRun?.TryAdd(_id);
         CheckedTransaction.Find(row.Connection, transaction)?.Claim = this;
-        if (attempt is not null) LastOfRun.AddOrUpdate(attempt, this);
+        _ofRun?.Last = this;
         return Outcome.Stored;
     }
 
     /// <summary>A nested call would wait for its own run for ever. Only the lock shows whether both use the same table.</summary>
     private async Task<Stored?> LockUnlessSelfBlockedAsync(DbTransaction transaction, CancellationToken cancellationToken)
     {
-        bool mayBeNested = attempt is not null && LastOfRun.TryGetValue(attempt, out TickClaim? last) && !last.IsCompleted
-            && last.Row.Connection is { State: ConnectionState.Open } other
+        bool mayBeNested = _ofRun?.Last is { IsCompleted: false, Row.Connection: { State: ConnectionState.Open } other }
             && other != row.Connection && other.Database == row.Connection.Database;
         if (!mayBeNested) return await LockAsync(transaction, cancellationToken);
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -313,7 +312,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
                 + "repeated. Check its data. The work must not commit, and on MariaDB and MySQL must not run TRUNCATE or other DDL.");
         }
 
-        if (!TickUses.TryAdd(tick, found.LastId != 0 ? Math.Abs(found.LastId) : (row.Place, row.Table.Name)))
+        if (_ofRun?.TryAdd(found.LastId != 0 ? Math.Abs(found.LastId) : (row.Place, row.Table.Name)) == false)
             throw UsedTwice();
 
         token.Writes?.Logger.TickAlreadyCommitted(tick.Job, tick.Id, stored);
