@@ -22,6 +22,7 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
 
     private string? _text;
     private TokenOrigin? _origin;
+    private HostedToken? _hosted;
 
     private FencingToken(string scope, long number, string holder)
     {
@@ -63,8 +64,12 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
     /// <summary>The name under which a host looks for this token's fences and services.</summary>
     internal string Registration => _origin?.Registration ?? Scope;
 
-    /// <summary>The leadership of this token, if a host runs its work. A fence may keep the token for much longer.</summary>
-    internal WeakReference<Leadership>? Hosted { get; set; }
+    /// <summary>Null unless a host runs work with this token.</summary>
+    internal HostedToken? Hosted => _hosted;
+
+    /// <summary>Notes that a host runs work in this leadership of the token. The first call decides.</summary>
+    internal HostedToken Host(Leadership leadership) =>
+        _hosted ?? Interlocked.CompareExchange(ref _hosted, new(leadership), null) ?? _hosted;
 
     /// <exception cref="InvalidOperationException">The token has an origin, by which a fence may have chosen its row.</exception>
     internal void SetOrigin(TokenOrigin origin)
@@ -74,10 +79,7 @@ public sealed record FencingToken : IComparable<FencingToken>, IParsable<Fencing
     }
 
     /// <summary>Makes the host restart the work in a new leadership, because it cannot write again in this one.</summary>
-    internal void RestartWork()
-    {
-        if (Hosted is not null && Hosted.TryGetTarget(out Leadership? leadership)) leadership.HandOver();
-    }
+    internal void RestartWork() => Hosted?.Leadership?.HandOver();
 
     /// <summary>Whether the left token is older. The scopes must be equal: see <see cref="CompareTo"/>.</summary>
     public static bool operator <(FencingToken? left, FencingToken? right) => Compare(left, right) < 0;

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -13,8 +12,6 @@ internal sealed class StepTransaction
 
     private const string Method = "ExecuteOnceAtStartup";
 
-    private static readonly ConditionalWeakTable<FencingToken, StepTransaction> OfTokens = [];
-
     private readonly DataStep _step;
     private readonly StepTurn _turn;
     private volatile InvalidOperationException? _refusal;
@@ -23,7 +20,8 @@ internal sealed class StepTransaction
     {
         _step = step;
         _turn = turn;
-        OfTokens.Add(turn.Run.Leadership.Token, this);
+        Leadership leadership = turn.Run.Leadership;
+        leadership.Token.Host(leadership).Features.GetOrAdd(this);
     }
 
     public HostedElection Hosted => _turn.Hosted;
@@ -32,7 +30,7 @@ internal sealed class StepTransaction
     public bool HasSucceeded { get; set; }
 
     /// <summary>Returns null unless the token is that of a data step.</summary>
-    public static StepTransaction? Of(FencingToken token) => OfTokens.TryGetValue(token, out StepTransaction? found) ? found : null;
+    public static StepTransaction? Of(FencingToken token) => token.Hosted?.Features.Find<StepTransaction>();
 
     public static async Task<bool> IsDoneAsync(FenceRow row, string version, CancellationToken cancellationToken) =>
         (await new PositionRows(row).ReadAllAsync(transaction: null, cancellationToken)).GetValueOrDefault(KindOf(version)) == Done;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 
 namespace Tenure;
 
@@ -15,8 +14,6 @@ internal sealed class FailedWrites(LeaderElection election) : IWorkloadMonitor
     /// <summary>The next run may be on another replica, so this one cannot wait for its success.</summary>
     private static readonly TimeSpan AfterRun = TimeSpan.FromHours(1);
 
-    private static readonly ConditionalWeakTable<WorkServices, FailedWrites> OfHosts = [];
-
     private readonly ConcurrentDictionary<string, Failure> _failures = [];
 
     public IEnumerable<string> ProblemKinds => [ElectionProblem.WriteFailing];
@@ -27,9 +24,9 @@ internal sealed class FailedWrites(LeaderElection election) : IWorkloadMonitor
     /// <param name="isTransient">Whether the same code may well succeed the next time.</param>
     public static void Report(FencingToken token, string reason, bool isTransient = false)
     {
-        if (WorkServices.Of(token) is not { } host || token.Hosted?.TryGetTarget(out Leadership? leadership) != true) return;
-        if (leadership!.Left <= TimeSpan.Zero) return;
-        OfHosts.GetValue(host, _ => new(host.Candidate)).Add(leadership, OneLine.Of(reason), isTransient);
+        if (WorkServices.Of(token) is not { } host || token.Hosted?.Leadership is not { } leadership) return;
+        if (leadership.Left <= TimeSpan.Zero) return;
+        host.FailedWrites.Add(leadership, OneLine.Of(reason), isTransient);
     }
 
     /// <summary>Reports that a fence could not check a token. A refused token is a problem of its own.</summary>
@@ -42,7 +39,7 @@ internal sealed class FailedWrites(LeaderElection election) : IWorkloadMonitor
     /// <summary>A write just after a failure proves nothing, because it may only record that failure.</summary>
     public static void OnAccepted(FencingToken token)
     {
-        if (WorkServices.Of(token) is not { } host || !OfHosts.TryGetValue(host, out FailedWrites? writes)) return;
+        if (WorkServices.Of(token)?.FailedWrites is not { } writes) return;
         if (writes._failures.TryGetValue(token.Scope, out Failure? failure) && writes.IsQuietSince(failure))
             writes._failures.TryRemove(new(token.Scope, failure));
     }

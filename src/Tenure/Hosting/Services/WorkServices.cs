@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -11,11 +10,10 @@ namespace Tenure;
 /// <summary>Decides how the works of one election get the host's services: see docs/dev/adr/0048.</summary>
 internal sealed class WorkServices(Registration election, IServiceProvider host) : IWorkScopeFactory
 {
-    private static readonly ConditionalWeakTable<FencingToken, WorkServices> OfTokens = [];
-
     private readonly IServiceBinding? _binding = host.GetKeyedService<IServiceBinding>(election.Name);
     private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, bool> _examined = new(concurrencyLevel: 1, capacity: 0);
+    private FailedWrites? _failedWrites;
 
     public string Election => election.Name;
 
@@ -25,6 +23,8 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     public ILogger Logger { get; } = CreateLogger(host);
 
     public UnprotectedWrites Unprotected { get; } = new(election, CreateLogger(host));
+
+    public FailedWrites FailedWrites => _failedWrites ?? LazyInitializer.EnsureInitialized(ref _failedWrites, () => new(Candidate));
 
     public ILoggerFactory Loggers => host.GetRequiredService<ILoggerFactory>();
 
@@ -41,7 +41,7 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     public bool IsDefaultContainer { get; } = host.GetType().Assembly == typeof(ServiceProvider).Assembly;
 
     /// <summary>Returns null if no host runs work with this token.</summary>
-    public static WorkServices? Of(FencingToken token) => OfTokens.TryGetValue(token, out var found) ? found : null;
+    public static WorkServices? Of(FencingToken token) => token.Hosted?.Features.Find<WorkServices>();
 
     public WorkScope CreateScope(Leadership leadership) => CreateScope(leadership, parent: null);
 
@@ -50,8 +50,8 @@ internal sealed class WorkServices(Registration election, IServiceProvider host)
     public WorkScope CreateScope(Leadership leadership, WorkScope? parent)
     {
         Candidate ??= host.Election(election.Name);
-        leadership.Token.Hosted ??= new(leadership);
-        if (parent is null) OfTokens.TryAdd(leadership.Token, this);
+        HostedToken hosted = leadership.Token.Host(leadership);
+        if (parent is null) hosted.Features.GetOrAdd(this);
         return new(this, host.CreateAsyncScope(), leadership, parent);
     }
 
