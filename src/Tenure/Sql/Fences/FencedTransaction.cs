@@ -1,6 +1,5 @@
 using System.Data;
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 using Tenure.Jobs;
 
 namespace Tenure;
@@ -11,8 +10,6 @@ namespace Tenure;
 /// </summary>
 internal class FencedTransaction(SqlFence fence, DbConnection connection, FencingToken token, Tick? tick, IsolationLevel level)
 {
-    private static readonly ConditionalWeakTable<DbConnection, FencedTransaction> Working = [];
-
     private DbTransaction? _transaction;
     private TickClaim? _claim;
     private bool _wasClosed;
@@ -34,7 +31,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     protected IsolationLevel Level => level;
 
     /// <summary>Returns the transaction whose work is using the connection, if there is one.</summary>
-    public static FencedTransaction? On(DbConnection connection) => Working.TryGetValue(connection, out var owner) ? owner : null;
+    public static FencedTransaction? On(DbConnection connection) => FencedConnection.Find(connection)?.Working;
 
     /// <summary>With a tick that is done, it returns the default value, and the work does not run.</summary>
     public async Task<T> RunAsync<T>(
@@ -52,14 +49,15 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
 
             using ReopenBlocker blocker = new(connection, Row.Provider, ConnectionLost);
             T result;
-            Working.AddOrUpdate(connection, this);
+            FencedConnection state = FencedConnection.Of(connection);
+            state.Working = this;
             try
             {
                 result = await work(connection, transaction, cancellationToken);
             }
             finally
             {
-                Working.Remove(connection);
+                state.Working = null;
             }
 
             cancellationToken.ThrowIfCancellationRequested();

@@ -1,6 +1,5 @@
 using System.Data;
 using System.Data.Common;
-using System.Runtime.CompilerServices;
 
 namespace Tenure;
 
@@ -27,7 +26,6 @@ internal sealed class ReopenCheck
 
     private const string EndReadOnly = "ROLLBACK";
 
-    private static readonly ConditionalWeakTable<DbConnection, ReopenCheck> Checks = [];
     private static readonly AsyncLocal<object?> Flow = new();
 
     private readonly DbConnection _connection;
@@ -118,7 +116,7 @@ internal sealed class ReopenCheck
         if (kind == TransactionKind.Implicit && known?.MayContinueLostTransaction == true) return;
         Stop(row.Connection);
         ReopenCheck check = new(transaction, row, token, kind, isHeld);
-        Checks.AddOrUpdate(row.Connection, check);
+        FencedConnection.Of(row.Connection).Reopening = check;
         row.Connection.StateChange += check.OnStateChange;
     }
 
@@ -128,7 +126,9 @@ internal sealed class ReopenCheck
 
     public static void Stop(DbConnection connection)
     {
-        if (Checks.Remove(connection, out ReopenCheck? check)) connection.StateChange -= check.OnStateChange;
+        if (FencedConnection.Find(connection) is not { Reopening: { } check } state) return;
+        state.Reopening = null;
+        connection.StateChange -= check.OnStateChange;
     }
 
     /// <summary>Opens a connection without a check. The caller begins a fenced transaction, or closes it again.</summary>
@@ -179,7 +179,7 @@ internal sealed class ReopenCheck
         if (Find(connection) is { _wasReadOnly: true }) connection.Close();
     }
 
-    private static ReopenCheck? Find(DbConnection connection) => Checks.TryGetValue(connection, out ReopenCheck? check) ? check : null;
+    private static ReopenCheck? Find(DbConnection connection) => FencedConnection.Find(connection)?.Reopening;
 
     private async Task EndReadOnlyAsync()
     {

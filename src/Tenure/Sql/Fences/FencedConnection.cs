@@ -1,0 +1,33 @@
+using System.Data;
+using System.Data.Common;
+using System.Runtime.CompilerServices;
+
+namespace Tenure;
+
+/// <summary>All that the fences remember about a driver's connection.</summary>
+internal sealed class FencedConnection
+{
+    private static readonly ConditionalWeakTable<DbConnection, FencedConnection> States = [];
+
+    private FencedConnection(DbConnection connection) => connection.StateChange += OnStateChange;
+
+    /// <summary>Its latest transaction in which a fence has accepted a token; null after that one's end.</summary>
+    public CheckedTransaction? Checked { get; set; }
+
+    /// <summary>The transaction whose work is using it.</summary>
+    public FencedTransaction? Working { get; set; }
+
+    /// <summary>What happens if it is opened again.</summary>
+    public ReopenCheck? Reopening { get; set; }
+
+    /// <summary>Returns null if no fence has used the connection.</summary>
+    public static FencedConnection? Find(DbConnection connection) => States.TryGetValue(connection, out var state) ? state : null;
+
+    public static FencedConnection Of(DbConnection connection) => States.GetValue(connection, static each => new(each));
+
+    /// <summary>A command may still name the transaction of a session that has ended.</summary>
+    private void OnStateChange(object sender, StateChangeEventArgs change)
+    {
+        if (change.CurrentState == ConnectionState.Open) Checked = null;
+    }
+}
