@@ -24,6 +24,9 @@ internal sealed partial class LeaderContext(
     /// <summary>The run of a job that the context writes for, if any.</summary>
     public TickAttempt? Attempt => state.Attempt ?? TickAttempt.Current;
 
+    /// <summary>The data step or the run of a job that the context writes for, if any.</summary>
+    public IEffect? Effect => (IEffect?)StepTransaction.Of(Token) ?? Attempt;
+
     /// <summary>Whether the context's commands on this thread run in a transaction of <c>System.Transactions</c>.</summary>
     public bool IsEnlisted => context.GetService<IDbContextTransactionManager>() is ITransactionEnlistmentManager manager
         && (manager.CurrentAmbientTransaction ?? manager.EnlistedTransaction) is not null

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -45,12 +44,8 @@ internal sealed class TransactionStart(ContextFences fences) : DbTransactionInte
         // A provider creates and drops a database through a second connection.
         if (connection != context.Database.GetDbConnection()) throw leader.CannotMigrate();
         TransactionKind kind = EntityFrameworkInternals.IsSaving(context) ? TransactionKind.Implicit : TransactionKind.Explicit;
-        if (kind == TransactionKind.Implicit)
-        {
-            // EF Core would wrap a later refusal, and on SQLite this transaction would first wait for the tick's or the step's.
-            leader.Attempt?.OnWrite(context.GetType().Name, isRepeatable: false);
-            if (!UnprotectedWrites.AreIntended && StepTransaction.Of(leader.Token) is { } step) throw WriteCheck.Beside(step, context);
-        }
+        // EF Core would wrap a later refusal, and on SQLite this transaction would first wait for the tick's or the step's.
+        if (kind == TransactionKind.Implicit) leader.Effect?.OnWriteBeside(context.GetType().Name, isRepeatable: false);
 
         ContextTransaction? owned = leader.State.StartingTransaction;
         DbTransaction transaction = owned is not null

@@ -23,32 +23,30 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         RetryCheck.OnUsed(context, attempt);
         StepTransaction? step = StepTransaction.Of(token);
         if (step?.HasSucceeded == true) return null;
-        if (leader is not null && attempt is null && step is null) return null;
+        IEffect? effect = (IEffect?)step ?? attempt;
+        if (leader is not null && effect is null) return null;
 
         CheckedTransaction? transaction = CheckedTransaction.Find(command.Connection!, command.Transaction);
         // Npgsql's next transaction on the connection is the same object.
         bool hasTick = transaction?.Claim is not null && state?.Claim?.IsCurrent != false;
         bool isProtected = hasTick || state?.StartingTransaction is not null || FencedTransaction.On(command.Connection!) is not null;
         if (isProtected || !Writes.MayWrite(command, eventData)) return null;
-        if (step is not null) return new(command, eventData, () => throw Beside(step, context));
         string name = context.GetType().Name;
         bool hasCondition = command.CommandText.Contains($"'{token}'", StringComparison.Ordinal)
             && command.CommandText.Contains($"'{Uri.EscapeDataString(token.Scope)}'", StringComparison.Ordinal);
-        if (leader is null && transaction is null && !hasCondition)
+        // A step refuses a write beside its transaction, whether that is fenced or not.
+        if (leader is null && transaction is null && !hasCondition && step is null)
             return WorkServices.Of(token) is { } host ? new(command, eventData, () => ReportUnfenced(name, host, token, attempt)) : null;
-        return attempt is null ? null : new(command, eventData, () =>
+        return effect is null ? null : new(command, eventData, () =>
         {
             // A former leader must see its refusal.
             leader?.ThrowIfCannotWrite();
-            attempt.OnWrite(name, isRepeatable: false);
+            effect.OnWriteBeside(name, isRepeatable: false);
         });
     }
 
     /// <summary>Identifies the one warning about a context that is not fenced.</summary>
     public static object SubjectOf(string context) => (typeof(DbContext), context);
-
-    public static InvalidOperationException Beside(StepTransaction step, DbContext context) => step.Refuse(
-        $"The step writes with an instance of {context.GetType().Name} from another scope, or one that has not joined its transaction");
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {

@@ -5,7 +5,7 @@ using System.Text;
 namespace Tenure.Startup;
 
 /// <summary>Stores the version of a <see cref="DataStep"/> in the table of positions, in the transaction of its effect.</summary>
-internal sealed class StepTransaction
+internal sealed class StepTransaction : IEffect
 {
     // The numbers of a version's row. Only a commit in the middle of the step makes the second one visible.
     private const long NotRun = 0, Running = -1, Done = 1;
@@ -25,6 +25,8 @@ internal sealed class StepTransaction
     }
 
     public HostedElection Hosted => _turn.Hosted;
+
+    public Features Features { get; } = new();
 
     /// <summary>From then on, a singleton's loop or context that has inherited the step's leadership is ordinary code.</summary>
     public bool HasSucceeded { get; set; }
@@ -50,6 +52,17 @@ internal sealed class StepTransaction
         cancellationToken.ThrowIfCancellationRequested();
         await row.RequireIntactAsync(Method, () => versions.EndEffectAsync(transaction, kind, Running, Done, last: null));
     }
+
+    public void OnWriteBeside(string writer, bool isRepeatable)
+    {
+        if (UnprotectedWrites.AreIntended || isRepeatable) return;
+        throw Refuse($"The step writes with an instance of {writer} from another scope, or one that has not joined its transaction");
+    }
+
+    public void OnUnsavedChanges(string context) => throw (_refusal = new(
+        $"The step has returned while another instance of {context} has unsaved changes, which no later start would save. "
+        + "Only the step's own context is saved for you. Register an interface so that it returns that instance, or let the "
+        + "other context join the transaction and save it: see docs/library/startup.md."));
 
     /// <summary>Returns the error for a write that could not have one effect. The step fails even if it catches this.</summary>
     public InvalidOperationException Refuse(string problem) => _refusal = new(

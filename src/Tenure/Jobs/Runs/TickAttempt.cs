@@ -8,7 +8,7 @@ namespace Tenure.Jobs;
 /// What one run of a hosted job does to its databases. It keeps a cancelled run from committing its tick, and reports
 /// each write that another attempt would repeat.
 /// </summary>
-internal sealed class TickAttempt
+internal sealed class TickAttempt : IEffect
 {
     /// <summary>A field of the tick would not do, because <c>with</c> copies it.</summary>
     private static readonly ConditionalWeakTable<Tick, TickAttempt> OfTicks = [];
@@ -47,7 +47,6 @@ internal sealed class TickAttempt
 
     public TickRun Run => _run;
 
-    /// <summary>What the fences and the ORMs keep about this run.</summary>
     public Features Features { get; } = new();
 
     /// <summary>Counts the writes that a rollback of the tick's transaction does not undo.</summary>
@@ -83,10 +82,7 @@ internal sealed class TickAttempt
         return Current?._tick.Id == tick.Id ? Current : null;
     }
 
-    /// <summary>Call it before a write that is not in a transaction of the tick.</summary>
-    /// <param name="writer">The context or the fence.</param>
-    /// <param name="isRepeatable">Whether the job has asked for a fenced transaction without a tick.</param>
-    public void OnWrite(string writer, bool isRepeatable)
+    public void OnWriteBeside(string writer, bool isRepeatable)
     {
         if (UnprotectedWrites.AreIntended) return;
         lock (_gate)
@@ -108,7 +104,6 @@ internal sealed class TickAttempt
         }
     }
 
-    /// <summary>Call it before a commit of the tick that would leave out changes of this context.</summary>
     public void OnUnsavedChanges(string context)
     {
         string problem = $"commits its tick while {context} has unsaved changes, which no later attempt would save. Call its "
