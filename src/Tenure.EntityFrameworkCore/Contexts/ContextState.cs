@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Tenure.Jobs;
+using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -39,6 +40,12 @@ internal sealed class ContextState
 
     /// <summary>The last claim of <c>ClaimOnceAsync</c>.</summary>
     public ContextClaim? Claim { get; set; }
+
+    /// <summary>The last claim whose transaction the context has used, whoever has made it.</summary>
+    public TickClaim? Joined { get; set; }
+
+    /// <summary>Whether the application accepts its changes only after the commit, so that saved ones look unsaved.</summary>
+    public bool AcceptsLate { get; set; }
 
     /// <inheritdoc cref="SqlProvider.WritingFunctions"/>
     public HashSet<string>? WritingFunctions { get; set; }
@@ -80,7 +87,9 @@ internal sealed class ContextState
     {
         ContextState state = new(lease, owner);
         States.AddOrUpdate(context, state);
-        if (owner is not null) RetryCheck.OnCreated(context, lease, state.Attempt);
+        if (owner is null) return state;
+        RetryCheck.OnCreated(context, lease, state.Attempt);
+        if (StepTransaction.Of(owner.Token) is { } step) NearbyContexts.Of(step).Add(context, lease);
         return state;
     }
 }

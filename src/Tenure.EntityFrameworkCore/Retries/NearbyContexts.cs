@@ -1,16 +1,23 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
-using Tenure.Jobs;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>The contexts that a run or a delegate has created or used. It keeps none of them alive.</summary>
+/// <summary>The contexts that a run, a data step or a delegate has created or used. It keeps none of them alive.</summary>
 internal sealed class NearbyContexts
 {
     private readonly ConditionalWeakTable<DbContext, Lease> _leases = [];
     private volatile bool _hasSuspects;
 
-    public static NearbyContexts Of(TickAttempt run) => run.Features.Get<NearbyContexts>();
+    /// <summary>Those that a pool has not handed on since.</summary>
+    public IEnumerable<DbContext> All => _leases.Where(each => each.Key.ContextId == each.Value.Id).Select(each => each.Key);
+
+    public static NearbyContexts Of(IEffect run)
+    {
+        NearbyContexts nearby = run.Features.Get<NearbyContexts>();
+        run.FindUnsaved ??= nearby.FindUnsaved;
+        return nearby;
+    }
 
     /// <summary>Whether the context has state that an earlier attempt may have changed. Another thread may be using it.</summary>
     public static bool HasState(DbContext context)
@@ -51,6 +58,8 @@ internal sealed class NearbyContexts
     public DbContext[] FindSuspects(DbContext except) => _hasSuspects
         ? [.. _leases.Where(each => each.Value.IsSuspect && each.Key != except && HasState(each.Key)).Select(each => each.Key)]
         : [];
+
+    private string? FindUnsaved() => All.FirstOrDefault(UnsavedChanges.ExistIn)?.GetType().Name;
 
     private sealed record Lease(DbContextId Id)
     {

@@ -1,42 +1,38 @@
-using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>Reports a context of a tick's transaction that is not saved at the commit. The tick would never run again.</summary>
-internal sealed class UnsavedChanges
+/// <summary>Finds the changes that a tick or a data step leaves unsaved. It would be stored as done, and never run again.</summary>
+internal static class UnsavedChanges
 {
-    private static readonly ConditionalWeakTable<TickClaim, List<UnsavedChanges>> OfClaims = [];
-
-    private readonly DbContext _context;
-    private readonly DbContextId _lease;
-
-    /// <summary>Whether the application accepts its changes only after the commit, so that saved ones look unsaved.</summary>
-    private bool _acceptsLate;
-
-    private UnsavedChanges(DbContext context)
+    /// <summary>Call it for a context that claims a tick, or joins its transaction.</summary>
+    public static void Watch(TickClaim claim, DbContext context)
     {
-        _context = context;
-        _lease = context.ContextId;
+        ContextState.Find(context)!.Joined = claim;
+        if (claim.Attempt is { } run) NearbyContexts.Of(run).Add(context, context.ContextId);
+    }
+
+    /// <summary>Call it during each save of a work. A pool restores the event for the context's next user.</summary>
+    public static void OnSaving(DbContext context)
+    {
+        context.SavedChanges -= OnSaved;
         context.SavedChanges += OnSaved;
     }
 
-    /// <summary>Call it for a context that claims a tick, or joins its transaction.</summary>
-    public static void Watch(TickClaim claim, DbContext context) => OfClaims.GetOrCreateValue(claim).Add(new(context));
-
+    /// <summary>Checks only the contexts in the tick's transaction, because the run may still use and save the others.</summary>
     public static void Report(TickClaim? claim)
     {
-        if (claim is null || !OfClaims.TryGetValue(claim, out List<UnsavedChanges>? watched)) return;
-        foreach (UnsavedChanges each in watched)
+        if (claim?.Attempt is not { } run) return;
+        foreach (DbContext context in NearbyContexts.Of(run).All)
         {
-            each._context.SavedChanges -= each.OnSaved;
-            if (each.Exist()) claim.Attempt?.OnUnsavedChanges(each._context.GetType().Name);
+            if (ContextState.Find(context)?.Joined == claim && ExistIn(context)) run.OnUnsavedChanges(context.GetType().Name);
         }
     }
 
-    private bool Exist() => !_acceptsLate && _context.ContextId == _lease && NearbyContexts.HasState(_context)
-        && _context.ChangeTracker.Entries()
+    public static bool ExistIn(DbContext context) => NearbyContexts.HasState(context) && ContextState.Find(context)?.AcceptsLate != true
+        && context.ChangeTracker.Entries()
             .Any(entry => entry.State != EntityState.Unchanged && !WolverineOutbox.Owns(entry.Metadata.ClrType));
 
-    private void OnSaved(object? context, SavedChangesEventArgs saved) => _acceptsLate = !saved.AcceptAllChangesOnSuccess;
+    private static void OnSaved(object? context, SavedChangesEventArgs saved) =>
+        ContextState.Find((DbContext?)context)?.AcceptsLate = !saved.AcceptAllChangesOnSuccess;
 }

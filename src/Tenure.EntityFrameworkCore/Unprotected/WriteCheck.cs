@@ -18,6 +18,7 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
         if (eventData.Context is not { } context) return null;
         ContextState? state = ContextState.Find(context);
         if ((state?.Owner ?? Leadership.Current)?.Token is not { } token) return null;
+        if (eventData.CommandSource is CommandSource.SaveChanges) UnsavedChanges.OnSaving(context);
         if (UnprotectedWrites.AreIntended || state?.IsUnfenced == true) return null;
         TickAttempt? attempt = state?.Attempt ?? TickAttempt.Current;
         RetryCheck.OnUsed(context, attempt);

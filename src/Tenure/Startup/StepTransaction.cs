@@ -15,6 +15,7 @@ internal sealed class StepTransaction : IEffect
     private readonly DataStep _step;
     private readonly StepTurn _turn;
     private volatile InvalidOperationException? _refusal;
+    private volatile bool _isWorking;
 
     public StepTransaction(DataStep step, StepTurn turn)
     {
@@ -27,6 +28,8 @@ internal sealed class StepTransaction : IEffect
     public HostedElection Hosted => _turn.Hosted;
 
     public Features Features { get; } = new();
+
+    public Func<string?>? FindUnsaved { get; set; }
 
     /// <summary>From then on, a singleton's loop or context that has inherited the step's leadership is ordinary code.</summary>
     public bool HasSucceeded { get; set; }
@@ -46,28 +49,63 @@ internal sealed class StepTransaction : IEffect
         if (!await TryClaimAsync(versions, transaction, kind, cancellationToken)) return;
         await row.ExecuteAsync(row.Table.Positions.BeginEffect, transaction);
         _turn.OnRunning();
-        await CaughtErrors.RunAsync(
-            work, error => GuardRefusals.IsRefusal(error) ? "A guard has refused a write of the step. Write in its transaction." : null);
-        if (_refusal is { } caught) throw new InvalidOperationException(caught.Message, caught);
+        await RunWorkAsync(work);
         cancellationToken.ThrowIfCancellationRequested();
+        ThrowIfCannotCommit();
         await row.RequireIntactAsync(Method, () => versions.EndEffectAsync(transaction, kind, Running, Done, last: null));
     }
 
     public void OnWriteBeside(string writer, bool isRepeatable)
     {
-        if (UnprotectedWrites.AreIntended || isRepeatable) return;
-        throw Refuse($"The step writes with an instance of {writer} from another scope, or one that has not joined its transaction");
-    }
+        if (UnprotectedWrites.AreIntended) return;
+        if (!isRepeatable)
+        {
+            throw Refuse(
+                $"The step writes with an instance of {writer} that has not joined its transaction (from a scope of the step, or "
+                + "of a library: Data Protection makes one to store its first key, which an earlier RunAtStartup can create)");
+        }
 
-    public void OnUnsavedChanges(string context) => throw (_refusal = new(
-        $"The step has returned while another instance of {context} has unsaved changes, which no later start would save. "
-        + "Only the step's own context is saved for you. Register an interface so that it returns that instance, or let the "
-        + "other context join the transaction and save it: see docs/library/startup.md."));
+        // The step's own transaction begins before its work.
+        if (!_isWorking) return;
+        string problem = $"its startup step '{_step.Name}' has a second transaction, with {writer}, which the step's failure "
+            + "does not roll back. Write in the step's transaction. If the write is meant to repeat, use RunAtStartup";
+        if (Hosted.WorkServices.Unprotected.Report((_step, writer), problem) is { } refusal) throw _refusal = refusal;
+    }
 
     /// <summary>Returns the error for a write that could not have one effect. The step fails even if it catches this.</summary>
     public InvalidOperationException Refuse(string problem) => _refusal = new(
         $"{problem}, so it could not have one effect. Write only in the transaction of {Method}, or use RunAtStartup if the step "
         + "can continue after a crash at any point: see docs/library/startup.md.");
+
+    private async Task RunWorkAsync(Func<Task> work)
+    {
+        _isWorking = true;
+        try
+        {
+            await CaughtErrors.RunAsync(
+                work,
+                error => GuardRefusals.IsRefusal(error) ? "A guard has refused a write of the step. Write in its transaction." : null);
+        }
+        catch (Exception) when (_refusal is not null)
+        {
+            // A library may have wrapped or replaced the refusal, which says more.
+        }
+        finally
+        {
+            _isWorking = false;
+        }
+
+        if (_refusal is { } caught) throw new InvalidOperationException(caught.Message, caught);
+    }
+
+    private void ThrowIfCannotCommit()
+    {
+        if (FindUnsaved?.Invoke() is not { } context) return;
+        throw new InvalidOperationException(
+            $"The step has left changes unsaved in an instance of {context}, so its version is not stored. Only the step's own "
+            + "context is saved when it returns. Register an interface in a way that returns that instance, or let the other "
+            + "context join the transaction and save it: see docs/library/startup.md.");
+    }
 
     /// <summary>A kind has 16 characters.</summary>
     private static string KindOf(string version) => "v." + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(version)), 0, 7);

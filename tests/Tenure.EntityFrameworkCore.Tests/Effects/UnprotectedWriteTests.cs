@@ -133,6 +133,25 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
     }
 
     [SkippableFact]
+    public async Task A_run_warns_of_changes_that_it_leaves_unsaved_beside_its_tick_but_may_save_them_later()
+    {
+        (await database.RunAsync(AddBesideAsync)).ShouldBe("Succeeded");
+        database.Warnings.ShouldHaveSingleItem().ShouldContain("unsaved in an instance of Accounting");
+
+        (await database.RunAsync(
+            async job =>
+            {
+                await AddBesideAsync(job);
+                await job.Db.Database.ExecuteUnfencedAsync(job.Accounting.SaveChangesAsync);
+            },
+            Strict)).ShouldBe("Succeeded");
+        database.Warnings.ShouldBeEmpty();
+
+        static Task AddBesideAsync(JobCall job) =>
+            job.OnceAsync(async () => await job.Accounting.AddAsync(new Invoice { CustomerId = 1, Cents = 5 }));
+    }
+
+    [SkippableFact]
     public async Task A_second_transaction_inside_the_tick_is_refused_with_the_way_to_join()
     {
         List<string?> errors = [];

@@ -1,3 +1,4 @@
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Hosting;
 
 namespace Tenure.EntityFrameworkCore.Tests;
@@ -43,6 +44,66 @@ public abstract partial class WriteTests<TDatabase>
             Task start = StartWithStepAsync(name, "1", (services, shop, _) => Record.ExceptionAsync(() => write(services, shop)));
             (await Should.ThrowAsync<StartupStepException>(start)).Message.ShouldContain("could not have one effect");
         }
+
+        (await database.ReadAsync()).ShouldBe(["seed"]);
+    }
+
+    [SkippableFact]
+    public async Task A_data_step_is_not_done_while_another_context_has_unsaved_changes()
+    {
+        string name = await NewStepFenceAsync();
+        List<Func<Shop, Shop, Task>> ways =
+        [
+            async (_, other) => await other.AddAsync(new Order { Text = "added" }),
+            async (shop, other) => await (await JoinAsync(shop, other)).AddAsync(new Order { Text = "joined" }),
+            async (shop, other) => (await (await JoinAsync(shop, other)).Orders.SingleAsync()).Text = "changed",
+        ];
+
+        foreach (Func<Shop, Shop, Task> way in ways)
+            (await Should.ThrowAsync<StartupStepException>(StartAsync(way))).Message.ShouldContain("unsaved in an instance of Shop");
+        await StartAsync(async (shop, other) =>
+        {
+            await (await JoinAsync(shop, other)).AddAsync(new Order { Text = "saved" });
+            await other.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+        });
+
+        (await database.ReadAsync()).ShouldBe(["seed", "saved"]);
+
+        Task StartAsync(Func<Shop, Shop, Task> step) => StartWithStepAsync(
+            name, "1", (services, shop, _) => step(shop, services.CreateScope().ServiceProvider.GetRequiredService<Shop>()));
+
+        static async Task<Shop> JoinAsync(Shop shop, Shop other)
+        {
+            other.Database.SetDbConnection(shop.Database.GetDbConnection());
+            await other.Database.UseTransactionAsync(shop.Database.CurrentTransaction!.GetDbTransaction());
+            return other;
+        }
+    }
+
+    [SkippableFact]
+    public async Task A_data_step_names_its_refusal_although_a_library_replaces_the_error()
+    {
+        Task start = StartWithStepAsync(await NewStepFenceAsync(), "1", async (services, _, _) =>
+        {
+            await Record.ExceptionAsync(() => services.CreateScope().ServiceProvider.GetRequiredService<Shop>().AddOrderAsync("key"));
+            throw new FormatException("The data could not be encrypted.");
+        });
+
+        (await Should.ThrowAsync<StartupStepException>(start)).Message.ShouldContain("Data Protection");
+    }
+
+    [SkippableFact]
+    public async Task Strict_fencing_refuses_a_second_fenced_transaction_in_a_data_step()
+    {
+        using IHost host = Leader.Build(await NewStepFenceAsync(), election => election.FenceDbContext<Shop>().WithStrictFencing()
+            .ExecuteOnceAtStartup<Shop>("seed", "1", (services, _, lost) =>
+            {
+                Shop other = services.CreateScope().ServiceProvider.GetRequiredService<Shop>();
+                return Record.ExceptionAsync(() => other.Database.ExecuteFencedAsync(_ => other.AddOrderAsync("beside"), lost));
+            })
+            .Services.AddDbContext<Shop>(options => database.Configure(options)));
+
+        (await Should.ThrowAsync<StartupStepException>(host.RunStartupStepsAsync())).Message.ShouldContain("a second transaction");
 
         (await database.ReadAsync()).ShouldBe(["seed"]);
     }

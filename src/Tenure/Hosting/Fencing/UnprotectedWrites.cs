@@ -43,12 +43,18 @@ internal sealed class UnprotectedWrites(Registration election, ILogger logger)
         token.RestartWork();
     }
 
+    /// <summary>Logs each subject once.</summary>
+    public void Warn(object subject, string problem)
+    {
+        if (IsFirst(subject)) logger.WriteNotProtected(election.Name, problem);
+    }
+
     /// <summary>Logs each subject once, and returns the exception to throw if the election is strict.</summary>
     public InvalidOperationException? Report(object subject, string problem, Exception? cause = null)
     {
         // A refusal is logged too, because the work may catch it.
         string policy = IsStrict ? "Strict fencing refuses this" : "WithStrictFencing would refuse this";
-        if (IsFirst(subject)) logger.WriteNotProtected(election.Name, $"{problem}. {policy}");
+        Warn(subject, $"{problem}. {policy}");
         return IsStrict ? new($"Election '{election.Name}' has strict fencing, and {problem}.", cause) : null;
     }
 }

@@ -49,6 +49,8 @@ internal sealed class TickAttempt : IEffect
 
     public Features Features { get; } = new();
 
+    public Func<string?>? FindUnsaved { get; set; }
+
     /// <summary>Counts the writes that a rollback of the tick's transaction does not undo.</summary>
     public int WritesBeside { get; private set; }
 
@@ -68,6 +70,7 @@ internal sealed class TickAttempt : IEffect
         if (scope.Services.Filters.Count == 0) await WorkAsync();
         else await new FilteredCall(scope, attempt, () => attempt.RunInFiltersAsync(WorkAsync), lost).RunAsync();
         attempt.OnReturned();
+        attempt.WarnOfUnsavedChanges();
 
         Task WorkAsync() => work(scope.ServiceProvider, tick, scope.Leadership, lost);
     }
@@ -104,6 +107,7 @@ internal sealed class TickAttempt : IEffect
         }
     }
 
+    /// <summary>Call it before a commit of the tick that would leave out changes of a context in its transaction.</summary>
     public void OnUnsavedChanges(string context)
     {
         string problem = $"commits its tick while {context} has unsaved changes, which no later attempt would save. Call its "
@@ -172,6 +176,16 @@ internal sealed class TickAttempt : IEffect
                 + "Await ExecuteOnceAsync and let its exception end the run, or commit after ClaimOnceAsync";
             if (_unprotected.Report(Declaration, problem, missing.Failure) is { } failure) throw failure;
         }
+    }
+
+    /// <summary>It is too late for a refusal. Until the run's end, a context outside the tick's transaction may still be saved.</summary>
+    private void WarnOfUnsavedChanges()
+    {
+        if (!Volatile.Read(ref _hasCommitted) || FindUnsaved?.Invoke() is not { } context) return;
+        _unprotected.Warn(
+            (Declaration, context),
+            $"the job '{_tick.Job}' has committed its tick, and has left changes unsaved in an instance of {context}. "
+            + "ExecuteOnceAsync saves only its own context, so register an interface in a way that returns that instance");
     }
 
     private void ThrowIfRefused()

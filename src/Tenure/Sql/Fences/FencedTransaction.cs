@@ -37,7 +37,7 @@ internal class FencedTransaction(SqlFence fence, DbConnection connection, Fencin
     public async Task<T> RunAsync<T>(
         Func<DbConnection, DbTransaction, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
-        if (!HasTick) Attempt?.OnWriteBeside(Writer, isRepeatable: true);
+        if (!HasTick) (token.Hosted?.Features.Find<IEffect>() ?? Attempt)?.OnWriteBeside(Writer, isRepeatable: true);
         TickAttempt.Commit? commit = HasTick ? Attempt?.Expect(connection) : null;
         try
         {
