@@ -6,6 +6,8 @@ sealed class HttpDestination(HttpClient client) : IDestination
     public async Task SendAsync(IReadOnlyList<Envelope> batch, CancellationToken token)
     {
         using HttpResponseMessage response = await client.PostAsJsonAsync("", batch, token);
-        response.EnsureSuccessStatusCode();
+        if (response.IsSuccessStatusCode) return;
+        string body = await response.Content.ReadAsStringAsync(token);
+        throw new HttpRequestException($"The inbox responded with {(int)response.StatusCode}: {body}", null, response.StatusCode);
     }
 }

@@ -10,5 +10,7 @@ interface IDestination
 /// <summary>A numbered message. A restored database reuses numbers, so the ids say which messages are meant.</summary>
 sealed record Envelope(long Number, Guid Id, Guid? PreviousId, string Body);
 
-/// <summary>The last message that a receiver has accepted. The id is null if the receiver does not know it.</summary>
-sealed record Position(long Number, Guid? Id);
+/// <summary>The last message that a receiver has accepted.</summary>
+/// <param name="Id">Null before the first message, after an operator has moved the inbox, and if the message is removed.</param>
+/// <param name="IsRemoved">The broker no longer has the message, so nothing shows that it was the outbox's.</param>
+sealed record Position(long Number, Guid? Id, bool IsRemoved = false);

@@ -14,7 +14,9 @@ sealed class OrderStream(INatsJSContext jetStream, string name = "orders") : IDe
     {
         INatsJSStream stream = await jetStream.GetStreamAsync(name, cancellationToken: token);
         long number = (long)stream.Info.State.LastSeq;
-        return new Position(number, number == 0 ? null : (await ReadAsync(stream, number, token))?.Id);
+        if (number == 0) return new Position(0, Id: null);
+        Envelope? last = await ReadAsync(stream, number, token);
+        return new Position(number, last?.Id, IsRemoved: last is null);
     }
 
     public async Task SendAsync(IReadOnlyList<Envelope> batch, CancellationToken token)

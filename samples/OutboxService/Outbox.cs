@@ -26,7 +26,7 @@ sealed class Outbox(ShopContext shop)
         if (position.Id is { } id && id != last.MessageId) throw Stop($"has another message {number} than the outbox");
         if (last.ConfirmedAt is not null) return last.MessageId;
 
-        if (position.Id is null && !await shop.Outbox.AnyAsync(row => row.Number > number && row.ConfirmedAt != null, token))
+        if (position.IsRemoved && !await shop.Outbox.AnyAsync(row => row.Number > number && row.ConfirmedAt != null, token))
             throw Stop($"has removed the unconfirmed message {number}");
         await shop.Outbox.Where(row => row.Id == last.Id)
             .ExecuteUpdateAsync(set => set.SetProperty(row => row.ConfirmedAt, _ => DateTime.UtcNow), token);

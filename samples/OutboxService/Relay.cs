@@ -15,10 +15,24 @@ sealed class Relay(Outbox outbox, IDestination destination) : ILeaderWork
     public async Task SendPendingAsync(CancellationToken lost)
     {
         Position position = await destination.ReadPositionAsync(lost).WaitAsync(Timeout, lost);
-        while (await outbox.NextBatchAsync(position, lost) is [.., var last] batch)
+        while (await outbox.NextBatchAsync(position, lost) is [_, ..] batch) position = await SendAsync(batch, lost);
+    }
+
+    /// <summary>Returns the destination's new position. A timeout is an error only if no message of the batch has arrived.</summary>
+    async Task<Position> SendAsync(List<Envelope> batch, CancellationToken lost)
+    {
+        using var request = CancellationTokenSource.CreateLinkedTokenSource(lost);
+        try
         {
-            await destination.SendAsync(batch, lost).WaitAsync(Timeout, lost);
-            position = new Position(last.Number, last.Id);
+            await destination.SendAsync(batch, request.Token).WaitAsync(Timeout, lost);
+            return new Position(batch[^1].Number, batch[^1].Id);
+        }
+        catch (TimeoutException timeout)
+        {
+            await request.CancelAsync();
+            Position position = await destination.ReadPositionAsync(lost).WaitAsync(Timeout, lost);
+            if (position.Number >= batch[0].Number) return position;
+            throw new TimeoutException($"The destination has not accepted message {batch[0].Number} in time.", timeout);
         }
     }
 }

@@ -46,7 +46,7 @@ sealed class OutboxMessage
     /// <summary>1, 2, 3 and so on. Only the relay sets it.</summary>
     public long? Number { get; set; }
 
-    /// <summary>When the destination had all messages up to this one. The relay sets it only in the last row of a batch.</summary>
+    /// <summary>When the destination had all messages up to this one. The relay sets it in one row of each batch.</summary>
     public DateTime? ConfirmedAt { get; set; }
 }
 
@@ -55,7 +55,6 @@ sealed class InboxPosition
 {
     public int Id { get; set; }
 
-    [ConcurrencyCheck]
     public long Number { get; set; }
 
     public Guid? MessageId { get; set; }

@@ -12,6 +12,8 @@ internal sealed class HostedSample(Shop shop, string destination, Action<IServic
 {
     private readonly LineLog _log = new(LogLevel.Warning);
 
+    public IEnumerable<LineLog.Line> Log => _log.Lines;
+
     public async Task<HealthReportEntry> CheckHealthAsync(string election)
     {
         HealthReport report = await Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();

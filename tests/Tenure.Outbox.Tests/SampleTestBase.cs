@@ -60,9 +60,9 @@ public abstract class SampleTestBase(SharedPostgres postgres) : IClassFixture<Sh
 
     protected Task RestoreAsync() => CopyDatabaseAsync($"{_database}_backup", _database);
 
-    /// <summary>Runs the page's statement that sets this column.</summary>
-    protected Task FollowPageAsync(string column) =>
-        Shop.ExecuteAsync(Page.Blocks("sql").Single(block => block.Contains($"SET \"{column}\"", StringComparison.Ordinal)));
+    /// <summary>Runs the page's first statement that sets this column and has this condition.</summary>
+    protected Task FollowPageAsync(string column, string condition = "") => Shop.ExecuteAsync(Page.Blocks("sql").First(block =>
+        block.Contains($"SET \"{column}\"", StringComparison.Ordinal) && block.Contains(condition, StringComparison.Ordinal)));
 
     private async Task CopyDatabaseAsync(string from, string to)
     {
