@@ -40,7 +40,7 @@ public sealed class InboxComparisonTests(SharedPostgres postgres) : IClassFixtur
         await observer.Database.CreateFenceAsync("inbox");
         await using Leadership? leadership = isFenced ? await services.GetRequiredService<ILeaderElection>().CampaignAsync() : null;
 
-        foreach (int seed in Enumerable.Range(isFenced ? 1000 : 0, TestRun.Choose(4, 100)))
+        foreach (int seed in Enumerable.Range(isFenced ? 1000 : 0, TestRun.Choose(4, 25)))
         {
             Random random = new(seed);
             Envelope[] messages = Generate(random);

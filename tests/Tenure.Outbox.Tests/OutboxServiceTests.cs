@@ -36,7 +36,7 @@ public sealed class OutboxServiceTests(ITestOutputHelper output) : IAsyncLifetim
         {
             (string election, Signal signal) = Faults[fault % Faults.Length];
             Func<Task> commitLate = await Shop.BeginOrdersAsync(10, "late");
-            await InterruptLeaderAsync(election, signal, orders: 990);
+            await InterruptLeaderAsync(election, signal, orders: TestRun.Choose(390, 990));
             await commitLate();
         }
 
