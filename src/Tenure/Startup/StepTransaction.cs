@@ -61,8 +61,9 @@ internal sealed class StepTransaction : IEffect
         if (!isRepeatable)
         {
             throw Refuse(
-                $"The step writes with an instance of {writer} that has not joined its transaction (from a scope of the step, or "
-                + "of a library: Data Protection makes one to store its first key, which an earlier RunAtStartup can create)");
+                $"The step writes with an instance of {writer} from another scope, or one that has not joined its transaction",
+                " The scope may be a library's. For example, Data Protection makes one to store its first key: create that key "
+                + "in an earlier RunAtStartup.");
         }
 
         // The step's own transaction begins before its work.
@@ -73,9 +74,9 @@ internal sealed class StepTransaction : IEffect
     }
 
     /// <summary>Returns the error for a write that could not have one effect. The step fails even if it catches this.</summary>
-    public InvalidOperationException Refuse(string problem) => _refusal = new(
+    public InvalidOperationException Refuse(string problem, string hint = "") => _refusal = new(
         $"{problem}, so it could not have one effect. Write only in the transaction of {Method}, or use RunAtStartup if the step "
-        + "can continue after a crash at any point: see docs/library/startup.md.");
+        + $"can continue after a crash at any point: see docs/library/startup.md.{hint}");
 
     private async Task RunWorkAsync(Func<Task> work)
     {
