@@ -58,7 +58,7 @@ internal static class RunRequests
         return state with { Reruns = others.Length > 0 ? others : null };
     }
 
-    private static bool IsLastOpen(ScheduleState state) =>
+    public static bool IsLastOpen(ScheduleState state) =>
         state.RetryAt is not null || state.Last is { Status: RunStatus.Running };
 
     private static bool IsRetried(ScheduleState state, long tick) =>

@@ -10,7 +10,8 @@ namespace Tenure;
 /// </summary>
 /// <remarks>
 /// The methods throw <see cref="LeaderElectionException"/> if the service cannot be reached. Those that change the job
-/// also throw it if no replica has stored the job yet, unless this host has registered it.
+/// also throw it if no replica has stored the job yet, unless this host has registered it. One call has at most one effect, even
+/// if a response is lost. If the outcome is unknown, the exception says so: check the status before you repeat the call.
 /// </remarks>
 public sealed class ScheduledJob
 {
@@ -94,7 +95,8 @@ public sealed class ScheduledJob
     /// Asks the leader to start a run as soon as none is in progress, also if the job is paused. It does not wait for the
     /// run. The next start satisfies all requests so far; if a failed tick waits for its next attempt, that one starts.
     /// </summary>
-    public Task RunNowAsync(CancellationToken cancellationToken = default) => ChangeAsync(state => state.Request(), cancellationToken);
+    public Task RunNowAsync(CancellationToken cancellationToken = default) =>
+        ChangeAsync(state => state.Request(), ActionTraces.OfRequest, cancellationToken);
 
     /// <inheritdoc cref="RunAgainAsync(DateTimeOffset, CancellationToken)"/>
     public Task RunAgainAsync(Tick tick, CancellationToken cancellationToken = default)
@@ -115,7 +117,7 @@ public sealed class ScheduledJob
         // The history also has requested ticks, and those of former schedules.
         bool isKnown = (await GetStatusAsync(cancellationToken))?.HasTick(instant) == true
             || (await GetHistoryAsync(cancellationToken)).Any(run => run.Tick.Time == tick);
-        await ChangeAsync(Request, cancellationToken);
+        await ChangeAsync(Request, ActionTraces.OfRerun(instant), cancellationToken);
 
         ScheduleState Request(ScheduleState state)
         {
@@ -136,7 +138,7 @@ public sealed class ScheduledJob
         CallerContext.Leave();
         long? tick = null;
         bool isCancelled = false;
-        await ChangeAsync(Cancel, cancellationToken);
+        await ChangeAsync(Cancel, (before, after) => ActionTraces.OfCancellation(tick!.Value, before, after), cancellationToken);
         return isCancelled;
 
         ScheduleState Cancel(ScheduleState state)
@@ -155,13 +157,16 @@ public sealed class ScheduledJob
     /// Empties <see cref="JobStatus.FailedTicks"/> and <see cref="JobStatus.LostTicks"/>, and ends the health check's report of the
     /// failures so far. The history stays.
     /// </summary>
-    public Task DismissFailuresAsync(CancellationToken cancellationToken = default) => ChangeAsync(FailedTicks.Dismiss, cancellationToken);
+    public Task DismissFailuresAsync(CancellationToken cancellationToken = default) =>
+        ChangeAsync(FailedTicks.Dismiss, ActionTraces.OfDismissal, cancellationToken);
 
     /// <summary>Suspends the planned ticks on all replicas, also over restarts. A run in progress goes on.</summary>
-    public Task PauseAsync(CancellationToken cancellationToken = default) => ChangeAsync(state => state.Pause(Now), cancellationToken);
+    public Task PauseAsync(CancellationToken cancellationToken = default) =>
+        ChangeAsync(state => state.Pause(Now), ActionTraces.OfPauseOrResumption, cancellationToken);
 
     /// <summary>Ends a pause. The ticks that were planned during it are skipped, and those from before it are late.</summary>
-    public Task ResumeAsync(CancellationToken cancellationToken = default) => ChangeAsync(state => state.Resume(Now), cancellationToken);
+    public Task ResumeAsync(CancellationToken cancellationToken = default) =>
+        ChangeAsync(state => state.Resume(Now), ActionTraces.OfPauseOrResumption, cancellationToken);
 
     /// <summary>
     /// Counts the ticks from now again, after a clock that was ahead has started ticks of the future. Those ticks will
@@ -170,7 +175,7 @@ public sealed class ScheduledJob
     public Task ResetAsync(CancellationToken cancellationToken = default)
     {
         TimeProvider clock = JobHandle.CandidateOf(_owner)?.Clock.Checked(_clock) ?? _clock;
-        return ChangeAsync(state => state.Reset(Timetable.LatestNow(clock)), cancellationToken);
+        return ChangeAsync(state => state.Reset(Timetable.LatestNow(clock)), trace: null, cancellationToken);
     }
 
     /// <summary>
@@ -184,7 +189,7 @@ public sealed class ScheduledJob
         CallerContext.Leave();
         FencingToken.ThrowIfNotName(newName, nameof(newName));
         // An alias cannot be taken back, so none is written for a job that does not exist.
-        await ChangeAsync(state => state.HasFixedName ? throw FixedName() : state, cancellationToken);
+        await ChangeAsync(state => state.HasFixedName ? throw FixedName() : state, trace: null, cancellationToken);
         using JobHandle job = await JobAlias.OpenAsync(_owner, newName, formerName: Name, cancellationToken);
         await job.ChangeAsync(state => state?.Rename(newName), cancellationToken);
     }
@@ -237,13 +242,13 @@ public sealed class ScheduledJob
     private Task<JobHandle> ReadAsync(CancellationToken cancellationToken) =>
         JobAlias.OpenAsync(_owner, Name, formerName: null, cancellationToken);
 
-    private async Task ChangeAsync(Func<ScheduleState, ScheduleState> change, CancellationToken cancellationToken)
+    private async Task ChangeAsync(Func<ScheduleState, ScheduleState> change, ActionTrace? trace, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
         SchedulePlan? plan = _registered?.Invoke();
         string? formerName = plan?.Election == Name ? null : plan?.Election;
         using JobHandle job = await JobAlias.OpenAsync(_owner, Name, formerName, cancellationToken);
-        await job.ChangeAsync(stored => change(Existing(stored)), cancellationToken);
+        await job.ChangeAsync(stored => Task.FromResult<ScheduleState?>(change(Existing(stored))), trace, cancellationToken);
 
         ScheduleState Existing(ScheduleState? stored)
         {

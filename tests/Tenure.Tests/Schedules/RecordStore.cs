@@ -17,6 +17,9 @@ internal sealed class RecordStore : IDisposable
 
     public Func<string, Task> BeforeWrite { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Gets a function that carries out the write, and returns the response.</summary>
+    public Func<Func<Task<string?>>, Task<string?>> Respond { get; set; } = write => write();
+
     public LeaderElection Open(string name, ILoggerFactory? loggers = null)
     {
         LeaderElection election = RecordElection.Create(
@@ -58,7 +61,7 @@ internal sealed class RecordStore : IDisposable
         {
             store.Requests.Enqueue((name, content.Length));
             await store.BeforeWrite(name);
-            return await _inner.TryWriteAsync(content, expected, cancellationToken);
+            return await store.Respond(() => _inner.TryWriteAsync(content, expected, cancellationToken));
         }
 
         public async Task<IReadOnlyList<string?>> ListNamesAsync(string ending, CancellationToken cancellationToken)

@@ -19,9 +19,16 @@ internal abstract class Document<T>(IVersionedObject record)
         ToVersioned(await record.ReadAsync(cancellationToken));
 
     /// <summary>Returns null if the record no longer has the expected version.</summary>
-    public async Task<Versioned<T>?> TryWriteAsync(T state, string? expected, CancellationToken cancellationToken)
+    public Task<Versioned<T>?> TryWriteAsync(T state, string? expected, CancellationToken cancellationToken) =>
+        TryWriteAsync(state, expected, retried: null, cancellationToken);
+
+    /// <summary>Also calls <paramref name="retried"/> after an attempt that may have landed, unless the record is a user's own.</summary>
+    public async Task<Versioned<T>?> TryWriteAsync(T state, string? expected, Action? retried, CancellationToken cancellationToken)
     {
-        string? version = await record.TryWriteAsync(Serialize(state), expected, cancellationToken);
+        byte[] content = Serialize(state);
+        string? version = record is ServiceRecord own
+            ? await own.TryWriteAsync(content, expected, retried, cancellationToken)
+            : await record.TryWriteAsync(content, expected, cancellationToken);
         return version is null ? null : new Versioned<T>(state, version);
     }
 

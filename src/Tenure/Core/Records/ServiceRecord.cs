@@ -42,8 +42,17 @@ internal sealed class ServiceRecord(ElectionContext context, IVersionedObject st
 
     public Task<string?> TryWriteAsync(
         ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken) =>
+        TryWriteAsync(content, expected, retried: null, cancellationToken);
+
+    /// <summary>As the overload, for a caller that must not repeat a write which has landed and was replaced since.</summary>
+    /// <param name="content">The whole new content.</param>
+    /// <param name="expected">The version that the store must have.</param>
+    /// <param name="retried">Called after an attempt whose outcome is unknown.</param>
+    /// <param name="cancellationToken">Ends the wait for the response.</param>
+    public Task<string?> TryWriteAsync(
+        ReadOnlyMemory<byte> content, string? expected, Action? retried, CancellationToken cancellationToken) =>
         content.Length <= MaxContentLength
-            ? _lifetime.RunAsync(alive => WriteAsync(content, expected, alive), cancellationToken)
+            ? _lifetime.RunAsync(alive => WriteAsync(content, expected, retried, alive), cancellationToken)
             : Task.FromException<string?>(new LeaderElectionException(
                 $"{Name}: the content has {content.Length} bytes, but a record holds at most {MaxContentLength} "
                 + "(128 KiB); nothing was written",
@@ -90,10 +99,11 @@ internal sealed class ServiceRecord(ElectionContext context, IVersionedObject st
     /// conflict. It follows every refusal, because the store's client may retry too.
     /// </summary>
     private async Task<string?> WriteAsync(
-        ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken)
+        ReadOnlyMemory<byte> content, string? expected, Action? retried, CancellationToken cancellationToken)
     {
         byte[] value = RecordEnvelope.Wrap(content, Runtime.NewGuid());
-        string? version = await RetryAsync(alive => stored.TryWriteAsync(value, expected, alive), cancellationToken);
+        RetryPolicy retries = retried is null ? Retries : Retries with { OnRetry = _ => retried() };
+        string? version = await Runtime.RetryAsync(alive => stored.TryWriteAsync(value, expected, alive), retries, cancellationToken);
         if (version is not null) return version;
 
         VersionedContent? found = await RetryAsync(stored.ReadAsync, cancellationToken);

@@ -63,24 +63,22 @@ internal sealed class JobHandle : IDisposable
     /// <summary>Changes the record in a way that no replica has to notice.</summary>
     /// <param name="change">Returns the next state, or its argument to write nothing.</param>
     /// <param name="cancellationToken">Ends the requests.</param>
-    public async Task UpdateAsync(Func<ScheduleState?, ScheduleState?> change, CancellationToken cancellationToken)
-    {
-        await CheckClockAsync(cancellationToken);
-        for (int attempt = 1; ; attempt++)
-        {
-            ScheduleState? next = change(State);
-            if (ReferenceEquals(next, State) || await TryWriteAsync(next!, cancellationToken)) break;
-            if (attempt == MaxAttempts) throw Retry($"its record changed during each of {MaxAttempts} attempts");
-            await RefreshAsync(cancellationToken);
-            if (State?.AliasOf is not null) throw Retry("it was renamed during the change; try again");
-        }
-    }
+    public Task UpdateAsync(Func<ScheduleState?, ScheduleState?> change, CancellationToken cancellationToken) =>
+        UpdateAsync(state => Task.FromResult(change(state)), trace: null, cancellationToken);
 
     /// <summary>Changes the record, and announces the change to the job's set.</summary>
-    /// <inheritdoc cref="UpdateAsync"/>
-    public async Task ChangeAsync(Func<ScheduleState?, ScheduleState?> change, CancellationToken cancellationToken)
+    /// <inheritdoc cref="UpdateAsync(Func{ScheduleState, ScheduleState}, CancellationToken)"/>
+    public Task ChangeAsync(Func<ScheduleState?, ScheduleState?> change, CancellationToken cancellationToken) =>
+        ChangeAsync(state => Task.FromResult(change(state)), trace: null, cancellationToken);
+
+    /// <summary>Changes the record at most once, and announces the change to the job's set.</summary>
+    /// <param name="change">Returns the next state, or its argument to write nothing. It is called after each read.</param>
+    /// <param name="trace">Decides the outcome of a refused write. Without it, only a change that still shows is known to be done.</param>
+    /// <param name="cancellationToken">Ends the requests.</param>
+    public async Task ChangeAsync(
+        Func<ScheduleState?, Task<ScheduleState?>> change, ActionTrace? trace, CancellationToken cancellationToken)
     {
-        await UpdateAsync(change, cancellationToken);
+        await UpdateAsync(change, trace, cancellationToken);
         try
         {
             // This is also done without a write, because the caller may repeat a change whose announcement has failed.
@@ -142,6 +140,40 @@ internal sealed class JobHandle : IDisposable
     public static LeaderElection? CandidateOf(ILeaderElection election) =>
         election as LeaderElection ?? (election.OpenRecord(ScheduleFormat.Key) as ServiceRecord)?.Owner;
 
+    private async Task UpdateAsync(
+        Func<ScheduleState?, Task<ScheduleState?>> change, ActionTrace? trace, CancellationToken cancellationToken)
+    {
+        await CheckClockAsync(cancellationToken);
+        bool mayHaveLanded = false;
+        for (int attempt = 1; ; attempt++)
+        {
+            ScheduleState? before = State;
+            ScheduleState? next = await change(before);
+            if (ReferenceEquals(next, before)) return;
+            if (mayHaveLanded) throw Unknown("a response was lost, and the job has changed since", cause: null);
+            if (attempt > MaxAttempts) throw Retry($"its record changed during each of {MaxAttempts} attempts");
+            try
+            {
+                if (await Record.TryWriteAsync(next, _seen.Version, () => mayHaveLanded = true, cancellationToken) is { } written)
+                {
+                    _seen = written;
+                    return;
+                }
+
+                await RefreshAsync(cancellationToken);
+            }
+            catch (LeaderElectionException exception) when (exception.IsTransient || mayHaveLanded)
+            {
+                throw Unknown(exception.Message, exception);
+            }
+
+            if (State?.AliasOf is not null) throw Retry("it was renamed during the change; try again");
+            bool? hasHappened = State is null ? null : trace?.Invoke(before, State);
+            if (hasHappened == true) return;
+            if (hasHappened == false) mayHaveLanded = false;
+        }
+    }
+
     private LeaderElection OpenSibling(string election) => CandidateOf(_owner) is { HasSiblings: true } candidate
         ? candidate.OpenJob(election)
         : throw new LeaderElectionException(
@@ -149,4 +181,13 @@ internal sealed class JobHandle : IDisposable
             isTransient: false);
 
     private LeaderElectionException Retry(string reason) => new($"Job '{Name}': {reason}", isTransient: true);
+
+    private LeaderElectionException Unknown(string reason, LeaderElectionException? cause)
+    {
+        const string Advice = "the action may have taken effect, so check the job's status before you repeat it";
+        return new($"Job '{Name}': {Advice}: {reason}", cause?.IsTransient ?? true, cause)
+        {
+            SharedCause = $"{Advice}: {cause?.SharedCause ?? reason}",
+        };
+    }
 }
