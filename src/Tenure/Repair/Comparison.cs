@@ -64,7 +64,8 @@ internal sealed class Comparison(RepairTarget target)
         List<Loss> losses = [];
         foreach (Fenced row in fenced)
         {
-            if (MarkAhead(state, row.Position, row.Highest) is { } mark) losses.Add(new Loss(mark, row.Position!.Value.Tick));
+            if (MarkAhead(state, row.Position, row.Highest) is { } mark)
+                losses.Add(new Loss(mark, row.Position!.Value.Tick, (IDatabaseFence)row.Fence));
         }
 
         return Loss.List(state, losses).Lost is { } lost ? new(subject.Election, lost, [.. losses]) : null;

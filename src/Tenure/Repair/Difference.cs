@@ -39,7 +39,7 @@ internal abstract record Difference(string Election, string Kind)
 }
 
 /// <summary>A position that is behind the record's mark for its database.</summary>
-internal sealed record Loss(CommitMark Mark, long Position)
+internal sealed record Loss(CommitMark Mark, long Position, IDatabaseFence Database)
 {
     public static ScheduleState List(ScheduleState state, IEnumerable<Loss> losses) => losses.Aggregate(
         state, (next, loss) => LostEffects.List(next, loss.Mark, loss.Position, TicksOf(state)));

@@ -9,12 +9,28 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
 {
     private bool Repeats => choices.HasFlag(RepairChoices.RepeatEarlyTicks);
 
-    /// <summary>Does nothing if the job has no record.</summary>
-    public static async Task ChangeAsync(
-        RepairTarget target, string election, Func<ScheduleState, ScheduleState> change, CancellationToken cancellationToken)
+    /// <summary>Lists the losses that remain, and makes a change in the same write. Does nothing if the job has no record.</summary>
+    /// <remarks>
+    /// Since the comparison, the job may have repeated its lost ticks, which leaves the same mark. So each position is read again,
+    /// between the read of the record and its conditional write. A run that commits later takes its tick off the list.
+    /// </remarks>
+    public async Task ChangeAsync(Loss[] losses, Func<ScheduleState, ScheduleState> change, CancellationToken cancellationToken)
     {
-        using JobHandle handle = await JobHandle.OpenAsync(target.Owner, election, cancellationToken);
-        await handle.ChangeAsync(state => state is { AliasOf: null } ? change(state) : state, cancellationToken);
+        using JobHandle handle = await JobHandle.OpenAsync(target.Owner, job.Election, cancellationToken);
+        await handle.ChangeAsync(ListAndChangeAsync, trace: null, cancellationToken);
+
+        async Task<ScheduleState?> ListAndChangeAsync(ScheduleState? state)
+        {
+            if (state is not { AliasOf: null }) return state;
+            List<Loss> remaining = [];
+            foreach (Loss loss in losses) await UseAsync(loss.Database, position => ConfirmAsync(loss, position), cancellationToken);
+            return change(Loss.List(state, remaining));
+
+            async Task ConfirmAsync(Loss loss, JobPosition position)
+            {
+                if ((await position.ReadAsWriterAsync(cancellationToken))?.Tick == loss.Position) remaining.Add(loss);
+            }
+        }
     }
 
     public async Task<RepairStep> PlanAsync(Difference.TickAhead ahead, CancellationToken cancellationToken)
@@ -62,7 +78,7 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
             new(target, job.Election, lost.Kind, text, action)
             {
                 CheckAsync = token => CheckAsync([], token),
-                ApplyAsync = token => ChangeAsync(state => change(LostEffects.Without(Loss.List(state, lost.Unlisted), present)), token),
+                ApplyAsync = token => ChangeAsync(lost.Unlisted, state => change(LostEffects.Without(state, present)), token),
             };
     }
 
@@ -112,7 +128,7 @@ internal sealed class JobRepair(RepairTarget target, Subject job, RepairChoices 
     }
 
     private Task ChangeAsync(Func<ScheduleState, ScheduleState> change, CancellationToken cancellationToken) =>
-        ChangeAsync(target, job.Election, change, cancellationToken);
+        ChangeAsync(losses: [], change, cancellationToken);
 
     private async Task UseAsync(IDatabaseFence database, Func<JobPosition, Task> use, CancellationToken cancellationToken)
     {

@@ -164,7 +164,11 @@ internal sealed class JobWatch(RepairTarget target, Func<IEnumerable<Subject>> k
 
         // The next commit hides the gap from a comparison, so the record keeps it, for all replicas.
         foreach (Difference.EffectsLost lost in found.OfType<Difference.EffectsLost>().Where(lost => lost.Unlisted is not []))
-            await JobRepair.ChangeAsync(target, lost.Election, state => Loss.List(state, lost.Unlisted), cancellationToken);
+        {
+            JobRepair repair = new(target, new Subject(lost.Election, State: null), RepairChoices.None);
+            await repair.ChangeAsync(lost.Unlisted, state => state, cancellationToken);
+        }
+
         HashSet<string> compared = [.. jobs.Select(job => job.Election)];
         return [.. earlier.Where(difference => !compared.Contains(difference.Election)), .. found];
     }

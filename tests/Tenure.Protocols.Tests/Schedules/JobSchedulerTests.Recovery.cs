@@ -71,6 +71,23 @@ public sealed partial class JobSchedulerTests
         _record.Lost!.Ticks.ShouldBe([2 * Hour, 3 * Hour]);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_repeated_tick_is_no_longer_lost_although_its_run_ends_badly_after_the_commit(bool reportsCommit)
+    {
+        JobScheduler leader = CommitUpTo(hour: 1);
+        _record = _record! with { Lost = new([2 * Hour], IsIncomplete: false) };
+
+        RunState run = Begin(leader, 2 * Hour) with { Positions = [new(Database: 1, Hour, reportsCommit)], IsFinal = true };
+        leader.Ended(run, RunStatus.Failed, error: null, 2 * Hour);
+        Step(leader, 2 * Hour);
+        (_record.Lost is null).ShouldBe(reportsCommit);
+        Commit(leader, hour: 3, position: 2 * Hour);
+
+        _record.Lost.ShouldBeNull();
+    }
+
     [Fact]
     public void Dismissed_ticks_are_not_owed_again_by_a_record_that_has_gone_back()
     {

@@ -29,6 +29,9 @@ internal sealed class RepairedShop(Database server) : IAsyncDisposable
     /// <summary>Holds the elections instead of <see cref="Store"/>.</summary>
     public string? Directory { get; set; }
 
+    /// <summary>Holds the elections instead of <see cref="Store"/>.</summary>
+    public Func<string, IVersionedObject>? Records { get; set; }
+
     public LineLog Log { get; } = new(LogLevel.Warning);
 
     public long TokensAbove { get; set; }
@@ -164,6 +167,8 @@ internal sealed class RepairedShop(Database server) : IAsyncDisposable
             options.TokensAbove = TokensAbove;
             options.RetryDelay = TimeSpan.FromMilliseconds(500);
         });
+        if (Records is not null)
+            return election.UseRecords((_, name) => Records(name), options => options.AttemptTimeout = Eventually.Deadline);
         if (Directory is not null) return election.UseLocal(local => local.Directory = Directory);
         return Store.Service is NpgsqlDataSource postgres
             ? election.UsePostgres(postgres, options => options.AttemptTimeout = AttemptTimeout)

@@ -27,6 +27,9 @@ internal static class LostEffects
             long proven = found.Tick <= state.Cursor ? found.Tick : CommitHistory.NoTick;
             if (found.IsCommitted && ended.Tick <= state.Cursor) proven = Math.Max(proven, ended.Tick);
             state = Raise(state, new CommitMark(found.Database, proven));
+
+            // A run can fail or be interrupted after its commit. The list does not say which of several databases has lost a tick.
+            if (state.Commits is [var only] && only.Database == found.Database) state = Without(state, found.Tick, proven);
         }
 
         return ended.Status == RunStatus.Succeeded ? Without(state, ended.Tick) : state;
