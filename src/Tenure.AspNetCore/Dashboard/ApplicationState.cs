@@ -20,7 +20,10 @@ internal sealed record ApplicationState(
     ElectionPage Elections,
     IReadOnlyList<RefusedRow> Refused,
     DateTimeOffset RefusedSince,
-    ReplicaPage Replicas);
+    ReplicaPage Replicas)
+{
+    public bool HidesOutputAndMessages { get; init; }
+}
 
 /// <summary>A problem of an election, a group or a job set. Most kinds are those of the health check.</summary>
 internal sealed record ProblemRow(string Name, string Kind, string Message)

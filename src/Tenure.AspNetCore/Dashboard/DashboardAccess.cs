@@ -13,7 +13,7 @@ namespace Tenure.AspNetCore;
 /// Keeps a dashboard without authorization out of production, and one whose policy cannot work out of every environment.
 /// It also marks its dashboard's endpoints.
 /// </summary>
-internal sealed class DashboardAccess(IServiceProvider services, string pattern)
+internal sealed class DashboardAccess(IServiceProvider services, string pattern, bool showsMessages)
 {
     private readonly ILogger _logger = services.GetRequiredService<ILogger<LeaderElection>>();
     private readonly bool _isDevelopment = services.GetRequiredService<IHostEnvironment>().IsDevelopment();
@@ -22,9 +22,11 @@ internal sealed class DashboardAccess(IServiceProvider services, string pattern)
     private readonly bool _lacksServices =
         services.GetService<IServiceProviderIsService>()?.IsService(typeof(IAuthorizationHandlerProvider)) == false;
 
-    public static void Require(IEndpointConventionBuilder endpoints, IServiceProvider services, string pattern)
+    private AuthorizationPolicy? Fallback => services.GetService<IOptions<AuthorizationOptions>>()?.Value.FallbackPolicy;
+
+    public static void Require(IEndpointConventionBuilder endpoints, IServiceProvider services, string pattern, bool showsMessages)
     {
-        DashboardAccess access = new(services, pattern);
+        DashboardAccess access = new(services, pattern, showsMessages);
         if (access._isDevelopment && !access._lacksServices) return;
         endpoints.WithMetadata(access).Finally(access.Complete);
 
@@ -39,8 +41,7 @@ internal sealed class DashboardAccess(IServiceProvider services, string pattern)
     private void Complete(EndpointBuilder endpoint)
     {
         IList<object> metadata = endpoint.Metadata;
-        AuthorizationPolicy? fallback = services.GetService<IOptions<AuthorizationOptions>>()?.Value.FallbackPolicy;
-        if (fallback is not null && !metadata.Any(IsPolicy))
+        if (Fallback is { } fallback && !metadata.Any(IsPolicy))
         {
             // Only with the attribute does the framework refuse a request that has not passed UseAuthorization.
             metadata.Add(new AuthorizeAttribute());
@@ -86,8 +87,19 @@ internal sealed class DashboardAccess(IServiceProvider services, string pattern)
         if (metadata is null) return;
         if (ProblemOf(metadata) is { } problem)
             throw new BrokenOptionsException(pattern, typeof(TenureDashboardOptions), [problem]);
-        if (!_isDevelopment && metadata.GetMetadata<IAllowAnonymous>() is not null) _logger.DashboardOpen(pattern);
+        if (_isDevelopment) return;
+        if (metadata.GetMetadata<IAllowAnonymous>() is not null) _logger.DashboardOpen(pattern);
+        else if (showsMessages && !metadata.Any(IsChosenPolicy)) _logger.DashboardShowsMessages(pattern);
     }
+
+    /// <summary>The default policy and the fallback policy usually admit all users of the application.</summary>
+    private bool IsChosenPolicy(object item) => item switch
+    {
+        IAuthorizationRequirementData => true,
+        IAuthorizeData data => !string.IsNullOrWhiteSpace(data.Policy) || !string.IsNullOrWhiteSpace(data.Roles),
+        AuthorizationPolicy policy => policy != Fallback,
+        _ => false,
+    };
 
     /// <summary>For a host without work. It logs the exception of this callback, but would keep running.</summary>
     private void CheckOrStop()

@@ -10,7 +10,7 @@ using Tenure.Replicas;
 namespace Tenure.AspNetCore;
 
 /// <summary>The page and its API as HTTP. They use neither the application's JSON options nor reflection.</summary>
-internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica replica, bool isReadOnly)
+internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica replica, bool isReadOnly, bool isRedacted)
 {
     private static readonly TimeSpan ActionTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan BulkTimeout = TimeSpan.FromMinutes(10);
@@ -40,7 +40,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         return http.Response.WriteAsync(PageFile.Application.Html);
     }
 
-    private static RequestDelegate Api(RequestDelegate respond) => async http =>
+    private RequestDelegate Api(RequestDelegate respond) => async http =>
     {
         foreach ((string name, string value) in PageFile.DataHeaders) http.Response.Headers[name] = value;
         try
@@ -50,7 +50,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         }
         catch (RefusalException refusal)
         {
-            await http.WriteProblemAsync(refusal.Status, refusal.Message);
+            await http.WriteProblemAsync(refusal.Status, isRedacted ? Redaction.Of(refusal) : refusal.Message);
         }
     };
 
@@ -65,7 +65,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
     private async Task StateAsync(HttpContext http)
     {
         ApplicationState state = await _view.ReadAsync(PageQuery.Read(name => http.Request.Query[name]));
-        await http.Response.WriteAsJsonAsync(state, ApplicationJson.Default.ApplicationState);
+        await http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(state) : state, ApplicationJson.Default.ApplicationState);
     }
 
     private async Task JobAsync(HttpContext http)
@@ -73,7 +73,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         string name = (string?)http.Request.Query["name"] ?? throw ActionRequest.Missing("name");
         ApplicationJob job = await _view.Jobs.FindAsync(name, http.Request.Query["set"]);
         JobDetails details = await _view.Jobs.ReadDetailsAsync(job);
-        await http.Response.WriteAsJsonAsync(details, ApplicationJson.Default.JobDetails);
+        await http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(details) : details, ApplicationJson.Default.JobDetails);
     }
 
     private async Task ChangeJobAsync(string name, string verb, ActionRequest request, CancellationToken timeout)
@@ -94,7 +94,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
     private async Task CountFailedTicksAsync(HttpContext http)
     {
         RerunResult count = await RerunAsync(await ReadActionAsync(http), failedUntil: null, http.RequestAborted);
-        await http.Response.WriteAsJsonAsync(count, ApplicationJson.Default.RerunResult);
+        await http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(count) : count, ApplicationJson.Default.RerunResult);
     }
 
     private async Task RunFailedTicksAsync(HttpContext http)
@@ -108,7 +108,7 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         string user = NameOf(http.User);
         _logger.DashboardRerun(user, result.Ticks, result.Jobs, result.OmittedJobs);
         http.Response.StatusCode = StatusCodes.Status200OK;
-        await http.Response.WriteAsJsonAsync(result, ApplicationJson.Default.RerunResult);
+        await http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(result) : result, ApplicationJson.Default.RerunResult);
     }
 
     private async Task<RerunResult> RerunAsync(ActionRequest request, long? failedUntil, CancellationToken cancellationToken)
@@ -125,8 +125,8 @@ internal sealed class DashboardEndpoints(IServiceProvider services, LocalReplica
         ActionRequest request = await ReadActionAsync(http);
         try
         {
-            RepairPlan plan = await PlanAsync(request, http.RequestAborted);
-            await http.Response.WriteAsJsonAsync(RepairView.Of(plan), ApplicationJson.Default.RepairView);
+            RepairView plan = RepairView.Of(await PlanAsync(request, http.RequestAborted));
+            await http.Response.WriteAsJsonAsync(isRedacted ? Redaction.Of(plan) : plan, ApplicationJson.Default.RepairView);
         }
         catch (Exception exception) when (RefusalException.Of(exception) is { } refusal)
         {

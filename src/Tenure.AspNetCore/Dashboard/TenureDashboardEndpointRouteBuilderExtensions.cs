@@ -33,9 +33,9 @@ public static class TenureDashboardEndpointRouteBuilderExtensions
         RouteGroupBuilder group = endpoints.MapGroup(pattern).ExcludeFromDescription();
         // The output cache ignores a response's Cache-Control.
         group.WithMetadata(new OutputCacheAttribute { NoStore = true });
-        DashboardAccess.Require(group, endpoints.ServiceProvider, pattern);
+        DashboardAccess.Require(group, endpoints.ServiceProvider, pattern, showsMessages: !options.HideOutputAndMessages);
         LocalReplica replica = EnableReports(endpoints.ServiceProvider, options);
-        new DashboardEndpoints(endpoints.ServiceProvider, replica, options.ReadOnly).MapTo(group);
+        new DashboardEndpoints(endpoints.ServiceProvider, replica, options.ReadOnly, options.HideOutputAndMessages).MapTo(group);
         return group;
     }
 

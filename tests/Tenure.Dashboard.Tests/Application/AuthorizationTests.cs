@@ -105,15 +105,48 @@ public sealed class AuthorizationTests
     }
 
     [Fact]
+    public async Task A_page_that_shows_messages_without_a_policy_of_its_own_is_a_warning()
+    {
+        await using Replica replica = await Replica.StartAsync(
+            builder =>
+            {
+                AddJob(builder);
+                builder.Services.AddAuthorizationBuilder()
+                    .AddFallbackPolicy("all", policy => policy.RequireAuthenticatedUser())
+                    .AddPolicy("staff", policy => policy.RequireRole("operator"));
+            },
+            app =>
+            {
+                app.MapTenure("/default", page => page.ReadOnly = true).RequireAuthorization();
+                app.MapTenure("/scheme").RequireAuthorization(new AuthorizeAttribute { AuthenticationSchemes = "Cookies" });
+                app.MapTenure("/fallback");
+                app.MapTenure("/hidden", page => page.HideOutputAndMessages = true).RequireAuthorization();
+                app.MapTenure("/named").RequireAuthorization("staff");
+                app.MapTenure("/role").RequireAuthorization(new AuthorizeAttribute { Roles = "operator" });
+                app.MapGroup("/group").RequireAuthorization("staff").MapTenure().RequireAuthorization();
+            });
+
+        replica.Log.Select(line => line.Split('\'')[1]).ShouldBe(["/default", "/scheme", "/fallback"], ignoreOrder: true);
+        replica.Log.ShouldAllBe(line => line.Contains("HideOutputAndMessages"));
+    }
+
+    [Fact]
     public async Task Operators_act_and_other_users_only_read()
     {
         await using Replica replica = await Replica.StartAsync(AddJob, app =>
         {
             app.MapTenure("/tenure").RequireAuthorization(policy => policy.RequireRole("operator"));
-            app.MapTenure("/status", page => page.ReadOnly = true).RequireAuthorization();
+            app.MapTenure("/status", page =>
+            {
+                page.ReadOnly = true;
+                page.HideOutputAndMessages = true;
+            }).RequireAuthorization(policy => policy.RequireRole("support"));
         });
+        replica.Log.ShouldBeEmpty();
 
         await ShouldRefuseAsync(replica, "customer");
+        (await replica.PostAsync("../../status/api/jobs/resume", Report)).ShouldBe("302");
+        replica.Role = "support";
 
         (await replica.GetAsync("../../status/api/state")).GetProperty("isReadOnly").GetBoolean().ShouldBeTrue();
         (await replica.PostAsync("../../status/api/jobs/resume", Report)).ShouldBe("403 This dashboard is read-only.");

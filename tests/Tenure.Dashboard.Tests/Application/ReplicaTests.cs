@@ -149,19 +149,6 @@ public sealed class ReplicaTests
         .AddLeaderElection(election)
         .UseRecords((_, name) => new FailingRecord(_store.Open(name), name.EndsWith(Key, StringComparison.Ordinal) ? failure : null));
 
-    /// <summary>A stand-in for a missing permission or a broken network.</summary>
-    private sealed class FailingRecord(IVersionedObject record, Func<Exception?>? failure) : IVersionedObject
-    {
-        public string Name => record.Name;
-
-        private IVersionedObject Record => failure?.Invoke() is { } exception ? throw exception : record;
-
-        public Task<VersionedContent?> ReadAsync(CancellationToken cancellationToken) => Record.ReadAsync(cancellationToken);
-
-        public Task<string?> TryWriteAsync(ReadOnlyMemory<byte> content, string? expected, CancellationToken cancellationToken) =>
-            Record.TryWriteAsync(content, expected, cancellationToken);
-    }
-
     private sealed class ShiftedClock : TimeProvider
     {
         public int Minutes { get; set; }

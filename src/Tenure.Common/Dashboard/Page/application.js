@@ -8,7 +8,7 @@ const source = {
   origin: () => `The last response came from ${withoutAddress(state.replica)}.`,
   noElections: () => "",
 
-  noOutput: (failure, keepsOutput) => keepsOutput
+  noOutput: (failure, keepsOutput) => state.hidesOutputAndMessages ? "This page hides the output of runs and their error messages." : keepsOutput
     ? "The last failed run has no output, although others have: its replica lacks KeepOutput, or has not stored it. See that replica’s log."
     : `To see the stack trace and the log of a failed run here, set KeepOutput in the job’s options.${failure.message ? "" : " For its message alone, set KeepErrorMessages."}`,
 
