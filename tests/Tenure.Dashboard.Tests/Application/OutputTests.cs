@@ -90,6 +90,22 @@ public sealed class OutputTests(Browser browser)
         }
     }
 
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task A_page_that_hides_the_output_says_so()
+    {
+        IBrowser chromium = await browser.StartAsync();
+        await using Replica replica = await Replica.StartAsync(
+            builder => builder.Services.AddJobs("shop").UseInMemory().Add("bill", Schedule.Never, Bill, job => job.KeepOutput = true),
+            app => app.MapTenure("/tenure", page => page.HideOutputAndMessages = true).RequireAuthorization());
+        await replica.Jobs.GetJob("bill").RunNowAsync();
+        await using OpenPage open = await OpenPage.OpenAsync(chromium, replica.Url);
+
+        await open.Page.ClickAsync("#job-rows a");
+
+        await open.PollAsync("#no-output", "This page hides the output");
+    }
+
     private static Task<string> PositionsOfColumnsAsync(OpenPage open) => open.Page.EvaluateAsync<string>(
         "() => JSON.stringify([...document.querySelectorAll('#jobs thead th')].map(cell => cell.getBoundingClientRect()))");
 
