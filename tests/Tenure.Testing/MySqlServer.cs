@@ -27,6 +27,14 @@ public sealed class MySqlServer : IDatabaseServer
 
     public int Port => _port.Number;
 
+    public bool IsMariaDb => Path.GetFileName(_program) == "mariadbd";
+
+    /// <summary>The start of a shell command that runs the server's own client as root.</summary>
+    public string Client => Tool(IsMariaDb ? "mariadb" : "mysql");
+
+    /// <summary>The same for its program for dumps.</summary>
+    public string Dumper => Tool(IsMariaDb ? "mariadb-dump" : "mysqldump");
+
     private static string MySqlProgram => Installed.Unpacked("mysql-server", "get-mysql.sh");
 
     /// <summary>Starts Debian's MariaDB, or skips the test where it is not installed.</summary>
@@ -79,6 +87,10 @@ public sealed class MySqlServer : IDatabaseServer
         "--innodb-buffer-pool-size=32M", "--loose-innodb-log-file-size=16M", "--loose-innodb-redo-log-capacity=16M",
         "--loose-innodb-log-writer-threads=OFF", "--innodb-sync-spin-loops=0", "--loose-auto-generate-certs=OFF",
     ];
+
+    /// <summary>On Debian, the names of MySQL's programs lead to MariaDB's.</summary>
+    private string Tool(string name) =>
+        $"'{(IsMariaDb ? name : Path.Combine(Path.GetDirectoryName(_program)!, name))}' --no-defaults -h 127.0.0.1 -P {Port} -u root";
 
     private static async Task<MySqlServer> StartAsync(string program, DataTemplate template)
     {
