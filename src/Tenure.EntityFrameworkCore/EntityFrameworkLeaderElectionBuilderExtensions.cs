@@ -45,6 +45,7 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
         SqlFence ofElection = new(builder.Name, options);
         Lazy<SqlFence> fence = new(() => builder.IsGroup ? SqlFence.ForGroup(builder.Name, options) : ofElection);
         services.AddSingleton(new FenceRegistration(builder.Name, typeof(TContext), fence, coversDatabase));
+        services.AddSingleton(_ => fence.Value.Dumps);
         services.TryAddSingleton(host => new FencedContexts(host, ContextDataSource.TypesIn(services)));
         // Tests replace a context's database by removing its configurations. They do not remove an open generic one.
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(FenceConfiguration<>)));

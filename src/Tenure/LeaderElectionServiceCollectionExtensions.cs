@@ -109,6 +109,7 @@ public static class LeaderElectionServiceCollectionExtensions
     private static void StartWatches(HostedElection hosted, CancellationToken stopping)
     {
         JobWatch.Start(hosted, stopping);
+        DumpMonitor.Start(hosted, stopping);
         hosted.Services.GetRequiredService<ReplicaReporter>().Start();
     }
 

@@ -93,6 +93,8 @@ public abstract partial class GuardMigrationTests<TDatabase>(TDatabase database,
         }
 
         (await Should.ThrowAsync<DbException>(archive.Database.ExecuteSqlRawAsync(write), $"v{version}")).Message.ShouldContain(table);
+        if (Providers.ForGuards(archive.Database.ProviderName).Guards.ListSpoiled is { } listSpoiled)
+            (await archive.Database.GetDbConnection().ExecuteScalarAsync<string>(listSpoiled)).ShouldBeNull("a dump must load");
         await SqlFence.ForGroup("tenants").ExecuteAsync(
             archive.Database.GetDbConnection(),
             FencingToken.Create($"tenants/v{version}", 1, "a"),

@@ -59,6 +59,63 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
         (await ExistsAsync(user)).ShouldBeFalse();
     }
 
+    /// <summary>A dump has the stored text inside a comment, which a semicolon at its end would break.</summary>
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_guard_is_stored_without_a_semicolon_at_its_end(bool isOraclesDriver)
+    {
+        await using DbConnection admin = await GuardAsync();
+        string text = $"{await Database.ConnectionStringAsync()};Pooling=false"
+            .Replace("SSL Mode=None;Allow Public Key Retrieval", "SslMode=Disabled;AllowPublicKeyRetrieval");
+        await using DbConnection connection =
+            isOraclesDriver ? new MySql.Data.MySqlClient.MySqlConnection(text) : new MySqlConnection(text);
+
+        await connection.ExecuteAsync(Fence.GuardScript(SqlDialect.MySql, Table));
+
+        (await admin.QueryAsync<string>(
+                $"SELECT RIGHT(action_statement, 9) FROM information_schema.triggers WHERE event_object_table = '{Table}'"))
+            .ShouldBe(["END guard", "END guard", "END guard"]);
+    }
+
+    [SkippableFact]
+    public async Task The_table_is_guarded_after_each_statement_of_a_replacement()
+    {
+        await using DbConnection connection = await GuardAsync(), request = await Database.OpenAsync();
+
+        foreach (string statement in new MySqlGuards().CreateInClient(Fence.GuardOf(Table, new())).Split("//")[1..^1])
+        {
+            await connection.ExecuteAsync(statement);
+            foreach (string write in (string[])[Insert, Update, $"DELETE FROM {Table}"])
+                await ShouldRefuseAsync(request.ExecuteAsync(write));
+        }
+    }
+
+    /// <summary>The session keeps the token of its last transaction, so the guard is the only reader in the next.</summary>
+    [SkippableTheory]
+    [InlineData("leader")]
+    [InlineData("job")]
+    [InlineData("partition")]
+    public async Task A_guard_with_several_writers_accepts_each_and_leaves_the_snapshot_open(string writer)
+    {
+        SqlFence group = SqlFence.ForGroup($"{Scope}-a"), otherGroup = SqlFence.ForGroup($"{Scope}-b");
+        await using DbConnection request = await GuardAsync(), connection = await Database.OpenAsync();
+        await otherGroup.ProvisionAsync(request);
+        await request.ExecuteAsync(group.GuardScript(SqlDialect.MySql, Table, new() { OtherWriters = [otherGroup, Fence] }));
+        (SqlFence fence, FencingToken token) = writer switch
+        {
+            "leader" => (Fence, Token(1)),
+            "job" => (Fence, JobTokens.Create(Scope, Table, 1)),
+            _ => (otherGroup, FencingToken.Create($"{otherGroup.Scope}/1", 1, "a")),
+        };
+        await using (DbTransaction shown = await fence.BeginTransactionAsync(connection, token)) await shown.CommitAsync();
+
+        await connection.ExecuteAsync($"BEGIN; {Update}");
+        await request.ExecuteAsync($"INSERT INTO {Table}_parent VALUES (2)");
+
+        (await connection.ExecuteScalarAsync<int>($"SELECT count(*) FROM {Table}_parent")).ShouldBe(2);
+    }
+
     [SkippableFact]
     public async Task A_guard_stays_if_its_replacement_fails()
     {

@@ -148,17 +148,6 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
-IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
-SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
-WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
-SET /*! @tenure_partition */ = wanted;
-IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
-    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
-    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
-    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
-    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
-END IF;
-END IF;
 SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary) = CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), NULL);
 WHILE LENGTH(rest) > 0 DO
     SET wanted = CONCAT(wanted, IF(
@@ -174,7 +163,8 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
 END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
+WHERE scope = wanted LOCK IN SHARE MODE;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -194,8 +184,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF wanted <> '#' THEN SET /*! @tenure_partition */ = wanted; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
-END;
+END guard;
 DROP TRIGGER IF EXISTS tenure_the_table_insert;
 CREATE TRIGGER tenure_the_table_insert AFTER INSERT
 ON the_table FOR EACH ROW guard: BEGIN
@@ -217,17 +218,6 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
-IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
-SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
-WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
-SET /*! @tenure_partition */ = wanted;
-IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
-    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
-    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
-    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
-    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
-END IF;
-END IF;
 SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary) = CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), NULL);
 WHILE LENGTH(rest) > 0 DO
     SET wanted = CONCAT(wanted, IF(
@@ -243,7 +233,8 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
 END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
+WHERE scope = wanted LOCK IN SHARE MODE;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -263,8 +254,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF wanted <> '#' THEN SET /*! @tenure_partition */ = wanted; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
-END;
+END guard;
 DROP TRIGGER IF EXISTS tenure_the_table_insert2;
 DROP TRIGGER IF EXISTS tenure_the_table_update2;
 CREATE TRIGGER tenure_the_table_update2 AFTER UPDATE
@@ -287,17 +289,6 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
-IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
-SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
-WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
-SET /*! @tenure_partition */ = wanted;
-IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
-    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
-    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
-    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
-    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
-END IF;
-END IF;
 SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary) = CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), NULL);
 WHILE LENGTH(rest) > 0 DO
     SET wanted = CONCAT(wanted, IF(
@@ -313,7 +304,8 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
 END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
+WHERE scope = wanted LOCK IN SHARE MODE;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -333,8 +325,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF wanted <> '#' THEN SET /*! @tenure_partition */ = wanted; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
-END;
+END guard;
 DROP TRIGGER IF EXISTS tenure_the_table_update;
 CREATE TRIGGER tenure_the_table_update AFTER UPDATE
 ON the_table FOR EACH ROW guard: BEGIN
@@ -356,17 +359,6 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
-IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
-SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
-WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
-SET /*! @tenure_partition */ = wanted;
-IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
-    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
-    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
-    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
-    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
-END IF;
-END IF;
 SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary) = CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), CAST(CONVERT(NEW.the_column USING utf8mb4) AS binary), NULL);
 WHILE LENGTH(rest) > 0 DO
     SET wanted = CONCAT(wanted, IF(
@@ -382,7 +374,8 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
 END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
+WHERE scope = wanted LOCK IN SHARE MODE;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -402,8 +395,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF wanted <> '#' THEN SET /*! @tenure_partition */ = wanted; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
-END;
+END guard;
 DROP TRIGGER IF EXISTS tenure_the_table_update2;
 DROP TRIGGER IF EXISTS tenure_the_table_delete2;
 CREATE TRIGGER tenure_the_table_delete2 BEFORE DELETE
@@ -426,17 +430,6 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
-IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
-SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
-WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
-SET /*! @tenure_partition */ = wanted;
-IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
-    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
-    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
-    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
-    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
-END IF;
-END IF;
 SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary) = CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary), CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary), NULL);
 WHILE LENGTH(rest) > 0 DO
     SET wanted = CONCAT(wanted, IF(
@@ -452,7 +445,8 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
 END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
+WHERE scope = wanted LOCK IN SHARE MODE;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -472,8 +466,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF wanted <> '#' THEN SET /*! @tenure_partition */ = wanted; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
-END;
+END guard;
 DROP TRIGGER IF EXISTS tenure_the_table_delete;
 CREATE TRIGGER tenure_the_table_delete BEFORE DELETE
 ON the_table FOR EACH ROW guard: BEGIN
@@ -495,17 +500,6 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
-IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
-SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
-WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
-SET /*! @tenure_partition */ = wanted;
-IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
-    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
-    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
-    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
-    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
-END IF;
-END IF;
 SET wanted = 'the_tenants%2F', rest = IF(CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary) = CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary), CAST(CONVERT(OLD.the_column USING utf8mb4) AS binary), NULL);
 WHILE LENGTH(rest) > 0 DO
     SET wanted = CONCAT(wanted, IF(
@@ -521,7 +515,8 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
 END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT COALESCE(SUBSTRING(MAX(scope), 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
+WHERE scope = wanted LOCK IN SHARE MODE;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -541,8 +536,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
 END IF;
+IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK(CONCAT('tenure.condition.', CONNECTION_ID())) THEN
+SELECT COALESCE(MAX(scope), '#') INTO wanted FROM the_name
+WHERE scope BETWEEN 'the_group%2F' AND CONCAT(_ascii 'the_group%2F', _ascii x'7F') AND IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(COALESCE(token, '#'), 256), 40), '.', CONNECTION_ID()));
+IF wanted <> '#' THEN SET /*! @tenure_partition */ = wanted; END IF;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Only the leader of ''the_election'' or an owner in ''the_group'' or the row''s owner in ''the_tenants'' may change the_table. Write in ';
-END;
+END guard;
 DROP TRIGGER IF EXISTS tenure_the_table_delete2;
 
 -- MySqlGuards Drop
@@ -567,6 +573,11 @@ AND EXISTS (SELECT 1 FROM information_schema.columns WHERE table_schema = DATABA
 -- MySqlGuards FindWithoutRollback
 SELECT table_name, engine FROM information_schema.tables WHERE table_type <> 'SEQUENCE'
     AND engine IN (SELECT engine FROM information_schema.engines WHERE transactions = 'NO') AND table_schema = DATABASE() AND table_name = 'the_table'
+
+-- MySqlGuards ListSpoiled
+(SELECT CAST(GROUP_CONCAT(DISTINCT event_object_table ORDER BY event_object_table SEPARATOR ', ') AS char)
+FROM information_schema.triggers WHERE event_object_schema = DATABASE() /*M! AND FALSE */
+    AND LEFT(trigger_name, 7) = 'tenure_' AND RIGHT(action_statement, 4) = 'END;')
 
 -- MySqlPartitionFenceTable Add
 INSERT IGNORE INTO the_name (scope, format, number) VALUES ('the_scope', 1, 0);

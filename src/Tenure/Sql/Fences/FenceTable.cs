@@ -42,6 +42,9 @@ internal abstract class FenceTable(SqlProvider provider, string name)
 
     public PartitionStatements Partitions => field ??= provider.Partitions(name);
 
+    /// <summary>Runs at the first use of each database. Null if this kind of database does not need it.</summary>
+    public DumpCheck? Dumps { get; set; }
+
     public StorageCheck Storage => field ??= new StorageCheck(this);
 
     /// <summary>

@@ -65,6 +65,8 @@ public sealed partial class SqlFence
         ref FenceTable? cache = ref sharesSessions ? ref _sharedTable : ref _table;
         FenceTable? last = cache;
         if (last is not null && last.Provider == provider && last.PoolKeepsMarks == poolKeepsMarks) return last;
-        return cache = provider.Fences(_options.Table, IsGroup || sharesSessions, poolKeepsMarks);
+        FenceTable table = provider.Fences(_options.Table, IsGroup || sharesSessions, poolKeepsMarks);
+        table.Dumps = Dumps.For(provider);
+        return cache = table;
     }
 }

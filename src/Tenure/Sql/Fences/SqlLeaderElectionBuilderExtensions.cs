@@ -41,6 +41,7 @@ public static class SqlLeaderElectionBuilderExtensions
         // A later call may make the election a group.
         Lazy<SqlFence> fence = new(() => builder.IsGroup ? SqlFence.ForGroup(name, options) : ofElection);
         builder.Services.AddKeyedSingleton(name, (_, _) => fence.Value);
+        builder.Services.AddSingleton(_ => fence.Value.Dumps);
         builder.Services.TryAddTransient(Resolve);
         GuardRefusals.Watch();
         if (options?.PerTenant == true) return builder.WithFence(_ => fence.Value.WithoutDatabase());

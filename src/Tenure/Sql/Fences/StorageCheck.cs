@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Data;
 using System.Data.Common;
 using Microsoft.Extensions.Logging;
 
@@ -34,6 +35,15 @@ internal sealed class StorageCheck(FenceTable table)
         if (!isFirst || token.Writes?.Logger is not ILogger logger) return;
         if (await ListAsync(row, table.AllWithoutRollback!, cancellationToken) is { } others)
             logger.TablesCannotRollBack(row.Scope, row.Place.Database, others);
+        try
+        {
+            if (table.Dumps is { } dumps) await dumps.RunAsync(row.Connection, logger, cancellationToken);
+        }
+        catch (DbException exception) when (row.Connection.State == ConnectionState.Open)
+        {
+            // A server or proxy that refuses this query must not keep the leader from writing.
+            logger.GuardCheckFailed(exception, row.Scope);
+        }
     }
 
     private static async Task<string?> ListAsync(FenceRow row, string query, CancellationToken cancellationToken)

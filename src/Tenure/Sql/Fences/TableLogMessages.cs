@@ -22,4 +22,7 @@ internal static partial class TableLogMessages
 
     [LoggerMessage(893, LogLevel.Debug, "Election '{Election}': a check of guards has failed, and will be repeated")]
     public static partial void GuardCheckFailed(this ILogger logger, Exception exception, string election);
+
+    [LoggerMessage(894, LogLevel.Warning, "Election '{Election}': {Problem}")]
+    public static partial void GuardSpoilsDumps(this ILogger logger, string election, string problem);
 }

@@ -25,6 +25,16 @@ internal sealed class MySqlGuards : SqlGuards
 
     public override string EndBypass => $"SET {Bypass} = NULL;";
 
+    /// <remarks>
+    /// MariaDB never stores the semicolon, and would open a file for each table. The parenthesis keeps ProxySQL from
+    /// sending the query to a replica.
+    /// </remarks>
+    public override string ListSpoiled => """
+        (SELECT CAST(GROUP_CONCAT(DISTINCT event_object_table ORDER BY event_object_table SEPARATOR ', ') AS char)
+        FROM information_schema.triggers WHERE event_object_schema = DATABASE() /*M! AND FALSE */
+            AND LEFT(trigger_name, 7) = 'tenure_' AND RIGHT(action_statement, 4) = 'END;')
+        """;
+
     public override string Create(TableGuard guard) => Lines(Statements(guard).Select(statement => $"{statement};"));
 
     /// <remarks>The client would end a trigger at its first semicolon.</remarks>
@@ -105,6 +115,10 @@ internal sealed class MySqlGuards : SqlGuards
     private static string Timing(TableGuard guard, string change) =>
         guard.Columns.Any() && change != "DELETE" ? "AFTER" : "BEFORE";
 
+    /// <remarks>
+    /// Without the label at the end, MySQL would store the semicolon after the statement, and a dump with it cannot be
+    /// loaded. The searches come last, because they read without a lock, which fixes the transaction's snapshot.
+    /// </remarks>
     private static string CreateTrigger(TableGuard guard, string change, string purpose) => $"""
         CREATE TRIGGER {Trigger(guard.Table, purpose)} {Timing(guard, change)} {change}
         ON {guard.Table} FOR EACH ROW guard: BEGIN
@@ -114,12 +128,12 @@ internal sealed class MySqlGuards : SqlGuards
         IF IS_USED_LOCK({MySqlPool.UnresetMark}) THEN {Signal($"{SqlName.Parse(guard.Table).Text} is guarded: {MySqlPool.Fix}")} END IF;
         {Lines(guard.Writers.Select(writer => Accept(guard.Fences, writer, change)))}
         {Lines(guard.MembershipPrefixes.Select(prefix => AcceptJob(guard.Fences, prefix)))}
+        {Lines(guard.Writers.Select(writer => Search(guard.Fences, writer)).OfType<string>())}
         {Signal(guard.Refusal)}
-        END
+        END guard
         """;
 
     /// <summary>Leaves the trigger if the session has shown a present token of the writer.</summary>
-    /// <remarks>The search may lock the rows that it reads, so it runs only in a session that has shown some partition's token.</remarks>
     private static string Accept(string fences, GuardWriter writer, string change) => writer switch
     {
         { IsGroup: false } => $"SET wanted = '{writer.Key}';\n{AcceptWanted(fences)}",
@@ -127,23 +141,42 @@ internal sealed class MySqlGuards : SqlGuards
         _ => $"""
             SET wanted = IF(LEFT({Hint}, {writer.Key.Length}) = CAST('{writer.Key}' AS binary), {Hint}, '#');
             {AcceptWanted(fences)}
-            IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK({PartitionConditionMark}) THEN
-            SELECT COALESCE(MAX(scope), '#') INTO wanted FROM {fences}
-            WHERE scope BETWEEN '{writer.Key}' AND CONCAT(_ascii '{writer.Key}', _ascii x'7F') AND {HasMark("COALESCE(token, '#')")};
-            SET {Hint} = wanted;
-            {AcceptWanted(fences)}
-            END IF;
             """,
     };
 
-    /// <summary>Leaves the trigger if the session has shown the present token of a job of the set.</summary>
-    /// <remarks>The search may lock the rows of other jobs, so only a condition uses it, which sets no hint.</remarks>
+    /// <summary>Leaves the trigger if the session's latest transaction has shown the present token of a job of the set.</summary>
+    /// <remarks>The read takes a lock only to leave the snapshot open. No raise changes a membership's row.</remarks>
     private static string AcceptJob(string fences, string prefix) => $"""
         IF /*! @tenure_token */ IS NOT NULL THEN
         SET wanted = CONCAT('{prefix}', CONVERT({Hint} USING ascii));
-        SELECT COALESCE(SUBSTRING(MAX(scope), {prefix.Length + 1}), '#') INTO wanted FROM {fences} WHERE scope = wanted;
+        SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, {prefix.Length + 1}), '#') INTO wanted FROM {fences}
+        WHERE scope = wanted LOCK IN SHARE MODE;
         {AcceptWanted(fences)}
         END IF;
+        """;
+
+    /// <summary>Finds the partition or job of a condition, which sets no hint. Null if the row names its partition.</summary>
+    /// <remarks>
+    /// A lock on all these rows would delay the takeovers of other owners. Some settings make the server take it anyway, so
+    /// the search runs only in a session that has shown some partition's or job's token.
+    /// </remarks>
+    private static string? Search(string fences, GuardWriter writer) => writer switch
+    {
+        { IsGroup: false } => SearchJobs(fences, FenceRow.MembershipPrefix(writer.Name)),
+        { Column: null } => SearchPartitions(fences, writer.Key),
+        _ => null,
+    };
+
+    private static string SearchPartitions(string fences, string prefix) => $"""
+        IF /*! @tenure_token */ IS NOT NULL OR IS_USED_LOCK({PartitionConditionMark}) THEN
+        SELECT COALESCE(MAX(scope), '#') INTO wanted FROM {fences}
+        WHERE scope BETWEEN '{prefix}' AND CONCAT(_ascii '{prefix}', _ascii x'7F') AND {HasMark("COALESCE(token, '#')")};
+        IF wanted <> '#' THEN SET {Hint} = wanted; END IF;
+        {AcceptWanted(fences)}
+        END IF;
+        """;
+
+    private static string SearchJobs(string fences, string prefix) => $"""
         IF IS_USED_LOCK({PartitionConditionMark}) THEN
         SELECT COALESCE(MAX(job.scope), '#') INTO wanted FROM {fences} AS membership
             STRAIGHT_JOIN {fences} AS job ON job.scope = SUBSTRING(membership.scope, {prefix.Length + 1})

@@ -5,6 +5,8 @@ public sealed partial class SqlFence
 {
     internal string TableName => _options.Table;
 
+    internal DumpCheck Dumps => LazyInitializer.EnsureInitialized(ref field, () => new DumpCheck(Scope));
+
     /// <inheritdoc cref="GuardScript(SqlDialect, string, SqlGuardOptions)"/>
     public string GuardScript(SqlDialect dialect, string table) => GuardScript(dialect, table, new SqlGuardOptions());
 

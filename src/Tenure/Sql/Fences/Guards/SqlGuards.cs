@@ -16,6 +16,12 @@ internal abstract class SqlGuards
     /// </summary>
     public virtual string? ReadSchemaChoice => null;
 
+    /// <summary>
+    /// Selects one text with the tables of the session's database whose guards spoil its dumps, or NULL. Null if no
+    /// version has created such a guard.
+    /// </summary>
+    public virtual string? ListSpoiled => null;
+
     /// <summary>Creates the guard, in place of the one that the table has. One command can run the text.</summary>
     public abstract string Create(TableGuard guard);
 
