@@ -6,7 +6,9 @@ using MySqlConnector;
 namespace Tenure.Hosting.Tests;
 
 /// <summary>The database of a <see cref="ShopService"/>, as another program sees it.</summary>
-internal sealed class ShopDatabase(IDatabaseServer? server) : IAsyncDisposable
+/// <param name="server">Null for SQLite.</param>
+/// <param name="copyName">The name of a further database on a server that belongs to another object.</param>
+internal sealed class ShopDatabase(IDatabaseServer? server, string? copyName = null) : IAsyncDisposable
 {
     private readonly TempFolder _folder = new(inMemory: true);
 
@@ -14,13 +16,17 @@ internal sealed class ShopDatabase(IDatabaseServer? server) : IAsyncDisposable
 
     public bool IsPostgres => server is PostgresServer;
 
+    public string ConnectionString => server is null ? SqliteFile : $"{server.ConnectionString};Database={Name}";
+
+    private string Name => copyName ?? (IsPostgres ? "postgres" : "app");
+
     private string SqliteFile => $"Data Source={_folder["shop.db"]};Pooling=false";
 
     /// <summary>The arguments with which the database's own programs find it.</summary>
     private string Place => server switch
     {
-        PostgresServer postgres => $"-h 127.0.0.1 -p {postgres.Port} -U postgres postgres",
-        MySqlServer maria => $"--no-defaults -h 127.0.0.1 -P {maria.Port} -u root app",
+        PostgresServer postgres => $"-h 127.0.0.1 -p {postgres.Port} -U postgres -d {Name}",
+        MySqlServer maria => $"--no-defaults -h 127.0.0.1 -P {maria.Port} -u root {Name}",
         _ => $"'{_folder["shop.db"]}'",
     };
 
@@ -28,23 +34,25 @@ internal sealed class ShopDatabase(IDatabaseServer? server) : IAsyncDisposable
     {
         "postgres" => await PostgresServer.StartAsync(),
         "mysql" => await MySqlServer.StartMariaDbAsync(),
+        "oracle-mysql" => await MySqlServer.StartMySqlAsync(),
         _ => null,
     });
 
     /// <summary>Each program gets a pool of its own or none, as if it were another process.</summary>
     public Action<DbContextOptionsBuilder> For(string program) => options => _ = server switch
     {
-        PostgresServer => options.UseNpgsql($"{server.ConnectionString};Application Name={program}"),
-        MySqlServer => options.UseMySql(
-            $"{server.ConnectionString};Application Name={program}", new MariaDbServerVersion("10.11")),
+        PostgresServer => options.UseNpgsql($"{ConnectionString};Application Name={program}"),
+        MySqlServer mySql => options.UseMySql(
+            $"{ConnectionString};Application Name={program}",
+            mySql.IsMariaDb ? new MariaDbServerVersion("10.11") : new MySqlServerVersion("8.4")),
         _ => options.UseSqlite(SqliteFile),
     };
 
     public LeaderElection OpenElection(string name) => server switch
     {
         PostgresServer =>
-            PostgresElection.Create(name, new PostgresOptions { ConnectionString = server.ConnectionString }),
-        MySqlServer => SqlElection.Create(name, () => new MySqlConnection(server.ConnectionString)),
+            PostgresElection.Create(name, new PostgresOptions { ConnectionString = ConnectionString }),
+        MySqlServer => SqlElection.Create(name, () => new MySqlConnection(ConnectionString)),
         _ => SqlElection.Create(name, () => new SqliteConnection(SqliteFile)),
     };
 
@@ -61,6 +69,56 @@ internal sealed class ShopDatabase(IDatabaseServer? server) : IAsyncDisposable
         MySqlServer => $"mariadb {Place} <'{file}'",
         _ => $"{Installed.Program("sqlite3", "sqlite3")} -bail {Place} <'{file}'",
     });
+
+    /// <summary>Dumps this database with the default options of its own tools, and loads the dump into a new one.</summary>
+    /// <param name="name">The new database's name.</param>
+    /// <param name="isArchive">Whether to use PostgreSQL's custom format.</param>
+    public async Task<ShopDatabase> CopyAsync(string name, bool isArchive = false)
+    {
+        ShopDatabase copy = new(server, name);
+        string dump = $"'{copy._folder["dump"]}'";
+        await RunAsync(server switch
+        {
+            PostgresServer => $"psql -X {Place} -c 'CREATE DATABASE {name}' && " + (isArchive
+                ? $"pg_dump -Fc {Place} >{dump} && pg_restore {copy.Place} {dump}"
+                : $"pg_dump {Place} >{dump} && psql -X -v ON_ERROR_STOP=1 {copy.Place} <{dump}"),
+            MySqlServer mySql => $"{mySql.Dumper} {Name} >{dump} && {Create(mySql, name)} && {mySql.Client} {name} <{dump}",
+            _ => $"{Installed.Program("sqlite3", "sqlite3")} {Place} '.timeout 30000' .dump >{dump} && sqlite3 -bail {copy.Place} <{dump}",
+        });
+        return copy;
+    }
+
+    /// <summary>A shell command that creates a database. MySQL loads a dump only if it has not seen the dump's transactions.</summary>
+    public static string Create(MySqlServer server, string name) =>
+        $"{server.Client} -e \"CREATE DATABASE {name}; GRANT ALL ON {name}.* TO app@'%'"
+        + $"{(server.IsMariaDb ? "" : "; RESET BINARY LOGS AND GTIDS")}\"";
+
+    /// <summary>Appends to a tenant's log, with the token of this start.</summary>
+    public async Task AppendAsync(TenantStart start, byte[] content)
+    {
+        await using DbContext context = Open();
+        SqlFence fence = SqlFence.ForGroup("tenants");
+        FencingToken token = FencingToken.Create($"tenants/{start.Tenant}", start.Token, start.Replica);
+        await fence.ExecuteAsync(
+            context.Database.GetDbConnection(),
+            token,
+            (_, transaction, cancellationToken) => fence.AppendLogAsync(transaction, token, content, cancellationToken));
+    }
+
+    public async Task<IReadOnlyList<SqlLogEntry>> ReadLogAsync(string tenant)
+    {
+        await using DbContext context = Open();
+        return await SqlFence.ForGroup("tenants").ReadPartitionLogAsync(context.Database.GetDbConnection(), tenant, after: 0, maxCount: 9);
+    }
+
+    /// <summary>Returns the token with which a replica leads the election <c>relay</c>.</summary>
+    public async Task<long> RelayTokenOfAsync(string replica)
+    {
+        using LeaderElection relay = OpenElection("relay");
+        LeaderInfo leader = await Eventually.HasAsync($"'{replica}' leads", async token =>
+            await relay.GetLeaderAsync(token) is { } found && found.CandidateId == replica ? found : null);
+        return leader.TokenNumber;
+    }
 
     /// <summary>Leaves what a restore to the time before the first reminder would.</summary>
     public async Task LoseRemindersAsync()
@@ -107,7 +165,7 @@ internal sealed class ShopDatabase(IDatabaseServer? server) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (server is not null) await server.DisposeAsync();
+        if (server is not null && copyName is null) await server.DisposeAsync();
         _folder.Dispose();
     }
 
