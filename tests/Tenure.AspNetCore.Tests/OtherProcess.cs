@@ -11,6 +11,7 @@ internal static class OtherProcess
         [TextService.Verb, var folder] => TextService.RunAsync(folder),
         [RemoteText.Verb, var address] => FencedWriter.RunAsync(new RemoteText(new Uri(address))),
         [GrpcFenceContractTests.Verb, var address, var scope] => GrpcFenceContractTests.RunAsync(new Uri(address), scope),
+        ["--applicationName=Tenure.AspNetCore.Tests"] => BuildTimeDocumentTests.RunServiceAsync(arguments),
         _ => Task.FromResult(2),
     };
 }

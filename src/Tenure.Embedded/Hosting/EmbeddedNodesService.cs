@@ -17,7 +17,9 @@ internal sealed class EmbeddedNodesService(
     BackendOverride? inMemory = null)
     : IHostedLifecycleService
 {
-    public Task StartingAsync(CancellationToken cancellationToken) => inMemory is not null ? Task.CompletedTask : Task.WhenAll(
+    private bool NeedsNoNodes => inMemory is not null || DocumentTool.IsRunning;
+
+    public Task StartingAsync(CancellationToken cancellationToken) => NeedsNoNodes ? Task.CompletedTask : Task.WhenAll(
         elections.Select(each => nodes.Of(options.Get(each.Election))).Distinct().Select(node => node.StartAsync()))
             .WaitAsync(cancellationToken);
 

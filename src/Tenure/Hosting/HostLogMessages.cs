@@ -17,6 +17,10 @@ internal static partial class HostLogMessages
         + "Set a longer HostOptions.ShutdownTimeout, or others may have to wait until the lease expires")]
     public static partial void DrainCutShort(this ILogger logger, string election, TimeSpan shutdownTimeout, TimeSpan drainTimeout);
 
+    [LoggerMessage(566, LogLevel.Information,
+        "Election '{Election}': no job or work runs, because this process only generates OpenAPI documents")]
+    public static partial void WorkSkipped(this ILogger logger, string election);
+
     [LoggerMessage(231, LogLevel.Warning,
         "Election '{Election}': {Fence} has not responded within {Limit}, so the host starts without its check. "
         + "Each leadership checks it again")]

@@ -48,7 +48,7 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         IWorkload? workload = hosted.Registration.Workload;
-        if (workload is null || hosted.Services.GetService<ManualRuns>() is not null) return;
+        if (workload is null || hosted.Services.GetService<ManualRuns>() is not null || DocumentTool.IsRunning) return;
         TimeSpan drainTimeout = _election.Options.DrainTimeout;
         if (_host.ShutdownTimeout < drainTimeout) hosted.Logger.DrainCutShort(_election.Name, _host.ShutdownTimeout, drainTimeout);
         using CancellationTokenSource stopping = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
@@ -86,10 +86,13 @@ internal sealed partial class WorkloadService(HostedElection hosted) : Backgroun
         StartupChecks.CheckWorkload(hosted);
         _startup = hosted.Services.GetRequiredService<StartupGate>();
         _startup.Expect();
+        if (DocumentTool.IsRunning) hosted.Logger.WorkSkipped(hosted.Name);
     }
 
     private async Task RunCheckAsync(Func<Task> check)
     {
+        // A build may have no database, and has run no step that creates the fence.
+        if (DocumentTool.IsRunning) return;
         try
         {
             await check();

@@ -21,4 +21,8 @@ internal static partial class StartupLogMessages
     [LoggerMessage(564, LogLevel.Warning,
         "Election '{Election}': this replica has lost its lease in the startup step '{Step}', which one replica now runs again")]
     public static partial void StepInterrupted(this ILogger logger, string election, string step);
+
+    [LoggerMessage(565, LogLevel.Information,
+        "Election '{Election}': the startup step '{Step}' does not run, because this process only generates OpenAPI documents")]
+    public static partial void StepSkipped(this ILogger logger, string election, string step);
 }

@@ -34,6 +34,12 @@ internal sealed class StartupService(IServiceProvider services) : IHostedLifecyc
         foreach (StartupStep step in services.GetServices<StartupStep>())
         {
             HostedElection hosted = services.GetRequiredKeyedService<HostedElection>(step.Owner);
+            if (DocumentTool.IsRunning)
+            {
+                hosted.Logger.StepSkipped(step.Owner, step.Name);
+                continue;
+            }
+
             StartupChecks.CheckBackend(hosted);
             if (step.FindProblem(hosted) is { } problem) throw new StartupStepException(step, problem);
             runners.Add(new StepRunner(hosted, step, stopping));

@@ -1,0 +1,13 @@
+using System.Reflection;
+
+namespace Tenure;
+
+/// <summary>
+/// The tool that generates OpenAPI documents at build time. It starts the application with all hosted services, and with the
+/// configured database. A build must not migrate that, campaign or run jobs.
+/// </summary>
+internal static class DocumentTool
+{
+    /// <summary>ASP.NET Core's manual recommends this check, in its section on build-time document generation.</summary>
+    public static bool IsRunning { get; } = Assembly.GetEntryAssembly()?.GetName().Name == "GetDocument.Insider";
+}
