@@ -3,6 +3,8 @@
 //     createdb catalog
 //     dotnet run -- --urls http://localhost:5001 --ConnectionStrings:Catalog 'Host=127.0.0.1;Database=catalog;Username=postgres'
 //     curl localhost:5001/products
+//
+// With `migrate` as its last argument, it only runs the steps, as a job before a deployment does.
 
 using Microsoft.EntityFrameworkCore;
 
@@ -22,4 +24,5 @@ builder.Services.AddLeaderElection("catalog")
 
 await using WebApplication app = builder.Build();
 app.MapGet("/products", (Catalog db) => db.Products.Select(product => product.Name).ToListAsync());
-await app.RunAsync();
+if (args is [.., "migrate"]) await app.RunStartupStepsAsync();
+else await app.RunAsync();

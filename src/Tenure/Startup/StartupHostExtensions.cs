@@ -11,9 +11,12 @@ public static class StartupHostExtensions
     /// code before <c>Run</c>, or the constructor of a hosted service, needs their results.
     /// </summary>
     /// <exception cref="Tenure.StartupStepException">A step has failed, or the wait for it has timed out.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled, or the host was stopped, for example by SIGTERM.</exception>
     public static Task RunStartupStepsAsync(this IHost host, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(host);
-        return host.Services.GetService<StartupService>()?.StartingAsync(cancellationToken) ?? Task.CompletedTask;
+        if (host.Services.GetService<StartupService>() is not { } steps) return Task.CompletedTask;
+        return StartupStop.HandleSignalsAsync(
+            host.Services.GetService<IHostApplicationLifetime>(), () => steps.StartingAsync(cancellationToken));
     }
 }

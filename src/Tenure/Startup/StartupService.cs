@@ -11,7 +11,8 @@ internal sealed class StartupService(IServiceProvider services) : IHostedLifecyc
 
     /// <summary>The host calls this before it starts any service, such as the web server, also if it starts them concurrently.</summary>
     public Task StartingAsync(CancellationToken cancellationToken) =>
-        LazyInitializer.EnsureInitialized(ref _steps, ref _gate, () => Task.Run(() => RunAsync(cancellationToken), cancellationToken));
+        LazyInitializer.EnsureInitialized(
+            ref _steps, ref _gate, () => Task.Run(() => RunAsync(cancellationToken), CancellationToken.None));
 
     /// <summary>A decorator may hide all other methods. This one blocks, or a host that starts concurrently would not wait.</summary>
     public Task StartAsync(CancellationToken cancellationToken)
@@ -28,7 +29,24 @@ internal sealed class StartupService(IServiceProvider services) : IHostedLifecyc
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    private async Task RunAsync(CancellationToken stopping)
+    private async Task RunAsync(CancellationToken cancellationToken)
+    {
+        CancellationToken stopping = services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stopping);
+        try
+        {
+            await RunStepsAsync(either.Token);
+            if (stopping.IsCancellationRequested)
+                throw new OperationCanceledException("The host was told to stop as its last startup step ended.", stopping);
+        }
+        catch (OperationCanceledException stop) when (stopping.IsCancellationRequested)
+        {
+            StartupStop.PrepareExit(stop);
+            throw;
+        }
+    }
+
+    private async Task RunStepsAsync(CancellationToken stopping)
     {
         List<StepRunner> runners = [];
         foreach (StartupStep step in services.GetServices<StartupStep>())

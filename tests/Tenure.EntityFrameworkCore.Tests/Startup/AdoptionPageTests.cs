@@ -94,7 +94,8 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
             .UsePostgres()
             .WithSqlFence()
             .ExecuteOnceAtStartup("seed", version: "1", (connection, transaction, token) =>
-                connection.ExecuteAsync("INSERT INTO orders (text) VALUES ('sample')", transaction: transaction));
+                connection.ExecuteAsync(new CommandDefinition(
+                    "INSERT INTO orders (text) VALUES ('sample')", transaction: transaction, cancellationToken: token)));
         using IHost app = builder.Build();
 
         await app.RunStartupStepsAsync();

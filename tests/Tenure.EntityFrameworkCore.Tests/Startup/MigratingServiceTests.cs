@@ -42,11 +42,23 @@ public sealed class MigratingServiceTests(SharedPostgres postgres) : IClassFixtu
             await StartTogetherAsync(replicas: 5, gate: 1 + (round % 2), round % 3 == 0 ? Signal.Kill : null);
     }
 
-    private static ChildProcess Start(string database, int number) => ChildProcess.Start(
+    [SkippableFact]
+    public Task SIGTERM_cancels_the_migration_of_RunStartupStepsAsync() => StopAsync("migrate", Signal.Terminate, isJob: true);
+
+    [SkippableFact]
+    public Task SIGINT_cancels_the_seed_of_a_starting_host() => StopAsync("seed", Signal.Interrupt, isJob: false);
+
+    [SkippableTheory]
+    [Trait("Category", "All")]
+    [InlineData("seed", Signal.Interrupt, true)]
+    [InlineData("migrate", Signal.Terminate, false)]
+    public Task Each_signal_cancels_the_other_step_too(string step, Signal signal, bool isJob) => StopAsync(step, signal, isJob);
+
+    private static ChildProcess Start(string database, int number, params string[] more) => ChildProcess.Start(
         "dotnet",
         [
             SampleSuite.Built("MigratingService"), "--urls=http://127.0.0.1:0", "--Election:LeaseDuration=00:00:05",
-            $"--ConnectionStrings:Catalog={database};Pooling=true;Command Timeout=300;Application Name={number}",
+            $"--ConnectionStrings:Catalog={database};Pooling=true;Command Timeout=300;Application Name={number}", .. more,
         ]);
 
     /// <summary>Sends a request as soon as the replica listens.</summary>
@@ -61,11 +73,37 @@ public sealed class MigratingServiceTests(SharedPostgres postgres) : IClassFixtu
         return await client.GetStringAsync($"{line.Split(Listening)[1]}/products");
     }
 
-    private async Task StartTogetherAsync(int replicas, int gate, Signal? signal)
+    private async Task<(PostgresServer Server, string Name, string Database)> CreateDatabaseAsync()
     {
         PostgresServer server = await postgres.Server;
-        string name = $"catalog_{Guid.NewGuid():N}", database = $"{server.ConnectionString};Database={name};Pooling=false";
+        string name = $"catalog_{Guid.NewGuid():N}";
         await server.AskAsync($"CREATE DATABASE {name}");
+        return (server, name, $"{server.ConnectionString};Database={name};Pooling=false");
+    }
+
+    private async Task StopAsync(string step, Signal signal, bool isJob)
+    {
+        (_, _, string database) = await CreateDatabaseAsync();
+        await using NpgsqlConnection test = new(database);
+        await test.OpenAsync();
+        await test.ExecuteAsync($"{Gates}; SELECT pg_advisory_lock({(step == "migrate" ? 1 : 2)})");
+        await using ChildProcess replica = Start(database, 0, "--Election:LeaseDuration=00:05:00", isJob ? "migrate" : "serve");
+        await Eventually.HasAsync("the step runs", _ => test.ExecuteScalarAsync<string>(FindHeld));
+
+        replica.Send(signal);
+
+        (await replica.WaitForExitAsync()).ShouldBe(1, $"{replica.Errors}");
+        replica.Errors.Lines.ShouldHaveSingleItem().ShouldEndWith($"before the startup step '{step}' had succeeded.");
+        replica.Output.ToString().ShouldNotContain(Listening);
+        (await test.ExecuteScalarAsync<string>(FindHeld)).ShouldBeNull();
+        await using ServiceProvider observer =
+            new ServiceCollection().AddLeaderElection($"catalog.startup.{step}").UsePostgres(database).Services.BuildServiceProvider();
+        (await observer.GetRequiredService<ILeaderElection>().GetLeaderAsync()).ShouldBeNull();
+    }
+
+    private async Task StartTogetherAsync(int replicas, int gate, Signal? signal)
+    {
+        (PostgresServer server, string name, string database) = await CreateDatabaseAsync();
         await using NpgsqlConnection test = new(database);
         await test.OpenAsync();
         await test.ExecuteAsync($"{Gates}; SELECT pg_advisory_lock({gate})");

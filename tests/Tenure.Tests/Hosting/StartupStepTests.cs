@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Tenure.Tests.Hosting;
 
 /// <summary>The rules of <c>RunAtStartup</c>, with replicas that share their elections in memory.</summary>
+[Collection(nameof(Environment.ExitCode))]
 public sealed class StartupStepTests : IDisposable
 {
     private const string StepElection = "work.startup.migrate";
@@ -93,6 +94,7 @@ public sealed class StartupStepTests : IDisposable
         stopped.Get<IHostApplicationLifetime>().StopApplication();
 
         await Should.ThrowAsync<OperationCanceledException>(start);
+        Environment.ExitCode.ShouldBe(1, "a job that catches the exception must not look successful");
         await Replica("b", _ => Task.CompletedTask, "1").StartAsync();
         _events.ShouldBe(["a migrates", "b migrates", "b starts"]);
     }
@@ -131,6 +133,7 @@ public sealed class StartupStepTests : IDisposable
     {
         foreach (IHost host in _hosts) host.Dispose();
         _log.Dispose();
+        Environment.ExitCode = 0;
     }
 
     private IVersionedObject Record() => LeaderElection.CreateInMemory(StepElection, _elections).OpenRecord("versions");
