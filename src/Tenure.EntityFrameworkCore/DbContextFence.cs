@@ -21,6 +21,8 @@ internal class DbContextFence<TContext>(IServiceProvider services, SqlFence fenc
 
     public bool BatchesRaises => Jobs.Works;
 
+    public DbDataSource Source => new ContextDataSource(services, typeof(TContext));
+
     private JobRaiser Jobs => LazyInitializer.EnsureInitialized(ref field, () => new JobRaiser(fence, this));
 
     /// <exception cref="InvalidOperationException">The context's writes would not be fenced.</exception>

@@ -18,6 +18,8 @@ internal sealed class DataStep(string owner, string name, string version, TimeSp
         return hosted.Registration.HasFence ? null : "ExecuteOnceAtStartup needs a fence. Add FenceDbContext or WithSqlFence.";
     }
 
+    public override IDatabaseFence? FindDatabase(HostedElection hosted) => FindFence(hosted);
+
     public override async Task<StepState> ReadAsync(HostedElection hosted, LeaderElection candidate, CancellationToken cancellationToken)
     {
         try

@@ -1,3 +1,7 @@
+using System.Data.Common;
+using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+using Tenure.InMemory;
 using Tenure.Jobs;
 
 namespace Tenure.Startup;
@@ -9,6 +13,7 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
     private const int MaxTurns = 3;
 
     private static readonly TimeSpan ReminderInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LockPollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly ElectionRuntime _runtime = hosted.Election.Runtime;
     private volatile LeaderInfo? _holder;
@@ -19,6 +24,8 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
     {
         try
         {
+            stopping.ThrowIfCancellationRequested();
+            using MachineLock? amongTestHosts = await LockMachineAsync();
             for (int turn = 1; !await TryRunAsync(); turn++)
             {
                 if (turn == MaxTurns)
@@ -38,6 +45,39 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
             // Without an exception, the host would go on to start its services.
             throw new OperationCanceledException(
                 $"The host was told to stop, or its start timed out, before the startup step '{step.Name}' had succeeded.", stopping);
+        }
+    }
+
+    /// <summary>Returns null unless the election is in memory. It waits by the real clock, because the leases may follow a fake.</summary>
+    private async Task<MachineLock?> LockMachineAsync()
+    {
+        const string Other = "another host of this machine";
+        if (hosted.Election.Backend is not InMemoryElectionBackend || hosted.Services.GetService<InMemoryElections>() is not { } own)
+            return null;
+        string name = $"{step.Election} {ReadDatabaseName()}";
+        long began = Stopwatch.GetTimestamp();
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            if (MachineLock.TryTake(name, own) is { } taken) return taken;
+            if (isFirst) hosted.Logger.StepAwaited(step.Owner, step.Name, Other, step.WaitTimeout);
+            if (Stopwatch.GetElapsedTime(began) >= step.WaitTimeout)
+                throw new StartupStepException(step, $"this replica has waited {step.WaitTimeout} for {Other}, which runs it.");
+            await Task.Delay(LockPollInterval, stopping);
+        }
+    }
+
+    /// <summary>Tests with a database each need not wait for each other. Returns null if the database is unknown.</summary>
+    private string? ReadDatabaseName()
+    {
+        try
+        {
+            using DbConnection? connection = step.FindDatabase(hosted)?.Source.CreateConnection();
+            return connection is null ? null : $"{connection.DataSource} {connection.Database}";
+        }
+        catch (Exception)
+        {
+            // The application's code creates a fence and its context, and may need a tenant, or the result of this step.
+            return null;
         }
     }
 

@@ -36,6 +36,23 @@ public sealed class StartupStepTests : IDisposable
     }
 
     [Fact]
+    public async Task Hosts_with_elections_of_their_own_take_turns_too()
+    {
+        TaskCompletionSource finish = new();
+        Task first = Replica("a", _ => finish.Task).StartAsync();
+        await Eventually.IsTrueAsync("a runs the step", () => !_events.IsEmpty);
+
+        Task late = Replica("late", _ => Task.CompletedTask, waitTimeout: TimeSpan.FromMilliseconds(50), own: new()).StartAsync();
+        (await Should.ThrowAsync<StartupStepException>(late)).Message.ShouldEndWith("for another host of this machine, which runs it.");
+        Task second = Replica("b", _ => Task.CompletedTask, own: new()).RunStartupStepsAsync();
+        await LogsAsync("waiting up to 00:10:00 for 'another host of this machine'");
+        finish.SetResult();
+        await Task.WhenAll(first, second);
+
+        _events.ShouldBe(["a migrates", "a starts", "b migrates"], ignoreOrder: true);
+    }
+
+    [Fact]
     public async Task A_version_runs_until_it_has_succeeded_and_not_again_after_a_rollback()
     {
         StartupStepException failure = await Should.ThrowAsync<StartupStepException>(
@@ -141,13 +158,15 @@ public sealed class StartupStepTests : IDisposable
     private Task LogsAsync(string text) =>
         Eventually.IsTrueAsync(text, () => _log.Lines.Any(line => line.Text.Contains(text, StringComparison.Ordinal)));
 
-    private IHost Replica(string name, Func<CancellationToken, Task> step, string? version = null, TimeSpan? waitTimeout = null)
+    private IHost Replica(
+        string name, Func<CancellationToken, Task> step, string? version = null, TimeSpan? waitTimeout = null,
+        InMemoryElections? own = null)
     {
         _hosts.Add(TestHost.Build(election =>
         {
             election.Services.AddHostedService(_ => new Server(() => _events.Enqueue($"{name} starts")))
                 .Configure<HostOptions>(host => host.ServicesStartConcurrently = true)
-                .AddSingleton<ILoggerProvider>(_log).UseInMemoryElections(_elections);
+                .AddSingleton<ILoggerProvider>(_log).UseInMemoryElections(own ?? _elections);
             election.Configure(options => (options.CandidateId, options.LeaseDuration) = (name, TimeSpan.FromMinutes(5)))
                 .Configure(options => options.RenewInterval = TimeSpan.FromMilliseconds(200))
                 .RunAtStartup("migrate", RunAsync, version, waitTimeout);

@@ -7,6 +7,8 @@ internal class DataSourceFence(SqlFence sqlFence, DbDataSource source) : IDataba
 {
     public bool BatchesRaises => Jobs.Works;
 
+    public DbDataSource Source => source;
+
     private JobRaiser Jobs => LazyInitializer.EnsureInitialized(ref field, () => new JobRaiser(sqlFence, this));
 
     public async Task RaiseAsync(FencingToken token, CancellationToken cancellationToken = default)

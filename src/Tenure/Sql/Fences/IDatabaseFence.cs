@@ -5,6 +5,9 @@ namespace Tenure;
 /// <summary>A host's fence in a SQL database, whether its connections come from a data source or from an ORM.</summary>
 internal interface IDatabaseFence : IMultiElectionFence, IServerProbe
 {
+    /// <summary>Identifies the database, which need not exist yet. It throws if only a work knows the database.</summary>
+    DbDataSource Source { get; }
+
     /// <summary>Runs an action on an open connection. Returns the default value if only a work knows the database.</summary>
     Task<T?> UseAsync<T>(Func<SqlFence, DbConnection, Task<T>> action, CancellationToken cancellationToken);
 
