@@ -27,4 +27,11 @@ sealed class Initial : Migration
             constraints: table => table.PrimaryKey("PK_Products", row => row.Id));
         migrationBuilder.CreateFence("catalog");
     }
+
+    protected override void Down(MigrationBuilder migrationBuilder)
+    {
+        migrationBuilder.DropTable("Products");
+        // The seed's rows are gone, so it has to run again.
+        migrationBuilder.Sql("UPDATE tenure_fence_position SET number = 0 WHERE scope = 'catalog.startup.seed'");
+    }
 }

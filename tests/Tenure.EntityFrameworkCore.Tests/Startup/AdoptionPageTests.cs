@@ -1,5 +1,7 @@
 using System.Data.Common;
 using Dapper;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Migrations;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
@@ -65,6 +67,43 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
         await app.RunStartupStepsAsync();
 
         created.ShouldBe([true, false]);
+    }
+
+    [SkippableFact]
+    public async Task The_seed_runs_again_after_all_migrations_were_reverted()
+    {
+        await NewHostAsync();
+        await StartAsync();
+        await using (Catalog tool = new(new DbContextOptionsBuilder<Catalog>().UseNpgsql(_database).Options))
+            await tool.Database.MigrateAsync(Migration.InitialDatabase);
+
+        await StartAsync();
+
+        (await ReadAsync("products")).ShouldBe(1);
+
+        async Task StartAsync()
+        {
+            using IHost app = Leader.Build("catalog", election => election.FenceDbContext<Catalog>()
+                .RunAtStartup<Catalog>("migrate", (db, token) => db.Database.MigrateAsync(token))
+                .ExecuteOnceAtStartup<Catalog>(
+                    "seed", "1", (db, token) => db.Database.ExecuteSqlAsync($"INSERT INTO products VALUES (1)", token))
+                .Services.AddDbContext<Catalog>(options => TestContext.AllowMany(options).UseNpgsql(_database)));
+            await app.RunStartupStepsAsync();
+        }
+    }
+
+    [Fact]
+    public async Task Test_hosts_with_a_database_each_run_their_steps_at_the_same_time()
+    {
+        using CountdownEvent absent = new(2);
+        using IHost first = NewTestHost("first"), second = NewTestHost("second");
+
+        await Should.NotThrowAsync(Task.WhenAll(first.RunStartupStepsAsync(), second.RunStartupStepsAsync()));
+
+        IHost NewTestHost(string database) => Leader.Build("shop", election => election.FenceDbContext<Shop>()
+            .RunAtStartup(
+                "migrate", (_, _) => absent.Signal() ? Task.CompletedTask : Eventually.IsTrueAsync("both run", () => absent.IsSet))
+            .Services.AddDbContext<Shop>(options => TestContext.AllowMany(options).UseNpgsql($"Host=127.0.0.1;Database={database}")));
     }
 
     [SkippableFact]
@@ -159,6 +198,22 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
     {
         await using NpgsqlConnection connection = await OpenAsync();
         return await connection.ExecuteScalarAsync<int>($"SELECT count(*) FROM {rows}");
+    }
+
+    private sealed class Catalog(DbContextOptions<Catalog> options) : DbContext(options);
+
+    [DbContext(typeof(Catalog))]
+    [Migration("20270101000000_Initial")]
+    private sealed class Initial : Migration
+    {
+        protected override void Up(MigrationBuilder migrationBuilder) =>
+            migrationBuilder.CreateFence("catalog").Sql("CREATE TABLE products (id integer)");
+
+        protected override void Down(MigrationBuilder migrationBuilder)
+        {
+            migrationBuilder.DropTable("products");
+            migrationBuilder.Sql(new ManualPage("docs/library/startup.md").Blocks("sql").Single());
+        }
     }
 
     private sealed class Importer(Shop db) : BackgroundService

@@ -1,5 +1,7 @@
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Tenure.EntityFrameworkCore.Tests;
 
@@ -22,6 +24,51 @@ public abstract partial class WriteTests<TDatabase>
 
         failure.Message.ShouldBe($"The startup step 'seed' of '{name}' has not succeeded: bad file");
         (await database.ReadAsync()).ShouldBe(["seed", "1", "2"]);
+    }
+
+    [SkippableFact]
+    public async Task A_data_step_runs_again_after_the_statement_of_the_manual_has_forgotten_its_version()
+    {
+        string name = await NewStepFenceAsync();
+        string forget = new ManualPage("docs/library/startup.md").Blocks("sql").Single();
+        await using Shop administrator = database.Open();
+        await StartAsync();
+
+        await administrator.Database.ExecuteSqlRawAsync(forget.Replace("catalog", name, StringComparison.Ordinal));
+        await StartAsync();
+        await StartAsync();
+
+        (await database.ReadAsync()).ShouldBe(["seed", "1", "1"]);
+
+        Task StartAsync() => StartWithStepAsync(name, "1", async (_, shop, token) => await shop.AddAsync(new Order { Text = "1" }, token));
+    }
+
+    [SkippableFact]
+    public async Task A_test_host_with_its_own_elections_waits_for_the_seed_of_another()
+    {
+        string name = await NewStepFenceAsync();
+        using LineLog log = new();
+        TaskCompletionSource began = new(), finish = new();
+        int runs = 0;
+        Task first = StartWithStepAsync(name, "1", SeedAsync);
+        await began.Task.WaitAsync(Eventually.Deadline);
+
+        Task second = StartWithStepAsync(name, "1", SeedAsync, log);
+        await Eventually.IsTrueAsync(
+            "the second waits", () => runs > 1 || log.Texts.Any(line => line.Contains("waiting up to", StringComparison.Ordinal)));
+        finish.SetResult();
+        await Task.WhenAll(first, second);
+
+        runs.ShouldBe(1);
+        (await database.ReadAsync()).ShouldBe(["seed", "once"]);
+
+        async Task SeedAsync(IServiceProvider _, Shop shop, CancellationToken lost)
+        {
+            Interlocked.Increment(ref runs);
+            began.TrySetResult();
+            await finish.Task;
+            await shop.AddAsync(new Order { Text = "once" }, lost);
+        }
     }
 
     [SkippableFact]
@@ -150,10 +197,14 @@ public abstract partial class WriteTests<TDatabase>
         return name;
     }
 
-    private async Task StartWithStepAsync(string name, string version, Func<IServiceProvider, Shop, CancellationToken, Task> step)
+    private async Task StartWithStepAsync(
+        string name, string version, Func<IServiceProvider, Shop, CancellationToken, Task> step, LineLog? log = null)
     {
-        using IHost host = Leader.Build(name, election => election.FenceDbContext<Shop>().ExecuteOnceAtStartup("seed", version, step)
-            .Services.AddDbContext<Shop>(options => database.Configure(options, retry: true)));
+        using IHost host = Leader.Build(
+            name,
+            election => election.FenceDbContext<Shop>().ExecuteOnceAtStartup("seed", version, step)
+                .Services.AddDbContext<Shop>(options => database.Configure(options, retry: true)),
+            builder => builder.Logging.AddProvider(log ?? (ILoggerProvider)NullLoggerProvider.Instance));
         await host.StartAsync();
         await host.StopAsync();
     }
