@@ -21,11 +21,17 @@ internal abstract class Server : IAsyncDisposable
     public static async Task<Server> StartAsync(Engine engine)
     {
         if (engine == Engine.Sqlite) return new Sqlite();
-        if (engine == Engine.MariaDb) return new MariaDb(await MySqlServer.StartMariaDbAsync());
+        if (engine == Engine.MariaDb) return new MySqlFamily(await MySqlServer.StartMariaDbAsync(), new MariaDbServerVersion("10.11"));
         if (engine == Engine.PgBouncer) Installed.Program("pgbouncer", "pgbouncer");
         PostgresServer server = await PostgresServer.StartAsync(new() { ["max_connections"] = "300" });
         return new Postgres(server, engine == Engine.PgBouncer ? await Pooler.StartAsync(server, sessions: 5, servesAll: true) : null);
     }
+
+    public static async Task<Server> StartMySqlAsync() =>
+        new MySqlFamily(await MySqlServer.StartMySqlAsync(), new MySqlServerVersion("8.4"));
+
+    /// <summary>Changes a setting of the whole server, which takes an administrator.</summary>
+    public virtual Task SetGlobalAsync(string assignment) => throw new NotSupportedException();
 
     public abstract Relay? StartRelay();
 
@@ -89,13 +95,17 @@ internal abstract class Server : IAsyncDisposable
         }
     }
 
-    private sealed class MariaDb(MySqlServer server) : Server
+    private sealed class MySqlFamily(MySqlServer server, ServerVersion version) : Server
     {
-        private static readonly MariaDbServerVersion Version = new("10.11");
-
         public override SqlDialect Dialect => SqlDialect.MySql;
 
         public override string KeyType => "integer AUTO_INCREMENT";
+
+        public override async Task SetGlobalAsync(string assignment)
+        {
+            await using MySqlConnection admin = new($"{server.AdminConnectionString};Pooling=false");
+            await admin.ExecuteAsync($"SET GLOBAL {assignment}");
+        }
 
         /// <summary>COM_QUERY, except the one with which the driver begins a session.</summary>
         public override Relay StartRelay() =>
@@ -118,11 +128,11 @@ internal abstract class Server : IAsyncDisposable
         {
             _ = target switch
             {
-                DbDataSource source => options.UseMySql(source.CreateConnection(), Version),
-                DbConnection connection => options.UseMySql(connection, Version),
-                _ => options.UseMySql((string)target, Version),
+                DbDataSource source => options.UseMySql(source.CreateConnection(), version),
+                DbConnection connection => options.UseMySql(connection, version),
+                _ => options.UseMySql((string)target, version),
             };
-            if (retries) options.UseMySql(Version, provider => provider.EnableRetryOnFailure(2, TimeSpan.Zero, null));
+            if (retries) options.UseMySql(version, provider => provider.EnableRetryOnFailure(2, TimeSpan.Zero, null));
         }
 
         public override ValueTask DisposeAsync() => server.DisposeAsync();

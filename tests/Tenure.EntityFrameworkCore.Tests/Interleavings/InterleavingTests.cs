@@ -1,0 +1,66 @@
+using Xunit.Abstractions;
+
+namespace Tenure.EntityFrameworkCore.Tests.Interleavings;
+
+/// <summary>Runs programs with and without Tenure, beside a second connection: see docs/dev/verification.md.</summary>
+public sealed class InterleavingTests(ITestOutputHelper output)
+{
+    private const int MaxPrinted = 20;
+
+    [SkippableTheory]
+    [InlineData(Product.MariaDbSnapshots, 0, 32)]
+    [InlineData(Product.Postgres, 0, 10)]
+    [InlineData(Product.Sqlite, 0, 10)]
+    public Task A_second_connection_changes_no_result(Product product, int first, int count) => CompareAsync(product, first, count);
+
+    [SkippableTheory]
+    [Trait("Category", "All")]
+    [InlineData(Product.MySql, 0, 32)]
+    [InlineData(Product.MariaDb, 32, 32)]
+    [InlineData(Product.Postgres, 35, 35)]
+    public Task Further_programs_have_the_same_results(Product product, int first, int count) => CompareAsync(product, first, count);
+
+    [SkippableTheory]
+    [Trait("Category", "Long")]
+    [InlineData(Product.Postgres)]
+    [InlineData(Product.MySql)]
+    [InlineData(Product.MariaDb)]
+    [InlineData(Product.MariaDbSnapshots)]
+    [InlineData(Product.Sqlite)]
+    public Task All_programs_have_the_same_results(Product product) => CompareAsync(product, first: 0, count: 256);
+
+    private async Task CompareAsync(Product product, int first, int count)
+    {
+        await using Stage stage = await Stage.StartAsync(product);
+        await using Rival rival = await Rival.ConnectAsync(stage);
+        await using Works works = new(stage, stage.Direct);
+        await works.StartAsync();
+        List<string> differences = [];
+        int total = 0, listed = 0, errors = 0;
+        foreach (int seed in Generated.Search.ChosenSeeds() ?? Enumerable.Range(first, count))
+        {
+            Scenario scenario = Scenario.Generate(product, seed);
+            foreach (Timing timing in scenario.Points.SelectMany(point => new Timing[] { new(point, false), new(point, true) }))
+            {
+                total++;
+                Outcome fenced = await new Session(stage, rival, scenario, timing).RunFencedAsync(works);
+                if (fenced.Results.Any(char.IsLetter)) errors++;
+
+                // The second connection may have had to wait. Then it also comes later without the fence.
+                Timing actual = timing with { Point = fenced.RivalPoint };
+                Outcome plain = await new Session(stage, rival, scenario, actual).RunPlainAsync();
+                if (fenced == plain) continue;
+                bool isListed = stage.CheckTakesSnapshot(scenario.Level)
+                    && fenced == await new Session(stage, rival, scenario, actual) { ReadsAtBegin = true }.RunPlainAsync();
+                if (isListed) listed++;
+                else differences.Add($"{scenario}; {timing}\n  plain  {plain}\n  fenced {fenced}");
+            }
+        }
+
+        string summary = $"{product}: {total} interleavings, {errors} with an error, {listed} differ as listed, {differences.Count} otherwise";
+        output.WriteLine(summary);
+        foreach (string difference in differences.Skip(MaxPrinted)) output.WriteLine(difference);
+        if (differences.Count > 0)
+            Assert.Fail($"{summary}. Rerun one with {Generated.Search.SeedsVariable}=SEED.\n{string.Join('\n', differences.Take(MaxPrinted))}");
+    }
+}

@@ -1,0 +1,51 @@
+using System.Data;
+
+namespace Tenure.EntityFrameworkCore.Tests.Interleavings;
+
+/// <summary>How a program's statements are fenced. Those from <see cref="SqlExecute"/> on use plain ADO.NET.</summary>
+internal enum Way
+{
+    NoTransaction, BeginTransaction, UseTransaction, TransactionScope, ExecuteFenced, ExecuteOnce, Rerun, ClaimOnce, DataStep,
+    SqlExecute, SqlBegin, SqlCheck, SqlCheckWithNewFence, SqlCondition, SqlExecuteOnce, SqlClaimOnce,
+}
+
+/// <summary>A program, the way in which it is fenced, and the transaction of the second connection.</summary>
+internal sealed record Scenario(int Seed, Work Work, Way Way, IsolationLevel Level, Statement[] Statements, bool IsRefund)
+{
+    private static readonly IsolationLevel[] Levels =
+        [IsolationLevel.ReadCommitted, IsolationLevel.RepeatableRead, IsolationLevel.Serializable];
+
+    private static readonly IsolationLevel[] ServerLevels = [.. Levels, IsolationLevel.ReadUncommitted, IsolationLevel.Snapshot];
+
+    /// <summary>The points are before the transaction, after its BEGIN, and after each statement.</summary>
+    public int LastPoint => Statements.Length + 1;
+
+    /// <summary>A step's host starts before its transaction, and would wait for SQLite unseen.</summary>
+    public IEnumerable<int> Points => Enumerable.Range(0, LastPoint + 1).Skip(Way is Way.NoTransaction or Way.DataStep ? 1 : 0);
+
+    /// <summary>Consecutive seeds take each way in each work in turn. Every second round has the default isolation level.</summary>
+    public static Scenario Generate(Product product, int seed)
+    {
+        Random random = new(seed);
+        (Work Work, Way Way)[] pairs = [.. Pairs(product)];
+        (Work work, Way way) = pairs[seed % pairs.Length];
+        bool isDefault = seed / pairs.Length % 2 == 0 || way is Way.NoTransaction or Way.DataStep;
+        IsolationLevel level = random.GetItems(product == Product.Sqlite ? Levels : ServerLevels, 1)[0];
+
+        // The last read shows which snapshot the transaction has.
+        Statement[] statements = [.. random.GetItems(Statement.All, random.Next(1, 4)), Statement.Sum];
+        return new(seed, work, way, isDefault ? IsolationLevel.Unspecified : level, statements, IsRefund: random.Next(3) == 0);
+    }
+
+    public override string ToString() => $"seed {Seed}: {Way} in {Work} at {Level}, beside a {(IsRefund ? "refund" : "payment")}: "
+        + string.Join(", ", Statements.Select(statement => statement.Name));
+
+    private static IEnumerable<(Work, Way)> Pairs(Product product) =>
+        from work in Enum.GetValues<Work>()
+        from way in Enum.GetValues<Way>()
+        let hasTick = way is Way.ExecuteOnce or Way.Rerun or Way.ClaimOnce or Way.SqlExecuteOnce or Way.SqlClaimOnce
+        where (work == Work.Step) == (way == Way.DataStep)
+        where hasTick ? work is Work.Job or Work.JobOfSet : work != Work.Job
+        where way != Way.TransactionScope || product == Product.Postgres
+        select (work, way);
+}
