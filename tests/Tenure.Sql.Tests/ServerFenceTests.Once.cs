@@ -22,6 +22,7 @@ public abstract partial class ServerFenceTests<TDatabase>
     [InlineData(IsolationLevel.RepeatableRead, true)]
     [InlineData(IsolationLevel.RepeatableRead, false)]
     [InlineData(IsolationLevel.Serializable, true)]
+    [InlineData(IsolationLevel.Snapshot, true)]
     public async Task A_transaction_that_waited_for_another_one_sees_its_outcome(IsolationLevel level, bool commits)
     {
         SqlFence fence = await ProvisionAsync();

@@ -87,7 +87,8 @@ internal sealed partial class Billing(Stage stage, LostCommit program, Running? 
                 Way.SqlExecute => BillWithDriverAsync(),
                 Way.NoTransaction => BillAsync(bank),
                 Way.ExecuteFenced when fenced is not null => bank.Database.ExecuteFencedAsync(_ => BillAsync(bank)),
-                Way.ExecuteOnce when fenced is not null => bank.Database.ExecuteOnceAsync(stage.NextTick(fenced.Token), _ => BillAsync(bank)),
+                Way.ExecuteOnce when fenced is not null =>
+                    bank.Database.ExecuteOnceAsync(stage.NextTick(fenced.Token), _ => BillAsync(bank)),
                 _ => bank.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
                 {
                     await using IDbContextTransaction transaction = await bank.Database.BeginTransactionAsync();
@@ -116,7 +117,8 @@ internal sealed partial class Billing(Stage stage, LostCommit program, Running? 
         if (_isDone) return;
         int batch = ++progress.Balance;
         bank.Add(new Payment { Id = _key + 10 + _inserts++, Amount = batch });
-        if (program.Progress == Progress.Untracked) await query.ExecuteUpdateAsync(set => set.SetProperty(account => account.Balance, batch));
+        if (program.Progress == Progress.Untracked)
+            await query.ExecuteUpdateAsync(set => set.SetProperty(account => account.Balance, batch));
         await bank.SaveChangesAsync();
     }
 

@@ -1,3 +1,5 @@
+using System.Data;
+using Tenure.EntityFrameworkCore.Tests.Generated;
 using Xunit.Abstractions;
 
 namespace Tenure.EntityFrameworkCore.Tests.Interleavings;
@@ -27,9 +29,19 @@ public sealed class InterleavingTests(ITestOutputHelper output)
     [InlineData(Product.MariaDb)]
     [InlineData(Product.MariaDbSnapshots)]
     [InlineData(Product.Sqlite)]
-    public Task All_programs_have_the_same_results(Product product) => CompareAsync(product, first: 0, count: 256);
+    public Task All_programs_have_the_same_results(Product product) => CompareAsync(product, first: 0, count: 350);
 
-    private async Task CompareAsync(Product product, int first, int count)
+    /// <summary>On MySQL, the catalog is in InnoDB too. Few seeds have such a query first in such a transaction.</summary>
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public Task A_read_of_the_catalog_takes_no_snapshot() => CompareAsync(
+        Product.MySql,
+        [new(Seed: 0, Work.JobOfSet, Way.BeginTransaction, IsolationLevel.Unspecified, [Statement.Lock, Statement.Sum], IsRefund: false)]);
+
+    private Task CompareAsync(Product product, int first, int count) =>
+        CompareAsync(product, (Search.ChosenSeeds() ?? Enumerable.Range(first, count)).Select(seed => Scenario.Generate(product, seed)));
+
+    private async Task CompareAsync(Product product, IEnumerable<Scenario> scenarios)
     {
         await using Stage stage = await Stage.StartAsync(product);
         await using Rival rival = await Rival.ConnectAsync(stage);
@@ -37,9 +49,8 @@ public sealed class InterleavingTests(ITestOutputHelper output)
         await works.StartAsync();
         List<string> differences = [];
         int total = 0, listed = 0, errors = 0;
-        foreach (int seed in Generated.Search.ChosenSeeds() ?? Enumerable.Range(first, count))
+        foreach (Scenario scenario in scenarios)
         {
-            Scenario scenario = Scenario.Generate(product, seed);
             foreach (Timing timing in scenario.Points.SelectMany(point => new Timing[] { new(point, false), new(point, true) }))
             {
                 total++;
@@ -57,10 +68,9 @@ public sealed class InterleavingTests(ITestOutputHelper output)
             }
         }
 
-        string summary = $"{product}: {total} interleavings, {errors} with an error, {listed} differ as listed, {differences.Count} otherwise";
-        output.WriteLine(summary);
-        foreach (string difference in differences.Skip(MaxPrinted)) output.WriteLine(difference);
+        output.WriteLine(
+            $"{product}: {total} interleavings, {errors} with an error, {listed} differ as listed, {differences.Count} otherwise");
         if (differences.Count > 0)
-            Assert.Fail($"{summary}. Rerun one with {Generated.Search.SeedsVariable}=SEED.\n{string.Join('\n', differences.Take(MaxPrinted))}");
+            Assert.Fail($"Rerun one with {Search.SeedsVariable}=SEED.\n{string.Join('\n', differences.Take(MaxPrinted))}");
     }
 }

@@ -1,4 +1,5 @@
 using System.Data;
+using System.Security.Cryptography;
 
 namespace Tenure.EntityFrameworkCore.Tests.Interleavings;
 
@@ -23,14 +24,20 @@ internal sealed record Scenario(int Seed, Work Work, Way Way, IsolationLevel Lev
     /// <summary>A step's host starts before its transaction, and would wait for SQLite unseen.</summary>
     public IEnumerable<int> Points => Enumerable.Range(0, LastPoint + 1).Skip(Way is Way.NoTransaction or Way.DataStep ? 1 : 0);
 
-    /// <summary>Consecutive seeds take each way in each work in turn. Every second round has the default isolation level.</summary>
+    /// <summary>
+    /// Consecutive seeds take each way in each work in turn. Every second round has the default isolation level, and ten rounds
+    /// give each pair all levels.
+    /// </summary>
     public static Scenario Generate(Product product, int seed)
     {
-        Random random = new(seed);
+        // Without the hash, consecutive seeds would give similar sequences.
+        Random random = new(BitConverter.ToInt32(SHA256.HashData(BitConverter.GetBytes(seed))));
         (Work Work, Way Way)[] pairs = [.. Pairs(product)];
-        (Work work, Way way) = pairs[seed % pairs.Length];
-        bool isDefault = seed / pairs.Length % 2 == 0 || way is Way.NoTransaction or Way.DataStep;
-        IsolationLevel level = random.GetItems(product == Product.Sqlite ? Levels : ServerLevels, 1)[0];
+        (int round, int pair) = Math.DivRem(seed, pairs.Length);
+        (Work work, Way way) = pairs[pair];
+        bool isDefault = round % 2 == 0 || way is Way.NoTransaction or Way.DataStep;
+        IsolationLevel[] levels = product == Product.Sqlite ? Levels : ServerLevels;
+        IsolationLevel level = levels[(pair + (round / 2)) % levels.Length];
 
         // The last read shows which snapshot the transaction has.
         Statement[] statements = [.. random.GetItems(Statement.All, random.Next(1, 4)), Statement.Sum];

@@ -97,7 +97,8 @@ internal sealed partial class Session(Stage stage, Rival rival, Scenario scenari
 
         await ReachAsync(scenario.LastPoint + 1);
         await rival.CommitAsync();
-        return new(_rivalPoint.ShouldNotBeNull($"{scenario} has kept its locks"), string.Join(", ", _results), await stage.ReadRowsAsync(Key));
+        int rivalPoint = _rivalPoint.ShouldNotBeNull($"{scenario} has kept its locks");
+        return new(rivalPoint, string.Join(", ", _results), await stage.ReadRowsAsync(Key));
     }
 
     private async Task RunAsync(Bank bank)

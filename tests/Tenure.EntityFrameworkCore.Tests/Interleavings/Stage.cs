@@ -97,6 +97,7 @@ internal sealed class Stage(Product product, Server server) : IAsyncDisposable
     public bool CheckTakesSnapshot(IsolationLevel level) => product switch
     {
         Product.Postgres => level is IsolationLevel.RepeatableRead or IsolationLevel.Snapshot or IsolationLevel.Serializable,
+        Product.MariaDbSnapshots => level is IsolationLevel.Serializable,
         _ => false,
     };
 

@@ -14,6 +14,16 @@ internal sealed record Statement(string Name, Func<Session, string> Sql, Func<Se
     /// <summary>Without a fenced transaction, it writes a row of its own instead.</summary>
     public static readonly Statement Append = new("append to the log", _ => $"INSERT INTO {Stage.PlainNotes} VALUES (0)");
 
+    /// <summary>In a job, the uncommon function makes Tenure read the catalog.</summary>
+    public static readonly Statement Lock = new(
+        "lock the account",
+        run => $"SELECT balance FROM accounts WHERE id = {run.Key} {run.ForUpdate}",
+        async run =>
+        {
+            string query = $"SELECT * FROM accounts WHERE id = {{0}} AND substr('a', 1) = 'a' {run.ForUpdate}";
+            return (await run.Bank.Accounts.FromSqlRaw(query, run.Key).AsNoTracking().ToListAsync())[0].Balance;
+        });
+
     public static readonly Statement[] All =
     [
         Sum,
@@ -22,14 +32,7 @@ internal sealed record Statement(string Name, Func<Session, string> Sql, Func<Se
             "read the account",
             run => $"SELECT balance FROM accounts WHERE id = {run.Key}",
             run => run.Account.Select(account => account.Balance).SingleAsync()),
-        new(
-            "lock the account",
-            run => $"SELECT balance FROM accounts WHERE id = {run.Key} {run.ForUpdate}",
-            async run =>
-            {
-                string query = $"SELECT * FROM accounts WHERE id = {{0}} {run.ForUpdate}";
-                return (await run.Bank.Accounts.FromSqlRaw(query, run.Key).AsNoTracking().ToListAsync())[0].Balance;
-            }),
+        Lock,
         new(
             "lock the payments",
             run => run.CanLockTable ? "LOCK TABLE payments IN SHARE MODE" : $"UPDATE payments SET amount = amount WHERE {run.IsPayment}"),

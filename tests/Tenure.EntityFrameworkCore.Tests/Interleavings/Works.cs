@@ -90,7 +90,8 @@ internal sealed class Works(Stage stage, Endpoint endpoint) : IAsyncDisposable
 
     private Task ServeAsync(Work work, IServiceProvider services, Leadership leadership, CancellationToken lost)
     {
-        _started[work].TrySetResult((new(services, leadership.Token, services.GetRequiredService<SqlFence>()), ExecutionContext.Capture()!));
+        Running running = new(services, leadership.Token, services.GetRequiredService<SqlFence>());
+        _started[work].TrySetResult((running, ExecutionContext.Capture()!));
         return Task.Delay(Timeout.Infinite, lost);
     }
 }

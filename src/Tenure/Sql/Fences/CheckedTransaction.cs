@@ -8,7 +8,14 @@ internal sealed class CheckedTransaction
 {
     private readonly DbTransaction _transaction;
 
-    private CheckedTransaction(DbTransaction transaction) => _transaction = transaction;
+    private CheckedTransaction(DbTransaction transaction, FencingToken token)
+    {
+        _transaction = transaction;
+        Token = token;
+    }
+
+    /// <summary>The first token that was accepted in it.</summary>
+    public FencingToken Token { get; }
 
     /// <summary>The tick that the transaction stores, if any.</summary>
     public TickClaim? Claim { get; set; }
@@ -18,8 +25,8 @@ internal sealed class CheckedTransaction
             ? latest
             : null;
 
-    public static void OnBegun(DbConnection connection, DbTransaction transaction) =>
-        FencedConnection.Of(connection).Checked = new(transaction);
+    public static void OnBegun(DbConnection connection, DbTransaction transaction, FencingToken token) =>
+        FencedConnection.Of(connection).Checked = new(transaction, token);
 
     public static void OnEnded(DbConnection connection) => FencedConnection.Find(connection)?.Checked = null;
 }

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using System.Runtime.ExceptionServices;
 
@@ -96,12 +97,24 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
     public async Task<bool> LockAsync(DbTransaction? transaction, FencingToken token, CancellationToken cancellationToken)
     {
-        await using DbCommand command = Command(OwnsTransaction ? table.LockOwned : table.Lock, transaction, token);
-        (FenceStatus status, bool isSeen) = await ReadAsync(command, cancellationToken, expected: token);
-        table.Show(connection, transaction, token);
-        bool isAccepted = Has(token, status) && isSeen;
-        if (!isAccepted) await KeepSessionAsync(transaction, cancellationToken);
-        return isAccepted;
+        // Once the transaction has locked the row with this token, no snapshot of it can precede the raise.
+        string? probe = CheckedTransaction.Find(connection, transaction)?.Token == token ? null : table.ReadInSnapshot;
+        try
+        {
+            return await LockAsync(probe, transaction, token, cancellationToken);
+        }
+        catch (DbException exception) when (probe is not null && Classify(exception) == SqlErrorKind.NotIntact)
+        {
+            // The database has ended the transaction, and its snapshot with it.
+            return await LockAsync(probe: null, transaction, token, cancellationToken);
+        }
+    }
+
+    /// <summary>The same as a transaction's first statement. Only one isolation level has a snapshot by then.</summary>
+    public Task<bool> LockFirstAsync(DbTransaction transaction, FencingToken token, CancellationToken cancellationToken)
+    {
+        bool hasSnapshot = transaction.IsolationLevel == IsolationLevel.Snapshot;
+        return LockAsync(hasSnapshot ? table.ReadInSnapshot : null, transaction, token, cancellationToken);
     }
 
     /// <summary>Stores a higher token, in a transaction of its own.</summary>
@@ -190,7 +203,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
             await RefreshAsync(cancellationToken);
             try
             {
-                await using DbCommand end = Command(table.End(session), transaction: null, token);
+                await using DbCommand end = SessionCommand(table.End(session), token);
                 await end.ExecuteNonQueryAsync(cancellationToken);
                 ending.Add(session);
             }
@@ -208,6 +221,17 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
     {
         if (status.Refusal(token) is FenceProblem problem) throw FenceRefusedException.By("sql", problem, token, status);
         return status.Highest == token;
+    }
+
+    private async Task<bool> LockAsync(string? probe, DbTransaction? transaction, FencingToken token, CancellationToken cancellationToken)
+    {
+        string statement = OwnsTransaction ? table.LockOwned : table.Lock;
+        await using DbCommand command = Command(probe is null ? statement : $"{probe};\n{statement}", transaction, token);
+        (FenceStatus status, bool isSeen) = await ReadAsync(command, cancellationToken, expected: token, hasProbe: probe is not null);
+        table.Show(connection, transaction, token);
+        bool isAccepted = Has(token, status) && isSeen;
+        if (!isAccepted) await KeepSessionAsync(transaction, cancellationToken);
+        return isAccepted;
     }
 
     /// <summary>
@@ -257,25 +281,31 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         List<long> sessions = [];
         if (statement is null) return sessions;
         await RefreshAsync(cancellationToken);
-        await using DbCommand command = Command(statement, transaction: null, token);
+        await using DbCommand command = SessionCommand(statement, token);
         await using DbDataReader rows = await command.ExecuteReaderAsync(cancellationToken);
         while (await rows.ReadAsync(cancellationToken)) sessions.Add(Convert.ToInt64(rows.GetValue(0)));
         return sessions;
     }
 
+    private DbCommand SessionCommand(string statement, FencingToken token) =>
+        Command(open is null ? statement : table.AfterLock(statement), transaction: null, token);
+
     /// <param name="command">Selects the row.</param>
     /// <param name="cancellationToken">Stops the command.</param>
     /// <param name="expected">The token that the row probably has. Then nobody has to parse it.</param>
+    /// <param name="hasProbe">Whether the command begins with <see cref="FenceTable.ReadInSnapshot"/>.</param>
     private async Task<(FenceStatus Status, bool IsSeen)> ReadAsync(
-        DbCommand command, CancellationToken cancellationToken, FencingToken? expected = null)
+        DbCommand command, CancellationToken cancellationToken, FencingToken? expected = null, bool hasProbe = false)
     {
         CallerContext.Leave();
         try
         {
             await using DbDataReader row = await QueryAsync(command, cancellationToken);
+            bool isOld = hasProbe && !(await row.ReadAsync(cancellationToken) && row.GetInt64(0) == expected?.Number);
+            if (hasProbe) await row.NextResultAsync(cancellationToken);
             if (!await row.ReadAsync(cancellationToken))
                 return IsCreatedByRaise ? (new FenceStatus(scope, Highest: null), false) : throw NotProvisioned();
-            bool isSeen = row.FieldCount > 3 && !row.IsDBNull(3) && row.GetInt64(3) == 0;
+            bool isSeen = !isOld && row.FieldCount > 3 && !row.IsDBNull(3) && row.GetInt64(3) == 0;
             return (Status(StoredFence.Of(row), expected), isSeen);
         }
         catch (DbException exception) when (Classify(exception) == SqlErrorKind.NoTable)

@@ -85,9 +85,15 @@ internal abstract class FenceTable(SqlProvider provider, string name)
 
     /// <summary>
     /// Reads a row, and keeps it as it is until the transaction ends. A fourth column is 0 if the transaction's other
-    /// reads see the same row, and not an older one.
+    /// reads see the same row, and not an older one, or if <see cref="ReadInSnapshot"/> has to show that.
     /// </summary>
     public abstract string Lock { get; }
+
+    /// <summary>
+    /// Precedes <see cref="Lock"/> in a transaction that may have a snapshot already, and selects the row's number as the
+    /// transaction sees it. Fails outside a transaction. Null if <see cref="Lock"/> notices an old snapshot itself.
+    /// </summary>
+    public virtual string? ReadInSnapshot => null;
 
     /// <summary><see cref="Lock"/>, for a transaction that ends with <see cref="CommitIfIntact"/>.</summary>
     public virtual string LockOwned => Lock;
@@ -178,6 +184,9 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     public virtual void Show(DbConnection connection, DbTransaction? transaction, FencingToken token)
     {
     }
+
+    /// <summary>Keeps a statement on sessions from taking the snapshot of a work's transaction, which has locked the row.</summary>
+    internal virtual string AfterLock(string statement) => statement;
 
     /// <summary>Whether the text can name a table in every database without quotes: <c>table</c> or <c>schema.table</c>.</summary>
     public static bool IsName(string text)

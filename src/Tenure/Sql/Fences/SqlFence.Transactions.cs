@@ -40,7 +40,7 @@ public sealed partial class SqlFence
 
     /// <summary>
     /// Checks the token in a transaction that somebody else began, for example Entity Framework. Call this before the
-    /// transaction's first read and its first savepoint. From then on, the transaction is like one of
+    /// transaction's first read, write and savepoint. From then on, the transaction is like one of
     /// <c>BeginTransactionAsync</c>.
     /// </summary>
     /// <exception cref="FenceRefusedException">The token does not belong to the present leader.</exception>
@@ -97,7 +97,7 @@ public sealed partial class SqlFence
         await ReportingAsync(
             row, token, async () => await row.LockAsync(transaction, token, cancellationToken) ? true : throw NotRaised(token));
         await Raiser(token).EndStragglersAsync(row, token, cancellationToken);
-        if (known is null) CheckedTransaction.OnBegun(connection, transaction);
+        if (known is null) CheckedTransaction.OnBegun(connection, transaction, token);
         OnAccepted(token);
     }
 
@@ -145,7 +145,7 @@ public sealed partial class SqlFence
         {
             if (await TryBeginAsync(row, token, isolationLevel, cancellationToken) is { } transaction)
             {
-                CheckedTransaction.OnBegun(row.Connection, transaction);
+                CheckedTransaction.OnBegun(row.Connection, transaction, token);
                 OnAccepted(token);
                 return transaction;
             }
@@ -165,7 +165,7 @@ public sealed partial class SqlFence
         try
         {
             transaction = await row.Connection.BeginTransactionAsync(isolationLevel, cancellationToken);
-            isAccepted = await row.LockAsync(transaction, token, cancellationToken);
+            isAccepted = await row.LockFirstAsync(transaction, token, cancellationToken);
             return isAccepted ? transaction : null;
         }
         catch (DbException exception) when (row.Classify(exception) == SqlErrorKind.Conflict)

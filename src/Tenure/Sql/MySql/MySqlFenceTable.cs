@@ -56,13 +56,21 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
         """;
 
     /// <remarks>
-    /// A locking read sees the newest row, but the transaction's other reads may see an older state of the database. The
-    /// fourth column shows this.
+    /// InnoDB takes a transaction's snapshot at its first plain read, which must be the work's. Otherwise the work would miss
+    /// what is committed while it waits for a lock. So all reads that precede or accompany a work are locking ones.
     /// </remarks>
     public override string Lock => field ??= $"""
-        SELECT format, number, token, number - (SELECT seen.number FROM {Name} AS seen WHERE seen.scope = @scope),
+        SELECT format, number, token, 0,
             GET_LOCK({Mark("@token", "CONNECTION_ID()")}, 0), GET_LOCK({Mark(Election(Name), "CONNECTION_ID()")}, 0){AndUnreset}
         FROM {Name} WHERE scope = @scope LOCK IN SHARE MODE
+        """;
+
+    /// <remarks>
+    /// If the savepoint precedes the transaction's first use of InnoDB, the rollback also drops the snapshot of this read.
+    /// </remarks>
+    public override string ReadInSnapshot => field ??= $"""
+        SAVEPOINT tenure_snapshot; SELECT number FROM {Name} WHERE scope = @scope;
+        ROLLBACK TO SAVEPOINT tenure_snapshot; RELEASE SAVEPOINT tenure_snapshot
         """;
 
     /// <remarks>
@@ -130,6 +138,11 @@ internal class MySqlFenceTable(string name) : FenceTable(MySqlProvider.Instance,
         $"EXISTS (SELECT 1 FROM (SELECT 1 FROM {Name} WHERE {Has(scope, token)} AND GET_LOCK({Mark("token", "CONNECTION_ID()")}, 0) = 1 "
         + $"AND GET_LOCK({Mark(ConditionScope, "CONNECTION_ID()")}, 0) = 1{AndConditionMarks} "
         + "LIMIT 1 LOCK IN SHARE MODE) AS once)";
+
+    internal override string AfterLock(string statement) => statement.Replace(
+        $"FROM {Name} AS fence",
+        $"FROM (SELECT scope, number FROM {Name} WHERE scope = @scope LOCK IN SHARE MODE) AS fence",
+        StringComparison.Ordinal);
 
     /// <summary>Lists the session if it has a mark of the election, in a form that KILL itself can evaluate.</summary>
     protected virtual string MarkOwners(long session) =>

@@ -1,6 +1,7 @@
 namespace Tenure;
 
 /// <summary>The positions and logs on MariaDB and MySQL.</summary>
+/// <remarks>A read in a work's transaction locks, so that it takes no snapshot: see <see cref="MySqlFenceTable.Lock"/>.</remarks>
 internal sealed class MySqlPositionTables(string fences) : PositionTables(fences)
 {
     /// <remarks>
@@ -18,11 +19,17 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
     public override string Advance =>
         $"INSERT INTO {PositionName} (scope, kind, number) VALUES (@scope, @kind, @first) ON DUPLICATE KEY UPDATE number = number + @step";
 
+    public override string AdvanceAndRead => $"{Advance};\n{Read} FOR UPDATE";
+
+    public override string ReadAllAfterLock => $"{ReadAll} LOCK IN SHARE MODE";
+
     /// <remarks>A proxy sends a statement that begins with SELECT to a replica, whose lag would look like a restore.</remarks>
     public override string ReadLatest => $"({base.ReadLatest})";
 
     public override string LockClaim =>
-        field ??= $"INSERT INTO {PositionName} {Values(ClaimRows)} ON DUPLICATE KEY UPDATE number = number{AndReadClaim}";
+        field ??= UpsertClaim + string.Concat(ClaimRows.Select(row => $";\n{ReadClaimRow(row.Kind)} FOR UPDATE"));
+
+    public override string LockClaimInSnapshot => UpsertClaim + AndReadClaim;
 
     /// <remarks>
     /// The rollback fails if a deadlock or TRUNCATE has ended the transaction. Each statement would then commit by itself.
@@ -32,7 +39,7 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
         {Advance};
         {InsertEntry};
         RELEASE SAVEPOINT {Savepoint};
-        {Read}
+        {Read} FOR UPDATE
         """;
 
     public override string UndoAppend => $"ROLLBACK TO SAVEPOINT {Savepoint}; RELEASE SAVEPOINT {Savepoint}";
@@ -49,6 +56,8 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
     protected override string InsertEntry =>
         $"INSERT INTO {LogName} (scope, number, content) "
         + $"SELECT scope, number, COALESCE(UNHEX(@content), x'') FROM {PositionName} WHERE {IsPosition}";
+
+    private string UpsertClaim => $"INSERT INTO {PositionName} {Values(ClaimRows)} ON DUPLICATE KEY UPDATE number = number";
 
     /// <remarks>MySQL deprecates the function VALUES, and MariaDB lacks its successor. So each row has a statement.</remarks>
     public override string Put(IEnumerable<(string Kind, string Number)> rows) => string.Join(

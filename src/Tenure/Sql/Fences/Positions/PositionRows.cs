@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using System.Globalization;
 using Tenure.Protocols.Schedules;
@@ -50,7 +51,8 @@ internal sealed class PositionRows(FenceRow fence)
     public async Task<(Dictionary<string, long> Rows, long Now)> LockClaimAsync(
         DbTransaction transaction, CancellationToken cancellationToken)
     {
-        await using DbCommand command = Command(_tables.LockClaim, transaction, ("@first", CommitHistory.NoTick));
+        string? inSnapshot = transaction.IsolationLevel == IsolationLevel.Snapshot ? _tables.LockClaimInSnapshot : null;
+        await using DbCommand command = Command(inSnapshot ?? _tables.LockClaim, transaction, ("@first", CommitHistory.NoTick));
         await using DbDataReader row = await command.ExecuteReaderAsync(cancellationToken);
         Dictionary<string, long> numbers = [];
         long now = 0;
@@ -78,7 +80,7 @@ internal sealed class PositionRows(FenceRow fence)
 
     /// <summary>Returns the numbers of all rows of the election, by their kinds.</summary>
     public Task<Dictionary<string, long>> ReadAllAsync(DbTransaction? transaction, CancellationToken cancellationToken) =>
-        ReadByKindAsync(_tables.ReadAll, transaction, cancellationToken);
+        ReadByKindAsync((transaction is null ? null : _tables.ReadAllAfterLock) ?? _tables.ReadAll, transaction, cancellationToken);
 
     /// <summary>Returns the rows of the last tick and its transaction, without a lock.</summary>
     public Task<Dictionary<string, long>> ReadLatestAsync(DbTransaction? transaction, CancellationToken cancellationToken) =>

@@ -54,6 +54,12 @@ internal abstract class PositionTables(string fences)
         ON CONFLICT (scope, kind) DO UPDATE SET number = present.number{AndReadClaim}
         """;
 
+    /// <summary>
+    /// <see cref="LockClaim"/> for a transaction that has had its snapshot since it began, and must begin again if that lacks
+    /// the last tick. Null if the same statement notices that.
+    /// </summary>
+    public virtual string? LockClaimInSnapshot => null;
+
     /// <summary>Whether <see cref="LockClaim"/> can select older values than those of the rows that it has locked.</summary>
     public virtual bool MayReadOldSnapshot => true;
 
@@ -64,6 +70,9 @@ internal abstract class PositionTables(string fences)
     public virtual string ReplaceAfterWork => Replace;
 
     public string ReadAll => $"SELECT kind, number FROM {PositionName} WHERE {IsElection}";
+
+    /// <summary><see cref="ReadAll"/> after a lock, without taking the work's snapshot; null if the same statement serves.</summary>
+    public virtual string? ReadAllAfterLock => null;
 
     public virtual string ReadLatest => $"{ReadAll} AND kind IN ('{TickKind}', '{TransactionKind}')";
 
