@@ -5,8 +5,8 @@ sealed class Outbox(ShopContext shop)
 {
     public const int BatchSize = 200;
 
-    // The check shares the transaction with the numbering, so that no failover comes between them. A retry after a lost
-    // response to the commit only numbers further rows.
+    // The check shares the transaction with the numbering, so that no failover comes between them. After a lost response
+    // to the commit, the next call only numbers further rows.
     public Task<List<Envelope>> NextBatchAsync(Position position, CancellationToken lost) =>
         shop.Database.ExecuteFencedAsync(async token =>
         {

@@ -68,7 +68,8 @@ public static class FenceDatabaseFacadeExtensions
     /// </summary>
     /// <remarks>
     /// The transaction runs inside the context's execution strategy, so with <c>EnableRetryOnFailure</c> the work may run
-    /// again. A refusal is never retried. The context stops tracking the entities that a failed attempt has loaded or added.
+    /// again. A refusal is never retried, nor is a commit whose outcome is unknown.
+    /// The context stops tracking the entities that a failed attempt has loaded or added.
     /// Those that it tracked unchanged before get the values of their properties back. If anything else has changed, such
     /// as a collection or a second context, the work does not run again, and you get its error.
     /// </remarks>

@@ -36,7 +36,7 @@ public sealed class DeliveryTests(SharedPostgres postgres) : SampleTestBase(post
     }
 
     [SkippableFact]
-    public async Task Lost_acknowledgements_and_retried_commits_repeat_nothing()
+    public async Task Lost_acknowledgements_and_commit_responses_repeat_nothing()
     {
         await SetUpAsync();
         await Shop.OrderAsync(450);
@@ -47,7 +47,7 @@ public sealed class DeliveryTests(SharedPostgres postgres) : SampleTestBase(post
             .AddSingleton<IDestination>(provider => new LostAcknowledgements(provider.GetRequiredService<OrderStream>())));
 
         await Shop.ShouldDeliverEachOnceAndInOrderAsync();
-        commits.Count.ShouldBeGreaterThan(3);
+        commits.Count.ShouldBeGreaterThan(2);
     }
 
     [SkippableFact]
@@ -146,21 +146,17 @@ public sealed class DeliveryTests(SharedPostgres postgres) : SampleTestBase(post
         }
     }
 
-    /// <summary>A stand-in for a network that loses the response to the first commit of each work.</summary>
+    /// <summary>A stand-in for a network that loses the response to every second commit of the relay.</summary>
     private sealed class LostCommitResponses : DbTransactionInterceptor
     {
-        private readonly HashSet<DbContextId> _failed = [];
+        private int _commits;
 
-        public int Count => _failed.Count;
+        public int Count => (Volatile.Read(ref _commits) + 1) / 2;
 
         public override async ValueTask<InterceptionResult> TransactionCommittingAsync(
             DbTransaction transaction, TransactionEventData eventData, InterceptionResult result, CancellationToken cancellationToken)
         {
-            lock (_failed)
-            {
-                if (Leadership.Current is null || !_failed.Add(eventData.Context!.ContextId)) return result;
-            }
-
+            if (Leadership.Current is null || Interlocked.Increment(ref _commits) % 2 == 0) return result;
             await transaction.CommitAsync(cancellationToken);
             throw new NpgsqlException("The connection was lost.", new IOException());
         }

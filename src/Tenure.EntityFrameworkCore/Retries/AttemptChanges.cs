@@ -50,13 +50,13 @@ internal sealed class AttemptChanges
     public bool HasChangedEntities() => !new ObjectGraph(Earlier, excluded: []).IsSameAs(_entities);
 
     /// <summary>Returns whether the tracker and its entities are exactly as they were before the attempt.</summary>
-    public bool TryUndo()
+    public bool TryUndo(bool resetsProperties)
     {
         try
         {
             using IDisposable passive = new PassiveTracker(_tracker);
             DropNewEntities();
-            ResetProperties();
+            if (resetsProperties) ResetProperties();
             Dictionary<object, EntityEntry> tracked = FindTracked(_tracker);
             return tracked.Count == Earlier.Length && Earlier.All(tracked.ContainsKey)
                 && Describe(Earlier.Select(entity => tracked[entity])).IsSameAs(_entries) && !HasChangedEntities();

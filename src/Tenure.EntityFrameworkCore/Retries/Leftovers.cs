@@ -18,7 +18,7 @@ internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> D
         if (state.Leftovers?.AreTrackedBy(context) != true) return;
         if ((state.Owner ?? Leadership.Current)?.Token is not { } token || WorkServices.Of(token) is not { } host) return;
         string problem = $"its work saves a {context.GetType().Name} whose entities still have changes of a transaction "
-            + "that was rolled back. After such an error, call ChangeTracker.Clear() and load them again, or use a new context";
+            + "that has failed. After such an error, call ChangeTracker.Clear() and load them again, or use a new context";
         if (host.Unprotected.Report((typeof(Leftovers), context.GetType()), problem) is not { } refusal) return;
         TickAttempt? run = state.Attempt ?? TickAttempt.Current;
         run?.OnReportedWrite(refusal);

@@ -84,11 +84,13 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
     }
 
     /// <summary>Call it after each transaction that has failed, also before or after the delegate.</summary>
-    public void OnFailed(Exception failure)
+    /// <param name="failure">Its error.</param>
+    /// <param name="mayHaveCommitted">Then the former values may be the wrong ones, so the entities keep theirs.</param>
+    public void OnFailed(Exception failure, bool mayHaveCommitted)
     {
         if (Interlocked.Exchange(ref _changes, null) is not { } changes) return;
         if (failure is not UnsafeRetryException) Failure = failure;
-        bool isClean = changes.TryUndo();
+        bool isClean = changes.TryUndo(resetsProperties: !mayHaveCommitted);
         if (!isClean) _doubt ??= DirtyTracker;
         if (_nearby.MarkSuspects(except: context) is { } other) _doubt ??= Describe(other);
         if (tick is not null && run?.WritesBeside > _writesBeside) _doubt ??= "it has written outside its transaction";

@@ -5,6 +5,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
 using Tenure.Jobs;
+using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -14,6 +15,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
 {
     private IDbContextTransaction? _transaction;
     private bool _isTickDone;
+    private bool _hasSentCommit;
 
     public override string Method => MethodFor(HasTick);
 
@@ -84,6 +86,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             await CompleteAsync(transaction, Row.Table.RequireIntact);
             await Row.Provider.PrepareCommitAsync(transaction);
         });
+        _hasSentCommit = true;
         await _transaction!.CommitAsync();
         if (leader.State.Leftovers?.AreTrackedBy(context) == false) leader.State.Leftovers = null;
     }
@@ -109,6 +112,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
 
         // These errors pass the strategy as a value, because a custom strategy may retry every IOException.
         Exception? final = null;
+        Exception? lostCommit = null;
         T result = await context.Database.CreateExecutionStrategy().ExecuteAsync(AttemptAsync, cancellationToken);
         if (final is UnsafeRetryException) final = Explain(final.Message);
         if (final is not null) ExceptionDispatchInfo.Throw(final);
@@ -116,15 +120,22 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
 
         async Task<T> AttemptAsync(CancellationToken token)
         {
+            if (lostCommit is not null)
+            {
+                final = OutcomeIsUnknown(lostCommit);
+                return default!;
+            }
+
             leader.State.IgnoredFailure = null;
+            ContextTransaction transaction = new(context, leader, tick, level);
             try
             {
-                return await new ContextTransaction(context, leader, tick, level)
-                    .RunAsync((_, _, _) => retries.RunAsync(() => work(token)), token);
+                return await transaction.RunAsync((_, _, _) => retries.RunAsync(() => work(token)), token);
             }
             catch (Exception exception)
             {
-                retries.OnFailed(exception);
+                if (transaction.IsInDoubt(exception)) lostCommit = exception;
+                retries.OnFailed(exception, mayHaveCommitted: lostCommit is not null);
                 final = exception is UnsafeRetryException ? exception : FenceRefusedException.FindIn(exception);
                 if (final is not null) return default!;
                 // The strategy can recognize only the driver's own error as transient.
@@ -151,6 +162,20 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
     private static string MethodFor(bool hasTick) => hasTick
         ? nameof(FenceDatabaseFacadeExtensions.ExecuteOnceAsync)
         : nameof(FenceDatabaseFacadeExtensions.ExecuteFencedAsync);
+
+    private static InvalidOperationException OutcomeIsUnknown(Exception failure) => new(
+        $"The commit of {MethodFor(hasTick: false)} has failed, but may have reached the database, so its delegate was not retried. "
+        + "Continue in a new scope, or after ChangeTracker.Clear(), and read what is left to do.",
+        failure);
+
+    /// <summary>Whether the transaction may have committed, and no stored tick or version would show that to a retry.</summary>
+    private bool IsInDoubt(Exception failure)
+    {
+        // Class 23 of the SQL standard is a violated constraint, which may be checked at the commit.
+        bool isRolledBack = failure is DbException error
+            && (Row.Classify(error) == SqlErrorKind.Conflict || error.SqlState is ['2', '3', ..]);
+        return _hasSentCommit && !isRolledBack && !HasTick && StepTransaction.Of(leader.Token) is null;
+    }
 
     private async Task<IDbContextTransaction> BeginInContextAsync(CancellationToken cancellationToken)
     {

@@ -1,3 +1,6 @@
+using System.Data.Common;
+using Dapper;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Tenure.EntityFrameworkCore.Tests.Generated;
 using Xunit.Abstractions;
 
@@ -9,8 +12,59 @@ public sealed class LostCommitTests(ITestOutputHelper output)
     private static readonly string EachBatchOnce = string.Join(' ', Enumerable.Range(1, Billing.Batches));
 
     [SkippableFact]
-    public Task A_lost_commit_changes_no_result() =>
-        CompareAsync(Product.Postgres, program => program is { Commit: 2, Way: Way.ExecuteFenced or Way.ExecuteOnce, Progress: Progress.Tracked });
+    public Task A_lost_commit_changes_no_result() => CompareAsync(
+        Product.Postgres, program => program is { Commit: 2, Way: Way.ExecuteFenced or Way.ExecuteOnce, Progress: Progress.Tracked });
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task Only_a_transaction_that_stores_its_success_is_retried_after_a_lost_response()
+    {
+        await using Stage stage = await Stage.StartAsync(Product.Postgres);
+        await using Works works = new(stage, stage.Lane.Relayed[Place.Main]) { Retries = true };
+        await works.StartAsync();
+        int calls = 0;
+
+        await works.RunStepAsync(_ => LoseResponseAsync());
+        InvalidOperationException error = await Should.ThrowAsync<InvalidOperationException>(works.RunAsync(
+            Work.Leader, running => running.Services.GetRequiredService<Bank>().Database.ExecuteFencedAsync(_ => LoseResponseAsync())));
+
+        calls.ShouldBe(2);
+        error.Message.ShouldContain("may have reached the database");
+        error.InnerException.ShouldBeAssignableTo<DbException>();
+
+        Task LoseResponseAsync()
+        {
+            calls++;
+            stage.Lane.Relay!.Plan(
+                text => text.Contains("COMMIT\0", StringComparison.Ordinal), _ => Task.FromResult(Delivery.LoseResponse));
+            return Task.CompletedTask;
+        }
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
+    public async Task A_commit_that_the_database_has_rolled_back_is_retried()
+    {
+        await using Stage stage = await Stage.StartAsync(Product.Postgres);
+        await using Works works = new(stage, stage.Direct) { Retries = true };
+        await works.StartAsync();
+        await stage.Observer.ExecuteAsync($"""
+            CREATE SEQUENCE commits;
+            CREATE FUNCTION conflict() RETURNS trigger LANGUAGE plpgsql AS $$
+                BEGIN IF nextval('commits') = 1 THEN RAISE serialization_failure; END IF; RETURN NULL; END $$;
+            CREATE CONSTRAINT TRIGGER conflict AFTER INSERT ON {Stage.PlainNotes} INITIALLY DEFERRED
+                FOR EACH ROW EXECUTE FUNCTION conflict()
+            """);
+        int calls = 0;
+
+        await works.RunAsync(Work.Leader, running =>
+        {
+            DatabaseFacade database = running.Services.GetRequiredService<Bank>().Database;
+            return database.ExecuteFencedAsync(token => database.ExecuteSqlAsync($"INSERT INTO notes VALUES ({++calls})", token));
+        });
+
+        (await stage.Observer.QueryAsync<int>($"SELECT amount FROM {Stage.PlainNotes}")).ShouldBe([2]);
+    }
 
     [SkippableFact]
     [Trait("Category", "All")]
@@ -42,7 +96,7 @@ public sealed class LostCommitTests(ITestOutputHelper output)
 
             // EF Core alone skips a batch whose request was lost, if it still tracks the progress. Tenure need not.
             bool hasRightRows = fencedRows == plainRows || fencedRows == EachBatchOnce;
-            // The manual lists this difference: ExecuteFencedAsync does not repeat a commit whose outcome is unknown.
+            // The manual lists this difference: ExecuteFencedAsync does not retry a commit whose outcome is unknown.
             bool hasRightErrors = fenced.Errors == plain.Errors || (program.Way == Way.ExecuteFenced && fenced.Errors == 1);
             if (!hasRightRows || !hasRightErrors)
                 differences.Add($"{program}\n  plain  {plainRows}, {plain.Errors} errors\n  fenced {fencedRows}, {fenced.Errors} errors");
