@@ -87,10 +87,13 @@ internal sealed class WriteCheck(DbCommand command, CommandEventData eventData, 
     private async Task<HashSet<string>> ReadWritingFunctionsAsync(DbContext context, CancellationToken cancellationToken)
     {
         HashSet<string> names = new(StringComparer.OrdinalIgnoreCase);
-        if (Providers.Find(context)?.WritingFunctions is not { } text) return names;
-        await using DbCommand query = command.Connection!.CreateCommand();
+        if (Providers.Find(context) is not { WritingFunctions: { } text } provider) return names;
+        bool needsOther = provider.CatalogTakesSnapshot && command.Transaction is not null;
+        await using DbConnection? other = needsOther ? (command.Connection as ICloneable)?.Clone() as DbConnection : null;
+        if (other is not null) await other.OpenAsync(cancellationToken);
+        await using DbCommand query = (other ?? command.Connection!).CreateCommand();
         query.CommandText = text;
-        query.Transaction = command.Transaction;
+        if (other is null) query.Transaction = command.Transaction;
         await using DbDataReader rows = await query.ExecuteReaderAsync(cancellationToken);
         while (await rows.ReadAsync(cancellationToken)) names.Add(rows.GetString(0));
         return names;

@@ -15,6 +15,9 @@ internal abstract partial class SqlProvider
     /// <summary>Selects the names of the stored functions that are not declared as read-only; null if none can be.</summary>
     public virtual string? WritingFunctions => null;
 
+    /// <summary>Whether a read of the catalog can take a transaction's snapshot where the work's own statement would not.</summary>
+    public virtual bool CatalogTakesSnapshot => false;
+
     /// <summary>Whether each step of a migration commits by itself.</summary>
     public virtual bool CommitsEachSchemaChange => false;
 

@@ -52,6 +52,8 @@ internal sealed class MySqlProvider : SqlProvider
         WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys' AND sql_data_access NOT IN ('NO SQL', 'READS SQL DATA')
         """;
 
+    public override bool CatalogTakesSnapshot => true;
+
     public override bool MatchesConnection(string typeName) => typeName is "MySqlConnection";
 
     /// <remarks>The drivers leave the port out of the data source.</remarks>
