@@ -52,17 +52,17 @@ SELECT scope, number FROM the_name
 SELECT token FROM the_name WHERE token IS NOT NULL
 
 -- MySqlFenceTable Lock
-SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
+SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE
 
 -- MySqlFenceTable LockOwned
-SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
+SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'); SAVEPOINT tenure_fence
 
 -- MySqlFenceTable MarkSession
-SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
+SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE
 
@@ -92,6 +92,10 @@ COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlFenceTable Read
 (SELECT format, number, token FROM the_name WHERE scope = @scope)
+
+-- MySqlFenceTable ReadInSnapshot
+SAVEPOINT tenure_snapshot; SELECT number FROM the_name WHERE scope = @scope;
+ROLLBACK TO SAVEPOINT tenure_snapshot; RELEASE SAVEPOINT tenure_snapshot
 
 -- MySqlFenceTable ReadJob
 (SELECT format, number, token, (SELECT number FROM the_name WHERE scope = @membership)
@@ -637,21 +641,21 @@ SELECT scope, number FROM the_name
 SELECT token FROM the_name WHERE token IS NOT NULL
 
 -- MySqlPartitionFenceTable Lock
-SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
+SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
     /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope
 
 -- MySqlPartitionFenceTable LockOwned
-SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
+SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
     /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'); SAVEPOINT tenure_fence
 
 -- MySqlPartitionFenceTable MarkSession
-SELECT format, number, token, number - (SELECT seen.number FROM the_name AS seen WHERE seen.scope = @scope),
+SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
@@ -683,6 +687,10 @@ COMMIT AND NO CHAIN NO RELEASE
 
 -- MySqlPartitionFenceTable Read
 (SELECT format, number, token FROM the_name WHERE scope = @scope)
+
+-- MySqlPartitionFenceTable ReadInSnapshot
+SAVEPOINT tenure_snapshot; SELECT number FROM the_name WHERE scope = @scope;
+ROLLBACK TO SAVEPOINT tenure_snapshot; RELEASE SAVEPOINT tenure_snapshot
 
 -- MySqlPartitionFenceTable ReadJob
 (SELECT format, number, token, (SELECT number FROM the_name WHERE scope = @membership)
@@ -744,14 +752,14 @@ INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @fi
 
 -- MySqlPositionTables AdvanceAndRead
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @first) ON DUPLICATE KEY UPDATE number = number + @step;
-SELECT number, UNIX_TIMESTAMP(), DATABASE() FROM the_fences_position WHERE scope = @scope AND kind = @kind
+SELECT number, UNIX_TIMESTAMP(), DATABASE() FROM the_fences_position WHERE scope = @scope AND kind = @kind FOR UPDATE
 
 -- MySqlPositionTables Append
 SAVEPOINT tenure_log; ROLLBACK TO SAVEPOINT tenure_log;
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, @kind, @first) ON DUPLICATE KEY UPDATE number = number + @step;
 INSERT INTO the_fences_log (scope, number, content) SELECT scope, number, COALESCE(UNHEX(@content), x'') FROM the_fences_position WHERE scope = @scope AND kind = @kind;
 RELEASE SAVEPOINT tenure_log;
-SELECT number, UNIX_TIMESTAMP(), DATABASE() FROM the_fences_position WHERE scope = @scope AND kind = @kind
+SELECT number, UNIX_TIMESTAMP(), DATABASE() FROM the_fences_position WHERE scope = @scope AND kind = @kind FOR UPDATE
 
 -- MySqlPositionTables BeginEffect
 SAVEPOINT tenure_tick
@@ -775,6 +783,12 @@ GRANT SELECT, INSERT, UPDATE ON the_fences_position TO the_user; GRANT SELECT, I
 
 -- MySqlPositionTables LockClaim
 INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, 'tick', @first), (@scope, 'transaction', 0), (@scope, 'ledger', 0) ON DUPLICATE KEY UPDATE number = number;
+SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'tick' FOR UPDATE;
+SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'transaction' FOR UPDATE;
+SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'ledger' FOR UPDATE
+
+-- MySqlPositionTables LockClaimInSnapshot
+INSERT INTO the_fences_position (scope, kind, number) VALUES (@scope, 'tick', @first), (@scope, 'transaction', 0), (@scope, 'ledger', 0) ON DUPLICATE KEY UPDATE number = number;
 SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'tick';
 SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'transaction';
 SELECT number, UNIX_TIMESTAMP(), DATABASE(), kind FROM the_fences_position WHERE scope = @scope AND kind = 'ledger'
@@ -793,6 +807,9 @@ ON DUPLICATE KEY UPDATE number = @next1
 
 -- MySqlPositionTables ReadAll
 SELECT kind, number FROM the_fences_position WHERE scope = @scope
+
+-- MySqlPositionTables ReadAllAfterLock
+SELECT kind, number FROM the_fences_position WHERE scope = @scope LOCK IN SHARE MODE
 
 -- MySqlPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
