@@ -133,7 +133,7 @@ public abstract partial class ServerFenceTests<TDatabase>
         await using DbDataSource source = Tests.Database.Source(Database.Dialect, settings.ConnectionString);
         await using DbConnection observer = await Database.OpenAsync();
 
-        await JobRun.AroundAsync(TickAt(1), async tick =>
+        await HostedRun.AroundAsync(TickAt(1), async tick =>
         {
             Task<bool> attempt = fence.ExecuteOnceAsync(source, Token(1), tick, async (connection, transaction, cancellationToken) =>
             {

@@ -68,7 +68,7 @@ public abstract partial class SqlFenceTests<TDatabase>
 
         foreach (bool isFirstRun in (bool[])[true, false])
         {
-            await JobRun.AroundAsync(TickAt(1), async tick =>
+            await HostedRun.AroundAsync(TickAt(1), async tick =>
             {
                 if (isFirstRun) await (await fence.BeginOnceAsync(connection, Token(1), tick))!.DisposeAsync();
                 (await fence.ExecuteOnceAsync(connection, Token(1), tick, CountOnceAsync)).ShouldBe(isFirstRun);

@@ -33,7 +33,7 @@ public abstract partial class SqlFenceTests<TDatabase>
         await using DbConnection connection = await database.OpenAsync();
         await RunTicksAsync(connection, TickAt(2));
 
-        await JobRun.AroundAsync(Rerun(1), async tick =>
+        await HostedRun.AroundAsync(Rerun(1), async tick =>
         {
             await using (DbTransaction? transaction = await fence.BeginOnceAsync(connection, Token(1), tick))
                 await transaction!.CommitAsync();

@@ -5,7 +5,7 @@ using Tenure.Testing;
 namespace Tenure.Sql.Tests;
 
 /// <summary>Lets a test call a fence from one run of a hosted job.</summary>
-internal static class JobRun
+internal static class HostedRun
 {
     public static async Task AroundAsync(Tick tick, Func<Tick, Task> work)
     {
