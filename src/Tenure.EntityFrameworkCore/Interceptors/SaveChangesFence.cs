@@ -18,6 +18,7 @@ internal sealed class SaveChangesFence(ContextFences fences) : SaveChangesInterc
         // Even ExecuteUnfencedAsync must not save what a rolled-back transaction has left in the tracker.
         if (ContextState.Find(context) is not { } state) return result;
         if (state.Claim is { LacksCommit: true, IsCurrent: false } claim) throw claim.HasFailed();
+        if (leader is not null) Leftovers.ThrowIfInDoubt(context, leader);
         Leftovers.Report(context, state);
         if (leader is null) return result;
         // A pool restores this setting and the event for the context's next user.

@@ -12,6 +12,21 @@ internal sealed record Leftovers(string? Tick, object[] Dirty, HashSet<object> D
     /// <summary>Whether the delegate has changed and then detached them, so that nothing shows if they are loaded again.</summary>
     public bool AreOutOfReach { get; set; }
 
+    /// <summary>Whether its commit has an unknown outcome, so that the entities' values may or may not be the database's.</summary>
+    public bool IsInDoubt { get; init; }
+
+    /// <summary>Call it before a fenced write. It is refused also without strict fencing, because a wrong guess skips a batch.</summary>
+    public static void ThrowIfInDoubt(DbContext context, LeaderContext leader)
+    {
+        if (leader.State.Leftovers is not { IsInDoubt: true } left || !left.AreTrackedBy(context)) return;
+        string problem = $"{context.GetType().Name} cannot write: it tracks entities of a transaction whose commit has failed, but "
+            + "may have reached the database. Call ChangeTracker.Clear() and load them again, or use a new context.";
+        FailedWrites.Report(leader.Token, problem, isTransient: true);
+        // A loop that catches the refusal would never write again.
+        if (leader.Attempt is null) WorkServices.Of(leader.Token)?.Unprotected.RestartWork(leader.Token);
+        throw new InvalidOperationException(problem);
+    }
+
     /// <summary>Call it before a save, which would also store the changes of the failed attempt.</summary>
     public static void Report(DbContext context, ContextState state)
     {

@@ -100,7 +100,7 @@ internal sealed class RetryCheck(DbContext context, ContextState state, Tick? ti
         object[] dirty = isClean ? state.Leftovers?.Dirty ?? [] : changes.Earlier;
         _dropped.UnionWith(_newlyTracked.Concat(dirty));
         _newlyTracked.Clear();
-        state.Leftovers = new Leftovers(tick?.Id, dirty, _dropped);
+        state.Leftovers = new Leftovers(tick?.Id, dirty, _dropped) { IsInDoubt = mayHaveCommitted && !isClean };
         state.Leftovers.AreOutOfReach = !isClean && !state.Leftovers.AreTrackedBy(context) && changes.HasChangedEntities();
     }
 

@@ -108,6 +108,7 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         string method = MethodFor(tick is not null);
         LeaderContext leader = LeaderContext.Require(context, method);
         if (tick is not null) leader.Fence.ThrowIfForeign(tick, leader.Token);
+        Leftovers.ThrowIfInDoubt(context, leader);
         RetryCheck retries = new(context, leader.State, tick, leader.Attempt);
 
         // These errors pass the strategy as a value, because a custom strategy may retry every IOException.

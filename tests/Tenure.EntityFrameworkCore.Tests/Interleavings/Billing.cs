@@ -100,7 +100,9 @@ internal sealed partial class Billing(Stage stage, LostCommit program, Running? 
         }
         catch (Exception error) when (error is DbException or DbUpdateException or InvalidOperationException or IOException)
         {
-            Errors++;
+            // The program follows the advice of a refusal.
+            if (error.Message.Contains("it tracks entities", StringComparison.Ordinal)) bank.ChangeTracker.Clear();
+            else Errors++;
             return false;
         }
         finally

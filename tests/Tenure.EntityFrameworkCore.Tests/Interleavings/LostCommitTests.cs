@@ -43,6 +43,34 @@ public sealed class LostCommitTests(ITestOutputHelper output)
 
     [SkippableFact]
     [Trait("Category", "All")]
+    public async Task Leader_work_that_keeps_its_context_after_a_lost_commit_is_refused_and_restarted()
+    {
+        await using Stage stage = await Stage.StartAsync(Product.Postgres);
+        await using Works works = new(stage, stage.Lane.Relayed[Place.Main]);
+        await works.StartAsync();
+        int key = await stage.AddAccountAsync(balance: 0);
+
+        await works.RunAsync(Work.Leader, async running =>
+        {
+            Bank bank = running.Services.GetRequiredService<Bank>();
+            Account account = await bank.Accounts.SingleAsync(each => each.Id == key);
+            stage.Lane.Relay!.Plan(
+                text => text.Contains("COMMIT\0", StringComparison.Ordinal), _ => Task.FromResult(Delivery.LoseRequest));
+            await Should.ThrowAsync<Exception>(bank.Database.ExecuteFencedAsync(_ => PayAsync()));
+
+            (await Should.ThrowAsync<InvalidOperationException>(PayAsync())).Message.ShouldContain("ChangeTracker.Clear()");
+            await Eventually.IsTrueAsync("the leadership has ended", _ => Task.FromResult(Leadership.Current!.Remaining == TimeSpan.Zero));
+
+            Task PayAsync()
+            {
+                account.Balance++;
+                return bank.SaveChangesAsync();
+            }
+        });
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_commit_that_the_database_has_rolled_back_is_retried()
     {
         await using Stage stage = await Stage.StartAsync(Product.Postgres);
@@ -91,11 +119,12 @@ public sealed class LostCommitTests(ITestOutputHelper output)
             Billing plain = new(stage, program, fenced: null), fenced = null!;
             string plainRows = await plain.RunAsync(), fencedRows = "";
             works.Retries = program.Retries;
-            await works.RunAsync(program.Way == Way.ExecuteOnce ? Work.JobOfSet : Work.Leader, async running =>
-                fencedRows = await (fenced = new(stage, program, running)).RunAsync());
+            Work work = program.Way switch { Way.ExecuteOnce => Work.JobOfSet, Way.ExecuteFenced => Work.Job, _ => Work.Leader };
+            await works.RunAsync(work, async running => fencedRows = await (fenced = new(stage, program, running)).RunAsync());
 
-            // EF Core alone skips a batch whose request was lost, if it still tracks the progress. Tenure need not.
-            bool hasRightRows = fencedRows == plainRows || fencedRows == EachBatchOnce;
+            // EF Core alone skips a batch whose request was lost, if it still tracks the progress. Tenure's transactions must not.
+            bool isTenures = program.Way is Way.ExecuteFenced or Way.ExecuteOnce;
+            bool hasRightRows = fencedRows == EachBatchOnce || (fencedRows == plainRows && !isTenures);
             // The manual lists this difference: ExecuteFencedAsync does not retry a commit whose outcome is unknown.
             bool hasRightErrors = fenced.Errors == plain.Errors || (program.Way == Way.ExecuteFenced && fenced.Errors == 1);
             if (!hasRightRows || !hasRightErrors)
