@@ -158,7 +158,7 @@ public static class FenceDatabaseFacadeExtensions
     /// one such transaction commits for a tick. Use it with an outbox or a mediator that owns the transaction.
     /// </summary>
     /// <remarks>
-    /// Call this once in a run, before the transaction's first change. A commit through the context fails if the run was
+    /// Call this once in a run, before the transaction's first read. A commit through the context fails if the run was
     /// cancelled or the transaction was aborted. After a failure, the tick can be claimed again only with a new context.
     /// </remarks>
     /// <param name="database">The database of a context that <c>FenceDbContext</c> fences.</param>

@@ -153,6 +153,23 @@ public abstract partial class ServerFenceTests<TDatabase>
 
     [SkippableFact]
     [Trait("Category", "Liveness")]
+    public async Task An_open_rerun_delays_no_first_tick_of_another_job()
+    {
+        SqlFence fence = await ProvisionAsync(), neighbor = new($"{Scope}-next");
+        await using DbConnection job = await Database.OpenAsync(), other = await Database.OpenAsync();
+        await neighbor.ProvisionAsync(other);
+        await fence.ExecuteOnceAsync(job, Token(1), TickAt(2), CountOnceAsync);
+        await using DbTransaction? open = await fence.BeginOnceAsync(job, Token(1), TickAt(1) with { IsRerun = true });
+
+        Task<bool> first = neighbor.ExecuteOnceAsync(
+            other, FencingToken.Create(neighbor.Scope, 1, "a"), new Tick(neighbor.Scope, TickAt(1).Time), (_, _, _) => Task.CompletedTask);
+
+        (await first.WaitAsync(Eventually.Deadline)).ShouldBeTrue();
+        open.ShouldNotBeNull();
+    }
+
+    [SkippableFact]
+    [Trait("Category", "Liveness")]
     public async Task An_open_tick_delays_neither_provisioning_nor_the_log()
     {
         SqlFence fence = await ProvisionAsync();

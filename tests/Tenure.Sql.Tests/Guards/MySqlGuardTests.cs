@@ -117,6 +117,35 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
     }
 
     [SkippableFact]
+    public async Task A_jobs_write_to_a_table_with_several_writers_leaves_the_snapshot_open_and_delays_no_new_job()
+    {
+        SqlFence first = new($"{Scope}-first");
+        await using DbConnection request = await GuardAsync(), connection = await Database.OpenAsync();
+        await request.ExecuteAsync(first.GuardScript(SqlDialect.MySql, Table, new() { OtherWriters = [Fence] }));
+        await using DbTransaction open = await Fence.BeginTransactionAsync(connection, JobTokens.Create(Scope, Table, 1));
+        await connection.ExecuteAsync(Update, transaction: open);
+
+        // This row is in the gap that the first writer's membership would fill.
+        await request.ExecuteAsync($"""
+            SET innodb_lock_wait_timeout = 1;
+            INSERT INTO tenure_fence (scope, format, number) VALUES ('{first.Scope}#new', 1, 0);
+            INSERT INTO {Table}_parent VALUES (2)
+            """);
+
+        (await connection.ExecuteScalarAsync<int>($"SELECT count(*) FROM {Table}_parent", transaction: open)).ShouldBe(2);
+    }
+
+    [SkippableFact]
+    public async Task A_guard_accepts_a_job_of_a_version_that_names_no_membership()
+    {
+        await using DbConnection connection = await GuardAsync();
+
+        await WriteAsync(connection, Fence, JobTokens.Create(Scope, Table, 1), $"SET {MySqlGuards.Membership} = NULL; {Update}");
+
+        (await CountAsync(connection)).ShouldBe(1);
+    }
+
+    [SkippableFact]
     public async Task A_guard_stays_if_its_replacement_fails()
     {
         await using DbConnection connection = await GuardAsync();

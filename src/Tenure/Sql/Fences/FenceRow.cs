@@ -370,6 +370,7 @@ internal sealed partial class FenceRow(string scope, FenceTable table, DbConnect
         {
             command.AddParameter("@number", token.Number);
             command.AddParameter("@token", token.ToString());
+            if (table.LockNamesMembership) command.AddParameter("@membership", JobSet is null ? "" : MembershipKey);
         }
 
         return command;

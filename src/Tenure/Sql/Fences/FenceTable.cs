@@ -95,6 +95,9 @@ internal abstract class FenceTable(SqlProvider provider, string name)
     /// </summary>
     public virtual string? ReadInSnapshot => null;
 
+    /// <summary>Whether <see cref="Lock"/> needs <c>@membership</c>, the key of a job's second row, to show it to the guards.</summary>
+    public virtual bool LockNamesMembership => false;
+
     /// <summary><see cref="Lock"/>, for a transaction that ends with <see cref="CommitIfIntact"/>.</summary>
     public virtual string LockOwned => Lock;
 

@@ -13,6 +13,9 @@ internal sealed class MySqlGuards : SqlGuards
     /// <summary>The partition or job that the session has shown last. It only saves a search among all partitions.</summary>
     public const string Hint = "/*! @tenure_partition */";
 
+    /// <summary>The key of the membership of the job that the session has shown last. The guard still looks it up.</summary>
+    public const string Membership = "/*! @tenure_membership */";
+
     /// <summary>Says that the session has used a partition's condition, which cannot set <see cref="Hint"/>.</summary>
     public const string PartitionConditionMark = "CONCAT('tenure.condition.', CONNECTION_ID())";
 
@@ -145,14 +148,20 @@ internal sealed class MySqlGuards : SqlGuards
     };
 
     /// <summary>Leaves the trigger if the session's latest transaction has shown the present token of a job of the set.</summary>
-    /// <remarks>The read takes a lock only to leave the snapshot open. No raise changes a membership's row.</remarks>
+    /// <remarks>
+    /// The read takes a lock only to leave the snapshot open, and no raise changes a membership's row. But the lock of a missing
+    /// row would keep new jobs from adding theirs, so the session says which membership it has.
+    /// </remarks>
     private static string AcceptJob(string fences, string prefix) => $"""
-        IF /*! @tenure_token */ IS NOT NULL THEN
         SET wanted = CONCAT('{prefix}', CONVERT({Hint} USING ascii));
-        SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, {prefix.Length + 1}), '#') INTO wanted FROM {fences}
-        WHERE scope = wanted LOCK IN SHARE MODE;
-        {AcceptWanted(fences)}
+        IF CAST({Membership} AS binary) = CAST(wanted AS binary) THEN
+        {AcceptMember(fences, prefix, " LOCK IN SHARE MODE")}
         END IF;
+        """;
+
+    private static string AcceptMember(string fences, string prefix, string locking) => $"""
+        SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, {prefix.Length + 1}), '#') INTO wanted FROM {fences} WHERE scope = wanted{locking};
+        {AcceptWanted(fences)}
         """;
 
     /// <summary>Finds the partition or job of a condition, which sets no hint. Null if the row names its partition.</summary>
@@ -176,7 +185,12 @@ internal sealed class MySqlGuards : SqlGuards
         END IF;
         """;
 
+    /// <remarks>The first part is for a job that has moved to another set, and for a version that names no membership.</remarks>
     private static string SearchJobs(string fences, string prefix) => $"""
+        IF /*! @tenure_token */ IS NOT NULL THEN
+        SET wanted = CONCAT('{prefix}', CONVERT({Hint} USING ascii));
+        {AcceptMember(fences, prefix, locking: "")}
+        END IF;
         IF IS_USED_LOCK({PartitionConditionMark}) THEN
         SELECT COALESCE(MAX(job.scope), '#') INTO wanted FROM {fences} AS membership
             STRAIGHT_JOIN {fences} AS job ON job.scope = SUBSTRING(membership.scope, {prefix.Length + 1})

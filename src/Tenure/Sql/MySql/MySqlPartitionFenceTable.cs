@@ -24,8 +24,11 @@ internal sealed class MySqlPartitionFenceTable(string name) : MySqlFenceTable(na
     public override string Lock => field ??= $"""
         {base.Lock}; {Release};
         SET /*! @tenure_token */ = {IfHeld(Mark("@token", "CONNECTION_ID()"))},
-            /*! @tenure_scope */ = {IfHeld(Mark(Election(Name, "@scope"), "CONNECTION_ID()"))}, {MySqlGuards.Hint} = @scope
+            /*! @tenure_scope */ = {IfHeld(Mark(Election(Name, "@scope"), "CONNECTION_ID()"))}, {MySqlGuards.Hint} = @scope,
+            {MySqlGuards.Membership} = @membership
         """;
+
+    public override bool LockNamesMembership => true;
 
     public override string CommitIfIntact => field ??= $"{base.CommitIfIntact}; {Unmark}";
 

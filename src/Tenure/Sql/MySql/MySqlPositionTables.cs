@@ -21,6 +21,8 @@ internal sealed class MySqlPositionTables(string fences) : PositionTables(fences
 
     public override string AdvanceAndRead => $"{Advance};\n{Read} FOR UPDATE";
 
+    public override string ReadAllAsWriter => $"({ReadAll})";
+
     public override string ReadAllAfterLock => $"{ReadAll} LOCK IN SHARE MODE";
 
     /// <remarks>A proxy sends a statement that begins with SELECT to a replica, whose lag would look like a restore.</remarks>

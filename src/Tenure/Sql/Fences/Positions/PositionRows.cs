@@ -80,7 +80,8 @@ internal sealed class PositionRows(FenceRow fence)
 
     /// <summary>Returns the numbers of all rows of the election, by their kinds.</summary>
     public Task<Dictionary<string, long>> ReadAllAsync(DbTransaction? transaction, CancellationToken cancellationToken) =>
-        ReadByKindAsync((transaction is null ? null : _tables.ReadAllAfterLock) ?? _tables.ReadAll, transaction, cancellationToken);
+        ReadByKindAsync(
+            transaction is null ? _tables.ReadAllAsWriter : _tables.ReadAllAfterLock ?? _tables.ReadAll, transaction, cancellationToken);
 
     /// <summary>Returns the rows of the last tick and its transaction, without a lock.</summary>
     public Task<Dictionary<string, long>> ReadLatestAsync(DbTransaction? transaction, CancellationToken cancellationToken) =>

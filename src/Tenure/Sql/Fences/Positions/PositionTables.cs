@@ -71,6 +71,9 @@ internal abstract class PositionTables(string fences)
 
     public string ReadAll => $"SELECT kind, number FROM {PositionName} WHERE {IsElection}";
 
+    /// <summary><see cref="ReadAll"/> outside a transaction, in a form that no proxy sends to a replica.</summary>
+    public virtual string ReadAllAsWriter => ReadAll;
+
     /// <summary><see cref="ReadAll"/> after a lock, without taking the work's snapshot; null if the same statement serves.</summary>
     public virtual string? ReadAllAfterLock => null;
 

@@ -30,6 +30,11 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     private long _id;
     private FoundPosition _found;
 
+    /// <summary>The job's rows, if a rerun has read them before its transaction.</summary>
+    private Dictionary<string, long>? _history;
+
+    private bool _needsHistory;
+
     /// <summary>The change of a row that records the end of the work.</summary>
     private (string Kind, long Partial, long Whole) _completion;
 
@@ -60,6 +65,7 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         DbException? unusable = null;
         for (int conflicts = 0; conflicts < MaxConflicts; conflicts++)
         {
+            if (_needsHistory) _history = await _positions.ReadAllAsync(transaction: null, cancellationToken);
             DbTransaction transaction = await fence.BeginAsync(row, token, level, cancellationToken);
             bool isStored = false;
             bool hasTriedToCreate = unusable is not null;
@@ -149,6 +155,11 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     {
         attempt?.OnClaim();
         if (await LockUnlessSelfBlockedAsync(transaction, cancellationToken) is not { } stored) return Outcome.Conflict;
+
+        // A locking read of all rows would also lock the gaps beside them, and delay the first ticks of other jobs until the commit.
+        bool readsHistoryFirst = tick.IsRerun && !_positions.HasJoined && row.Table.Positions.ReadAllAfterLock is not null;
+        _needsHistory = readsHistoryFirst && !stored.IsCurrent(_history);
+        if (_needsHistory) return Outcome.Conflict;
         _id = TransactionId.After(stored.LastId);
 
         // A position that an operator has deleted says nothing about the job's effects.
@@ -203,7 +214,8 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
     private async Task<TickEffect> FindEffectAsync(
         DbTransaction transaction, Stored stored, CancellationToken cancellationToken)
     {
-        Dictionary<string, long>? rows = tick.IsRerun ? await _positions.ReadAllAsync(transaction, cancellationToken) : null;
+        Dictionary<string, long>? rows = _history;
+        if (tick.IsRerun) rows ??= await _positions.ReadAllAsync(transaction, cancellationToken);
         if (rows?.ContainsKey(PositionTables.EarlyKind(_time)) == true) return TickEffect.Whole;
         if (!tick.IsCoveredBy(stored.Last)) return TickEffect.Missing;
         if (stored.Last == _time && stored.Position.IsPartial) return TickEffect.Partial;
@@ -339,5 +351,9 @@ internal sealed class TickClaim(SqlFence fence, FenceRow row, FencingToken token
         public long Future => (Now + MaxClockSkew) * 1000;
 
         public bool WasDeleted => Last == CommitHistory.NoTick && LastId != 0;
+
+        /// <summary>Whether nothing has committed since these rows were read.</summary>
+        public bool IsCurrent(Dictionary<string, long>? rows) => rows?.GetValueOrDefault(PositionTables.TransactionKind) == LastId
+            && rows.GetValueOrDefault(PositionTables.TickKind, CommitHistory.NoTick) == Last;
     }
 }
