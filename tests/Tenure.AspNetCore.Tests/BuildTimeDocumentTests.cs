@@ -34,7 +34,7 @@ public sealed class BuildTimeDocumentTests
         build.Output.ToString().ShouldContain("no job or work runs");
     }
 
-    /// <summary>The step, a campaign and a check of the fence would each leave a file in the working directory.</summary>
+    /// <summary>The step, a campaign, a report and a check of the fence would each leave a file in the working directory.</summary>
     internal static async Task<int> RunServiceAsync(string[] arguments)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(arguments);
@@ -44,6 +44,7 @@ public sealed class BuildTimeDocumentTests
             .RunAtStartup("migrate", (_, token) => File.WriteAllTextAsync("migrated", "", token))
             .RunWhileLeader((_, lost) => Task.Delay(Timeout.Infinite, lost));
         await using WebApplication app = builder.Build();
+        app.MapTenure().AllowAnonymous();
         if (builder.Configuration[RunsStepsEarly] == "yes") await app.RunStartupStepsAsync();
         await app.RunAsync();
         return 0;

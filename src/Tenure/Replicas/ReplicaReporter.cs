@@ -44,6 +44,7 @@ internal sealed class ReplicaReporter(IServiceProvider services) : IDisposable
     /// <summary>The first call starts the reports, which last until the host stops.</summary>
     public void Start()
     {
+        if (DocumentTool.IsRunning) return;
         if (Interlocked.Exchange(ref _isStarted, 1) == 1 || services.GetService<IHostApplicationLifetime>() is not { } lifetime) return;
         Task reports = _runtime.Run(() => RunAsync(lifetime.ApplicationStopping));
 

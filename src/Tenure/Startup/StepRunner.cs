@@ -32,8 +32,8 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
                 {
                     throw new StartupStepException(
                         step,
-                        $"this replica lost the step's lease {MaxTurns} times. The step must not drop or lock the election's table, "
-                        + "so on SQLite give the election a file of its own.");
+                        $"this replica lost the step's lease {MaxTurns} times. The step must not drop or lock the election's table. "
+                        + "So remove any EnsureDeleted, and on SQLite give the election a file of its own.");
                 }
 
                 hosted.Logger.StepInterrupted(step.Owner, step.Name);
@@ -48,13 +48,14 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         }
     }
 
-    /// <summary>Returns null unless the election is in memory. It waits by the real clock, because the leases may follow a fake.</summary>
+    /// <summary>Returns null if no lock is needed. It waits by the real clock, because the leases may follow a fake.</summary>
     private async Task<MachineLock?> LockMachineAsync()
     {
         const string Other = "another host of this machine";
         if (hosted.Election.Backend is not InMemoryElectionBackend || hosted.Services.GetService<InMemoryElections>() is not { } own)
             return null;
-        string name = $"{step.Election} {ReadDatabaseName()}";
+        if (ReadDatabaseName() is not { } database) return null;
+        string name = $"{step.Election} {database}";
         long began = Stopwatch.GetTimestamp();
         for (bool isFirst = true; ; isFirst = false)
         {
@@ -66,17 +67,23 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         }
     }
 
-    /// <summary>Tests with a database each need not wait for each other. Returns null if the database is unknown.</summary>
+    /// <summary>
+    /// Tests with a database each need not wait for each other. Returns null for one that no other host can share, and an empty
+    /// name for a step without a fence.
+    /// </summary>
     private string? ReadDatabaseName()
     {
         try
         {
             using DbConnection? connection = step.FindDatabase(hosted)?.Source.CreateConnection();
-            return connection is null ? null : $"{connection.DataSource} {connection.Database}";
+            if (connection is null) return "";
+            bool isTemporary = SqlProviders.All.Any(
+                provider => provider.MatchesConnection(connection.GetType().Name) && provider.IsTemporary(connection));
+            return isTemporary ? null : $"{connection.DataSource} {connection.Database}";
         }
         catch (Exception)
         {
-            // The application's code creates a fence and its context, and may need a tenant, or the result of this step.
+            // The context has no connection, as with EF Core's in-memory provider, or needs a tenant.
             return null;
         }
     }

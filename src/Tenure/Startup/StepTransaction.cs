@@ -62,8 +62,8 @@ internal sealed class StepTransaction : IEffect
         {
             throw Refuse(
                 $"The step writes with an instance of {writer} from another scope, or one that has not joined its transaction",
-                " The scope may be a library's. For example, Data Protection makes one to store its first key: create that key "
-                + "in an earlier RunAtStartup.");
+                " If an interface of the context gives you a second instance, register it in a way that returns the step's. "
+                + "Data Protection makes a scope to store its first key, so create that key in an earlier RunAtStartup.");
         }
 
         // The step's own transaction begins before its work.
@@ -105,7 +105,7 @@ internal sealed class StepTransaction : IEffect
         throw new InvalidOperationException(
             $"The step has left changes unsaved in an instance of {context}, so its version is not stored. Only the step's own "
             + "context is saved when it returns. Register an interface in a way that returns that instance, or let the other "
-            + "context join the transaction and save it: see docs/library/startup.md.");
+            + "context join the transaction and save it. To discard the changes, use AsNoTracking: see docs/library/startup.md.");
     }
 
     /// <summary>A kind has 16 characters.</summary>

@@ -79,7 +79,7 @@ internal sealed class SqliteProvider : SqlProvider
     public override string ServerOf(DbConnection connection) =>
         IsTemporary(connection) ? "" : Path.GetFullPath(connection.DataSource);
 
-    public override bool IsTemporary(DbConnection connection) => connection.DataSource is "";
+    public override bool IsTemporary(DbConnection connection) => connection.DataSource is "" or ":memory:";
 
     /// <remarks>The copy neither creates a file that was deleted, nor keeps one open.</remarks>
     public override DbConnection? Copy(DbConnection connection)
