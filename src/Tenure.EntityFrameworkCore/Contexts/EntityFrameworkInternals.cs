@@ -58,6 +58,9 @@ internal static class EntityFrameworkInternals
     public static int CountTracked(DbContext context) =>
         Services!.GetValue(context) is null ? 0 : context.GetService<IStateManager>().Count;
 
+    /// <summary>Counts the entities that were added, removed or marked as changed, without looking for further changes.</summary>
+    public static int CountChanged(DbContext context) => context.GetService<IStateManager>().ChangedCount;
+
     /// <summary>The constructor of every context calls this service.</summary>
     private sealed class SetInitializer(IDbSetFinder finder, IDbSetSource source) : DbSetInitializer(finder, source)
     {

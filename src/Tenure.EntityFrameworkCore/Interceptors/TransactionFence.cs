@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -10,6 +11,7 @@ internal sealed class TransactionFence(ContextFences fences) : DbTransactionInte
     public override DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
     {
         if (ContextClaim.Find(eventData.Context, result) is { } claim) UnsavedChanges.Watch(claim, eventData.Context!);
+        if (fences.Find(eventData.Context)?.Effect is StepTransaction step) NearbyContexts.Of(step).Keep(eventData.Context!);
         return result;
     }
 

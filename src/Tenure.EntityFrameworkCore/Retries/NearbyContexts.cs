@@ -1,12 +1,14 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 
 namespace Tenure.EntityFrameworkCore;
 
-/// <summary>The contexts that a run, a data step or a delegate has created or used. It keeps none of them alive.</summary>
+/// <summary>The contexts that a run, a data step or a delegate has created or used. It keeps only the joined ones alive.</summary>
 internal sealed class NearbyContexts
 {
     private readonly ConditionalWeakTable<DbContext, Lease> _leases = [];
+    private readonly ConcurrentQueue<DbContext> _joined = [];
     private volatile bool _hasSuspects;
 
     /// <summary>Those that a pool has not handed on since.</summary>
@@ -40,6 +42,13 @@ internal sealed class NearbyContexts
         return true;
     }
 
+    /// <summary>Adds a context that has joined the run's transaction. Its unsaved changes must outlast a garbage collection.</summary>
+    public void Keep(DbContext context)
+    {
+        Add(context, context.ContextId);
+        _joined.Enqueue(context);
+    }
+
     /// <summary>Remembers the contexts that have state when an attempt has failed, and returns one of them.</summary>
     public DbContext? MarkSuspects(DbContext except)
     {
@@ -59,7 +68,7 @@ internal sealed class NearbyContexts
         ? [.. _leases.Where(each => each.Value.IsSuspect && each.Key != except && HasState(each.Key)).Select(each => each.Key)]
         : [];
 
-    private string? FindUnsaved() => All.FirstOrDefault(UnsavedChanges.ExistIn)?.GetType().Name;
+    private string? FindUnsaved() => All.FirstOrDefault(UnsavedChanges.AreLeftIn)?.GetType().Name;
 
     private sealed record Lease(DbContextId Id)
     {

@@ -9,7 +9,7 @@ internal static class UnsavedChanges
     public static void Watch(TickClaim claim, DbContext context)
     {
         ContextState.Find(context)!.Joined = claim;
-        if (claim.Attempt is { } run) NearbyContexts.Of(run).Add(context, context.ContextId);
+        if (claim.Attempt is { } run) NearbyContexts.Of(run).Keep(context);
     }
 
     /// <summary>Call it during each save of a work. A pool restores the event for the context's next user.</summary>
@@ -29,7 +29,23 @@ internal static class UnsavedChanges
         }
     }
 
-    public static bool ExistIn(DbContext context) => NearbyContexts.HasState(context) && ContextState.Find(context)?.AcceptsLate != true
+    /// <summary>Checks any context of a work that has returned. An import may change the entities of its source only to copy them.</summary>
+    public static bool AreLeftIn(DbContext context)
+    {
+        try
+        {
+            if (!NearbyContexts.HasState(context)) return false;
+            bool isForWriting = context.Database.CurrentTransaction is not null || ContextFences.Of(context)?.Find(context) is not null;
+            return (isForWriting || EntityFrameworkInternals.CountChanged(context) > 0) && ExistIn(context);
+        }
+        catch (InvalidOperationException)
+        {
+            // A key has changed, so that nothing could be saved, or a task that outlives the work still uses the context.
+            return false;
+        }
+    }
+
+    private static bool ExistIn(DbContext context) => NearbyContexts.HasState(context) && ContextState.Find(context)?.AcceptsLate != true
         && context.ChangeTracker.Entries()
             .Any(entry => entry.State != EntityState.Unchanged && !WolverineOutbox.Owns(entry.Metadata.ClrType));
 

@@ -151,6 +151,23 @@ public sealed class UnprotectedWriteTests(BillingDatabase database)
             job.OnceAsync(async () => await job.Accounting.AddAsync(new Invoice { CustomerId = 1, Cents = 5 }));
     }
 
+    [SkippableTheory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public async Task A_run_may_change_the_entities_of_its_source_to_copy_them(bool isFenced, int id)
+    {
+        (await database.RunAsync(
+            job => job.OnceAsync(async () =>
+            {
+                Customer source = await job.Accounting.Customers.SingleAsync();
+                (source.Id, source.Balance) = (id, 7);
+                await job.Db.AddInvoiceAsync();
+            }),
+            election => Strict(isFenced ? election.FenceDbContext<Accounting>() : election))).ShouldBe("Succeeded");
+
+        database.Warnings.ShouldBeEmpty();
+    }
+
     [SkippableFact]
     public async Task A_second_transaction_inside_the_tick_is_refused_with_the_way_to_join()
     {

@@ -1,3 +1,4 @@
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -104,6 +105,12 @@ public abstract partial class WriteTests<TDatabase>
             async (_, other) => await other.AddAsync(new Order { Text = "added" }),
             async (shop, other) => await (await JoinAsync(shop, other)).AddAsync(new Order { Text = "joined" }),
             async (shop, other) => (await (await JoinAsync(shop, other)).Orders.SingleAsync()).Text = "changed",
+            async (shop, other) =>
+            {
+                var options = (DbContextOptions<Shop>)other.GetService<IDbContextOptions>();
+                await Task.Run(async () => { (await JoinAsync(shop, new Shop(options))).Add(new Order { Text = "forgotten" }); });
+                GC.Collect();
+            },
         ];
 
         foreach (Func<Shop, Shop, Task> way in ways)
