@@ -108,7 +108,8 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         string method = MethodFor(tick is not null);
         LeaderContext leader = LeaderContext.Require(context, method);
         if (tick is not null) leader.Fence.ThrowIfForeign(tick, leader.Token);
-        Leftovers.ThrowIfInDoubt(context, leader);
+        // A tick may turn out to be done, and then its delegate does not run.
+        if (tick is null) Leftovers.ThrowIfInDoubt(context, leader);
         RetryCheck retries = new(context, leader.State, tick, leader.Attempt);
 
         // These errors pass the strategy as a value, because a custom strategy may retry every IOException.
@@ -135,8 +136,10 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             }
             catch (Exception exception)
             {
-                if (transaction.IsInDoubt(exception)) lostCommit = exception;
-                retries.OnFailed(exception, mayHaveCommitted: lostCommit is not null);
+                bool mayHaveCommitted = transaction.IsInDoubt(exception);
+                // A stored tick or version shows the outcome to a retry.
+                if (mayHaveCommitted && tick is null && StepTransaction.Of(leader.Token) is null) lostCommit = exception;
+                retries.OnFailed(exception, mayHaveCommitted);
                 final = exception is UnsafeRetryException ? exception : FenceRefusedException.FindIn(exception);
                 if (final is not null) return default!;
                 // The strategy can recognize only the driver's own error as transient.
@@ -169,13 +172,13 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         + "Continue in a new scope, or after ChangeTracker.Clear(), and read what is left to do.",
         failure);
 
-    /// <summary>Whether the transaction may have committed, and no stored tick or version would show that to a retry.</summary>
+    /// <summary>Whether the transaction may have committed despite this error.</summary>
     private bool IsInDoubt(Exception failure)
     {
         // Class 23 of the SQL standard is a violated constraint, which may be checked at the commit.
         bool isRolledBack = failure is DbException error
             && (Row.Classify(error) == SqlErrorKind.Conflict || error.SqlState is ['2', '3', ..]);
-        return _hasSentCommit && !isRolledBack && !HasTick && StepTransaction.Of(leader.Token) is null;
+        return _hasSentCommit && !isRolledBack;
     }
 
     private async Task<IDbContextTransaction> BeginInContextAsync(CancellationToken cancellationToken)

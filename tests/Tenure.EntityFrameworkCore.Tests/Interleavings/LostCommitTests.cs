@@ -71,6 +71,30 @@ public sealed class LostCommitTests(ITestOutputHelper output)
 
     [SkippableFact]
     [Trait("Category", "All")]
+    public async Task A_tick_whose_response_was_lost_keeps_the_values_that_it_has_committed()
+    {
+        await using Stage stage = await Stage.StartAsync(Product.Postgres);
+        await using Works works = new(stage, stage.Lane.Relayed[Place.Main]) { Retries = true };
+        await works.StartAsync();
+        int key = await stage.AddAccountAsync(balance: 100);
+
+        await works.RunAsync(Work.JobOfSet, async running =>
+        {
+            Bank bank = running.Services.GetRequiredService<Bank>();
+            Account account = await bank.Accounts.SingleAsync(each => each.Id == key);
+            await bank.Database.ExecuteOnceAsync(stage.NextTick(running.Token), _ =>
+            {
+                stage.Lane.Relay!.Plan(
+                    text => text.Contains("COMMIT\0", StringComparison.Ordinal), _ => Task.FromResult(Delivery.LoseResponse));
+                return Task.FromResult(account.Balance += 10);
+            });
+
+            account.Balance.ShouldBe(110);
+        });
+    }
+
+    [SkippableFact]
+    [Trait("Category", "All")]
     public async Task A_commit_that_the_database_has_rolled_back_is_retried()
     {
         await using Stage stage = await Stage.StartAsync(Product.Postgres);
