@@ -165,10 +165,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+IF CAST(/*! @tenure_membership */ AS binary) = CAST(wanted AS binary) THEN
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted LOCK IN SHARE MODE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
-WHERE scope = wanted LOCK IN SHARE MODE;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -235,10 +244,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+IF CAST(/*! @tenure_membership */ AS binary) = CAST(wanted AS binary) THEN
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted LOCK IN SHARE MODE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
-WHERE scope = wanted LOCK IN SHARE MODE;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -306,10 +324,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+IF CAST(/*! @tenure_membership */ AS binary) = CAST(wanted AS binary) THEN
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted LOCK IN SHARE MODE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
-WHERE scope = wanted LOCK IN SHARE MODE;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -376,10 +403,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+IF CAST(/*! @tenure_membership */ AS binary) = CAST(wanted AS binary) THEN
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted LOCK IN SHARE MODE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
-WHERE scope = wanted LOCK IN SHARE MODE;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -447,10 +483,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+IF CAST(/*! @tenure_membership */ AS binary) = CAST(wanted AS binary) THEN
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted LOCK IN SHARE MODE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
-WHERE scope = wanted LOCK IN SHARE MODE;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -517,10 +562,19 @@ IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), 
     WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
     IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
 END IF;
+SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
+IF CAST(/*! @tenure_membership */ AS binary) = CAST(wanted AS binary) THEN
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted LOCK IN SHARE MODE;
+IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
+    OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
+    SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
+    WHERE scope = wanted AND format = 1 AND INSTR(token, CONCAT(scope, '#', number, x'40')) = 1 LOCK IN SHARE MODE;
+    IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(present, 256), 40), '.', CONNECTION_ID())) THEN LEAVE guard; END IF;
+END IF;
+END IF;
 IF /*! @tenure_token */ IS NOT NULL THEN
 SET wanted = CONCAT('the_election#', CONVERT(/*! @tenure_partition */ USING ascii));
-SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name
-WHERE scope = wanted LOCK IN SHARE MODE;
+SELECT IF(COUNT(*) > 0, SUBSTRING(wanted, 14), '#') INTO wanted FROM the_name WHERE scope = wanted;
 IF IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), 256), 40), '.', CONNECTION_ID()))
     OR IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', wanted), '#condition'), 256), 40), '.', CONNECTION_ID())) THEN
     SELECT COALESCE(MAX(token), '#') INTO present FROM the_name
@@ -645,21 +699,24 @@ SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
-    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope
+    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope,
+    /*! @tenure_membership */ = @membership
 
 -- MySqlPartitionFenceTable LockOwned
 SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
-    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'); SAVEPOINT tenure_fence
+    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope,
+    /*! @tenure_membership */ = @membership; SET completion_type = REPLACE(@@completion_type, 'RELEASE', 'NO_CHAIN'); SAVEPOINT tenure_fence
 
 -- MySqlPartitionFenceTable MarkSession
 SELECT format, number, token, 0,
     GET_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID()), 0), GET_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', scope), 256), 40), '.', CONNECTION_ID()), 0)
 FROM the_name WHERE scope = @scope LOCK IN SHARE MODE; DO RELEASE_LOCK(COALESCE(/*! @tenure_scope, */ 'tenure')), RELEASE_LOCK(COALESCE(/*! @tenure_token, */ 'tenure'));
 SET /*! @tenure_token */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(@token, 256), 40), '.', CONNECTION_ID())),
-    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope
+    /*! @tenure_scope */ = IF(IS_USED_LOCK(CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())) IS NULL, NULL, CONCAT('tenure.', LEFT(SHA2(CONCAT(HEX(LOWER(CONCAT(DATABASE(), '.the_name'))), '.', @scope), 256), 40), '.', CONNECTION_ID())), /*! @tenure_partition */ = @scope,
+    /*! @tenure_membership */ = @membership
 
 -- MySqlPartitionFenceTable Name
 the_name
@@ -810,6 +867,9 @@ SELECT kind, number FROM the_fences_position WHERE scope = @scope
 
 -- MySqlPositionTables ReadAllAfterLock
 SELECT kind, number FROM the_fences_position WHERE scope = @scope LOCK IN SHARE MODE
+
+-- MySqlPositionTables ReadAllAsWriter
+(SELECT kind, number FROM the_fences_position WHERE scope = @scope)
 
 -- MySqlPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)

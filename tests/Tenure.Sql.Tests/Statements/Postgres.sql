@@ -628,6 +628,9 @@ ON CONFLICT (scope, kind) DO UPDATE SET number = excluded.number
 -- PostgresPositionTables ReadAll
 SELECT kind, number FROM the_fences_position WHERE scope = @scope
 
+-- PostgresPositionTables ReadAllAsWriter
+SELECT kind, number FROM the_fences_position WHERE scope = @scope
+
 -- PostgresPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
 

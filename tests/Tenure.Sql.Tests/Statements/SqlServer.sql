@@ -283,6 +283,9 @@ IF @@ROWCOUNT = 0 INSERT INTO the_fences_position (id, kind, scope, number) VALU
 -- SqlServerPositionTables ReadAll
 SELECT kind, number FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
 
+-- SqlServerPositionTables ReadAllAsWriter
+SELECT kind, number FROM the_fences_position WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))
+
 -- SqlServerPositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE id = HASHBYTES('SHA2_256', CAST(@scope AS varchar(2048)))), 0)
 

@@ -171,6 +171,9 @@ ON CONFLICT (scope, kind) DO UPDATE SET number = excluded.number
 -- SqlitePositionTables ReadAll
 SELECT kind, number FROM the_fences_position WHERE scope = @scope
 
+-- SqlitePositionTables ReadAllAsWriter
+SELECT kind, number FROM the_fences_position WHERE scope = @scope
+
 -- SqlitePositionTables ReadEnds
 SELECT coalesce((SELECT min(number) FROM the_fences_log WHERE scope = @scope), 0), coalesce((SELECT max(number) FROM the_fences_log WHERE scope = @scope), 0)
 
