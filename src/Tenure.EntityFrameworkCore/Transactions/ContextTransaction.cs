@@ -115,14 +115,24 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
         // These errors pass the strategy as a value, because a custom strategy may retry every IOException.
         Exception? final = null;
         Exception? lostCommit = null;
-        T result = await context.Database.CreateExecutionStrategy().ExecuteAsync(AttemptAsync, cancellationToken);
-        if (final is UnsafeRetryException) final = Explain(final.Message);
+        T result;
+        try
+        {
+            result = await context.Database.CreateExecutionStrategy().ExecuteAsync(AttemptAsync, cancellationToken);
+        }
+        finally
+        {
+            if (lostCommit is not null) retries.OnFailed(lostCommit, mayHaveCommitted: true);
+        }
+
+        if (final is UnsafeRetryException) final = Explain(final.Message, method, leader, retries.Failure);
         if (final is not null) ExceptionDispatchInfo.Throw(final);
         return result;
 
         async Task<T> AttemptAsync(CancellationToken token)
         {
-            if (lostCommit is not null)
+            // Only a stored tick or version shows a retry whether that commit has landed.
+            if (lostCommit is not null && tick is null && StepTransaction.Of(leader.Token) is null)
             {
                 final = OutcomeIsUnknown(lostCommit);
                 return default!;
@@ -132,14 +142,12 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             ContextTransaction transaction = new(context, leader, tick, level);
             try
             {
-                return await transaction.RunAsync((_, _, _) => retries.RunAsync(() => work(token)), token);
+                return await transaction.RunAsync((_, _, _) => WorkAsync(token), token);
             }
             catch (Exception exception)
             {
-                bool mayHaveCommitted = transaction.IsInDoubt(exception);
-                // A stored tick or version shows the outcome to a retry.
-                if (mayHaveCommitted && tick is null && StepTransaction.Of(leader.Token) is null) lostCommit = exception;
-                retries.OnFailed(exception, mayHaveCommitted);
+                if (transaction.IsInDoubt(exception)) lostCommit = exception;
+                if (lostCommit is null) retries.OnFailed(exception, mayHaveCommitted: false);
                 final = exception is UnsafeRetryException ? exception : FenceRefusedException.FindIn(exception);
                 if (final is not null) return default!;
                 // The strategy can recognize only the driver's own error as transient.
@@ -148,14 +156,21 @@ internal sealed class ContextTransaction(DbContext context, LeaderContext leader
             }
         }
 
-        Exception Explain(string reason)
+        Task<T> WorkAsync(CancellationToken token)
         {
-            WorkServices? host = WorkServices.Of(leader.Token);
-            host?.Logger.DelegateNotRetried(host.Election, method, reason);
-            return retries.Failure ?? new InvalidOperationException(
-                $"{method} cannot repeat its delegate after a failed call, because {reason}. Let the error end the run, or "
-                + "retry in a new scope and load the entities again.");
+            // The tick is not done, so that commit has not landed.
+            if (Interlocked.Exchange(ref lostCommit, null) is { } undone) retries.OnFailed(undone, mayHaveCommitted: false);
+            return retries.RunAsync(() => work(token));
         }
+    }
+
+    private static Exception Explain(string reason, string method, LeaderContext leader, Exception? failure)
+    {
+        WorkServices? host = WorkServices.Of(leader.Token);
+        host?.Logger.DelegateNotRetried(host.Election, method, reason);
+        return failure ?? new InvalidOperationException(
+            $"{method} cannot repeat its delegate after a failed call, because {reason}. Let the error end the run, or "
+            + "retry in a new scope and load the entities again.");
     }
 
     public static bool ConflictsWithOuterTransaction(Exception exception) =>
