@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Tenure.Testing;
 
 namespace Tenure.Sql.Tests;
 
