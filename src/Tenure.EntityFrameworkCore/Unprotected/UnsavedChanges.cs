@@ -29,7 +29,7 @@ internal static class UnsavedChanges
         }
     }
 
-    /// <summary>Checks any context of a work that has returned. An import may change the entities of its source only to copy them.</summary>
+    /// <summary>Checks any context of a work that has returned. An import may change its source's entities only to copy them.</summary>
     public static bool AreLeftIn(DbContext context)
     {
         try

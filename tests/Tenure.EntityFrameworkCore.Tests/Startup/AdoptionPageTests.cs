@@ -74,8 +74,9 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
     {
         await NewHostAsync();
         await StartAsync();
-        await using (Catalog tool = new(new DbContextOptionsBuilder<Catalog>().UseNpgsql(_database).Options))
-            await tool.Database.MigrateAsync(Migration.InitialDatabase);
+        DbContextOptionsBuilder<Catalog> settings = new();
+        TestContext.AllowMany(settings).UseNpgsql(_database);
+        await using (Catalog tool = new(settings.Options)) await tool.Database.MigrateAsync(Migration.InitialDatabase);
 
         await StartAsync();
 
@@ -92,8 +93,10 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
         }
     }
 
-    [Fact]
-    public async Task Test_hosts_with_a_database_each_run_their_steps_at_the_same_time()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Test_hosts_with_a_database_each_run_their_steps_at_the_same_time(bool isInMemory)
     {
         using CountdownEvent absent = new(2);
         using IHost first = NewTestHost("first"), second = NewTestHost("second");
@@ -103,7 +106,9 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
         IHost NewTestHost(string database) => Leader.Build("shop", election => election.FenceDbContext<Shop>()
             .RunAtStartup(
                 "migrate", (_, _) => absent.Signal() ? Task.CompletedTask : Eventually.IsTrueAsync("both run", () => absent.IsSet))
-            .Services.AddDbContext<Shop>(options => TestContext.AllowMany(options).UseNpgsql($"Host=127.0.0.1;Database={database}")));
+            .Services.AddDbContext<Shop>(options => _ = isInMemory
+                ? TestContext.AllowMany(options).UseSqlite("Data Source=:memory:")
+                : TestContext.AllowMany(options).UseNpgsql($"Host=127.0.0.1;Database={database}")));
     }
 
     [SkippableFact]
