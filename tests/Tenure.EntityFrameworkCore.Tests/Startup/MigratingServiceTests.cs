@@ -95,10 +95,14 @@ public sealed class MigratingServiceTests(SharedPostgres postgres) : IClassFixtu
         (await replica.WaitForExitAsync()).ShouldBe(1, $"{replica.Errors}");
         replica.Errors.Lines.ShouldHaveSingleItem().ShouldEndWith($"before the startup step '{step}' had succeeded.");
         replica.Output.ToString().ShouldNotContain(Listening);
-        (await test.ExecuteScalarAsync<string>(FindHeld)).ShouldBeNull();
-        await using ServiceProvider observer =
-            new ServiceCollection().AddLeaderElection($"catalog.startup.{step}").UsePostgres(database).Services.BuildServiceProvider();
-        (await observer.GetRequiredService<ILeaderElection>().GetLeaderAsync()).ShouldBeNull();
+
+        // The test keeps its lock, and the lease outlasts the deadline, so neither ends by itself.
+        await Eventually.IsTrueAsync("the statement has ended", async _ => await test.ExecuteScalarAsync<string>(FindHeld) is null);
+        await using ServiceProvider observer = new ServiceCollection().AddLeaderElection($"catalog.startup.{step}")
+            .UsePostgres(options => (options.ConnectionString, options.AttemptTimeout) = (database, Eventually.Deadline / 2))
+            .Services.BuildServiceProvider();
+        ILeaderElection election = observer.GetRequiredService<ILeaderElection>();
+        await Eventually.IsTrueAsync("the lease is released", async token => await election.GetLeaderAsync(token) is null);
     }
 
     private async Task StartTogetherAsync(int replicas, int gate, Signal? signal)
