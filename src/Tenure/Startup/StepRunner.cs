@@ -76,14 +76,15 @@ internal sealed class StepRunner(HostedElection hosted, StartupStep step, Cancel
         try
         {
             using DbConnection? connection = step.FindDatabase(hosted)?.Source.CreateConnection();
-            if (connection is null) return "";
+            // A fence without a database is that of EF Core's in-memory provider, or of tenants.
+            if (connection is null) return hosted.Registration.HasFence ? null : "";
             bool isTemporary = SqlProviders.All.Any(
                 provider => provider.MatchesConnection(connection.GetType().Name) && provider.IsTemporary(connection));
             return isTemporary ? null : $"{connection.DataSource} {connection.Database}";
         }
         catch (Exception)
         {
-            // The context has no connection, as with EF Core's in-memory provider, or needs a tenant.
+            // The application's code creates a fence and its context, and may need a tenant.
             return null;
         }
     }

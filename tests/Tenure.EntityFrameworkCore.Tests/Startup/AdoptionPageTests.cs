@@ -94,9 +94,10 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Test_hosts_with_a_database_each_run_their_steps_at_the_same_time(bool isInMemory)
+    [InlineData("PostgreSQL")]
+    [InlineData("SQLite")]
+    [InlineData("in memory")]
+    public async Task Test_hosts_with_a_database_each_run_their_steps_at_the_same_time(string provider)
     {
         using CountdownEvent absent = new(2);
         using IHost first = NewTestHost("first"), second = NewTestHost("second");
@@ -106,9 +107,12 @@ public sealed class AdoptionPageTests(SharedPostgres postgres) : IClassFixture<S
         IHost NewTestHost(string database) => Leader.Build("shop", election => election.FenceDbContext<Shop>()
             .RunAtStartup(
                 "migrate", (_, _) => absent.Signal() ? Task.CompletedTask : Eventually.IsTrueAsync("both run", () => absent.IsSet))
-            .Services.AddDbContext<Shop>(options => _ = isInMemory
-                ? TestContext.AllowMany(options).UseSqlite("Data Source=:memory:")
-                : TestContext.AllowMany(options).UseNpgsql($"Host=127.0.0.1;Database={database}")));
+            .Services.AddDbContext<Shop>(options => _ = provider switch
+            {
+                "PostgreSQL" => TestContext.AllowMany(options).UseNpgsql($"Host=127.0.0.1;Database={database}"),
+                "SQLite" => TestContext.AllowMany(options).UseSqlite("Data Source=:memory:"),
+                _ => TestContext.AllowMany(options).UseInMemoryDatabase(database),
+            }));
     }
 
     [SkippableFact]
