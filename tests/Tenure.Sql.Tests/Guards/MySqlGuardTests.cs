@@ -16,10 +16,8 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
     public async Task A_pool_must_reset_its_sessions(bool isOraclesDriver, string setting, bool isAccepted)
     {
         await using DbConnection admin = await GuardAsync();
-        string text = $"{await Database.ConnectionStringAsync()};{setting}"
-            .Replace("SSL Mode=None;Allow Public Key Retrieval", "SslMode=Disabled;AllowPublicKeyRetrieval");
         await using DbConnection connection =
-            isOraclesDriver ? new MySql.Data.MySqlClient.MySqlConnection(text) : new MySqlConnection(text);
+            Connect(isOraclesDriver, $"{await Database.ConnectionStringAsync()};{setting}");
 
         Task write = WriteAsync(connection, Fence, Token(1), Update);
 
@@ -66,10 +64,8 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
     public async Task A_guard_is_stored_without_a_semicolon_at_its_end(bool isOraclesDriver)
     {
         await using DbConnection admin = await GuardAsync();
-        string text = $"{await Database.ConnectionStringAsync()};Pooling=false"
-            .Replace("SSL Mode=None;Allow Public Key Retrieval", "SslMode=Disabled;AllowPublicKeyRetrieval");
         await using DbConnection connection =
-            isOraclesDriver ? new MySql.Data.MySqlClient.MySqlConnection(text) : new MySqlConnection(text);
+            Connect(isOraclesDriver, $"{await Database.ConnectionStringAsync()};Pooling=false");
 
         await connection.ExecuteAsync(Fence.GuardScript(SqlDialect.MySql, Table));
 
@@ -222,10 +218,8 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
     public async Task A_tick_that_changes_the_database_has_one_effect(bool isOraclesDriver)
     {
         await using DbConnection admin = await GuardAsync();
-        string text = $"{(await Database.MySqlServerAsync()).AdminConnectionString};Pooling=false"
-            .Replace("SSL Mode=None;Allow Public Key Retrieval", "SslMode=Disabled;AllowPublicKeyRetrieval");
         await using DbConnection connection =
-            isOraclesDriver ? new MySql.Data.MySqlClient.MySqlConnection(text) : new MySqlConnection(text);
+            Connect(isOraclesDriver, $"{(await Database.MySqlServerAsync()).AdminConnectionString};Pooling=false");
         await connection.ExecuteAsync(
             $"CREATE DATABASE {Table}; USE {Table}; {Fence.ProvisionScript(SqlDialect.MySql)}");
         await connection.OpenAsync();
@@ -251,6 +245,12 @@ public abstract class MySqlGuardTests<TDatabase>(TDatabase database) : GuardTest
         await Record.ExceptionAsync(() => connection.ExecuteAsync(string.Format(write, Table)));
 
         (await connection.ExecuteScalarAsync<int>($"SELECT count(*) FROM {Table} WHERE n = 0")).ShouldBe(isBypass ? 0 : 2);
+    }
+
+    private static DbConnection Connect(bool isOraclesDriver, string settings)
+    {
+        string text = settings.Replace("SSL Mode=None;Allow Public Key Retrieval", "SslMode=Disabled;AllowPublicKeyRetrieval");
+        return isOraclesDriver ? new MySql.Data.MySqlClient.MySqlConnection(text) : new MySqlConnection(text);
     }
 }
 
