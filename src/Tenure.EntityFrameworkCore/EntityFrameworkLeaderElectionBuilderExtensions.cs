@@ -44,20 +44,32 @@ public static class EntityFrameworkLeaderElectionBuilderExtensions
 
         SqlFence ofElection = new(builder.Name, options);
         Lazy<SqlFence> fence = new(() => builder.IsGroup ? SqlFence.ForGroup(builder.Name, options) : ofElection);
-        services.AddSingleton(new FenceRegistration(builder.Name, typeof(TContext), fence, coversDatabase));
         services.AddSingleton(_ => fence.Value.Dumps);
+        builder.FenceContexts<TContext>(_ => fence.Value, coversDatabase);
+        return builder.WithFence(host => CreateFence<TContext>(host, fence.Value, options));
+    }
+
+    /// <summary>Ties the contexts in the election's works to its fence.</summary>
+    internal static void FenceContexts<TContext>(
+        this LeaderElectionBuilder builder, Func<IServiceProvider, SqlFence> fence, bool coversDatabase)
+        where TContext : DbContext
+    {
+        IServiceCollection services = builder.Services;
+        services.AddSingleton(new FenceRegistration(builder.Name, typeof(TContext), fence, coversDatabase));
         services.TryAddSingleton(host => new FencedContexts(host, ContextDataSource.TypesIn(services)));
         // Tests replace a context's database by removing its configurations. They do not remove an open generic one.
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(FenceConfiguration<>)));
         services.TryAddKeyedSingleton<IServiceBinding>(
             builder.Name, (host, _) => new ContextBinding(builder.Name, host.GetRequiredService<FencedContexts>()));
         EntityFrameworkInternals.TrackPool<TContext>(services);
-        return builder.WithFence(host =>
-        {
-            UnregisteredContexts.Watch();
-            GuardRefusals.Watch();
-            _ = host.GetRequiredService<FencedContexts>().Of(builder.Name);
-            return DbContextFence<TContext>.Create(host, fence.Value, options);
-        });
+    }
+
+    internal static IFence CreateFence<TContext>(IServiceProvider host, SqlFence fence, SqlFenceOptions? options)
+        where TContext : DbContext
+    {
+        UnregisteredContexts.Watch();
+        GuardRefusals.Watch();
+        _ = host.GetRequiredService<FencedContexts>().Of(fence.Scope);
+        return DbContextFence<TContext>.Create(host, fence, options);
     }
 }

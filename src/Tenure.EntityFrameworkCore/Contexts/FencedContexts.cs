@@ -9,7 +9,7 @@ namespace Tenure.EntityFrameworkCore;
 /// One call of <c>FenceDbContext</c> or <c>FenceDatabase</c>. The fence is made late, because a later call may make the
 /// election a group.
 /// </summary>
-internal sealed record FenceRegistration(string Election, Type Context, Lazy<SqlFence> Fence, bool CoversDatabase);
+internal sealed record FenceRegistration(string Election, Type Context, Func<IServiceProvider, SqlFence> Fence, bool CoversDatabase);
 
 /// <summary>Which elections of a host fence which classes of context.</summary>
 /// <param name="host">The root services.</param>
@@ -55,7 +55,7 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
 
     private Dictionary<Type, SqlFence> FindFences(string election)
     {
-        Dictionary<Type, SqlFence> fences = _registrations[election].ToDictionary(each => each.Context, each => each.Fence.Value);
+        Dictionary<Type, SqlFence> fences = _registrations[election].ToDictionary(each => each.Context, each => each.Fence(host));
         foreach (FenceRegistration registration in _registrations[election].Where(each => each.CoversDatabase))
             Synchronously.Run(() => AddNeighborsAsync(registration, fences));
         return fences;
@@ -69,9 +69,9 @@ internal sealed class FencedContexts(IServiceProvider host, Type[] registered)
         Location? database = Locate(scope.ServiceProvider, named.Context);
         foreach (Type type in registered.Where(type => !fences.ContainsKey(type) && Locate(scope.ServiceProvider, type) == database))
         {
-            fences.Add(type, named.Fence.Value);
+            fences.Add(type, named.Fence(host));
             if (database is not null)
-                DatabaseGuards.CheckModel((DbContext)scope.ServiceProvider.GetRequiredService(type), named.Fence.Value, host);
+                DatabaseGuards.CheckModel((DbContext)scope.ServiceProvider.GetRequiredService(type), named.Fence(host), host);
         }
     }
 

@@ -150,7 +150,7 @@ public static class JobSetBuilderExtensions
             ?? throw new InvalidOperationException($"'{builder.Name}' is not a job set. Call AddJobs instead of AddLeaderElection.");
     }
 
-    private static LeaderElectionBuilder Register(LeaderElectionBuilder builder, string name, JobRegistration job)
+    internal static LeaderElectionBuilder Register(LeaderElectionBuilder builder, string name, JobRegistration job)
     {
         OrderedDictionary<string, JobRegistration> jobs = WorkloadOf(builder).Jobs;
         string set = builder.Name;

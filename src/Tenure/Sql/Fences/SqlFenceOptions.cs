@@ -30,6 +30,12 @@ public sealed class SqlFenceOptions
     /// </summary>
     public bool PerTenant { get; set; }
 
+    /// <summary>Whether a leader adds a missing row with its own token. Otherwise a missing fence refuses all writes.</summary>
+    internal bool AddsRows { get; set; }
+
+    /// <summary>Whether such a leader also creates missing tables.</summary>
+    internal bool CreatesTables { get; set; }
+
     /// <param name="parameter">The caller's parameter with these options, if it has one.</param>
     internal void ThrowIfInvalid(string? parameter = null)
     {

@@ -1,0 +1,25 @@
+using System.Data.Common;
+using Microsoft.Extensions.DependencyInjection;
+using Tenure.Startup;
+
+namespace Tenure.Application;
+
+/// <summary>The database of an application: that of the container's data source, unless an ORM's package replaces this.</summary>
+internal class ApplicationDatabase(string application)
+{
+    /// <exception cref="UnknownClientException">The host has no such database.</exception>
+    public virtual DbDataSource SourceIn(IServiceProvider host) => ApplicationClients.Find(
+        host,
+        application,
+        clients => clients.Keyed<DbDataSource>(key: null) ?? throw new UnknownClientException(
+            "AddTenure found no DbDataSource in the container. Register one, for example with AddNpgsqlDataSource or "
+            + "AddMySqlDataSource, or name a DbContext with AddTenure<TContext>"));
+
+    /// <summary>Returns what the host checks and raises.</summary>
+    public virtual IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
+        options.PerTenant ? fence.WithoutDatabase() : fence.Over(SourceIn(host));
+
+    /// <summary>Runs an atomic job's tick, or a seed, in one transaction in the database of its scope.</summary>
+    public virtual Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost) =>
+        throw new NotImplementedException();
+}

@@ -1,0 +1,71 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Tenure.Jobs;
+using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
+
+namespace Tenure;
+
+// Scheduled jobs.
+public sealed partial class TenureBuilder
+{
+    /// <summary>
+    /// Adds a job that is safe to repeat, such as a cleanup or a batch. It keeps its own transactions, runs on one replica at a time,
+    /// and runs again after a failure or a crash. No write of a former leader lands.
+    /// </summary>
+    /// <typeparam name="T">The class of the job. Each attempt gets a new object, in its own scope.</typeparam>
+    /// <param name="name">Identifies the job in the database.</param>
+    /// <param name="schedule">A cron expression such as <c>30 2 * * *</c>, in UTC by default, or an interval such as <c>@every 10s</c>.</param>
+    /// <param name="run">Calls the job.</param>
+    /// <param name="configure">Sets the time zone, the timeout and other options. A tick has three attempts by default.</param>
+    public TenureBuilder AddJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string name, string schedule, Func<T, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
+        where T : class => AddJob(name, schedule, IgnoringTick(run), configure);
+
+    /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})"/>
+    public TenureBuilder AddJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string name, string schedule, Func<T, Tick, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
+        where T : class => Add(CreateJob(name, schedule, run, configure, isAtomic: false), perTenant: false);
+
+    /// <summary>
+    /// Adds a job with exactly one whole effect for each tick, such as billing. It runs in one transaction, which all of its scopes
+    /// join. Tenure saves its contexts and commits when it returns. Mail and other effects outside the database can still repeat.
+    /// </summary>
+    /// <inheritdoc cref="AddJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})" path="/*[not(self::summary)]"/>
+    public TenureBuilder AddAtomicJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string name, string schedule, Func<T, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
+        where T : class => AddAtomicJob(name, schedule, IgnoringTick(run), configure);
+
+    /// <inheritdoc cref="AddAtomicJob{T}(string, string, Func{T, CancellationToken, Task}, Action{ScheduleOptions})"/>
+    public TenureBuilder AddAtomicJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string name, string schedule, Func<T, Tick, CancellationToken, Task> run, Action<ScheduleOptions>? configure = null)
+        where T : class => Add(CreateJob(name, schedule, run, configure, isAtomic: true), perTenant: false);
+
+    private static Func<T, Tick, CancellationToken, Task> IgnoringTick<T>(Func<T, CancellationToken, Task> run)
+    {
+        ArgumentNullException.ThrowIfNull(run);
+        return (job, _, token) => run(job, token);
+    }
+
+    private JobRegistration CreateJob<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string name, string schedule, Func<T, Tick, CancellationToken, Task> run, Action<ScheduleOptions>? configure, bool isAtomic)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(run);
+        return new(name, schedule, configure, RunAsync) { Problem = WorkActivator.Check<T> };
+
+        Task RunAsync(IServiceProvider services, Tick tick, Leadership leadership, CancellationToken lost)
+        {
+            if (tick.ScheduleName is { } tenant) Application.Tenants!.Enter?.Invoke(services, tenant);
+            WorkScope scope = (WorkScope)AutofacProvider.Unwrap(services);
+            return isAtomic ? Application.Database.RunAtomicAsync(scope, tick, step: null, CallAsync, lost) : CallAsync();
+
+            Task CallAsync() => run(WorkActivator.Get<T>(services), tick, lost);
+        }
+    }
+
+    private TenureBuilder Add(JobRegistration job, bool perTenant)
+    {
+        JobSetBuilderExtensions.Register(Application.Jobs, job.Name, perTenant ? ForEachTenant(job) : job);
+        return this;
+    }
+}

@@ -1,0 +1,104 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Tenure.Application;
+using Tenure.Startup;
+using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
+
+namespace Tenure;
+
+/// <summary>Adds work to the application of <c>AddTenure</c>. Its classes need no type of Tenure, and need not be registered.</summary>
+public sealed partial class TenureBuilder
+{
+    internal TenureBuilder(HostedApplication application) => Application = application;
+
+    internal HostedApplication Application { get; }
+
+    /// <summary>
+    /// Runs a step on one replica at a time, before the host starts. It is not fenced, and runs again if its replica dies, so it
+    /// must be safe to repeat. Steps run in the order of their registration.
+    /// </summary>
+    /// <typeparam name="T">The class of the step, which gets a scope of its own.</typeparam>
+    /// <param name="name">Identifies the step in all deployments: up to 64 ASCII letters, digits, <c>-</c> and <c>_</c>.</param>
+    /// <param name="run">Calls the step.</param>
+    /// <param name="configure">Sets a version, with which the step runs only once.</param>
+    public TenureBuilder RunAtStartup<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string name, Func<T, CancellationToken, Task> run, Action<StartupStepOptions>? configure = null)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(run);
+        StartupStepOptions options = StartupStepOptions.From(configure);
+        Application.Own.RunAtStartup(
+            name, (services, token) => run(ActivatorUtilities.GetServiceOrCreateInstance<T>(services), token), options.Version, options.WaitTimeout);
+        return this;
+    }
+
+    /// <summary>Runs a seed or a backfill like an atomic job, before the host starts. It has one effect for each version.</summary>
+    /// <typeparam name="T">The class of the seed, which gets a scope of its own.</typeparam>
+    /// <param name="name">Identifies the step in all deployments: up to 64 ASCII letters, digits, <c>-</c> and <c>_</c>.</param>
+    /// <param name="version">Change it to run the seed again.</param>
+    /// <param name="run">Calls the seed.</param>
+    /// <param name="configure">Sets how long this replica waits for its turn.</param>
+    public TenureBuilder SeedAtStartup<[DynamicallyAccessedMembers(PublicConstructors)] T>(
+        string name, string version, Func<T, CancellationToken, Task> run, Action<StartupStepOptions>? configure = null)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(run);
+        Application.Own.Add(new DataStep(Application.Name, name, version, StartupStepOptions.From(configure).WaitTimeout)
+        {
+            FindFence = hosted => hosted.RegisteredFences.OfType<IDatabaseFence>().FirstOrDefault(),
+            RunAsync = (scope, step, lost) => Application.Database.RunAtomicAsync(
+                scope, tick: null, step, () => run(WorkActivator.Get<T>(scope.ServiceProvider), lost), lost),
+        });
+        return this;
+    }
+
+    /// <summary>Runs a hosted service on one replica at a time, and fences its writes. Use it in place of <c>AddHostedService</c>.</summary>
+    /// <typeparam name="T">The hosted service. Each earlier registration of it moves to the leader.</typeparam>
+    /// <param name="name">Identifies the election in the database. Works with the same name run on the same replica.</param>
+    public TenureBuilder RunWhileLeader<[DynamicallyAccessedMembers(PublicConstructors)] T>(string name)
+        where T : class, IHostedService
+    {
+        HostedServiceLeaderElectionBuilderExtensions.RunWhileLeader<T>(Application.Election(name));
+        return this;
+    }
+
+    /// <summary>Runs work on one replica at a time, and fences its writes. If it returns, it runs again only under the next leader.</summary>
+    /// <typeparam name="T">The class of the work. Each leadership gets a new object, in its own scope.</typeparam>
+    /// <param name="name">Identifies the election in the database. Works with the same name run on the same replica.</param>
+    /// <param name="run">Calls the work. Its token is cancelled when the replica no longer leads.</param>
+    public TenureBuilder RunWhileLeader<[DynamicallyAccessedMembers(PublicConstructors)] T>(string name, Func<T, CancellationToken, Task> run)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(run);
+        Application.Election(name).RunWhileLeader((services, _, lost) => run(WorkActivator.Get<T>(services), lost));
+        return this;
+    }
+
+    /// <summary>Wraps each run of the application's jobs and works. The first filter is the outermost.</summary>
+    /// <typeparam name="TFilter">The filter, which is created in the scope of the run.</typeparam>
+    public TenureBuilder AddFilter<[DynamicallyAccessedMembers(PublicConstructors)] TFilter>()
+        where TFilter : class, IRunFilter => ConfigureElections(election => election.AddRunFilter<TFilter>());
+
+    /// <inheritdoc cref="AddFilter{TFilter}" path="/summary"/>
+    /// <param name="filter">Gets the run, and a function that continues it.</param>
+    public TenureBuilder AddFilter(Func<RunFilterContext, RunFilterDelegate, Task> filter) =>
+        ConfigureElections(election => election.AddRunFilter(filter));
+
+    /// <summary>Changes the application's options.</summary>
+    public TenureBuilder Configure(Action<TenureOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        configure(Application.Options);
+        return this;
+    }
+
+    /// <summary>Changes each present and later election of the application, for example to choose another backend or lease.</summary>
+    /// <param name="configure">Gets the builder of <c>AddLeaderElection</c>, once for each name.</param>
+    public TenureBuilder ConfigureElections(Action<LeaderElectionBuilder> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        Application.ForEachElection(configure);
+        return this;
+    }
+}
