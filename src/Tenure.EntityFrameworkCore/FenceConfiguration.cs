@@ -1,13 +1,20 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+using Tenure.Application;
 
 namespace Tenure.EntityFrameworkCore;
 
 /// <summary>Adds the interceptors to the options of each context of the host.</summary>
-internal sealed class FenceConfiguration<TContext>(FencedContexts contexts) : IDbContextOptionsConfiguration<TContext>
+internal sealed class FenceConfiguration<TContext>(FencedContexts contexts, IEnumerable<HostedApplication> applications)
+    : IDbContextOptionsConfiguration<TContext>
     where TContext : DbContext
 {
-    private readonly ContextFences _fences = new(election => contexts.FenceOf(election, typeof(TContext)));
+    private readonly ContextFences _fences = new(election => contexts.FenceOf(election, typeof(TContext)))
+    {
+        HasAtomicRuns = applications.Any(),
+    };
+
     private readonly bool _mayBeFenced = contexts.MayFence(typeof(TContext));
 
     public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
@@ -23,5 +30,8 @@ internal sealed class FenceConfiguration<TContext>(FencedContexts contexts) : ID
         ((IDbContextOptionsBuilderInfrastructure)optionsBuilder).AddOrUpdateExtension(new FailureCleanupExtension());
         EntityFrameworkInternals.TrackConstruction(optionsBuilder);
         EntityFrameworkInternals.OrderInterceptors(optionsBuilder);
+        if (!_fences.HasAtomicRuns) return;
+        optionsBuilder.AddInterceptors(new AtomicInterceptor(_fences))
+            .ReplaceService<IRelationalTransactionFactory, RelationalTransactionFactory, SavepointTransaction.Factory>();
     }
 }

@@ -1,6 +1,8 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 using Tenure.Application;
+using Tenure.Startup;
 
 namespace Tenure.EntityFrameworkCore;
 
@@ -14,5 +16,8 @@ internal sealed class ContextDatabase<TContext>(string application) : Applicatio
         ApplicationClients.Find(host, _application, clients => clients.DatabaseOf(typeof(TContext)));
 
     public override IFence CreateFence(IServiceProvider host, SqlFence fence, SqlFenceOptions options) =>
-        Microsoft.Extensions.DependencyInjection.EntityFrameworkLeaderElectionBuilderExtensions.CreateFence<TContext>(host, fence, options);
+        EntityFrameworkLeaderElectionBuilderExtensions.CreateFence<TContext>(host, fence, options);
+
+    public override Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost) =>
+        AtomicRun.RunAsync(scope.GetRequiredService<TContext>(), scope, tick, step, work, lost);
 }

@@ -12,6 +12,9 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
 {
     private readonly ConditionalWeakTable<FencingToken, VisitedDatabases> _visited = [];
 
+    /// <summary>Whether the host has an application of <c>AddTenure</c>.</summary>
+    public bool HasAtomicRuns { get; init; }
+
     public IInterceptor[] Interceptors => field ??=
     [
         new ConnectionFence(this), new SaveChangesFence(this), new TransactionStart(this), new TransactionFence(this),
@@ -26,7 +29,7 @@ internal sealed class ContextFences(Func<string, SqlFence?> ofElection)
     {
         if (context is null) return null;
         ContextState? state = ContextState.Find(context);
-        if (state?.IsUnfenced == true) return null;
+        if (state is { IsUnfenced: true } or { Participant: not null }) return null;
         Leadership? caller = IfFencing(Leadership.Current);
         Leadership? owner = IfFencing(state?.Owner);
         if ((owner ?? caller) is not { } leadership || Providers.IsInMemory(context.Database)) return null;

@@ -1,5 +1,7 @@
+using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Tenure.Jobs;
 using Tenure.Startup;
 
@@ -79,6 +81,19 @@ internal sealed class ContextState
 
     /// <summary>Whether <c>ExecuteUnfencedAsync</c> is running.</summary>
     public bool IsUnfenced { get; set; }
+
+    /// <summary>Its part in the transaction of an atomic run, if it has one now.</summary>
+    public Participant? Participant { get; set; }
+
+    /// <summary>Call it after each command, also a failed one. Returns the command's own transaction, which the caller ends.</summary>
+    public static CommandTransaction? EndCommand(CommandEventData eventData, DbDataReader? reader = null)
+    {
+        if (Find(eventData.Context) is not { } state) return null;
+        state.Participant?.Atomic.Exit(eventData.Command, reader);
+        CommandTransaction? own = state.CommandTransaction;
+        state.CommandTransaction = null;
+        return own;
+    }
 
     public static ContextState? Find(DbContext? context) =>
         context is not null && States.TryGetValue(context, out ContextState? state) && state._lease == context.ContextId ? state : null;

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Reflection;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking.Internal;
@@ -20,10 +21,12 @@ internal static class EntityFrameworkInternals
 
     private static readonly FieldInfo? Options = typeof(DbContext).GetField("_options", Private);
     private static readonly FieldInfo? Services = typeof(DbContext).GetField("_contextServices", Private);
+    private static readonly FieldInfo? Connection = typeof(RelationalConnection).GetField("_connection", Private);
     private static readonly FieldInfo? Disposed = typeof(RelationalTransaction).GetField("_disposed", Private);
 
     public static bool HasFields =>
-        Services is not null && Options?.FieldType == typeof(DbContextOptions) && Disposed?.FieldType == typeof(bool);
+        Services is not null && Options?.FieldType == typeof(DbContextOptions) && Disposed?.FieldType == typeof(bool)
+        && Connection?.FieldType == typeof(DbConnection);
 
     /// <summary>EF Core has no public event for a context that is constructed.</summary>
     public static void TrackConstruction(DbContextOptionsBuilder options) =>
@@ -48,6 +51,19 @@ internal static class EntityFrameworkInternals
     /// <summary>Whether this is the factory of <c>AddDbContextFactory</c>, which only calls a constructor.</summary>
     public static bool IsPlainFactory<TContext>(IDbContextFactory<TContext> factory)
         where TContext : DbContext => factory.GetType() == typeof(DbContextFactory<TContext>);
+
+    /// <summary>The public way would dispose of the former connection, and forget its connection string or data source.</summary>
+    public static void ReplaceConnection(IRelationalConnection of, DbConnection? connection) => Connection!.SetValue(of, connection);
+
+    /// <summary>Makes a pooled context create its connection again, if it has one of its own that is closed.</summary>
+    public static void ForgetConnection(DbContext context)
+    {
+        if (Services!.GetValue(context) is null || !context.Database.IsRelational()) return;
+        IRelationalConnection connection = context.GetService<IRelationalConnection>();
+        bool isOwn = RelationalOptionsExtension.Extract(context.GetService<IDbContextOptions>()).Connection is null;
+        if (isOwn && Connection!.GetValue(connection) is DbConnection { State: System.Data.ConnectionState.Closed })
+            ReplaceConnection(connection, null);
+    }
 
     public static bool IsDisposed(RelationalTransaction transaction) => (bool)Disposed!.GetValue(transaction)!;
 

@@ -39,7 +39,9 @@ internal sealed partial class LeaderContext(
     public static LeaderContext Require(DbContext context, string method)
     {
         string name = context.GetType().Name;
-        return ContextFences.Of(context)?.Find(context) ?? throw new InvalidOperationException(
+        ContextFences? fences = ContextFences.Of(context);
+        if (fences is not null && Participant.Join(fences, context) is { } participant) throw participant.Atomic.Refuse($"call {method}");
+        return fences?.Find(context) ?? throw new InvalidOperationException(
             $"{name} is not fenced here. Call {method} in the leader work of an election with FenceDbContext<{name}>().");
     }
 
@@ -134,7 +136,7 @@ internal sealed partial class LeaderContext(
     public void OnMarking()
     {
         state.MarkedBy = this;
-        if (Token.Origin is not null) context.GetInfrastructure().GetService<MarkCleanup>()?.State = state;
+        if (Token.Origin is not null) context.GetInfrastructure().GetService<ContextCleanup>()?.State = state;
     }
 
     /// <inheritdoc cref="FenceRow.UnmarkAsync"/>

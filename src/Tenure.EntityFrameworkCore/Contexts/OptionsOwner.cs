@@ -15,7 +15,11 @@ internal sealed class OptionsOwner(WorkScope scope) : IInterceptor
     public static DbContextOptions Bind(DbContextOptions options, WorkScope scope)
     {
         OptionsOwner owner = new(scope);
-        return owner._given = new DbContextOptionsBuilder(options).AddInterceptors(owner).Options;
+        DbContextOptionsBuilder builder = new DbContextOptionsBuilder(options).AddInterceptors(owner);
+        // A provider prepares only a connection of its own driver.
+        if (options.Extensions.OfType<RelationalOptionsExtension>().FirstOrDefault() is { Connection: WorkConnection shared } relational)
+            ((IDbContextOptionsBuilderInfrastructure)builder).AddOrUpdateExtension(relational.WithConnection(shared.Driver));
+        return owner._given = builder.Options;
     }
 
     /// <summary>

@@ -46,7 +46,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
         Commit(eventData, result);
 
     public override DbDataReader ReaderExecuted(DbCommand command, CommandExecutedEventData eventData, DbDataReader result) =>
-        CommandTransaction.TakeFrom(eventData.Context) is { } transaction
+        ContextState.EndCommand(eventData, result) is { } transaction
             ? ContextState.Find(eventData.Context)!.LastReader = new CommittingReader(result, transaction)
             : result;
 
@@ -64,6 +64,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     private T Fence<T>(DbCommand command, CommandEventData eventData, T result)
     {
+        if (Participant.Of(eventData.Context) is { } participant) Synchronously.Run(() => participant.EnterAsync(command, eventData));
         LeaderContext? leader = fences.Find(eventData.Context);
         if (WriteCheck.For(command, eventData, leader) is { } check) Synchronously.Run(() => check.RunAsync(default));
         if (leader is null) return result;
@@ -79,6 +80,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     private async ValueTask<T> FenceAsync<T>(DbCommand command, CommandEventData eventData, T result, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
+        if (Participant.Of(eventData.Context) is { } participant) await participant.EnterAsync(command, eventData);
         LeaderContext? leader = fences.Find(eventData.Context);
         if (WriteCheck.For(command, eventData, leader) is { } check) await check.RunAsync(cancellationToken);
         if (leader is null) return result;
@@ -119,18 +121,18 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
         if (isEnlisted)
         {
-            if (TransactionStatements.FindControl(command, eventData) is { } verb)
+            if (TransactionStatements.FindControl(Writes.CodeOf(command, eventData)) is { } verb)
                 throw leader.CannotRun($"{verb} in a TransactionScope, which it could end early. Remove one of the two");
             await leader.CheckEnlistedAsync(command, cancellationToken);
             return;
         }
 
-        if (TransactionStatements.LeavesOpen(command, eventData))
+        if (TransactionStatements.LeavesOpen(Writes.CodeOf(command, eventData)))
             throw leader.CannotRun("a BEGIN without its end, because each fenced command commits by itself. Use Database.BeginTransaction");
-        if (TransactionStatements.TurnsOffForeignKeys(command, eventData))
+        if (TransactionStatements.TurnsOffForeignKeys(Writes.CodeOf(command, eventData)))
             throw leader.CannotRun("PRAGMA foreign_keys in a fenced transaction. Open the connection, and send it as a command of its own");
         DbConnection connection = command.Connection!;
-        IsolationLevel level = SessionStatements.LevelOf(command, eventData);
+        IsolationLevel level = SessionStatements.LevelOf(Writes.RawText(command, eventData));
         DbTransaction own = await leader.BeginAsync(connection, level, TransactionKind.Implicit, cancellationToken);
         leader.State.CommandTransaction = new(own, connection) { MayEndItself = Writes.MayEndTransaction(command, eventData) };
         command.Transaction = own;
@@ -138,7 +140,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
 
     private static T Commit<T>(CommandEventData eventData, T result)
     {
-        using CommandTransaction? transaction = CommandTransaction.TakeFrom(eventData.Context);
+        using CommandTransaction? transaction = ContextState.EndCommand(eventData);
         transaction?.Commit();
         return result;
     }
@@ -146,7 +148,7 @@ internal sealed class CommandFence(ContextFences fences) : DbCommandInterceptor
     private static async ValueTask<T> CommitAsync<T>(CommandEventData eventData, T result, CancellationToken cancellationToken)
     {
         CallerContext.Leave();
-        await using CommandTransaction? transaction = CommandTransaction.TakeFrom(eventData.Context);
+        await using CommandTransaction? transaction = ContextState.EndCommand(eventData);
         if (transaction is not null) await transaction.CommitAsync(cancellationToken);
         return result;
     }

@@ -107,7 +107,7 @@ internal sealed class ConnectionFence(ContextFences fences) : DbConnectionInterc
     }
 
     /// <summary>Whether an interceptor of the application prepares each session, and so may choose a tenant's schema.</summary>
-    private static bool HasSessionSetup(DbContext context) =>
+    public static bool HasSessionSetup(DbContext context) =>
         ContextFences.IsIntercepted<IDbConnectionInterceptor>(context, nameof(ConnectionOpened));
 
     private LeaderContext? OnOpened(ConnectionEndEventData eventData)

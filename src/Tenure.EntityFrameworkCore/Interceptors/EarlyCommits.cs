@@ -14,7 +14,7 @@ internal static class EarlyCommits
     {
         TickClaim? claim = CheckedTransaction.Find(command.Connection!, command.Transaction)?.Claim;
         if (claim is not { Row: { OwnsTransaction: true, Provider.CommitsEachSchemaChange: true } }) return;
-        if (TransactionStatements.FindImplicitCommit(command, eventData) is not { } verb) return;
+        if (TransactionStatements.FindImplicitCommit(Writes.CodeOf(command, eventData)) is not { } verb) return;
         throw new FenceException(
             FenceProblem.TransactionAborted,
             $"{verb} would commit a part of the tick of '{claim.Row.Scope}', so it was not "
@@ -24,9 +24,9 @@ internal static class EarlyCommits
     public static void ThrowIfInStep(DbCommand command, CommandEventData eventData, FencingToken token)
     {
         if (StepTransaction.Of(token) is not { } step) return;
-        string? verb = TransactionStatements.FindControl(command, eventData);
+        string? verb = TransactionStatements.FindControl(Writes.CodeOf(command, eventData));
         if (Providers.Find(eventData.Context!)?.CommitsEachSchemaChange == true)
-            verb ??= TransactionStatements.FindImplicitCommit(command, eventData);
+            verb ??= TransactionStatements.FindImplicitCommit(Writes.CodeOf(command, eventData));
         if (verb is not null) throw step.Refuse($"The step's {verb} can end its transaction early");
     }
 }

@@ -59,7 +59,8 @@ internal sealed class FailureCleanup : DbCommandInterceptor, ISaveChangesInterce
         if (eventData is CommandErrorEventData { Exception: DbException error } && state.MarkedBy is { } leader)
             ReportIfDueToFence(leader, eventData, error);
         state.FencedTransactionId = null;
-        return CommandTransaction.TakeFrom(eventData.Context);
+        state.Participant?.Atomic.OnError();
+        return ContextState.EndCommand(eventData);
     }
 
     /// <summary>The application still gets the driver's exception, so the fix is in the log and in the health check.</summary>

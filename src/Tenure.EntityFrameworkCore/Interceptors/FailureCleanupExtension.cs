@@ -15,7 +15,7 @@ internal sealed class FailureCleanupExtension : IDbContextOptionsExtension
     public void ApplyServices(IServiceCollection services)
     {
         services.AddSingleton<IInterceptor>(new FailureCleanup());
-        MarkCleanup.AddTo(services);
+        ContextCleanup.AddTo(services);
     }
 
     public void Validate(IDbContextOptions options)

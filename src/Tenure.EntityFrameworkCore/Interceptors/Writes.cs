@@ -17,7 +17,7 @@ internal static partial class Writes
     {
         DbContext context = eventData.Context!;
         string text = command.CommandText;
-        if (SessionStatements.ChangesNoData(command, eventData) || InspectsDatabase(text, eventData)) return false;
+        if (SessionStatements.ChangesNoData(Writes.RawText(command, eventData)) || InspectsDatabase(text, eventData)) return false;
         if (eventData.CommandSource == CommandSource.FromSqlQuery) return FunctionsCanWrite(context) || !QueryText.OnlySelects(text);
         if (eventData.CommandSource != CommandSource.LinqQuery) return true;
         if (!FunctionsCanWrite(context)) return false;
@@ -31,6 +31,13 @@ internal static partial class Writes
 
     public static bool MayChangeSchema(DbCommand command, CommandEventData eventData) =>
         IsRaw(eventData) && ChangeOfSchema().IsMatch(command.CommandText);
+
+    /// <summary>The text of the application's own SQL; empty for EF Core's.</summary>
+    public static string RawText(DbCommand command, CommandEventData eventData) => IsRaw(eventData) ? command.CommandText : "";
+
+    public static string CodeOf(DbCommand command, CommandEventData eventData) => IsRaw(eventData)
+        ? StatementText.CodeOf(command.CommandText, Providers.Find(eventData.Context!)?.HasBackslashEscapes == true)
+        : "";
 
     public static bool IsRaw(CommandEventData eventData) =>
         eventData.CommandSource is CommandSource.ExecuteSqlRaw or CommandSource.FromSqlQuery;

@@ -47,8 +47,8 @@ internal sealed class BegunTransaction(DbContext context, Guid id, DbTransaction
     {
         if (_settings is not { } earlier) return null;
         bool isCurrent = context.Database.CurrentTransaction?.TransactionId == id || IsStarting(command.Connection!);
-        bool isSetting = isCurrent && earlier.Count < MaxSettings && SessionStatements.ChangesNoData(command, eventData);
-        IsolationLevel level = isCurrent ? SessionStatements.LevelOf(command, eventData) : IsolationLevel.Unspecified;
+        bool isSetting = isCurrent && earlier.Count < MaxSettings && SessionStatements.ChangesNoData(Writes.RawText(command, eventData));
+        IsolationLevel level = isCurrent ? SessionStatements.LevelOf(Writes.RawText(command, eventData)) : IsolationLevel.Unspecified;
         _settings = isSetting && level == IsolationLevel.Unspecified ? [.. earlier, command.CommandText] : null;
         if (level == IsolationLevel.Unspecified || MayHaveHiddenSettings()) return null;
         return () => leader.Fence.RestartAsync(transaction, leader.Token, level, earlier);

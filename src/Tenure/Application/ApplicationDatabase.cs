@@ -20,6 +20,9 @@ internal class ApplicationDatabase(string application)
         options.PerTenant ? fence.WithoutDatabase() : fence.Over(SourceIn(host));
 
     /// <summary>Runs an atomic job's tick, or a seed, in one transaction in the database of its scope.</summary>
-    public virtual Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost) =>
-        throw new NotImplementedException();
+    public virtual async Task RunAtomicAsync(WorkScope scope, Tick? tick, StepTransaction? step, Func<Task> work, CancellationToken lost)
+    {
+        DbConnection connection = ((WorkConnection)scope.GetRequiredService<DbConnection>()).Driver;
+        await new AtomicTransaction(scope, connection, tick).RunAsync(work, step is null ? null : step.RunAsync, lost);
+    }
 }

@@ -65,6 +65,7 @@ internal sealed class HostedApplication
         Services.AddKeyedSingleton(name, (_, _) => election.IsGroup ? SqlFence.ForGroup(name, Options.Fence) : new(name, Options.Fence));
         Services.AddSingleton(host => host.GetRequiredKeyedService<SqlFence>(name).Dumps);
         election.WithFence(host => Database.CreateFence(host, host.GetRequiredKeyedService<SqlFence>(name), Options.Fence));
+        election.ExtendBinding(contexts => new ConnectionBinding(contexts));
         foreach (Action<LeaderElectionBuilder> setup in _setups) setup(election);
         return election;
     }

@@ -139,6 +139,8 @@ public sealed partial class LeaderElectionBuilder
         return this;
     }
 
+    internal void ExtendBinding(Func<IServiceBinding?, IServiceBinding> extend) => Update(Registration with { ExtendBinding = extend });
+
     internal void AddFilter(WorkFilter filter) => Update(Registration with { Filters = [.. Registration.Filters, filter] });
 
     /// <summary>Gives the candidate the address that a function finds, unless its options have one.</summary>

@@ -22,6 +22,9 @@ internal sealed record Registration(string Name)
     /// <summary>The outermost first.</summary>
     public IReadOnlyList<WorkFilter> Filters { get; init; } = [];
 
+    /// <summary>Adds further services to those that an ORM fences, if there is one.</summary>
+    public Func<IServiceBinding?, IServiceBinding?> ExtendBinding { get; init; } = binding => binding;
+
     /// <summary>The singletons of <c>CreatePerLeadership</c>.</summary>
     public HashSet<Type> PerLeadership { get; private init; } = [];
 

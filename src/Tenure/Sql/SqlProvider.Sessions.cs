@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 
 namespace Tenure;
@@ -31,6 +32,9 @@ internal abstract partial class SqlProvider
 
     /// <summary>Whether the driver shares its sessions among open connections.</summary>
     public virtual bool IsMultiplexed(DbConnection connection) => false;
+
+    /// <summary>Whether a transaction that the driver has begun without a level behaves as one with this level.</summary>
+    public virtual bool IsDefaultLevel(IsolationLevel level) => level == IsolationLevel.ReadCommitted;
 
     /// <summary>Whether each transaction may get another session, so that a session's mark is useless.</summary>
     public virtual bool MayBeBehindPooler(FenceRow row) => false;

@@ -40,6 +40,9 @@ internal sealed class WorkScope(WorkServices services, AsyncServiceScope contain
 
     public Leadership Leadership => leadership;
 
+    /// <summary>What <see cref="BeginCall"/> has given to this scope, or to the one that has created it.</summary>
+    public object? Call => _call;
+
     /// <summary>The first scope of the leadership.</summary>
     public WorkScope Root => _root ?? this;
 

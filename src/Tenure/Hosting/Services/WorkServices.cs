@@ -10,12 +10,15 @@ namespace Tenure;
 /// <summary>Decides how the works of one election get the host's services: see docs/dev/adr/0048.</summary>
 internal sealed class WorkServices(Registration election, IServiceProvider host) : IWorkScopeFactory
 {
-    private readonly IServiceBinding? _binding = host.GetKeyedService<IServiceBinding>(election.Name);
+    private readonly IServiceBinding? _binding = election.ExtendBinding(host.GetKeyedService<IServiceBinding>(election.Name));
     private readonly ConcurrentDictionary<ServiceNode, bool> _isConstructed = new(concurrencyLevel: 1, capacity: 0);
     private readonly ConcurrentDictionary<ServiceNode, bool> _examined = new(concurrencyLevel: 1, capacity: 0);
     private FailedWrites? _failedWrites;
 
     public string Election => election.Name;
+
+    /// <summary>The host's root services.</summary>
+    public IServiceProvider Host => host;
 
     /// <summary>It is known from the first scope on, because a late write may come after the container's disposal.</summary>
     public LeaderElection Candidate { get; private set; } = null!;

@@ -25,6 +25,20 @@ internal sealed class CheckedTransaction
             ? latest
             : null;
 
+    /// <summary>Returns the connection's checked transaction, unless that has ended.</summary>
+    public static DbTransaction? OpenOn(DbConnection connection)
+    {
+        try
+        {
+            DbTransaction? latest = FencedConnection.Find(connection)?.Checked?._transaction;
+            return latest?.Connection == connection ? latest : null;
+        }
+        catch (ObjectDisposedException)
+        {
+            return null;
+        }
+    }
+
     public static void OnBegun(DbConnection connection, DbTransaction transaction, FencingToken token) =>
         FencedConnection.Of(connection).Checked = new(transaction, token);
 

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using System.Globalization;
 using System.Text;
@@ -62,6 +63,8 @@ internal sealed class MySqlProvider : SqlProvider
         DbConnectionStringBuilder settings = new() { ConnectionString = connection.ConnectionString };
         return $"{base.ServerOf(connection)}:{(settings.TryGetValue("Port", out object? port) ? port : 3306)}";
     }
+
+    public override bool IsDefaultLevel(IsolationLevel level) => level == IsolationLevel.RepeatableRead;
 
     public override bool MatchesEntityFramework(string providerName) =>
         providerName.Contains("MySQL", StringComparison.OrdinalIgnoreCase);

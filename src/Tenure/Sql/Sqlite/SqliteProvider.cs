@@ -1,3 +1,4 @@
+using System.Data;
 using System.Data.Common;
 using Tenure.Sql;
 
@@ -41,6 +42,8 @@ internal sealed class SqliteProvider : SqlProvider
         throw new ArgumentException($"SQLite has no users, so nothing can be granted to '{user}'.");
 
     public override bool MatchesConnection(string typeName) => typeName is "SqliteConnection" or "SQLiteConnection";
+
+    public override bool IsDefaultLevel(IsolationLevel level) => true;
 
     public override bool MatchesEntityFramework(string providerName) =>
         providerName.Contains("SQLite", StringComparison.OrdinalIgnoreCase);

@@ -1,10 +1,9 @@
-using System.Data.Common;
 using System.Text.RegularExpressions;
-using Microsoft.EntityFrameworkCore.Diagnostics;
 
-namespace Tenure.EntityFrameworkCore;
+namespace Tenure;
 
 /// <summary>Finds raw SQL that controls transactions itself, and would give a wrong result inside a fenced one.</summary>
+/// <remarks>Each method takes the result of <see cref="StatementText.CodeOf"/>.</remarks>
 internal static partial class TransactionStatements
 {
     private const RegexOptions Sql = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace;
@@ -13,20 +12,14 @@ internal static partial class TransactionStatements
     private const string Start = @"(^|;)\s*(/\*M?!\d*\s*)?";
 
     /// <summary>The command's own fenced transaction would end this one at once, so a later ROLLBACK would undo nothing.</summary>
-    public static bool LeavesOpen(DbCommand command, CommandEventData eventData)
-    {
-        string code = CodeOf(command, eventData);
-        return Begin().Matches(code) is [.., Match last] && !AnyEnd().IsMatch(code, last.Index);
-    }
+    public static bool LeavesOpen(string code) => Begin().Matches(code) is [.., Match last] && !AnyEnd().IsMatch(code, last.Index);
 
     /// <summary>SQLite ignores this pragma in a transaction, so the rest of the text would cascade its deletions.</summary>
-    public static bool TurnsOffForeignKeys(DbCommand command, CommandEventData eventData) =>
-        ForeignKeysOff().IsMatch(CodeOf(command, eventData));
+    public static bool TurnsOffForeignKeys(string code) => ForeignKeysOff().IsMatch(code);
 
     /// <summary>Returns the first statement that begins or ends a transaction, or null.</summary>
-    public static string? FindControl(DbCommand command, CommandEventData eventData)
+    public static string? FindControl(string code)
     {
-        string code = CodeOf(command, eventData);
         // After another BEGIN, an END closes a block.
         bool hasBlock = code.Contains("BEGIN", StringComparison.OrdinalIgnoreCase);
         return VerbOf(Begin().Match(code)) ?? End().Matches(code).Select(VerbOf)
@@ -34,12 +27,7 @@ internal static partial class TransactionStatements
     }
 
     /// <summary>Returns the first statement before which MariaDB and MySQL commit, or null. It misses those in procedures.</summary>
-    public static string? FindImplicitCommit(DbCommand command, CommandEventData eventData) =>
-        VerbOf(ImplicitCommit().Match(CodeOf(command, eventData)));
-
-    private static string CodeOf(DbCommand command, CommandEventData eventData) => Writes.IsRaw(eventData)
-        ? StatementText.CodeOf(command.CommandText, Providers.Find(eventData.Context!)?.HasBackslashEscapes == true)
-        : "";
+    public static string? FindImplicitCommit(string code) => VerbOf(ImplicitCommit().Match(code));
 
     private static string? VerbOf(Match statement) => statement.Success ? statement.Groups["verb"].Value : null;
 

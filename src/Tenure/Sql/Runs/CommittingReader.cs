@@ -1,7 +1,7 @@
 using System.Collections;
 using System.Data.Common;
 
-namespace Tenure.EntityFrameworkCore;
+namespace Tenure;
 
 /// <summary>
 /// The rows of a command that has a transaction of its own. Closing the reader commits it, unless reading has failed.

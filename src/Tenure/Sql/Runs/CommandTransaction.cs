@@ -1,8 +1,7 @@
 using System.Data;
 using System.Data.Common;
-using Microsoft.EntityFrameworkCore;
 
-namespace Tenure.EntityFrameworkCore;
+namespace Tenure;
 
 /// <summary>The fenced transaction of one command. Disposing of it rolls back what is not committed.</summary>
 internal sealed class CommandTransaction(DbTransaction transaction, DbConnection connection) : IDisposable, IAsyncDisposable
@@ -12,12 +11,8 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
     /// <summary>Whether the command's own SQL may commit or roll back.</summary>
     public bool MayEndItself { get; init; }
 
-    public static CommandTransaction? TakeFrom(DbContext? context)
-    {
-        if (ContextState.Find(context) is not { CommandTransaction: { } current } state) return null;
-        state.CommandTransaction = null;
-        return current;
-    }
+    /// <summary>Follows the commit or the rollback.</summary>
+    public Func<Task>? OnEndedAsync { get; init; }
 
     public void Commit()
     {
@@ -53,6 +48,7 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
         finally
         {
             ReopenCheck.EndImplicit(connection);
+            if (OnEndedAsync is not null) Synchronously.Run(OnEndedAsync);
         }
     }
 
@@ -61,5 +57,6 @@ internal sealed class CommandTransaction(DbTransaction transaction, DbConnection
         CallerContext.Leave();
         await Rollback.OrCloseAsync(transaction, connection);
         ReopenCheck.EndImplicit(connection);
+        if (OnEndedAsync is not null) await OnEndedAsync();
     }
 }

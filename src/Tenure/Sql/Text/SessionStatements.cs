@@ -1,9 +1,7 @@
 using System.Data;
-using System.Data.Common;
 using System.Text.RegularExpressions;
-using Microsoft.EntityFrameworkCore.Diagnostics;
 
-namespace Tenure.EntityFrameworkCore;
+namespace Tenure;
 
 /// <summary>
 /// Recognizes the statements that change no data, but would fail or be ignored after a fence's check. The patterns allow no
@@ -30,14 +28,13 @@ internal static partial class SessionStatements
         | PRAGMA\s+(\w+\.)?(foreign_keys|journal_mode|synchronous|temp_store|wal_checkpoint)(\s*=\s*{Value}|\s*\(\s*{Value}\s*\))?
         """;
 
-    public static bool ChangesNoData(DbCommand command, CommandEventData eventData) =>
-        Writes.IsRaw(eventData) && SettingsOrMaintenance().IsMatch(command.CommandText);
+    public static bool ChangesNoData(string text) => SettingsOrMaintenance().IsMatch(text);
 
     /// <summary>Returns the isolation level that the command sets before its first query; Unspecified if it sets none.</summary>
-    public static IsolationLevel LevelOf(DbCommand command, CommandEventData eventData)
+    public static IsolationLevel LevelOf(string text)
     {
-        bool maySet = Writes.IsRaw(eventData) && command.CommandText.Contains("ISOLATION", StringComparison.OrdinalIgnoreCase);
-        return maySet && FirstLevel().Match(StatementText.CodeOf(command.CommandText, hasBackslashEscapes: false)) is { Success: true } set
+        bool maySet = text.Contains("ISOLATION", StringComparison.OrdinalIgnoreCase);
+        return maySet && FirstLevel().Match(StatementText.CodeOf(text, hasBackslashEscapes: false)) is { Success: true } set
             ? Enum.Parse<IsolationLevel>(string.Concat(set.Groups["level"].Value.Where(char.IsLetter)), ignoreCase: true)
             : IsolationLevel.Unspecified;
     }

@@ -1,18 +1,19 @@
 using System.Runtime.ExceptionServices;
 
-namespace Tenure.Startup;
+namespace Tenure;
 
 /// <summary>Seeders often log an error and return. If Tenure has caused that error, the step must not count as done.</summary>
 internal static class CaughtErrors
 {
-    private static readonly AsyncLocal<object> Flow = new();
+    private static readonly AsyncLocal<object[]> Flow = new();
 
     /// <summary>Runs a step, and throws if an error with an explanation was thrown anywhere in its flow.</summary>
     /// <param name="step">The user's code.</param>
     /// <param name="explain">Returns the fix for an error that Tenure has caused, and null for all others.</param>
     public static async Task RunAsync(Func<Task> step, Func<Exception, string?> explain)
     {
-        object flow = Flow.Value = new();
+        object flow = new();
+        Flow.Value = [.. Flow.Value ?? [], flow];
         InvalidOperationException? first = null;
         AppDomain.CurrentDomain.FirstChanceException += OnThrown;
         try
@@ -32,7 +33,7 @@ internal static class CaughtErrors
 
         void OnThrown(object? sender, FirstChanceExceptionEventArgs thrown)
         {
-            if (Flow.Value == flow && explain(thrown.Exception) is { } fix) first ??= new(fix, thrown.Exception);
+            if (Flow.Value?.Contains(flow) == true && explain(thrown.Exception) is { } fix) first ??= new(fix, thrown.Exception);
         }
     }
 }

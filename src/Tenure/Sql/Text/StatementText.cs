@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Tenure.EntityFrameworkCore;
+namespace Tenure;
 
 /// <summary>Finds the statements that write by themselves, without the help of a function.</summary>
 internal static partial class StatementText

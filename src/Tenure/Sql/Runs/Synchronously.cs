@@ -1,7 +1,7 @@
-namespace Tenure.EntityFrameworkCore;
+namespace Tenure;
 
 /// <summary>
-/// Lets EF Core's synchronous methods use <see cref="SqlFence"/>, which is asynchronous. The work runs on the thread pool,
+/// Lets the synchronous methods of an ORM use <see cref="SqlFence"/>, which is asynchronous. The work runs on the thread pool,
 /// because the caller's synchronization context may have only the thread that waits here.
 /// </summary>
 internal static class Synchronously

@@ -1,0 +1,250 @@
+using System.Data;
+using System.Data.Common;
+using System.Transactions;
+using Tenure.Jobs;
+using IsolationLevel = System.Data.IsolationLevel;
+
+namespace Tenure;
+
+/// <summary>
+/// The one transaction of an atomic job's attempt, or of a seed. All contexts and connections of the run take turns on its
+/// connection. What cannot be a part of it fails the run, even if the run catches the error: see docs/dev/adr/0086.
+/// </summary>
+/// <param name="scope">The run's scope.</param>
+/// <param name="connection">It is not open yet, and has the run's tenant.</param>
+/// <param name="tick">Null for a seed.</param>
+internal sealed class AtomicTransaction(WorkScope scope, DbConnection connection, Tick? tick)
+    : FencedTransaction(WorkConnection.FenceOf(scope), connection, scope.Leadership.Token, tick, IsolationLevel.Unspecified)
+{
+    /// <summary>How long the end waits for a command of a task that the run has left behind.</summary>
+    private static readonly TimeSpan LastCommandTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>How the drivers reject a call on this connection that would succeed on one of its own.</summary>
+    private static readonly string[] DriverRefusals =
+        ["is already in progress", "is already in use", "may not be nested", "nested transactions", "connection's active transaction"];
+
+    private readonly Lock _gate = new();
+    private readonly DatabaseIdentity _identity = DatabaseIdentity.Of(connection, ProviderOf(scope, connection));
+    private (object Command, TaskCompletionSource Ended)? _running;
+    private DbDataReader? _lastReader;
+    private InvalidOperationException? _refusal;
+    private bool _isRefusalFinal;
+    private volatile bool _mayBeAborted;
+    private volatile bool _hasWorkEnded;
+
+    public override string Method => HasTick ? "AddAtomicJob" : "SeedAtStartup";
+
+    public DbConnection Connection => Row.Connection;
+
+    public SqlProvider Provider => Row.Provider;
+
+    public DbTransaction Transaction { get; private set; } = null!;
+
+    public Savepoints Savepoints => field ??= new(this);
+
+    /// <summary>Whether further contexts and connections join.</summary>
+    public bool IsOpen => !_hasWorkEnded;
+
+    public bool HasCommitted { get; private set; }
+
+    /// <summary>Returns null unless the run is atomic, and its work has begun.</summary>
+    public static AtomicTransaction? Of(IEffect? run) => run?.Features.Find<AtomicTransaction>();
+
+    /// <summary>Begins, runs the work unless the tick is done, and commits.</summary>
+    /// <param name="work">The application's code.</param>
+    /// <param name="storeVersion">For a seed, runs the work unless its version is stored, and stores that.</param>
+    /// <param name="lost">The run's token.</param>
+    public Task RunAsync(Func<Task> work, Func<SqlFence, DbTransaction, Func<Task>, CancellationToken, Task>? storeVersion, CancellationToken lost) =>
+        RunAsync(
+            async (_, transaction, _) =>
+            {
+                Transaction = transaction;
+                await (storeVersion?.Invoke(WorkConnection.FenceOf(scope), transaction, () => WorkAsync(work), lost) ?? WorkAsync(work));
+                return true;
+            },
+            lost);
+
+    public bool CanJoin(DbConnection other) => IsOpen && (other == Connection || DatabaseIdentity.Of(other, Provider) == _identity);
+
+    /// <summary>Call it before a write of the run on another connection. After the commit, that is an ordinary write.</summary>
+    public void OnWriteBeside(string writer)
+    {
+        if (HasCommitted || UnprotectedWrites.AreIntended) return;
+        throw Refuse(IsOpen
+            ? $"write with {writer}, which has another database, user or search path, or is not from the container"
+            : $"write with {writer} after its transaction has been rolled back");
+    }
+
+    /// <summary>A scope may belong to one thread alone, so call this on the application's.</summary>
+    public void ThrowIfInScope()
+    {
+        if (System.Transactions.Transaction.Current is not null) throw Refuse($"use a {nameof(TransactionScope)}");
+    }
+
+    /// <summary>Gives a command of the application the connection, until <see cref="Exit"/>.</summary>
+    /// <param name="command">It is about to run.</param>
+    /// <param name="code">Its text as from <see cref="StatementText.CodeOf"/>, if the application has written it.</param>
+    /// <param name="writer">The context or connection that it writes for; null if it only reads.</param>
+    public async Task EnterAsync(DbCommand command, string code, object? writer)
+    {
+        CallerContext.Leave();
+        string? verb = TransactionStatements.FindControl(code);
+        if (Provider.CommitsEachSchemaChange) verb ??= TransactionStatements.FindImplicitCommit(code);
+        if (verb is not null) throw Refuse($"run {verb}, which would end its transaction early");
+        await TakeTurnAsync(command, checksFirst: true);
+        command.Transaction = Transaction;
+        if (writer is not null) Savepoints.OnWrite(writer);
+    }
+
+    /// <param name="command">It has run, or has failed.</param>
+    /// <param name="reader">Its rows, which keep the connection until they are closed.</param>
+    public void Exit(object command, DbDataReader? reader = null)
+    {
+        lock (_gate)
+        {
+            if (_running is not var (running, ended) || running != command) return;
+            _running = null;
+            _lastReader = reader;
+            ended.SetResult();
+        }
+    }
+
+    public void OnError() => _mayBeAborted = true;
+
+    /// <summary>Runs a statement about savepoints, in a turn of its own.</summary>
+    /// <param name="choose">Returns the statement, or null if none is needed.</param>
+    /// <param name="checksFirst">False for a rollback, which may be the cure of an error.</param>
+    public async Task ControlAsync(Func<string?> choose, bool checksFirst)
+    {
+        CallerContext.Leave();
+        await TakeTurnAsync(choose, checksFirst);
+        try
+        {
+            await RunOrRefuseAsync(choose());
+        }
+        finally
+        {
+            Exit(choose);
+        }
+    }
+
+    /// <summary>Returns the error to throw. All later commands of the run get the first one.</summary>
+    /// <param name="action">Completes the sentence "An atomic job cannot".</param>
+    /// <param name="isFinal">Whether another attempt would do the same.</param>
+    /// <param name="cause">The driver's error.</param>
+    public InvalidOperationException Refuse(string action, bool isFinal = true, Exception? cause = null)
+    {
+        (string subject, string other) = HasTick ? ($"The atomic job '{Row.Scope}'", "AddJob") : ("A seed", "RunAtStartup");
+        lock (_gate)
+        {
+            if (_refusal is not null) return new(_refusal.Message, _refusal.InnerException);
+            _isRefusalFinal = isFinal;
+            return _refusal = new(
+                $"{subject} cannot {action}, so nothing of it is committed: change that, or register it with {other} if it is safe to repeat.",
+                cause);
+        }
+    }
+
+    protected override async Task CommitAsync(DbTransaction transaction)
+    {
+        await base.CommitAsync(transaction);
+        HasCommitted = true;
+    }
+
+    private static SqlProvider ProviderOf(WorkScope scope, DbConnection connection) =>
+        WorkConnection.FenceOf(scope).Row(connection, scope.Leadership.Token).Provider is { IsExperimental: false } provider
+            ? provider
+            : throw new NotSupportedException("Atomic jobs and seeds need PostgreSQL, MySQL, MariaDB or SQLite: use AddJob or RunAtStartup.");
+
+    private async Task WorkAsync(Func<Task> work)
+    {
+        WorkConnection.EffectOf(scope)!.Features.GetOrAdd(this);
+        try
+        {
+            await CaughtErrors.RunAsync(work, Notice);
+            ThrowIfRefused();
+            // Without Tenure, the end of its connection would roll back a transaction that the run has left open.
+            await Savepoints.RollBackAllAsync();
+            await TakeTurnAsync(this, checksFirst: true);
+            _hasWorkEnded = true;
+            Exit(this);
+            if (Connection.State != ConnectionState.Open) throw Aborted(cause: null);
+        }
+        catch (Exception exception) when (_isRefusalFinal)
+        {
+            Attempt?.Run.StopsRetries = true;
+            // A library may have wrapped or replaced the refusal, which says more.
+            if (exception == _refusal) throw;
+            throw new InvalidOperationException(_refusal!.Message, _refusal);
+        }
+        finally
+        {
+            Task? last;
+            lock (_gate)
+            {
+                _hasWorkEnded = true;
+                last = _running?.Ended.Task;
+            }
+
+            // After the rollback, that command would commit by itself.
+            if (last is not null) await last.WaitAsync(LastCommandTimeout).SuppressThrowing();
+            if (last is { IsCompleted: false }) await Connection.CloseAsync();
+        }
+    }
+
+    /// <summary>Sees each error in the run's flow, also those of commands on the driver's own connection.</summary>
+    private string? Notice(Exception error)
+    {
+        if (error is DbException) OnError();
+        bool isOfDriver = error is DbException or InvalidOperationException;
+        if (isOfDriver && DriverRefusals.Any(text => error.Message.Contains(text, StringComparison.OrdinalIgnoreCase)))
+            Refuse("use the driver's connection in this way, unlike the container's DbConnection", cause: error);
+        return null;
+    }
+
+    private void ThrowIfRefused()
+    {
+        if (Volatile.Read(ref _refusal) is { } first) throw new InvalidOperationException(first.Message, first.InnerException);
+    }
+
+    private async Task TakeTurnAsync(object command, bool checksFirst)
+    {
+        lock (_gate)
+        {
+            if (_hasWorkEnded) throw new InvalidOperationException($"The run of {Method} has ended. Await all of its tasks.");
+            ThrowIfRefused();
+            if (_running is not null || _lastReader is { IsClosed: false })
+                throw Refuse("run commands that overlap, as parallel handlers and unbuffered Dapper queries do");
+            _running = (command, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            _lastReader = null;
+        }
+
+        // After a deadlock, MySQL would commit each further statement. On PostgreSQL, the rollback to a savepoint cures an error.
+        if (!checksFirst || !_mayBeAborted || (Savepoints.HasAny && Row.Table.RequireTransaction is null)) return;
+        try
+        {
+            _mayBeAborted = false;
+            await RunOrRefuseAsync("SAVEPOINT tenure_probe; RELEASE SAVEPOINT tenure_probe");
+        }
+        catch
+        {
+            Exit(command);
+            throw;
+        }
+    }
+
+    private async Task RunOrRefuseAsync(string? statement)
+    {
+        try
+        {
+            await Row.ExecuteAsync(statement, Transaction);
+        }
+        catch (Exception exception) when (exception is DbException or InvalidOperationException)
+        {
+            throw Aborted(exception);
+        }
+    }
+
+    private InvalidOperationException Aborted(Exception? cause) =>
+        Refuse("go on after an error that has aborted its transaction, or after its connection was closed", isFinal: false, cause);
+}

@@ -1,0 +1,116 @@
+using System.Data;
+using System.Data.Common;
+
+namespace Tenure;
+
+/// <summary>
+/// The transactions that an atomic run's code begins, as savepoints of the one real transaction. Its state changes only during a
+/// turn on the connection.
+/// </summary>
+internal sealed class Savepoints(AtomicTransaction atomic)
+{
+    private readonly List<Savepoint> _open = [];
+
+    /// <summary>Who has written since the oldest open savepoint, in order.</summary>
+    private readonly List<object> _writers = [];
+
+    private long _lastNumber;
+
+    public bool HasAny => _open.Count > 0;
+
+    /// <summary>Returns the newest transaction of this owner, or else the newest of all.</summary>
+    public NestedTransaction? Find(object owner) => (_open.FindLast(each => each.Of.Owner == owner) ?? _open.LastOrDefault())?.Of;
+
+    /// <param name="owner">The context or connection whose commands are in the transaction.</param>
+    /// <param name="connection">What the transaction shows as its connection.</param>
+    /// <param name="level">What the application has asked for.</param>
+    public async Task<NestedTransaction> BeginAsync(object owner, DbConnection connection, IsolationLevel level)
+    {
+        if (level != IsolationLevel.Unspecified && !atomic.Provider.IsDefaultLevel(level))
+            throw atomic.Refuse($"begin a transaction with the isolation level {level}");
+        NestedTransaction transaction = new(this, owner, connection, atomic.Transaction);
+        await SaveAsync(transaction, name: null);
+        return transaction;
+    }
+
+    public void OnWrite(object writer)
+    {
+        if (HasAny && (_writers.Count == _open[^1].WritesBefore || _writers[^1] != writer)) _writers.Add(writer);
+    }
+
+    /// <param name="of">The application's transaction.</param>
+    /// <param name="name">The application's name of a savepoint in it; null for its start.</param>
+    public Task SaveAsync(NestedTransaction of, string? name) => atomic.ControlAsync(
+        () =>
+        {
+            if (!HasAny) _writers.Clear();
+            _open.Add(new Savepoint(of, name, $"tenure_{++_lastNumber}", _writers.Count));
+            return $"SAVEPOINT {_open[^1].Sql}";
+        },
+        checksFirst: true);
+
+    /// <inheritdoc cref="SaveAsync" path="/param"/>
+    public Task ReleaseAsync(NestedTransaction of, string? name) => atomic.ControlAsync(() => Release(IndexOf(of, name)), checksFirst: true);
+
+    /// <inheritdoc cref="SaveAsync" path="/param"/>
+    public Task RollBackAsync(NestedTransaction of, string? name) =>
+        atomic.ControlAsync(() => RollBack(IndexOf(of, name)), checksFirst: false);
+
+    public async Task RollBackAllAsync()
+    {
+        while (HasAny) await _open[^1].Of.RollbackAsync();
+    }
+
+    private int IndexOf(NestedTransaction of, string? name) =>
+        _open.FindLastIndex(each => each.Of == of && each.Name == name) is >= 0 and var index
+            ? index
+            : throw new InvalidOperationException($"The transaction has no savepoint '{name}'.");
+
+    private string? Release(int index)
+    {
+        Savepoint released = _open[index];
+        List<Savepoint> others = [.. _open.Skip(index).Where(each => each.Of != released.Of)];
+        _open.RemoveRange(index, _open.Count - index);
+        _open.AddRange(others);
+        // The statement would also release the later savepoints of others.
+        return others is [] ? $"RELEASE SAVEPOINT {released.Sql}" : null;
+    }
+
+    private string? RollBack(int index)
+    {
+        Savepoint target = _open[index];
+        List<object> writers = _writers[target.WritesBefore..];
+        bool undoesOthers = writers.Any(writer => writer != target.Of.Owner) || _open.Skip(index).Any(each => each.Of != target.Of);
+        if (undoesOthers && writers.Contains(target.Of.Owner))
+        {
+            // Without Tenure, the other write would stay. The cause of the rollback may pass.
+            throw atomic.Refuse("roll back a transaction during which another context or connection has written", isFinal: false);
+        }
+
+        if (undoesOthers) return target.Name is null ? Release(index) : null;
+        _writers.RemoveRange(target.WritesBefore, writers.Count);
+        _open.RemoveRange(index + 1, _open.Count - index - 1);
+        return $"ROLLBACK TO SAVEPOINT {target.Sql}" + (target.Name is null ? $"; {Release(index)}" : "");
+    }
+
+    private sealed record Savepoint(NestedTransaction Of, string? Name, string Sql, int WritesBefore);
+}
+
+/// <summary>A transaction of an atomic run's code. Its commit keeps its writes for the run's commit.</summary>
+internal sealed class NestedTransaction(Savepoints savepoints, object owner, DbConnection connection, DbTransaction driver)
+    : WorkTransaction(connection, driver)
+{
+    public object Owner => owner;
+
+    public override Task SaveAsync(string savepointName, CancellationToken cancellationToken = default) =>
+        savepoints.SaveAsync(this, savepointName);
+
+    public override Task RollbackAsync(string savepointName, CancellationToken cancellationToken = default) =>
+        savepoints.RollBackAsync(this, savepointName);
+
+    public override Task ReleaseAsync(string savepointName, CancellationToken cancellationToken = default) =>
+        savepoints.ReleaseAsync(this, savepointName);
+
+    protected override Task EndAsync(bool commits) =>
+        commits ? savepoints.ReleaseAsync(this, name: null) : savepoints.RollBackAsync(this, name: null);
+}

@@ -1,0 +1,203 @@
+using System.Data;
+using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Tenure;
+
+/// <summary>
+/// What a work of <c>AddTenure</c> gets in place of the container's connection. In an atomic run, it stands for that run's
+/// transaction. Elsewhere each of its transactions is fenced, and a command outside one gets its own.
+/// </summary>
+internal sealed class WorkConnection(DbConnection driver, WorkScope scope) : DbConnection
+{
+    private WorkTransaction? _transaction;
+    private bool? _canJoin;
+
+    /// <summary>The application's own connection. An atomic run never opens it.</summary>
+    public DbConnection Driver => driver;
+
+    /// <summary>The atomic transaction that this connection stands for, if any.</summary>
+    public AtomicTransaction? Atomic =>
+        AtomicTransaction.Of(EffectOf(scope)) is { IsOpen: true } atomic && (_canJoin ??= atomic.CanJoin(driver)) ? atomic : null;
+
+    [AllowNull]
+    public override string ConnectionString
+    {
+        get => driver.ConnectionString;
+        set => (driver.ConnectionString, _canJoin) = (value, null);
+    }
+
+    public override string Database => driver.Database;
+
+    public override string DataSource => driver.DataSource;
+
+    public override string ServerVersion => (Atomic?.Connection ?? driver).ServerVersion;
+
+    public override ConnectionState State => Atomic is null ? driver.State : ConnectionState.Open;
+
+    private FencingToken Token => scope.Leadership.Token;
+
+    private SqlFence Fence => field ??= FenceOf(scope);
+
+    public static SqlFence FenceOf(WorkScope scope) => scope.Services.Host.GetRequiredKeyedService<SqlFence>(scope.Services.Election);
+
+    /// <summary>Returns the seed or the tick that a scope belongs to.</summary>
+    public static IEffect? EffectOf(WorkScope scope) => scope.Leadership.Token.Hosted?.Features.Find<IEffect>() ?? scope.Call as IEffect;
+
+    public override void Open()
+    {
+        if (Atomic is null) driver.Open();
+    }
+
+    public override Task OpenAsync(CancellationToken cancellationToken) =>
+        Atomic is null ? driver.OpenAsync(cancellationToken) : Task.CompletedTask;
+
+    public override void Close()
+    {
+        _transaction?.Dispose();
+        if (Atomic is null) driver.Close();
+    }
+
+    public override async Task CloseAsync()
+    {
+        CallerContext.Leave();
+        if (_transaction is not null) await _transaction.DisposeAsync();
+        if (Atomic is null) await driver.CloseAsync();
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        CallerContext.Leave();
+        await CloseAsync();
+        await base.DisposeAsync();
+    }
+
+    public override void ChangeDatabase(string databaseName)
+    {
+        if (Atomic is { } atomic) throw atomic.Refuse("change the database of its connection");
+        driver.ChangeDatabase(databaseName);
+    }
+
+    /// <summary>Makes the driver's command safe to run. Returns the transaction to commit after it, if it has got its own.</summary>
+    /// <param name="command">The driver's command.</param>
+    /// <param name="named">The transaction that the application has given it.</param>
+    /// <param name="isInScope">Whether the application's thread has a <c>TransactionScope</c>.</param>
+    /// <param name="afterwards">Follows the end of the returned transaction.</param>
+    /// <param name="cancellationToken">Cancels the check.</param>
+    public async Task<CommandTransaction?> PrepareAsync(
+        DbCommand command, DbTransaction? named, bool isInScope, Func<Task>? afterwards, CancellationToken cancellationToken)
+    {
+        SqlProvider provider = Fence.Row(driver, Token).Provider;
+        string text = command.CommandText;
+        string code = StatementText.CodeOf(text, provider.HasBackslashEscapes);
+        bool writes = command.CommandType != CommandType.Text || StatementText.Writes(text, provider.HasBackslashEscapes);
+        if (Atomic is { } atomic)
+        {
+            object owner = named is null or WorkTransaction ? driver : atomic.Savepoints.Find(driver)?.Owner ?? driver;
+            if (command.Connection != atomic.Connection) command.Connection = atomic.Connection;
+            await atomic.EnterAsync(command, code, writes ? owner : null);
+            return null;
+        }
+
+        if (command.Connection != driver) command.Connection = driver;
+        command.Transaction = CheckedTransaction.OpenOn(driver);
+        if (writes) ThrowIfCannotWrite();
+        if (command.Transaction is not null)
+            return TransactionStatements.FindControl(code) is { } verb ? throw CannotRun($"{verb} in a transaction") : null;
+        if (_transaction is { HasEnded: false }) throw CannotRun("a command after its transaction has lost its connection");
+        if (SessionStatements.ChangesNoData(text)) return null;
+        // An atomic run may read a second database. On SQLite, a fenced read would wait for every writer.
+        if (!writes && (!provider.FunctionsCanWrite || AtomicTransaction.Of(EffectOf(scope)) is not null))
+        {
+            if (!Fence.HasRaised(driver, Token)) await Fence.TryRaiseAsync(driver, Token, cancellationToken);
+            return null;
+        }
+
+        if (isInScope && provider.Enlists)
+        {
+            bool isChecked = provider.AfterEnlistedWrite is not null && await Fence.TryCheckEnlistedAsync(driver, Token, cancellationToken);
+            command.CommandText += isChecked ? provider.AfterEnlistedWrite : throw CannotRun("a command in this TransactionScope");
+            return null;
+        }
+
+        if (TransactionStatements.LeavesOpen(code)) throw CannotRun("a BEGIN without its end");
+        if (TransactionStatements.TurnsOffForeignKeys(code)) throw CannotRun("PRAGMA foreign_keys together with other statements");
+        command.Transaction = await BeginAsync(SessionStatements.LevelOf(text), TransactionKind.Implicit, cancellationToken);
+        return new CommandTransaction(command.Transaction, driver)
+        {
+            MayEndItself = TransactionStatements.FindControl(code) is not null,
+            OnEndedAsync = async () =>
+            {
+                await OnEndedAsync();
+                if (afterwards is not null) await afterwards();
+            },
+        };
+    }
+
+    protected override DbCommand CreateDbCommand() => new WorkCommand(this, ownsConnection: false);
+
+    protected override DbTransaction BeginDbTransaction(IsolationLevel isolationLevel) =>
+        Synchronously.Run(() => BeginDbTransactionAsync(isolationLevel, CancellationToken.None).AsTask());
+
+    protected override async ValueTask<DbTransaction> BeginDbTransactionAsync(
+        IsolationLevel isolationLevel, CancellationToken cancellationToken)
+    {
+        CallerContext.Leave();
+        if (_transaction is { HasEnded: false }) throw new InvalidOperationException("The connection already has a transaction.");
+        return _transaction = Atomic is { } atomic
+            ? await atomic.Savepoints.BeginAsync(driver, this, isolationLevel)
+            : new OwnTransaction(this, await BeginAsync(isolationLevel, TransactionKind.Explicit, cancellationToken));
+    }
+
+    /// <summary>A closed connection has nothing else to release, and may be one that the container disposes of later.</summary>
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing) Close();
+        base.Dispose(disposing);
+    }
+
+    private static InvalidOperationException CannotRun(string what) =>
+        new($"A fenced DbConnection cannot run {what}: begin and end each transaction with BeginTransaction and its methods.");
+
+    private Task<DbTransaction> BeginAsync(IsolationLevel level, TransactionKind kind, CancellationToken cancellationToken) =>
+        Fence.BeginAndWatchAsync(driver, Token, level, kind, isHeld: () => true, cancellationToken);
+
+    private Task OnEndedAsync()
+    {
+        CheckedTransaction.OnEnded(driver);
+        ReopenCheck.Stop(driver);
+        return driver.State == ConnectionState.Open ? Fence.Row(driver, Token).UnmarkAsync(Token) : Task.CompletedTask;
+    }
+
+    /// <summary>Refuses what is known to be wrong without a round trip. Only the database's check makes a write safe.</summary>
+    private void ThrowIfCannotWrite()
+    {
+        if (scope.Leadership.Remaining <= TimeSpan.Zero)
+        {
+            throw FenceRefusedException.By(
+                "sql", FenceProblem.LeaseEnded, Token, new FenceStatus(Token.Scope, null),
+                $"The DbConnection cannot write, because it belongs to the leadership {Token}, which is over.");
+        }
+
+        AtomicTransaction.Of(EffectOf(scope))?.OnWriteBeside($"a {nameof(DbConnection)}");
+    }
+
+    private sealed class OwnTransaction(WorkConnection owner, DbTransaction begun) : WorkTransaction(owner, begun)
+    {
+        public override Task SaveAsync(string savepointName, CancellationToken cancellationToken = default) =>
+            Driver.SaveAsync(savepointName, cancellationToken);
+
+        public override Task RollbackAsync(string savepointName, CancellationToken cancellationToken = default) =>
+            Driver.RollbackAsync(savepointName, cancellationToken);
+
+        public override Task ReleaseAsync(string savepointName, CancellationToken cancellationToken = default) =>
+            Driver.ReleaseAsync(savepointName, cancellationToken);
+
+        protected override async Task EndAsync(bool commits)
+        {
+            await using CommandTransaction ending = new(Driver, owner.Driver) { OnEndedAsync = owner.OnEndedAsync };
+            if (commits) await ending.CommitAsync();
+        }
+    }
+}

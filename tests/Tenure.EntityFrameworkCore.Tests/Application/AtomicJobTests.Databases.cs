@@ -1,0 +1,130 @@
+using System.Data.Common;
+using System.Transactions;
+using Dapper;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+
+namespace Tenure.EntityFrameworkCore.Tests;
+
+public sealed class PostgresAtomicJobTests(PostgresDatabase database) : AtomicJobTests(database), IClassFixture<PostgresDatabase>
+{
+    [SkippableFact]
+    public Task Another_isolation_level_is_refused() => AssertLevelIsRefusedAsync();
+
+    [SkippableFact]
+    public async Task A_caught_error_that_has_aborted_the_transaction_fails_the_attempt()
+    {
+        await using AtomicHost host = new(Database);
+
+        await AssertRefusedAsync(host, "aborted its transaction", job => job.Shop.Database.ExecuteSqlRawAsync("SELECT 1 / 0"));
+
+        host.Tester.WouldRetry.ShouldBeTrue();
+    }
+
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Dapper_passes_a_list_as_an_array(bool isAtomic)
+    {
+        await using AtomicHost host = new(Database) { IsAtomic = isAtomic };
+
+        await host.RunAsync(job => job.Connection.ExecuteAsync(
+            "DELETE FROM orders WHERE text = ANY(@texts)", new { texts = new List<string> { "seed", "other" } }));
+
+        (await Database.ReadAsync()).ShouldBeEmpty();
+    }
+
+    [SkippableFact]
+    public async Task A_plain_job_can_vacuum_and_use_a_TransactionScope()
+    {
+        await using AtomicHost host = new(Database) { IsAtomic = false };
+
+        await host.RunAsync(async job =>
+        {
+            await job.Connection.ExecuteAsync("VACUUM orders");
+            foreach (string text in (string[])["completed", "not completed"])
+            {
+                using TransactionScope scope = new(TransactionScopeAsyncFlowOption.Enabled);
+                await job.Connection.ExecuteAsync(Insert, new { text });
+                if (text == "completed") scope.Complete();
+            }
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "completed"]);
+    }
+
+    [SkippableFact]
+    public async Task Each_context_has_the_session_that_its_interceptor_prepares()
+    {
+        await using AtomicHost host = new(Database)
+        {
+            Register = services => services.AddScoped<SessionTenant>().AddDbContext<Shop>(
+                (scope, options) => Database.Configure(options.AddInterceptors(scope.GetRequiredService<SessionTenant>()))),
+        };
+
+        await host.RunAsync(async job =>
+        {
+            await job.PublishAsync(handler =>
+            {
+                handler.Services.GetRequiredService<SessionTenant>().Name = "other";
+                return WriteTenantAsync(handler.Shop);
+            });
+            await WriteTenantAsync(job.Shop);
+        });
+
+        (await Database.ReadAsync()).ShouldBe(["seed", "other", "default"]);
+
+        static Task WriteTenantAsync(Shop shop) => shop.Database.ExecuteSqlRawAsync("INSERT INTO orders (text) VALUES (current_setting('app.tenant'))");
+    }
+
+    private sealed class SessionTenant : DbConnectionInterceptor
+    {
+        public string Name { get; set; } = "default";
+
+        public override Task ConnectionOpenedAsync(
+            DbConnection connection, ConnectionEndEventData eventData, CancellationToken cancellationToken = default) =>
+            connection.ExecuteAsync("SELECT set_config('app.tenant', @Name, false)", this);
+    }
+}
+
+public sealed class MariaAtomicJobTests(MariaDatabase database) : AtomicJobTests(database), IClassFixture<MariaDatabase>
+{
+    [SkippableFact]
+    public Task Another_isolation_level_is_refused() => AssertLevelIsRefusedAsync();
+
+    [SkippableTheory]
+    [InlineData("cannot run TRUNCATE")]
+    [InlineData("the driver's connection")]
+    public async Task A_change_of_the_schema_and_a_command_without_the_transaction_are_refused(string reason)
+    {
+        await using AtomicHost host = new(Database);
+
+        await AssertRefusedAsync(host, reason, job => reason == "cannot run TRUNCATE"
+            ? job.Connection.ExecuteAsync("TRUNCATE orders")
+            : job.Shop.Database.GetDbConnection().ExecuteAsync("DELETE FROM orders"));
+    }
+
+    [SkippableFact]
+    public async Task No_statement_commits_by_itself_after_a_caught_deadlock()
+    {
+        await using AtomicHost host = new(Database);
+
+        await AssertRefusedAsync(host, "aborted its transaction", async job =>
+        {
+            await using DbConnection rival = Database.Open().Database.GetDbConnection();
+            await rival.OpenAsync();
+            await using DbTransaction heavy = await rival.BeginTransactionAsync();
+            // InnoDB rolls back the transaction that has changed fewer rows.
+            await rival.ExecuteAsync("INSERT INTO orders (text) SELECT 'rival' FROM seq_1_to_200", transaction: heavy);
+            long theirs = await rival.ExecuteScalarAsync<long>("SELECT LAST_INSERT_ID()", transaction: heavy);
+            int ours = await job.Shop.Orders.Where(order => order.Text == "before").Select(order => order.Id).SingleAsync();
+            await Task.WhenAll(
+                rival.ExecuteAsync("DELETE FROM orders WHERE id = @ours", new { ours }, heavy),
+                job.Connection.ExecuteAsync("DELETE FROM orders WHERE id = @theirs", new { theirs }));
+        });
+    }
+}
+
+[Trait("Category", "All")]
+public sealed class MySqlAtomicJobTests(MySqlDatabase database) : AtomicJobTests(database), IClassFixture<MySqlDatabase>;
+
+public sealed class SqliteAtomicJobTests(SqliteDatabase database) : AtomicJobTests(database), IClassFixture<SqliteDatabase>;
